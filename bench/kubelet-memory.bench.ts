@@ -1,6 +1,6 @@
 /** A kubelet as `quorate init` and `join` run it, a process of its own on a host with containerd: its memory with thirty pods. Needs root. */
 import { readFileSync } from 'node:fs'
-import { pauseName } from '../src/local/container-host/pause-image.js'
+import { pauseName } from '../src/local/linux/container-host/pause-image.js'
 import { packageDir, startControlPlane, startKubelet } from '../test/hosts/control-plane.js'
 import { missingForHosts, openFabric } from '../test/hosts/hosts.js'
 import { clock, figure, until } from './processes.js'

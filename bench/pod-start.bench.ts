@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Pod } from '../src/api/types/core-v1.js'
-import { pauseName } from '../src/local/container-host/pause-image.js'
+import { pauseName } from '../src/local/linux/container-host/pause-image.js'
 import { clock, figure, median, until } from './processes.js'
 import { UpCluster } from './up-cluster.js'
 

@@ -7,9 +7,9 @@ import { escapeLine } from '../base/terminal-text.js'
 import type { ComponentMain } from '../component-base/components/component.js'
 import { componentLogging } from '../component-base/components/component-logging.js'
 import { componentMain } from '../component-base/components/mains.js'
-import { importImages } from '../local/container-host/ctr.js'
-import { pauseImage } from '../local/container-host/pause-image.js'
-import { byAddress } from '../local/node-process/by-address.js'
+import { importImages } from '../local/linux/container-host/ctr.js'
+import { pauseImage } from '../local/linux/container-host/pause-image.js'
+import { byAddress } from '../local/providers/processes/node-process/by-address.js'
 import { runInForeground } from './foreground.js'
 
 /** Runs a component in the foreground until it ends or is told to (SIGINT, SIGTERM: orderly). */

@@ -1,6 +1,6 @@
 import type { Clock } from '../base/clock.js'
 import type { RunningComponent } from '../base/component.js'
-import { recordVariable, watchRunRecord } from '../local/run-record.js'
+import { recordVariable, watchRunRecord } from '../local/home/run-record.js'
 
 const orderlyMs = 5_000
 

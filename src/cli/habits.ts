@@ -1,6 +1,6 @@
 /** Recognizes the commands of kind, minikube, k3d and kwokctl, and points to Quorate's command for the same task. */
 import { QuorateError } from '../base/errors.js'
-import { listClusterNames } from '../local/cluster-state.js'
+import { listClusterNames } from '../local/home/cluster-state.js'
 import { localContext } from './local/context.js'
 
 const sameFlags = (words: string): string => `For kind's flags, run \`quorate kind ${words}\`.`

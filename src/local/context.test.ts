@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { realClock } from '../base/real-clock.js'
 import { impliedClusterName, type LocalContext, openCluster, withClusterLock } from './context.js'
-import { deleteCluster } from './delete.js'
+import { deleteCluster } from './providers/processes/delete.js'
 import { makeDirectory } from '../base/node/files.js'
-import { clustersDirectory } from './paths.js'
-import { thisPlatform } from './platform.js'
+import { clustersDirectory } from './home/paths.js'
+import { thisPlatform } from './home/platform.js'
 
 let context: LocalContext
 beforeEach(() => {

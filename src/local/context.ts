@@ -1,11 +1,11 @@
 /** What the commands of clusters on this machine are given; a test gives its own. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
-import { type ClusterState, checkClusterName, listClusterNames, readState } from './cluster-state.js'
+import { type ClusterState, checkClusterName, listClusterNames, readState } from './home/cluster-state.js'
 import { createExclusively, makeDirectory, readIfPresent, remove } from '../base/node/files.js'
-import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
-import type { Platform } from './platform.js'
-import { ProcessTable } from './process-table.js'
+import { type ClusterPaths, clusterPaths, clustersDirectory } from './home/paths.js'
+import type { Platform } from './home/platform.js'
+import { ProcessTable } from './home/process-table.js'
 
 export interface LocalContext {
   /** $QUORATE_HOME */

@@ -1,13 +1,13 @@
 /** `quorate list`: every cluster below the home, and whether it runs. Asks no API. */
 import { QuorateError } from '../base/errors.js'
-import { type ClusterState, listClusterNames, readState } from './cluster-state.js'
+import { type ClusterState, listClusterNames, readState } from './home/cluster-state.js'
 import { type LocalContext, processesOf } from './context.js'
-import { apiUrl } from './credentials.js'
-import { Lab } from './lab/lab.js'
-import { isLab, readLabState, withRole } from './lab/lab-state.js'
-import { gatewayProcess } from './lab/network.js'
-import { clusterPaths } from './paths.js'
-import { processNames } from './process-specs.js'
+import { apiUrl } from './providers/processes/certificates/credentials.js'
+import { Lab } from './providers/hosts/lab.js'
+import { isLab, readLabState, withRole } from './providers/hosts/lab-state.js'
+import { gatewayProcess } from './providers/hosts/network.js'
+import { clusterPaths } from './home/paths.js'
+import { processNames } from './providers/processes/process-specs.js'
 
 /** Damaged: its cluster.json cannot be used; `quorate status` says why. NeedsUpgrade: a newer release of Quorate wrote it. */
 type Unusable = 'Damaged' | 'NeedsUpgrade'

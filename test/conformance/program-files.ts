@@ -1,7 +1,7 @@
 /** A program of this machine as files of an image: itself, and the libraries that it loads at their own places. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import type { ImageFile } from '../../src/local/container-host/image-archive.js'
+import type { ImageFile } from '../../src/local/linux/container-host/image-archive.js'
 
 export function programFiles(program: string, path: string): ImageFile[] {
   const found = program.includes('/')

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import axe from 'axe-core'
 import { chromium, type Locator, type Page } from 'playwright-core'
 import { expect } from 'vitest'
-import { thisPlatform } from '../../src/local/platform.js'
+import { thisPlatform } from '../../src/local/home/platform.js'
 import { command } from '../cluster.js'
 
 export const chromiumPath = thisPlatform().findProgram('chromium')

@@ -1,5 +1,5 @@
 /** The machine's cgroup hierarchies, for tests that look for leftover groups. */
-import { hierarchies as mountPoints } from '../../src/local/namespaces/cgroups.js'
+import { hierarchies as mountPoints } from '../../src/local/linux/namespaces/cgroups.js'
 
 export function hierarchies(): readonly { readonly mount: string }[] {
   return mountPoints().map((mount) => ({ mount }))

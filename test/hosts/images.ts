@@ -2,9 +2,9 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { imageArchitecture, type ImageOptions, makeImage, tar } from '../../src/local/container-host/image-archive.js'
+import { imageArchitecture, type ImageOptions, makeImage, tar } from '../../src/local/linux/container-host/image-archive.js'
 
-export { pauseImage, pauseName } from '../../src/local/container-host/pause-image.js'
+export { pauseImage, pauseName } from '../../src/local/linux/container-host/pause-image.js'
 
 /** The users and groups of an image. */
 export const passwd = 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n'

@@ -1,9 +1,9 @@
 /** Empty stock hosts, driven through the same commands that a user would run. */
 import { join } from 'node:path'
 import { realClock } from '../../src/base/real-clock.js'
-import { fabricDirectory } from '../../src/local/lab/lab-state.js'
-import { Fabric } from '../../src/local/namespaces/fabric.js'
-import { clusterPaths } from '../../src/local/paths.js'
+import { fabricDirectory } from '../../src/local/providers/hosts/lab-state.js'
+import { Fabric } from '../../src/local/linux/namespaces/fabric.js'
+import { clusterPaths } from '../../src/local/home/paths.js'
 import { root } from '../docs/pages.js'
 import { type Run, run } from '../programs.js'
 

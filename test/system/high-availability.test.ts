@@ -1,6 +1,6 @@
 /** Any one control plane may die: clients go on through the load balancer, another leader takes over, and the dead one heals. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { ClusterStatus } from '../../src/local/status.js'
+import type { ClusterStatus } from '../../src/local/status/status.js'
 import { type TestCluster, upCluster } from '../cluster.js'
 import { isOnPath } from '../programs.js'
 

@@ -4,12 +4,12 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { realClock } from '../../src/base/real-clock.js'
-import { Cgroups } from '../../src/local/namespaces/cgroups.js'
-import { Fabric } from '../../src/local/namespaces/fabric.js'
-import { Host, type HostSpec } from '../../src/local/namespaces/host.js'
-import { findProgram, missingForHosts } from '../../src/local/namespaces/needs.js'
-import { packageLayer } from '../../src/local/namespaces/package-layer.js'
-import { recordedProcess } from '../../src/local/namespaces/process-record.js'
+import { Cgroups } from '../../src/local/linux/namespaces/cgroups.js'
+import { Fabric } from '../../src/local/linux/namespaces/fabric.js'
+import { Host, type HostSpec } from '../../src/local/linux/namespaces/host.js'
+import { findProgram, missingForHosts } from '../../src/local/linux/namespaces/needs.js'
+import { packageLayer } from '../../src/local/linux/namespaces/package-layer.js'
+import { recordedProcess } from '../../src/local/linux/namespaces/process-record.js'
 import { mustRun } from '../hosts/shell.js'
 
 const why = missingForHosts()[0]?.cause ?? (existsSync('/lib/systemd/systemd') ? undefined : 'needs systemd')

@@ -4,7 +4,7 @@ import { hostPathManifests } from '../../src/controllers/host-path-provisioner/m
 import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { makeImage } from '../../src/local/container-host/image-archive.js'
+import { makeImage } from '../../src/local/linux/container-host/image-archive.js'
 import { busyboxImage } from '../hosts/images.js'
 import type { Service } from '../hosts/service.js'
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { hostBinds } from '../../src/kubelet/runtimes/cri/components/installation.js'
-import { softwareBinds } from '../../src/local/lab/software/programs.js'
+import { softwareBinds } from '../../src/local/providers/hosts/software/programs.js'
 import { command as entry } from '../cluster.js'
 import { isOnPath } from '../programs.js'
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { demoImage } from '../../src/local/lab/software/demo-image.js'
+import { demoImage } from '../../src/local/providers/hosts/software/demo-image.js'
 import { upCluster } from '../cluster.js'
 import { missingForHosts } from '../hosts/hosts.js'
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { makeImage } from '../../src/local/container-host/image-archive.js'
+import { makeImage } from '../../src/local/linux/container-host/image-archive.js'
 import { busyboxImage, pauseImage } from '../hosts/images.js'
 
 vi.setConfig({ testTimeout: 90_000 })

@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander'
-import { listClusterNames } from '../../local/cluster-state.js'
+import { listClusterNames } from '../../local/home/cluster-state.js'
 import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { candidates } from './candidates.js'

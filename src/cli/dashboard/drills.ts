@@ -8,7 +8,7 @@ import type { DrillRecord } from '../../drills/record.js'
 import { drillNamed, namespaceOf } from '../../drills/session.js'
 import type { LocalContext } from '../../local/context.js'
 import { machinesOf } from '../drill/machines.js'
-import { recordOf } from '../drill/place.js'
+import { recordOf } from '../../drills/place.js'
 import { nameArgument, runCommand } from './child-command.js'
 
 interface DrillResult {

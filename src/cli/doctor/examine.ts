@@ -13,7 +13,7 @@ import { usesHosts } from '../../local/operations.js'
 import type { TestAccess } from '../../test-pods/scratch.js'
 import { localHosts } from './local-hosts.js'
 import { isThisMachineANode, mergeHosts, thisMachine, withSshHosts } from './real-hosts.js'
-import { withStore } from './store-access.js'
+import { withStore } from '../../doctor/host/local-store.js'
 import { accessOf, kubectlTargetOf, patientOf, type TargetFlags } from './target.js'
 import { withTestAccess } from './test-access.js'
 

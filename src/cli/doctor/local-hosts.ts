@@ -9,8 +9,8 @@ import { shellView } from '../../doctor/host/shell-view.js'
 import { surveyStaticPods } from '../../doctor/host/survey.js'
 import type { HostView } from '../../doctor/host/view.js'
 import type { LocalContext } from '../../local/context.js'
-import { hostsOf } from '../../local/hosts.js'
-import { isActive, type Lab, openLab } from '../../local/lab/lab.js'
+import { hostsOf } from '../../doctor/host/local-hosts.js'
+import { isActive, type Lab, openLab } from '../../local/providers/hosts/lab.js'
 import { usesHosts } from '../../local/operations.js'
 
 export async function localHosts(context: LocalContext, name: string): Promise<Patient['machines']> {

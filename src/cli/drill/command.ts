@@ -4,7 +4,7 @@ import type { Place } from '../../drills/session.js'
 import { clusterOf, clusterOption } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
-import { openPlace } from './place.js'
+import { openPlace } from '../../drills/place.js'
 
 export interface Flags {
   readonly cluster?: string

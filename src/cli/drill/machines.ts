@@ -2,11 +2,11 @@
 import { QuorateError } from '../../base/errors.js'
 import type { Machines } from '../../drills/drill.js'
 import { type LocalContext, openCluster } from '../../local/context.js'
-import { pausedWorkers } from '../../local/fleet-nodes.js'
-import { isActive, openLab } from '../../local/lab/lab.js'
+import { pausedWorkers } from '../../local/providers/processes/fleet-nodes.js'
+import { isActive, openLab } from '../../local/providers/hosts/lab.js'
 import { operationsFor, usesHosts } from '../../local/operations.js'
-import { killTarget, startTarget } from '../../local/power.js'
-import { processNames } from '../../local/process-specs.js'
+import { killTarget, startTarget } from '../../local/providers/processes/power.js'
+import { processNames } from '../../local/providers/processes/process-specs.js'
 
 export function machinesOf(context: LocalContext, cluster: string): Machines {
   return usesHosts(context, cluster) ? labMachines(context, cluster) : simulatedMachines(context, cluster)

@@ -4,7 +4,7 @@ import type { ContextAccess } from '../../client/kubeconfig/read-kubeconfig.js'
 import type { ControlPlanes } from '../../e2e/disruption.js'
 import type { LocalContext } from '../../local/context.js'
 import { operationsFor } from '../../local/operations.js'
-import type { ClusterStatus } from '../../local/status.js'
+import type { ClusterStatus } from '../../local/status/status.js'
 import { clientOf, localClusterOf } from '../doctor/target.js'
 
 /** Throws QuorateError for any other cluster. */

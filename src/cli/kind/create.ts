@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander'
 import { kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
-import { listClusterNames, runtimeKinds } from '../../local/cluster-state.js'
+import { listClusterNames, runtimeKinds } from '../../local/home/cluster-state.js'
 import { operationsFor } from '../../local/operations.js'
 import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'

@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path'
 import { realClock } from '../../base/real-clock.js'
 import type { LocalContext } from '../../local/context.js'
-import { thisPlatform } from '../../local/platform.js'
+import { thisPlatform } from '../../local/home/platform.js'
 
 export function localContext(): LocalContext {
   const platform = thisPlatform()

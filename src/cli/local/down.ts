@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { listClusterNames } from '../../local/cluster-state.js'
+import { listClusterNames } from '../../local/home/cluster-state.js'
 import { operationsFor } from '../../local/operations.js'
 import { existingText } from '../habits.js'
 import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'

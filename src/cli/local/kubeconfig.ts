@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { writeContext } from '../../local/user-kubeconfig.js'
+import { writeContext } from '../../local/api/user-kubeconfig.js'
 import { operationsFor } from '../../local/operations.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { addKubeconfigUser } from '../adm/kubeconfig-user.js'

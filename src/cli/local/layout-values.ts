@@ -3,8 +3,8 @@ import { InvalidArgumentError } from 'commander'
 import { isQuantity, quantityMilliValue } from '../../api/quantity.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import { isLabelValue, isPort, isQualifiedName, isSubdomain } from '../../api/validation/names.js'
-import { labelError, parseTaint } from '../../local/layout/node-values.js'
-import type { RegistryMirror } from '../../local/layout/settings.js'
+import { labelError, parseTaint } from '../../local/config/layout/node-values.js'
+import type { RegistryMirror } from '../../local/config/layout/settings.js'
 
 const zonesMax = 26
 /** The name becomes part of a path in a tar archive, which has 100 bytes for it. */

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { escapeLine } from '../../base/terminal-text.js'
-import { isArchive, type LoadOptions, loadSources } from '../../local/load-sources.js'
+import { isArchive, type LoadOptions, loadSources } from '../../local/images/load-sources.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { Taint } from '../../api/types/core-v1.js'
-import { controlPlaneTaint, type NodeSettings } from '../../local/layout/settings.js'
+import { controlPlaneTaint, type NodeSettings } from '../../local/config/layout/settings.js'
 import { zoneLabel } from '../../api/well-known.js'
 import { operationsFor } from '../../local/operations.js'
 import { clusterOf, clusterOption, withExamples } from './cluster-option.js'

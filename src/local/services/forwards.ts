@@ -1,7 +1,7 @@
 /** Determines which ports of this machine lead to which ports of the nodes. Pure. */
 import type { Pod, Service, ServicePort } from '../../api/types/core-v1.js'
 import type { Address } from '../../client/https/address.js'
-import type { PortMapping } from '../layout/settings.js'
+import type { PortMapping } from '../config/layout/settings.js'
 
 export interface Forward {
   readonly listen: Address

@@ -1,10 +1,10 @@
 /** kind configuration files: an accepted file has no field without a value, and its subnets are reviewed without an exception. */
 import assert from 'node:assert/strict'
 import { QuorateError } from '../../../src/base/errors.js'
-import { parseKindConfig } from '../../../src/local/kind/config-file.js'
-import { networkingOf } from '../../../src/local/kind/networking.js'
-import { argsOf, mergedFields, patchFields } from '../../../src/local/kind/patches.js'
-import { Review } from '../../../src/local/kind/review.js'
+import { parseKindConfig } from '../../../src/local/config/kind/config-file.js'
+import { networkingOf } from '../../../src/local/config/kind/networking.js'
+import { argsOf, mergedFields, patchFields } from '../../../src/local/config/kind/patches.js'
+import { Review } from '../../../src/local/config/kind/review.js'
 import { joined, oneOf, sequence } from '../arbitraries.js'
 import { attempt, rejected, type Target } from '../target.js'
 

@@ -1,0 +1,20 @@
+/** `quorate ssh`: runs a root shell or a command on a lab's host. It enters the host's namespaces, so the host needs no SSH server. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { constants } from 'node:os'
+import type { Lab } from '../../local/providers/hosts/lab.js'
+
+/**
+ * Returns the command's exit code. A single word is a shell command line, as with ssh. Several words are a program and its arguments,
+ * which no shell interprets.
+ */
+export async function runShell(lab: Lab, node: string, words: readonly string[]): Promise<number> {
+  const argv = words.length > 1 ? words : ['bash', '--login', ...words.flatMap((line) => ['-c', line])]
+  const [program = '', ...args] = lab.activeHost(node).command(argv)
+  const child = spawn(program, args, { stdio: 'inherit' })
+  // The terminal sends these to the command too, which decides whether to exit.
+  for (const signal of ['SIGINT', 'SIGQUIT'] as const) process.on(signal, () => undefined)
+  for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal))
+  const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null]
+  return code ?? 128 + constants.signals[signal ?? 'SIGKILL']
+}

@@ -1,0 +1,31 @@
+/** Applies `kill`, `stop`, `start`, `pause` or `resume` to all nodes of a zone. */
+import { QuorateError } from '../../base/errors.js'
+import { commandOn, type LocalContext } from '../../local/context.js'
+import { operationsFor, type PowerVerb } from '../../local/operations.js'
+import type { NodeStatus } from '../../local/status/probes.js'
+
+/** Skips the nodes that are already in the requested state, which some operations would reject. */
+const appliesTo: Readonly<Record<PowerVerb, (node: NodeStatus) => boolean>> = {
+  kill: ({ machine }) => machine === 'on',
+  stop: ({ machine }) => machine === 'on',
+  start: ({ machine, paused }) => machine === 'off' || paused === true,
+  pause: ({ machine, paused }) => machine === 'on' && !paused,
+  resume: ({ paused }) => paused === true,
+}
+
+/** Returns the names of the nodes that changed. */
+export async function powerZone(context: LocalContext, name: string, verb: PowerVerb, zone: string): Promise<string[]> {
+  const operations = operationsFor(context, name)
+  const { nodes } = await operations.status(context, name)
+  const zones = [...new Set(nodes.flatMap((node) => node.zone ?? []))].toSorted()
+  if (!zones.includes(zone))
+    throw new QuorateError('TargetUnknown', `cluster "${name}" has no node in zone ${JSON.stringify(zone)}`, {
+      remedy:
+        zones.length > 0
+          ? `Specify one of its zones: ${zones.join(', ')}.`
+          : `Create a cluster with \`quorate up NAME --zones 3\`, or add nodes with \`${commandOn(name, 'node add --zone ZONE')}\`.`,
+    })
+  const targets = nodes.filter((node) => node.zone === zone && appliesTo[verb](node)).map((node) => node.name)
+  for (const target of targets) await operations[verb](context, name, target)
+  return targets
+}

@@ -1,0 +1,25 @@
+/** `quorate crictl`: the debugging commands of crictl, for hosts whose distribution does not package it. */
+import { type Command, Option } from 'commander'
+import { QuorateError } from '../base/errors.js'
+import { addChanges } from './changes.js'
+import { addExec } from './exec.js'
+import { addInspections } from './inspect.js'
+import { addLists } from './lists.js'
+import { addLogs } from './logs.js'
+
+export function addCrictl(program: Command): void {
+  const crictl = program
+    .command('crictl')
+    .description("Inspect and manage this host's containers and images, as crictl does")
+    .addOption(
+      new Option('-r, --runtime-endpoint <endpoint>', 'Unix socket of the container runtime')
+        .env('CONTAINER_RUNTIME_ENDPOINT')
+        .default('unix:///run/containerd/containerd.sock'),
+    )
+  for (const add of [addLists, addInspections, addLogs, addExec, addChanges]) add(crictl)
+  crictl.on('command:*', ([name]: string[]) => {
+    throw new QuorateError('BadUsage', `"quorate crictl" does not support the command "${name}"`, {
+      remedy: `Use one of ${crictl.commands.map((each) => each.name()).join(', ')}, or install crictl from the cri-tools project.`,
+    })
+  })
+}

@@ -1,0 +1,58 @@
+/** Connects to the container runtime, and finds the objects that a user names. */
+import type { Command } from 'commander'
+import { QuorateError } from '../base/errors.js'
+import { GrpcError, grpcCode } from '../base/node/grpc/status.js'
+import { realClock } from '../base/real-clock.js'
+import { CriClient } from '../kubelet/runtimes/cri/api/client.js'
+import type { CriContainer, CriImage, PodSandbox } from '../kubelet/runtimes/cri/api/types.js'
+
+/** Runs the work of a subcommand with a client for the endpoint that its parent's flag names. */
+export async function withRuntime(command: Command, work: (client: CriClient) => Promise<void>): Promise<void> {
+  const { runtimeEndpoint } = command.optsWithGlobals<{ runtimeEndpoint: string }>()
+  const runtimeSocket = runtimeEndpoint.replace(/^unix:\/\//, '')
+  if (!runtimeSocket.startsWith('/'))
+    throw new QuorateError('BadUsage', `the runtime endpoint "${runtimeEndpoint}" is not a Unix socket`, {
+      remedy: 'Specify an absolute path, as in unix:///run/containerd/containerd.sock.',
+    })
+  const client = new CriClient({ clock: realClock(), runtimeSocket })
+  try {
+    await work(client)
+  } catch (error) {
+    if (!(error instanceof GrpcError) || error.code !== grpcCode.unavailable) throw error
+    throw new QuorateError('RuntimeUnavailable', `cannot reach the container runtime at ${runtimeEndpoint}: ${error.message}`, {
+      remedy: 'Run this command as root, and check the runtime with `systemctl status containerd`.',
+      cause: error,
+    })
+  } finally {
+    client.close()
+  }
+}
+
+export async function findContainer(client: CriClient, prefix: string): Promise<CriContainer> {
+  return byIdPrefix(await client.listContainers(), prefix, 'container', 'crictl ps -a')
+}
+
+export async function findPod(client: CriClient, prefix: string): Promise<PodSandbox> {
+  return byIdPrefix(await client.listPodSandboxes(), prefix, 'pod sandbox', 'crictl pods')
+}
+
+/** The runtime itself resolves short names and ID prefixes. */
+export async function findImage(client: CriClient, reference: string): Promise<CriImage> {
+  const image = reference === '' ? undefined : await client.imageStatus(reference)
+  if (image) return image
+  throw new QuorateError('TargetUnknown', `no image has the name or ID "${reference}"`, { remedy: 'List the images with `crictl images`.' })
+}
+
+/** An empty prefix, such as an unset shell variable, matches nothing. */
+export function byIdPrefix<T extends { readonly id: string }>(all: readonly T[], prefix: string, kind: string, listing: string): T {
+  const [first, ...others] = prefix === '' ? [] : all.filter(({ id }) => id.startsWith(prefix))
+  if (!first)
+    throw new QuorateError('TargetUnknown', `no ${kind} has an ID that starts with "${prefix}"`, {
+      remedy: `Specify an ID, not a name. List the IDs with \`${listing}\`.`,
+    })
+  if (others.length > 0)
+    throw new QuorateError('TargetAmbiguous', `more than one ${kind} has an ID that starts with "${prefix}"`, {
+      remedy: 'Specify more characters of the ID.',
+    })
+  return first
+}

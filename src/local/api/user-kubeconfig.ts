@@ -1,0 +1,89 @@
+/** The context of a cluster in the kubeconfig of the user. */
+import { resolve } from 'node:path'
+import { entryNamed, kubeconfigData } from '../../client/kubeconfig/config.js'
+import { loadKubeconfig } from '../../client/kubeconfig/files.js'
+import type { Kubeconfig } from '../../pki/kubeconfig.js'
+import { type CommonState, writeState } from '../home/cluster-state.js'
+import type { LocalContext } from '../context.js'
+import { readIfPresent } from '../../base/node/files.js'
+import { contextName } from '../providers/processes/certificates/credentials.js'
+import { kindContextName, kindEntriesOwner, withKindEntries } from '../config/kind/context-entries.js'
+import { fileForContext, kubeconfigFiles, mergeKubeconfig, removeContext, selectContext } from './kubeconfig-merge.js'
+import type { ClusterPaths } from '../home/paths.js'
+
+/** A cluster of any runtime. */
+export interface ClusterFiles {
+  readonly state: CommonState
+  readonly paths: ClusterPaths
+}
+
+function userKubeconfigs({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
+  return kubeconfigFiles({ given, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.home() })
+}
+
+/** Returns the file that receives new entries and current-context. */
+export function userKubeconfig(context: LocalContext, given: string | undefined): string {
+  return fileForContext(userKubeconfigs(context, given))
+}
+
+export interface WrittenContext {
+  /** The file in which current-context was set. */
+  readonly file: string
+  /** The file that has the cluster's entries. It differs from `file` if a later file of $KUBECONFIG already had them. */
+  readonly entriesFile: string
+  /** The context that was current, or ''. */
+  readonly before: string
+}
+
+/** Returns the kubeconfig in the cluster's directory. */
+export function ownKubeconfig({ kubeconfig }: ClusterPaths): Kubeconfig {
+  return kubeconfigData(readIfPresent(kubeconfig) ?? '', kubeconfig) as unknown as Kubeconfig
+}
+
+/** Returns the user's kubeconfig file in which the name kind-NAME belongs to another cluster, if there is one. */
+export function findKindConflict(context: LocalContext, cluster: string, given: string | undefined): string | undefined {
+  return userKubeconfigs(context, given).find((file) => kindEntriesOwner(file, cluster) === 'other')
+}
+
+/**
+ * As with `kubectl config`, existing entries are updated in the file that defines them, and so are their copies named kind-NAME.
+ * `asKind` adds those copies and switches to their context. Check `findKindConflict` first.
+ */
+export async function writeContext(
+  context: LocalContext,
+  { state, paths }: ClusterFiles,
+  given: string | undefined,
+  { asKind = false }: { readonly asKind?: boolean } = {},
+): Promise<WrittenContext> {
+  const own = ownKubeconfig(paths)
+  const name = asKind ? kindContextName(state.name) : own['current-context']
+  const file = resolve(userKubeconfig(context, given))
+  const entriesFile = resolve(userKubeconfigs(context, given).find((each) => defines(each, own['current-context'])) ?? file)
+  const hasCopies = asKind || kindEntriesOwner(entriesFile, state.name) === 'quorate'
+  const added = { ...(hasCopies ? withKindEntries(own, state.name) : own), 'current-context': name }
+  if (entriesFile !== file) await mergeKubeconfig(entriesFile, { ...added, 'current-context': '' }, context.clock)
+  const before = await (entriesFile === file ? mergeKubeconfig(file, added, context.clock) : selectContext(file, name, context.clock))
+  const mergedInto = [...new Set([...state.mergedInto, file, entriesFile])]
+  if (mergedInto.length > state.mergedInto.length) writeState(paths, { ...state, mergedInto })
+  return { file, entriesFile, before }
+}
+
+/** Removes a cluster's entries from these files. The entries of a real kind cluster with the same name stay. */
+export async function removeContexts({ clock }: LocalContext, cluster: string, files: readonly string[]): Promise<void> {
+  // A file without the copies can still have their name as its current context.
+  const hasCopies = files.some((file) => kindEntriesOwner(file, cluster) === 'quorate')
+  for (const file of files) {
+    if (hasCopies && kindEntriesOwner(file, cluster) !== 'other') await removeContext(file, kindContextName(cluster), clock)
+    await removeContext(file, contextName(cluster), clock)
+  }
+}
+
+function defines(file: string, name: string): boolean {
+  try {
+    const { clusters, users, contexts } = loadKubeconfig(file)
+    return entryNamed<unknown>([...clusters, ...users, ...contexts], name) !== undefined
+  } catch {
+    // A file that is missing or invalid matters only if it is the one to be written.
+    return false
+  }
+}

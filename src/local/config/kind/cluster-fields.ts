@@ -1,0 +1,115 @@
+/** Converts the parts of a kind configuration that apply to the control plane components and to all kubelets. */
+import { type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
+import { isIp, isSubdomain, isWildcardSubdomain } from '../../../api/validation/names.js'
+import { withFlagValues } from '../../../components/kubelet/config-sources.js'
+import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
+import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
+import { readFields } from '../../../kubelet/configuration/read.js'
+import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
+import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod.js'
+import { checkArgs } from '../../../component-base/components/check-args.js'
+import type { ClusterSettings } from '../layout/settings.js'
+import type { KindConfig } from './config-file.js'
+import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
+import { argsOf, type PatchedArg, type PatchField } from './patches.js'
+import type { Review } from './review.js'
+
+const sections = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler' } as const
+const supported = /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|apiServer\.certSANs)$/
+
+const volumesShape: Shape = {
+  list: { fields: { name: 'string', hostPath: 'string', mountPath: 'string', readOnly: 'boolean', pathType: 'string' } },
+}
+
+/** `fields` are those of the ClusterConfiguration patches. */
+export async function controlPlaneSettings(
+  config: KindConfig,
+  fields: readonly PatchField[],
+  review: Review,
+): Promise<Pick<ClusterSettings, 'components' | 'certSans'>> {
+  for (const { path, field } of fields)
+    if (!supported.test(path)) review.ignore(field, 'only extraArgs, extraVolumes and certSANs of a ClusterConfiguration are supported')
+  const at = (path: string): PatchField[] => fields.filter((each) => each.path === path)
+  const components: Partial<Record<ControlPlaneComponentName, ComponentExtras>> = {}
+  for (const [section, component] of Object.entries(sections)) {
+    const given = [...(section === 'apiServer' ? switches(config) : []), ...argsOf(at(`${section}.extraArgs`), review)]
+    const args = await acceptedArgs(component, given, review)
+    const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, review))
+    if (args.length + volumes.length > 0) components[component] = { args, volumes }
+  }
+  const certSans = [...new Set(at('apiServer.certSANs').flatMap((each) => sansOf(each, review)))]
+  return { ...(Object.keys(components).length > 0 ? { components } : {}), ...(certSans.length > 0 ? { certSans } : {}) }
+}
+
+/** The API server is the only component that has feature gates to switch. */
+function switches({ featureGates = {}, runtimeConfig = {} }: KindConfig): PatchedArg[] {
+  return [
+    ...Object.entries(featureGates).map(([gate, isOn]) => ({
+      name: 'feature-gates',
+      value: `${gate}=${isOn}`,
+      field: `featureGates.${gate}`,
+    })),
+    ...Object.entries(runtimeConfig).map(([api, value]) => ({
+      name: 'runtime-config',
+      value: `${api}=${value}`,
+      field: `runtimeConfig.${api}`,
+    })),
+  ]
+}
+
+function volumesOf({ value, field }: PatchField, review: Review): ExtraVolume[] {
+  const [fault] = shapeFaults(volumesShape, value)
+  if (fault) return review.reject(`${field}${fault.path}`, fault.detail ?? 'is not valid')
+  return (value as (ExtraVolume | null)[]).flatMap((volume, index) => {
+    if (!volume?.name || !volume.hostPath || !volume.mountPath)
+      return review.reject(`${field}[${index}]`, 'must have a name, a hostPath and a mountPath')
+    if (review.runtime !== 'hosts' && volume.hostPath !== volume.mountPath)
+      review.ignore(`${field}[${index}].mountPath`, "the component reads the node's files directly, so its flags must use the hostPath")
+    return volume
+  })
+}
+
+function sansOf({ value, field }: PatchField, review: Review): string[] {
+  const isSan = (san: unknown): boolean => typeof san === 'string' && (isIp(san) || isSubdomain(san) || isWildcardSubdomain(san))
+  return Array.isArray(value) && value.every(isSan) ? (value as string[]) : review.reject(field, 'must list DNS names and IP addresses')
+}
+
+/** Quorate's other files depend on these fields. */
+const reservedKubeletFields = new Set([
+  'address',
+  'port',
+  'healthzBindAddress',
+  'healthzPort',
+  'staticPodPath',
+  'clusterDomain',
+  'containerRuntimeEndpoint',
+  'cgroupRoot',
+  'cgroupDriver',
+  'cgroupsPerQOS',
+])
+
+/** `fields` are those of the KubeletConfiguration patches. */
+export async function kubeletSettings(fields: readonly PatchField[], review: Review): Promise<Pick<ClusterSettings, 'kubelet'>> {
+  const entries = fields.flatMap(({ path, value, field }) => {
+    const [fault] = reservedKubeletFields.has(path)
+      ? ['Quorate sets this field itself']
+      : readFields(kubeletFields, { [path]: value }).faults
+    if (fault !== undefined) return review.ignore(field, fault)
+    reviewKubeletField({ path, value, field }, review)
+    return [[path, value] as const]
+  })
+  if (entries.length === 0) return {}
+  const kubelet = Object.fromEntries(entries)
+  const { flags, definitions } = await checkArgs('kubelet', [])
+  for (const fault of withFlagValues(kubelet, flags, definitions).faults) review.reject('the KubeletConfiguration patches', fault)
+  return { kubelet }
+}
+
+/** A field without effect still goes into the kubelet's file, so that /configz shows it. */
+function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, review: Review): void {
+  const ignored = ignoredKubeletFields({ [path]: value })
+  for (const { setting, reason } of ignored) review.ignore(`${field}${setting.slice(path.length)}`, reason)
+  if (ignored.length > 0) return
+  if (needsContainers(path, review)) review.ignore(field, noRuntime)
+  else review.applied.add(field)
+}

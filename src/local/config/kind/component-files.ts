@@ -1,0 +1,34 @@
+/** Validates the configuration files that a kind configuration mounts for the control plane components. */
+import { existsSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { checkArgs, checkFlagFile } from '../../../component-base/components/check-args.js'
+import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
+import type { Review } from './review.js'
+
+/** A file that does not come from the node's `extraMounts` is left to the component, which fails to start without it. */
+export async function reviewComponentFiles(
+  { components = {} }: ClusterSettings,
+  { mounts = [] }: NodeSettings,
+  review: Review,
+): Promise<void> {
+  for (const [component, { args = [], volumes = [] }] of mounts.length > 0 ? Object.entries(components) : []) {
+    // Only the components of a lab run in containers.
+    const inPod = review.runtime === 'hosts' ? volumes.map(({ hostPath, mountPath }) => ({ source: hostPath, target: mountPath })) : []
+    const onMachine = (path: string): string | undefined => sourceOf(sourceOf(path, inPod) ?? path, mounts)
+    const { flags } = await checkArgs(component, args)
+    for (const { name, value } of args) {
+      const file = value.startsWith('/') ? onMachine(value) : undefined
+      if (file === undefined || !existsSync(file)) continue
+      const checked = await checkFlagFile(component, name, { flags, resolvePath: (path) => onMachine(path) ?? path })
+      for (const fault of checked?.faults ?? []) review.reject(`the files of ${component}`, fault)
+      for (const { setting, reason } of checked?.ignored ?? []) review.ignore(setting, reason)
+    }
+  }
+}
+
+function sourceOf(path: string, mounts: readonly { readonly source: string; readonly target: string }[]): string | undefined {
+  const [innermost] = mounts
+    .filter(({ target }) => !posix.relative(target, path).startsWith('..'))
+    .toSorted((a, b) => b.target.length - a.target.length)
+  return innermost && join(innermost.source, posix.relative(innermost.target, path))
+}

@@ -1,0 +1,47 @@
+/** Converts the `extraMounts` of a kind configuration. As with Docker, a missing hostPath becomes an empty directory. */
+import { existsSync, mkdirSync, realpathSync } from 'node:fs'
+import { basename, dirname, join, posix, resolve } from 'node:path'
+import { messageOf, QuorateError } from '../../../base/errors.js'
+import { ownDirectories } from '../../linux/container-host/boot-script.js'
+import type { Mount } from '../layout/settings.js'
+import type { KindMount } from './config-file.js'
+import type { Review } from './review.js'
+
+export function mountOf(
+  { hostPath, containerPath = '', readOnly = false, ...options }: KindMount,
+  field: string,
+  review: Review,
+): Mount | [] {
+  const target = posix.normalize(containerPath).replace(/\/$/, '')
+  if (!hostPath || !target.startsWith('/')) return review.reject(field, 'must have a hostPath, and an absolute containerPath other than /')
+  if (options.selinuxRelabel) review.ignore(`${field}.selinuxRelabel`, 'Quorate does not relabel files')
+  if (options.propagation && options.propagation !== 'None') review.ignore(`${field}.propagation`, 'mounts are always private')
+  if (review.runtime === 'process') review.ignore(field, 'pods of --runtime process see the files of this machine at their own paths')
+  const top = `/${target.split('/')[1]}`
+  if (review.runtime === 'cri' && existsSync(top) && !ownDirectories.includes(top) && !existsSync(target))
+    return review.ignore(field, `the node shares ${top} with this machine, so it cannot create ${target}. Use a path under /mnt`)
+  const source = realPathOf(resolve(hostPath))
+  if (!existsSync(source)) {
+    if (review.runtime === 'cri' || review.runtime === 'hosts') review.missingDirectories.add(source)
+    else review.ignore(`${field}.hostPath`, `${hostPath} does not exist, and is created only for nodes that run containers`)
+  }
+  return { source, target, readOnly }
+}
+
+/** Resolves the symbolic links in the part of a path that exists, so that the result stays the same once the rest is created. */
+function realPathOf(path: string): string {
+  if (existsSync(path)) return realpathSync(path)
+  return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path))
+}
+
+/** Creates the missing source of a mount. Throws QuorateError BadConfig if it cannot. */
+export function createMountSource(directory: string): void {
+  try {
+    mkdirSync(directory, { recursive: true })
+  } catch (error) {
+    throw new QuorateError('BadConfig', `cannot create ${directory} for extraMounts: ${messageOf(error)}`, {
+      cause: error,
+      remedy: 'Create the file or directory yourself, or change the hostPath.',
+    })
+  }
+}

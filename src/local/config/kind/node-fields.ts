@@ -1,0 +1,105 @@
+/** Converts one entry of `nodes` in a kind configuration. */
+import { isIp, isPort } from '../../../api/validation/names.js'
+import type { Taint } from '../../../api/types/core-v1.js'
+import { isRecord } from '../../../base/record.js'
+import { kubernetesVersion } from '../../../api/version.js'
+import { labelError, parseTaint } from '../layout/node-values.js'
+import type { NodeSettings, PortMapping } from '../layout/settings.js'
+import type { KindNode, KindPortMapping } from './config-file.js'
+import { acceptedArgs } from './flags.js'
+import { mountOf } from './mounts.js'
+import { argsOf, mergedFields, type PatchedArg, type PatchField } from './patches.js'
+import type { Review } from './review.js'
+
+export interface NodeEntry {
+  readonly node: KindNode
+  /** The entry's place in the file, such as nodes[0]. */
+  readonly field: string
+  /** The fields of the InitConfiguration or JoinConfiguration patches that apply to the node. */
+  readonly patches: readonly PatchField[]
+  /** Whether the node is a simulated worker, which has no kubelet and no files of its own. */
+  readonly isSimulated: boolean
+}
+
+const noKubelet = 'a simulated worker has no kubelet of its own. Use --runtime cri or --runtime hosts'
+
+export async function nodeSettings({ node, field, patches, isSimulated }: NodeEntry, review: Review): Promise<NodeSettings> {
+  if (node.image) review.ignore(`${field}.image`, `nodes have no image, and always run Kubernetes ${kubernetesVersion}`)
+  const argPatches: PatchField[] = []
+  let taints: Taint[] | undefined
+  for (const patch of mergedFields(patches)) {
+    if (patch.path === 'nodeRegistration.kubeletExtraArgs') argPatches.push(patch)
+    else if (patch.path === 'nodeRegistration.taints') taints = taintsOf(patch, review)
+    else review.ignore(patch.field, `only nodeRegistration.kubeletExtraArgs and nodeRegistration.taints of ${patch.kind} are supported`)
+  }
+  const args = argsOf(argPatches, review)
+  const named = (name: string): PatchedArg[] => args.filter((arg) => arg.name === name)
+  const flagged = named('register-with-taints').flatMap((arg) => itemsOf(arg).flatMap((text) => taintOf(text, arg.field, review)))
+  if (flagged.length > 0) taints = [...(taints ?? []), ...flagged]
+  const labels = labelsOf(node, field, named('node-labels'), review)
+  const others = args.filter(({ name }) => name !== 'node-labels' && name !== 'register-with-taints')
+  const mounts = (node.extraMounts ?? []).flatMap((mount, index) => {
+    const place = `${field}.extraMounts[${index}]`
+    return isSimulated
+      ? review.ignore(place, 'a simulated worker has no files. Use --runtime cri or --runtime hosts')
+      : mountOf(mount, place, review)
+  })
+  const ports = (node.extraPortMappings ?? []).flatMap((mapping, index) => portOf(mapping, `${field}.extraPortMappings[${index}]`, review))
+  const kubeletArgs = isSimulated ? [] : await acceptedArgs('kubelet', others, review)
+  return {
+    ...(Object.keys(labels).length > 0 ? { labels } : {}),
+    ...(taints ? { taints } : {}),
+    ...(isSimulated ? capacityOf(others, review) : {}),
+    ...(kubeletArgs.length > 0 ? { kubeletArgs } : {}),
+    ...(mounts.length > 0 ? { mounts } : {}),
+    ...(ports.length > 0 ? { ports } : {}),
+  }
+}
+
+function itemsOf({ value }: PatchedArg): string[] {
+  return value.split(',').flatMap((item) => item.trim() || [])
+}
+
+function labelsOf({ labels = {} }: KindNode, field: string, args: readonly PatchedArg[], review: Review): Record<string, string> {
+  const given = [
+    ...Object.entries(labels).map(([key, value]) => ({ key, value, field: `${field}.labels` })),
+    ...args.flatMap((arg) =>
+      itemsOf(arg).map((item) => ({ key: item.replace(/=.*/s, ''), value: item.replace(/^[^=]*=?/, ''), field: arg.field })),
+    ),
+  ]
+  return Object.fromEntries(
+    given.flatMap(({ key, value, field: place }) => {
+      const error = labelError(key, value)
+      return error === undefined ? [[key, value] as const] : review.reject(place, error)
+    }),
+  )
+}
+
+function taintsOf({ value, field }: PatchField, review: Review): Taint[] {
+  if (!Array.isArray(value) || !value.every(isRecord)) return review.reject(field, 'must list objects with a key and an effect')
+  return value.flatMap(({ key, value: text, effect }) => taintOf(`${key ?? ''}=${text ?? ''}:${effect}`, field, review))
+}
+
+function taintOf(text: string, field: string, review: Review): Taint | [] {
+  return parseTaint(text) ?? review.reject(field, `${JSON.stringify(text)} is not a taint such as dedicated=gpu:NoSchedule`)
+}
+
+function capacityOf(args: readonly PatchedArg[], review: Review): Pick<NodeSettings, 'capacity'> {
+  const pods = args
+    .flatMap(({ name, value, field }) => (name === 'max-pods' && /^\d+$/.test(value) ? value : review.ignore(field, noKubelet)))
+    .at(-1)
+  return pods === undefined ? {} : { capacity: { pods } }
+}
+
+function portOf(mapping: KindPortMapping, field: string, review: Review): PortMapping | [] {
+  // kind listens on every address by default. Quorate does so only on request.
+  const { containerPort = 0, hostPort = 0, listenAddress, protocol } = mapping
+  const address = listenAddress || '127.0.0.1'
+  if (!isPort(containerPort) || hostPort < -1 || hostPort > 65_535) return review.reject(field, 'ports must be between 1 and 65535')
+  if (!isIp(address)) return review.reject(`${field}.listenAddress`, 'must be an IP address')
+  if (review.runtime === 'sim') return review.ignore(field, 'simulated pods do not listen on ports. Use --runtime cri or --runtime hosts')
+  if (protocol && protocol.toUpperCase() !== 'TCP') return review.ignore(field, 'only TCP ports are forwarded')
+  return hostPort > 0
+    ? { address, hostPort, nodePort: containerPort }
+    : review.ignore(field, 'a random port is not supported. Specify a hostPort')
+}

@@ -1,0 +1,103 @@
+/** Splits the kubeadm patches of a kind configuration into fields, so that each field can be honored or reported on its own. */
+import { parseYamlDocuments } from '../../../api/codec/yaml/yaml-file.js'
+import type { JsonValue } from '../../../api/object.js'
+import { mergePatch } from '../../../api/patch/merge-patch.js'
+import { messageOf } from '../../../base/errors.js'
+import { isRecord } from '../../../base/record.js'
+import type { Arg } from '../layout/settings.js'
+import type { Patched } from './config-file.js'
+import type { Review } from './review.js'
+
+export interface PatchField {
+  /** The kind of the patched document, such as ClusterConfiguration. */
+  readonly kind: string
+  /** The path in that document, such as apiServer.extraArgs. */
+  readonly path: string
+  /** null removes the value of an earlier patch. */
+  readonly value: unknown
+  /** The place in the file, for messages. */
+  readonly field: string
+}
+
+export interface PatchedArg extends Arg {
+  readonly field: string
+}
+
+/** The fields of these objects are taken one by one. */
+const sections = new Set(['apiServer', 'controllerManager', 'scheduler', 'nodeRegistration'])
+
+const accumulated = /\.(?:extraArgs|kubeletExtraArgs|certSANs)$/
+
+/** `prefix` is the path of the object that has the patches, with a dot at its end, or empty for the cluster. */
+export function patchFields(
+  { kubeadmConfigPatches = [], kubeadmConfigPatchesJSON6902 = [] }: Patched,
+  prefix: string,
+  review: Review,
+): PatchField[] {
+  if (kubeadmConfigPatchesJSON6902.length > 0)
+    review.ignore(`${prefix}kubeadmConfigPatchesJSON6902`, 'JSON patches are not supported. Write the change in kubeadmConfigPatches')
+  return kubeadmConfigPatches.flatMap((text, index) => {
+    const place = `${prefix}kubeadmConfigPatches[${index}]`
+    return parsePatch(text, place, review).flatMap((document) => fieldsOf(document, place, review))
+  })
+}
+
+/** As in kind, a patch can hold several documents. */
+function parsePatch(text: string, place: string, review: Review): Readonly<Record<string, unknown>>[] {
+  try {
+    const documents = parseYamlDocuments(text, place, {
+      isVerbatim: ({ path }) => path.some((key) => key === 'extraArgs' || key === 'kubeletExtraArgs'),
+    })
+    return documents.flatMap((document: unknown) => (isRecord(document) ? [document] : review.reject(place, 'must be a YAML object')))
+  } catch (error) {
+    review.errors.push(messageOf(error))
+    return []
+  }
+}
+
+function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, review: Review): PatchField[] {
+  // Older files name the patched document in `metadata`.
+  const { kind, apiVersion: _, metadata: __, ...fields } = document
+  if (typeof kind !== 'string') return review.reject(place, 'must have a kind, such as ClusterConfiguration')
+  return Object.entries(fields)
+    .flatMap(([key, value]): [string, unknown][] =>
+      sections.has(key) && isRecord(value) ? Object.entries(value).map(([name, member]) => [`${key}.${name}`, member]) : [[key, value]],
+    )
+    .map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
+}
+
+/**
+ * Applies the fields of one kind of document in order, as JSON merge patches: maps are merged, null removes a value, and a list replaces
+ * the earlier one. kind has other rules for flags and certSANs, so every patch of those stays in the result.
+ */
+export function mergedFields(fields: readonly PatchField[]): PatchField[] {
+  return fields.reduce<PatchField[]>((earlier, next) => {
+    const { path, value } = next
+    if (accumulated.test(path)) return value === null ? earlier : [...earlier, next]
+    const others = earlier.filter((each) => each.path !== path && !each.path.startsWith(`${path}.`))
+    if (value === null) return others
+    const before = earlier.find((each) => each.path === path)?.value
+    return [...others, { ...next, value: mergePatch(before as JsonValue | undefined, value as JsonValue) }]
+  }, [])
+}
+
+/** Reads the flags of several patches. As in kind, a flag replaces an earlier patch's flag of the same name, or removes it if it has no value. */
+export function argsOf(fields: readonly PatchField[], review: Review): PatchedArg[] {
+  return fields.reduce<PatchedArg[]>((earlier, { value, field }) => {
+    const pairs = pairsOf(value)
+    if (!pairs) return [...earlier, ...review.reject(field, 'must map flag names to strings, or list objects with a name and a value')]
+    return [
+      ...earlier.filter((arg) => !pairs.some(([name]) => name === arg.name)),
+      ...pairs.flatMap(([name, text]) => (typeof text === 'string' ? { name, value: text, field: `${field}.${name}` } : [])),
+    ]
+  }, [])
+}
+
+/** Flags are a map in kubeadm's v1beta3 and a list in v1beta4. Returns undefined for anything else. */
+function pairsOf(value: unknown): [name: string, text: unknown][] | undefined {
+  const entries = Array.isArray(value) ? value.map((item: unknown) => (isRecord(item) ? [item.name, item.value] : [])) : undefined
+  const pairs = entries ?? (isRecord(value) ? Object.entries(value) : [[]])
+  return pairs.every(([name, text]) => typeof name === 'string' && typeof (text ?? '') === 'string')
+    ? (pairs as [string, unknown][])
+    : undefined
+}

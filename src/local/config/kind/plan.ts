@@ -1,0 +1,108 @@
+/** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
+import { checkArgs } from '../../../component-base/components/check-args.js'
+import { kubeletArgsOf, type Layout } from '../layout/settings.js'
+import { controlPlanesMax } from '../quorum.js'
+import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
+import { reviewComponentFiles } from './component-files.js'
+import { invalidConfig, type KindConfig } from './config-file.js'
+import { networkingOf } from './networking.js'
+import { nodeSettings } from './node-fields.js'
+import { mergedFields, type PatchField, patchFields } from './patches.js'
+import { type PlacedNode, withRealNode } from './real-node.js'
+import { type IgnoredField, Review } from './review.js'
+
+export interface KindPlan {
+  readonly controlPlanes: number
+  readonly workers: number
+  readonly apiPort: number | undefined
+  readonly layout: Layout
+  readonly ignored: readonly IgnoredField[]
+  /** The places in the file of the component settings that have an effect. */
+  readonly applied: readonly string[]
+  /** The sources of mounts that must be created before the nodes start. */
+  readonly missingDirectories: readonly string[]
+}
+
+interface Nodes {
+  readonly controlPlanes: PlacedNode[]
+  readonly workers: PlacedNode[]
+  /** The patches that apply to the whole cluster. kubeadm takes them from the node that runs `init`. */
+  readonly clusterPatches: PatchField[]
+}
+
+const clusterKinds = ['ClusterConfiguration', 'KubeletConfiguration']
+const nodeKinds = ['InitConfiguration', 'JoinConfiguration']
+
+/** Throws QuorateError BadConfig with all errors of the file. */
+export async function planKindCluster(config: KindConfig, runtime: Review['runtime'], source: string): Promise<KindPlan> {
+  const review = new Review(runtime)
+  for (const field of ['containerdConfigPatches', 'containerdConfigPatchesJSON6902'] as const)
+    if (config[field]?.length) review.ignore(field, 'containerd cannot be patched. For a registry, use --registry or --registry-mirror')
+  const { controlPlanes, workers, clusterPatches } = await readNodes(config, review)
+  const ofKind = (kind: string): PatchField[] => mergedFields(clusterPatches.filter((patch) => patch.kind === kind))
+  const hasRealNode = runtime === 'cri' || runtime === 'process'
+  const nodeCount = controlPlanes.length + (hasRealNode ? 1 : workers.length)
+  const { apiPort, ...subnets } = networkingOf(config.networking ?? {}, nodeCount, review)
+  const settings = {
+    ...subnets,
+    ...(await controlPlaneSettings(config, ofKind('ClusterConfiguration'), review)),
+    ...(await kubeletSettings(ofKind('KubeletConfiguration'), review)),
+  }
+  if (runtime === 'sim' && workers.length > 0)
+    for (const { field } of ofKind('KubeletConfiguration'))
+      if (review.applied.has(field)) review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
+  await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
+  const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)
+  if (review.errors.length > 0) throw invalidConfig(source, [...new Set(review.errors)])
+  return {
+    controlPlanes: controlPlanes.length,
+    workers: hasRealNode ? 0 : workers.length,
+    apiPort,
+    layout: { settings, ...nodes },
+    ignored: review.ignored,
+    applied: [...review.applied],
+    missingDirectories: [...review.missingDirectories],
+  }
+}
+
+/** As in kind, the only node of a cluster has no control plane taint. */
+function asListed(controlPlanes: readonly PlacedNode[], workers: readonly PlacedNode[]): Omit<Layout, 'settings'> {
+  const isAlone = controlPlanes.length + workers.length === 1
+  return {
+    controlPlanes: controlPlanes.map(({ settings }) => (isAlone ? { taints: [], ...settings } : settings)),
+    workers: workers.map(({ settings }) => settings),
+  }
+}
+
+async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
+  const shared = knownPatches(patchFields(config, '', review), review)
+  const nodes: Nodes = { controlPlanes: [], workers: [], clusterPatches: shared.filter(({ kind }) => clusterKinds.includes(kind)) }
+  for (const [index, node] of (config.nodes?.length ? config.nodes : [{}]).entries()) {
+    const field = `nodes[${index}]`
+    const role = node.role || 'control-plane'
+    if (role !== 'control-plane' && role !== 'worker') review.reject(`${field}.role`, 'must be control-plane or worker')
+    const isFirst = role === 'control-plane' && nodes.controlPlanes.length === 0
+    const ownKind = isFirst ? 'InitConfiguration' : 'JoinConfiguration'
+    const own = knownPatches(patchFields(node, `${field}.`, review), review)
+    for (const patch of own.filter(({ kind }) => kind !== ownKind)) {
+      if (isFirst && clusterKinds.includes(patch.kind)) nodes.clusterPatches.push(patch)
+      else review.ignore(patch.field, `kubeadm does not read a ${patch.kind} on this node, which runs ${isFirst ? 'init' : 'join'}`)
+    }
+    const patches = [...shared, ...own].filter(({ kind }) => kind === ownKind)
+    const isSimulated = role === 'worker' && review.runtime === 'sim'
+    const settings = await nodeSettings({ node, field, patches, isSimulated }, review)
+    if (!isSimulated && settings.labels)
+      for (const fault of (await checkArgs('kubelet', kubeletArgsOf({ labels: settings.labels }))).faults)
+        review.reject(`${field}.labels`, fault)
+    nodes[role === 'worker' ? 'workers' : 'controlPlanes'].push({ field, settings })
+  }
+  if (nodes.controlPlanes.length === 0 || nodes.controlPlanes.length > controlPlanesMax)
+    review.reject('nodes', `must have between 1 and ${controlPlanesMax} nodes with the role control-plane`)
+  return nodes
+}
+
+function knownPatches(patches: readonly PatchField[], review: Review): PatchField[] {
+  return patches.flatMap((patch) =>
+    [...clusterKinds, ...nodeKinds].includes(patch.kind) ? patch : review.ignore(patch.field, `a ${patch.kind} cannot be patched`),
+  )
+}

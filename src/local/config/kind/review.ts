@@ -1,0 +1,35 @@
+import type { RuntimeKind } from '../../home/cluster-state.js'
+
+/** A field of a kind configuration that has no effect on the cluster. */
+export interface IgnoredField {
+  /** The path in the file, such as nodes[0].image. */
+  readonly field: string
+  readonly reason: string
+}
+
+/** Collects the errors and the ignored fields of a kind configuration, so that all of them are reported together. */
+export class Review {
+  readonly runtime: RuntimeKind | 'hosts'
+  readonly errors: string[] = []
+  readonly ignored: IgnoredField[] = []
+  /** The flags, feature gates, APIs and kubelet fields that a component acts on. */
+  readonly applied = new Set<string>()
+  /** The sources of mounts that must be created before the nodes start. */
+  readonly missingDirectories = new Set<string>()
+
+  constructor(runtime: RuntimeKind | 'hosts') {
+    this.runtime = runtime
+  }
+
+  /** Returns an empty list, so that a `flatMap` can drop the field. */
+  reject(field: string, reason: string): [] {
+    this.errors.push(`${field}: ${reason}`)
+    return []
+  }
+
+  /** Returns an empty list, so that a `flatMap` can drop the field. */
+  ignore(field: string, reason: string): [] {
+    if (!this.ignored.some((each) => each.field === field && each.reason === reason)) this.ignored.push({ field, reason })
+    return []
+  }
+}

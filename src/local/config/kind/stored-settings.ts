@@ -1,0 +1,20 @@
+/** Finds the settings without effect that an existing cluster got from its kind configuration, for an `up` without the file. */
+import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
+import { checkArgs } from '../../../component-base/components/check-args.js'
+import type { IgnoredSetting } from '../../../component-base/ignored/ignored-settings.js'
+import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
+import type { IgnoredField } from './review.js'
+
+export async function ignoredStoredSettings(
+  { components = {}, kubelet = {} }: ClusterSettings,
+  nodes: readonly { readonly name: string; readonly settings?: NodeSettings }[],
+): Promise<IgnoredField[]> {
+  const of = (owner: string, ignored: readonly IgnoredSetting[]): IgnoredField[] =>
+    ignored.map(({ setting, reason }) => ({ field: `${setting} of ${owner}`, reason }))
+  const fields = of('the KubeletConfiguration', ignoredKubeletFields(kubelet))
+  for (const [component, { args = [] }] of Object.entries(components))
+    fields.push(...of(component, (await checkArgs(component, args)).ignored))
+  for (const { name, settings } of nodes)
+    if (settings?.kubeletArgs) fields.push(...of(`the kubelet on ${name}`, (await checkArgs('kubelet', settings.kubeletArgs)).ignored))
+  return fields
+}

@@ -1,0 +1,37 @@
+/** The additional flags and volumes of a local cluster's control plane components. */
+import { type ControlPlaneComponentName, controlPlaneComponents } from '../../../manifests/control-plane.js'
+import type { ComponentExtras } from '../../../manifests/static-pod.js'
+import { firstBlock, blockSize } from '../../home/port-allotment.js'
+import type { Arg, ClusterSettings } from './settings.js'
+
+export type ComponentArgs = Partial<Record<ControlPlaneComponentName, readonly Arg[]>>
+
+/**
+ * Returns the range of the LoadBalancer addresses. With containers, it is a part of Linux's loopback network that no other cluster has,
+ * so that every Service can use its own ports. Local processes share 127.0.0.1, the only loopback address of macOS.
+ */
+export function loadBalancerCidr(runtime: 'sim' | 'process' | 'cri' | 'hosts', portBlock: number): string {
+  if (runtime === 'sim') return '172.19.0.0/16'
+  return runtime === 'process' ? '127.0.0.1/32' : `127.${100 + (portBlock - firstBlock) / blockSize}.0.0/16`
+}
+
+/** Returns the flags that give a cluster resource metrics and LoadBalancer addresses. */
+export function addOnArgs(loadBalancers: string): Required<Omit<ComponentArgs, 'kube-scheduler'>> {
+  return {
+    'kube-apiserver': [{ name: 'enable-resource-metrics', value: 'true' }],
+    'kube-controller-manager': [{ name: 'load-balancer-cidr', value: loadBalancers }],
+  }
+}
+
+/** Combines Quorate's flags with the user's, which replace those of the same name. */
+export function componentExtras(
+  own: ComponentArgs,
+  { components = {} }: ClusterSettings = {},
+): Record<ControlPlaneComponentName, ComponentExtras> {
+  const entries = controlPlaneComponents.map((component) => {
+    const { args = [], ...others } = components[component] ?? {}
+    const kept = (own[component] ?? []).filter(({ name }) => !args.some((given) => given.name === name))
+    return [component, { ...others, args: [...kept, ...args] }]
+  })
+  return Object.fromEntries(entries) as Record<ControlPlaneComponentName, ComponentExtras>
+}

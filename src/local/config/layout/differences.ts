@@ -1,0 +1,51 @@
+/** Compares the settings that `up` is given with those of an existing cluster, because a flag must never be ignored. */
+import { isDeepStrictEqual } from 'node:util'
+import type { ClusterSettings, Layout, NodeSettings, WithSettings } from './settings.js'
+import { zoneLabel } from '../../../api/well-known.js'
+
+interface StoredNode extends WithSettings<NodeSettings> {
+  readonly name: string
+}
+
+export interface StoredLayout extends WithSettings<ClusterSettings> {
+  readonly controlPlanes: readonly StoredNode[]
+  readonly workers: readonly StoredNode[]
+  readonly realNode?: StoredNode
+}
+
+/** The settings that are not listed here come from --config. */
+const flags: Partial<Record<keyof ClusterSettings, string>> = {
+  zones: '--zones',
+  permissive: '--permissive',
+  faults: '--faults',
+  noPodNetwork: '--no-pod-network',
+  registry: '--registry',
+  mirrors: '--registry-mirror',
+}
+
+/** Returns a phrase for each given setting that the cluster does not have. */
+export function layoutDifferences(given: Layout = {}, stored: StoredLayout): string[] {
+  const keys = Object.keys(given.settings ?? {}) as (keyof ClusterSettings)[]
+  const ofCluster = keys
+    .filter((key) => given.settings?.[key] !== undefined && !isSame(given.settings[key], stored.settings?.[key]))
+    .map((key) => `${flags[key] ?? '--config'} does not match the cluster`)
+  const pairs = [
+    ...(given.controlPlanes ?? []).map((settings, index) => ({ settings, node: stored.controlPlanes[index] })),
+    ...(given.workers ?? []).map((settings, index) => ({ settings, node: stored.workers[index] })),
+    ...(given.realNode ? [{ settings: given.realNode, node: stored.realNode }] : []),
+  ]
+  const changed = pairs.find(
+    ({ settings, node }) => node && !isSame(withoutSpreadZone(node.settings, settings), withoutSpreadZone(settings)),
+  )
+  return [...new Set([...ofCluster, ...(changed ? [`--config does not match node ${changed.node?.name}`] : [])])]
+}
+
+/** A node has a zone label that was not given if `--zones` put it into a zone. */
+function withoutSpreadZone(settings: NodeSettings = {}, given: NodeSettings = settings): NodeSettings {
+  return { ...settings, labels: { ...settings.labels, ...(given.labels?.[zoneLabel] === undefined ? { [zoneLabel]: '' } : {}) } }
+}
+
+/** Compares as JSON, in which the stored settings have no undefined fields. */
+function isSame(one: unknown, other: unknown): boolean {
+  return isDeepStrictEqual(JSON.parse(JSON.stringify(one ?? null)), JSON.parse(JSON.stringify(other ?? null)))
+}

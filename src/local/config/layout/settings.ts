@@ -1,0 +1,98 @@
+/** The optional settings of a local cluster and of its nodes. They are stored in cluster.json, for every runtime. */
+import type { Taint } from '../../../api/types/core-v1.js'
+import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
+import type { ComponentExtras } from '../../../manifests/static-pod.js'
+
+export interface ClusterSettings {
+  readonly podSubnet?: string
+  readonly serviceSubnet?: string
+  /** Whether the user installs the pod network, which only a lab allows. */
+  readonly noPodNetwork?: true
+  /** The zones over which new nodes are spread. */
+  readonly zones?: readonly string[]
+  /** Whether simulated pods never block the installation of a chart. */
+  readonly permissive?: true
+  /** Whether the API servers serve the FaultRule resource. */
+  readonly faults?: true
+  /** HOST:PORT of a registry that this machine reaches over plain HTTP. */
+  readonly registry?: string
+  readonly mirrors?: readonly RegistryMirror[]
+  readonly components?: Partial<Record<ControlPlaneComponentName, ComponentExtras>>
+  /** Additional names and addresses in the API servers' certificates. */
+  readonly certSans?: readonly string[]
+  /** Additional fields of every kubelet's KubeletConfiguration. */
+  readonly kubelet?: Readonly<Record<string, unknown>>
+}
+
+export interface RegistryMirror {
+  /** The registry that images name, such as docker.io. */
+  readonly registry: string
+  readonly url: string
+}
+
+export interface NodeSettings {
+  readonly labels?: Readonly<Record<string, string>>
+  /** All taints of the node. If absent, a control plane node has `controlPlaneTaint`. */
+  readonly taints?: readonly Taint[]
+  /** Only a simulated worker has one. */
+  readonly capacity?: Readonly<Record<string, string>>
+  readonly kubeletArgs?: readonly Arg[]
+  readonly mounts?: readonly Mount[]
+  readonly ports?: readonly PortMapping[]
+}
+
+/** A flag without its dashes, as in kubeadm's configuration. */
+export interface Arg {
+  readonly name: string
+  readonly value: string
+}
+
+export interface Mount {
+  /** An absolute path on this machine, without symbolic links. */
+  readonly source: string
+  readonly target: string
+  readonly readOnly: boolean
+}
+
+/** Forwards a TCP port of this machine to a port of a node. */
+export interface PortMapping {
+  readonly address: string
+  readonly hostPort: number
+  readonly nodePort: number
+}
+
+/** The settings that `up` is given. A list of nodes may be shorter than the number of nodes. */
+export interface Layout {
+  readonly settings?: ClusterSettings | undefined
+  readonly controlPlanes?: readonly NodeSettings[]
+  readonly workers?: readonly NodeSettings[]
+  /** The node of `--runtime cri` or `--runtime process`. */
+  readonly realNode?: NodeSettings
+}
+
+export interface WithSettings<Settings> {
+  readonly settings?: Settings
+}
+
+export const controlPlaneTaint: Taint = { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }
+
+/** Returns the field to spread into a node or a state. It leaves out empty settings, so that a plain cluster.json has none. */
+export function settingsField<Settings extends object>(settings: Settings | undefined): WithSettings<Settings> {
+  const entries = Object.entries(settings ?? {}).filter(([, value]) => value !== undefined)
+  return entries.length > 0 ? { settings: Object.fromEntries(entries) as Settings } : {}
+}
+
+/** Returns the kubelet flags that give a node its labels and additional flags. */
+export function kubeletArgsOf({ labels = {}, kubeletArgs = [] }: NodeSettings = {}): Arg[] {
+  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`)
+  return [...(pairs.length > 0 ? [{ name: 'node-labels', value: pairs.join(',') }] : []), ...kubeletArgs]
+}
+
+/** Like `kubeletArgsOf`, but returns a command line that also registers the taints. */
+export function kubeletFlagsOf(settings: NodeSettings | undefined, defaultTaints: readonly Taint[] = []): string[] {
+  const taints = (settings?.taints ?? defaultTaints).map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`)
+  return [
+    ...(taints.length > 0 ? [`--register-with-taints=${taints.join(',')}`] : []),
+    ...kubeletArgsOf(settings).map(({ name, value }) => `--${name}=${value}`),
+  ]
+}

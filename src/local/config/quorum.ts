@@ -1,0 +1,34 @@
+/** How many control planes make sense, and why. */
+import { QuorateError } from '../../base/errors.js'
+import { quorumOf, toleratedLosses } from '../../base/quorum.js'
+
+export const controlPlanesMax = 9
+
+/** Throws QuorateError for a number of control planes that makes no sense, with the reason in numbers. */
+export function checkControlPlanes(count: number): void {
+  if (!Number.isInteger(count) || count < 1)
+    throw new QuorateError('BadUsage', `--control-planes ${count} is too low: a cluster needs at least one control plane node`, {
+      remedy: 'Specify 1, 3 or 5.',
+    })
+  if (count > controlPlanesMax)
+    throw new QuorateError(
+      'BadUsage',
+      `--control-planes ${count} is too high: a local cluster can have at most ${controlPlanesMax} control plane nodes`,
+      {
+        remedy: 'Specify 3 or 5, as most clusters do. With more etcd members, each write waits for a larger quorum.',
+      },
+    )
+  if (count % 2 === 1) return
+  const fewer = count - 1
+  throw new QuorateError(
+    'BadUsage',
+    `--control-planes must be an odd number: ${count} nodes (quorum ${quorumOf(count)}) tolerate ${toleratedFailures(count)}, ` +
+      `the same as ${fewer} (quorum ${quorumOf(fewer)})`,
+    { remedy: `Specify ${fewer} to use fewer resources, or ${count + 1} to tolerate ${toleratedFailures(count + 1)}.` },
+  )
+}
+
+function toleratedFailures(nodes: number): string {
+  const count = toleratedLosses(nodes)
+  return count === 1 ? '1 failure' : `${count || 'no'} failures`
+}

@@ -1,0 +1,134 @@
+/**
+ * Hides the differences between Linux, macOS and Windows from the code that manages local clusters. That code uses the `Platform`
+ * interface, so a test can simulate any operating system by passing a fake `Machine` to `platformOf`.
+ */
+import { createHash } from 'node:crypto'
+import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs'
+import { homedir, tmpdir, userInfo } from 'node:os'
+import { posix, win32 } from 'node:path'
+import { newMark, type ProcessMark } from '../../base/node/process-marks.js'
+import { pipePath } from '../../base/local-socket.js'
+import { type ProcessMachine, processStart, thisMachine } from '../../base/node/process-start.js'
+
+/** The operations on processes, sockets and paths that depend on the operating system. */
+export interface Platform {
+  readonly os: NodeJS.Platform
+  /** Returns a value that distinguishes a process from a later one with the same PID, or undefined if no process has this PID. */
+  startOf(pid: number): string | undefined
+  /** Returns the file that a new process must hold open for `startOf` to identify it. Only Windows needs one. */
+  newMark(): ProcessMark | undefined
+  /** Kills a process immediately, as SIGKILL does. Returns whether the signal was sent. */
+  kill(pid: number): boolean
+  /** Requests a graceful shutdown with SIGTERM. Returns whether the signal was sent, which is never the case on Windows. */
+  terminate(pid: number): boolean
+  /** Suspends a process with SIGSTOP, which Windows does not have. Returns whether the signal was sent. */
+  suspend(pid: number): boolean
+  /** Continues a suspended process with SIGCONT. Returns whether the signal was sent. */
+  resume(pid: number): boolean
+  /** Returns the address for a local socket at `path`: the path itself, a shorter path if it is too long, or a named pipe on Windows. */
+  socketAddress(path: string): string
+  /** Returns the path of an executable on the PATH, or undefined if there is none. */
+  findProgram(name: string): string | undefined
+  /** A sentence that explains how to install etcd on this operating system. */
+  readonly etcdAdvice: string
+  /** Returns the user's home directory. */
+  home(): string
+  /** The character that separates the paths in $KUBECONFIG. */
+  readonly listSeparator: string
+}
+
+/** The system calls and environment that a `Platform` is built on. Tests replace them with fakes. */
+export interface Machine extends ProcessMachine {
+  readonly env: Readonly<Record<string, string | undefined>>
+  home(): string
+  temporaryDirectory(): string
+  userName(): string
+  isExecutable(path: string): boolean
+  /** Creates a directory that only the current user can access. */
+  makePrivate(path: string): void
+}
+
+/** sockaddr_un holds 104 bytes on macOS and 108 on Linux, its end mark included. */
+const socketPathMax = 100
+
+/** Returns the `Platform` for the operating system of `machine`. */
+export function platformOf(machine: Machine): Platform {
+  const { os } = machine
+  const windows = os === 'win32'
+  const send = (pid: number, signal: NodeJS.Signals) => {
+    try {
+      machine.signal(pid, signal)
+      return true
+    } catch {
+      return false
+    }
+  }
+  return {
+    os,
+    startOf: (pid) => processStart(pid, machine),
+    newMark: () => (windows ? newMark() : undefined),
+    kill: (pid) => send(pid, 'SIGKILL'),
+    // On Windows every signal of Node ends the process at once; the run record is what asks it there.
+    terminate: (pid) => !windows && send(pid, 'SIGTERM'),
+    suspend: (pid) => send(pid, 'SIGSTOP'),
+    resume: (pid) => send(pid, 'SIGCONT'),
+    socketAddress: (path) => (windows ? pipePath(`quorate-${digest(path)}`) : shortSocket(machine, path)),
+    findProgram: (name) => findProgram(machine, name),
+    etcdAdvice: etcdAdvice(os),
+    home: () => machine.home(),
+    listSeparator: windows ? ';' : ':',
+  }
+}
+
+function shortSocket(machine: Machine, path: string): string {
+  if (Buffer.byteLength(path) <= socketPathMax) return path
+  const dir = posix.join(machine.temporaryDirectory(), `quorate-${machine.userName()}`)
+  machine.makePrivate(dir)
+  return posix.join(dir, `${digest(path)}.sock`)
+}
+
+function findProgram(machine: Machine, name: string): string | undefined {
+  const windows = machine.os === 'win32'
+  const { join } = windows ? win32 : posix
+  const path = machine.env.PATH ?? machine.env.Path ?? ''
+  for (const dir of path.split(windows ? ';' : ':')) {
+    if (dir === '') continue
+    const file = join(dir, windows ? `${name}.exe` : name)
+    if (machine.isExecutable(file)) return file
+  }
+  return undefined
+}
+
+function etcdAdvice(os: NodeJS.Platform): string {
+  const release = 'https://github.com/etcd-io/etcd/releases'
+  if (os === 'darwin') return `Install etcd with \`brew install etcd\`, or download it from ${release} and add it to your PATH.`
+  if (os === 'win32') return `Download etcd.exe from ${release} and add it to your PATH.`
+  return `Install etcd (on Debian or Ubuntu, run \`apt-get install etcd-server\`), or download it from ${release} and add it to your PATH.`
+}
+
+function digest(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 16)
+}
+
+/** Returns the `Platform` of the host that this process runs on. */
+export function thisPlatform(): Platform {
+  return platformOf({
+    ...thisMachine,
+    env: process.env,
+    home: homedir,
+    temporaryDirectory: tmpdir,
+    userName: () => String(process.getuid?.() ?? userInfo().username),
+    isExecutable(path) {
+      try {
+        accessSync(path, constants.X_OK)
+        return true
+      } catch {
+        return false
+      }
+    },
+    makePrivate(path) {
+      mkdirSync(path, { recursive: true, mode: 0o700 })
+      chmodSync(path, 0o700)
+    },
+  })
+}

@@ -1,0 +1,132 @@
+/**
+ * Ports. A cluster has a block of 100 consecutive ports below the range from which systems take the ports of
+ * outgoing connections and of NodePort Services, so that they are still free when the cluster starts again.
+ */
+import { connect, createServer } from 'node:net'
+import { QuorateError } from '../../base/errors.js'
+import type { ControlPlanePorts, EtcdMember } from './cluster-state.js'
+
+export const blockSize = 100
+export const firstBlock = 20_000
+const blockCount = 99
+/** Places of a block: the load balancer, the fleet, the real node, the claim, external etcd members, then nine control planes of eight ports. */
+const fleetAt = 1
+const realNodeAt = 2
+const claimAt = 3
+const etcdAt = 4
+const controlPlanesAt = 20
+const portsPerControlPlane = 8
+
+/** The right to start listening on the ports of a block. */
+export interface BlockClaim {
+  readonly block: number
+  release(): Promise<void>
+}
+
+/**
+ * Claims a block by listening on one of its ports, or returns undefined if that port is in use. Unlike a lock file, this excludes every
+ * home and user on the machine, and it ends with the process.
+ */
+export function claimBlock(block: number): Promise<BlockClaim | undefined> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy()).unref()
+    const release = (): Promise<void> => new Promise((released) => server.close(() => released()))
+    server.on('error', () => resolve(undefined))
+    server.listen(block + claimAt, '127.0.0.1', () => resolve({ block, release }))
+  })
+}
+
+/** Claims a free block for the cluster in a directory. Clusters of the same name in different homes start their search at different blocks. */
+export function claimFreeBlock(clusterDir: string, taken: readonly number[]): Promise<BlockClaim> {
+  return allotBlock({ seed: seedOf(clusterDir), taken, claim: claimBlock, isFree: isPortFree })
+}
+
+export interface BlockSearch {
+  /** Where the search begins: any number, the same for the same cluster. */
+  readonly seed: number
+  /** Blocks of clusters that are there, running or not. */
+  readonly taken: readonly number[]
+  claim(block: number): Promise<BlockClaim | undefined>
+  isFree(port: number): Promise<boolean>
+}
+
+/** Claims the first block none of whose ports is another cluster's or in use. */
+export async function allotBlock({ seed, taken, claim, isFree }: BlockSearch): Promise<BlockClaim> {
+  const used = new Set(taken)
+  for (let step = 0; step < blockCount; step++) {
+    const block = firstBlock + ((seed + step) % blockCount) * blockSize
+    const claimed = used.has(block) ? undefined : await claim(block)
+    if (!claimed) continue
+    // A probe holds its port for a moment. Stopping at the first busy one keeps it off the ports of a running cluster's stopped nodes.
+    let at = 0
+    while (at < blockSize && (at === claimAt || (await isFree(block + at)))) at++
+    if (at === blockSize) return claimed
+    await claimed.release()
+  }
+  throw new QuorateError(
+    'PortsExhausted',
+    `cannot find ${blockSize} consecutive free ports between ${firstBlock} and ${firstBlock + blockCount * blockSize}`,
+    {
+      remedy: 'Run `quorate list` to find clusters that you do not need, and delete them with `quorate delete NAME`.',
+    },
+  )
+}
+
+export function controlPlanePorts(block: number, index: number): ControlPlanePorts {
+  const first = block + controlPlanesAt + index * portsPerControlPlane
+  return {
+    apiServer: first,
+    kubelet: first + 1,
+    kubeletHealthz: first + 2,
+    controllerManager: first + 3,
+    scheduler: first + 4,
+    etcdClient: first + 5,
+    etcdPeer: first + 6,
+    etcdMetrics: first + 7,
+  }
+}
+
+export function loadBalancerPort(block: number): number {
+  return block
+}
+
+export function fleetPort(block: number): number {
+  return block + fleetAt
+}
+
+export function realNodePort(block: number): number {
+  return block + realNodeAt
+}
+
+export function etcdMemberPorts(block: number, index: number): Omit<EtcdMember, 'name'> {
+  const first = block + etcdAt + index * 3
+  return { clientPort: first, peerPort: first + 1, metricsPort: first + 2 }
+}
+
+/** Whether a program may listen there now. */
+export function isPortFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer()
+    server.once('error', () => resolve(false))
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
+  })
+}
+
+/** Whether a program listens there now. */
+export function isListening(portOrSocket: number | string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = typeof portOrSocket === 'number' ? connect(portOrSocket, '127.0.0.1') : connect(portOrSocket)
+    socket.once('connect', () => {
+      socket.destroy()
+      resolve(true)
+    })
+    socket.once('error', () => resolve(false))
+  })
+}
+
+/** A number from a name, for `seed`. */
+function seedOf(name: string): number {
+  let seed = 0
+  for (const char of name) seed = (seed * 31 + (char.codePointAt(0) ?? 0)) % 1_000_003
+  return seed
+}

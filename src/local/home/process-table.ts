@@ -1,0 +1,141 @@
+/**
+ * The processes of a cluster: started detached, each with a record in run/ that names it beyond doubt (process id and start), so that
+ * every later command finds what runs, and nothing runs that no command finds.
+ */
+import { spawn } from 'node:child_process'
+import { fstatSync } from 'node:fs'
+import type { Clock } from '../../base/clock.js'
+import { QuorateError } from '../../base/errors.js'
+import { parseRunRecord, type RunRecord, recordVariable } from './run-record.js'
+import { makeDirectory, readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
+import { closeProcessLog, logFileVariable, openProcessLog } from '../../base/node/process-log.js'
+import { exitCause, problemLines, readLogEnd } from '../logs/log-excerpt.js'
+import type { ClusterPaths } from './paths.js'
+import { PausedProcesses } from './paused-processes.js'
+import type { Platform } from './platform.js'
+
+export interface ProcessSpec {
+  readonly name: string
+  readonly command: string
+  readonly args: readonly string[]
+  readonly env?: Readonly<Record<string, string>>
+}
+
+/** A process that this command started. */
+export interface StartedProcess {
+  readonly name: string
+  readonly pid: number
+  /** Resolves with a phrase such as "exited with code 1" if the process exits while this command runs. */
+  readonly ended: Promise<string>
+  /** Returns the latest warnings and errors that the process has logged. */
+  problems(): string[]
+}
+
+export class ProcessTable {
+  readonly #paths: ClusterPaths
+  readonly #platform: Platform
+  readonly #clock: Clock
+  readonly #paused: PausedProcesses
+
+  constructor(paths: ClusterPaths, platform: Platform, clock: Clock) {
+    this.#paths = paths
+    this.#platform = platform
+    this.#clock = clock
+    this.#paused = new PausedProcesses(paths, platform)
+  }
+
+  /** The process of this name, when it runs. */
+  running(name: string): RunRecord | undefined {
+    const text = readIfPresent(this.#paths.record(name))
+    const record = text === undefined ? undefined : parseRunRecord(text)
+    return record && this.#platform.startOf(record.pid) === record.start ? record : undefined
+  }
+
+  /** Returns whether the process exists and is paused. */
+  isPaused(name: string): boolean {
+    const [first] = this.#paused.list(name)
+    return first !== undefined && first.pid === this.running(name)?.pid
+  }
+
+  /** Suspends a running process and its descendants. */
+  pause(name: string): void {
+    const record = this.running(name)
+    if (record) this.#paused.suspend(name, record.pid)
+  }
+
+  resume(name: string): void {
+    this.#paused.resume(name)
+  }
+
+  start({ name, command, args, env = {} }: ProcessSpec): StartedProcess {
+    makeDirectory(this.#paths.run)
+    const log = openProcessLog(this.#paths.log(name))
+    const logFrom = log === 'ignore' ? 0 : fstatSync(log).size
+    const logged = (): string => readLogEnd(this.#paths.log(name), logFrom)
+    const record = this.#paths.record(name)
+    const mark = this.#platform.newMark()
+    const child = spawn(command, args, {
+      detached: true,
+      windowsHide: true,
+      stdio: [mark?.descriptor ?? 'ignore', log, log],
+      env: { ...process.env, ...env, [recordVariable]: record, [logFileVariable]: this.#paths.log(name) },
+    })
+    mark?.giveTo(child.pid)
+    closeProcessLog(log)
+    const ended = new Promise<string>((resolve) => {
+      child.once('error', (error) => resolve(`could not be started: ${error.message}`))
+      child.once('exit', (code, signal) =>
+        resolve(withCause(signal ? `was terminated by ${signal}` : `exited with code ${code}`, logged())),
+      )
+    })
+    child.unref()
+    const { pid } = child
+    const start = pid === undefined ? undefined : this.#platform.startOf(pid)
+    if (pid === undefined || start === undefined)
+      throw new QuorateError('StartFailed', withCause(`process ${name} (${command}) exited immediately after it started`, logged()))
+    writeFileWhole(record, `${JSON.stringify({ pid, start } satisfies RunRecord)}\n`)
+    return { name, pid, ended, problems: () => problemLines(logged()) }
+  }
+
+  /** Ends a process in order, after `graceMs` without asking. Resolves once it is gone; false when it did not run. */
+  async stop(name: string, graceMs: number): Promise<boolean> {
+    const record = this.running(name)
+    // Where a process cannot be asked by a signal, the loss of its record asks it.
+    if (record && !this.#platform.terminate(record.pid)) remove(this.#paths.record(name))
+    this.#paused.resume(name)
+    if (record && !(await this.#gone(record, graceMs))) await this.#killed(record)
+    remove(this.#paths.record(name))
+    return record !== undefined
+  }
+
+  /** SIGKILL. Resolves once it is gone; false when it did not run. */
+  async kill(name: string): Promise<boolean> {
+    const record = this.running(name)
+    this.#paused.kill(name)
+    if (record) await this.#killed(record)
+    remove(this.#paths.record(name))
+    return record !== undefined
+  }
+
+  async #killed(record: RunRecord): Promise<void> {
+    this.#platform.kill(record.pid)
+    await this.#gone(record, killWaitMs)
+  }
+
+  async #gone({ pid, start }: RunRecord, withinMs: number): Promise<boolean> {
+    const deadline = this.#clock.monotonic() + withinMs
+    while (this.#platform.startOf(pid) === start) {
+      if (this.#clock.monotonic() >= deadline) return false
+      await this.#clock.sleep(pollMs)
+    }
+    return true
+  }
+}
+
+function withCause(outcome: string, log: string): string {
+  const cause = exitCause(log)
+  return cause ? `${outcome}: ${cause}` : outcome
+}
+
+const pollMs = 15
+const killWaitMs = 5_000

@@ -1,0 +1,56 @@
+/**
+ * The program of a container host: its containerd, its kubelet, and its ends of the relays. It runs in the host's namespaces, where paths and
+ * addresses are as on any real node.
+ */
+import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
+import { QuorateError } from '../../../base/errors.js'
+import { writeFileWhole } from '../../../base/node/files.js'
+import { running } from '../../../component-base/components/component.js'
+import { startKubeletComponent } from '../../../components/kubelet/main.js'
+import { serveControl } from '../../home/control.js'
+import { type ContainerHostConfig, meetingPlace, socketNames } from './config.js'
+import { startContainerd } from './containerd.js'
+import { relay } from './relay.js'
+import { serveTunnel } from './tunnel.js'
+
+const proxyPort = 3_128
+
+export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): RunningComponent {
+  const { name, address, kubeletPort, cniDir, cgroupRoot } = config
+  const place = (socket: string) => `${meetingPlace}/${socket}`
+  const component = running(async (fail) => {
+    const relays = await Promise.all([
+      ...config.apiServers.map(({ host, port }) => relay({ host, port }, { path: place(socketNames.api(port)) })),
+      relay({ host: '127.0.0.1', port: proxyPort }, { path: place(socketNames.proxy) }),
+      relay({ path: place(socketNames.kubelet) }, { host: address, port: kubeletPort }),
+      serveTunnel(place(socketNames.tunnel)),
+      ...config.registries.map(({ port, socket }) => relay({ host: '127.0.0.1', port }, { path: place(socket) })),
+    ])
+    for (const { path, content } of config.hostsFiles) writeFileWhole(path, content)
+    const containerd = await startContainerd({
+      ...deps,
+      cniDir,
+      socket: place(socketNames.containerd),
+      proxy: `http://127.0.0.1:${proxyPort}`,
+      cgroups: cgroupRoot !== undefined,
+      rootless: cgroupRoot === undefined,
+    })
+    const kubelet = startKubeletComponent(config.kubeletFlags, { ...deps, hostname: name, resolvePath: (path) => path })
+    kubelet.done.catch(fail)
+    const control = await serveControl(place(socketNames.control), ({ op }) => {
+      if (op === 'ready') return kubelet.ready
+      if (op !== 'stop') throw new QuorateError('BadRequest', `unknown operation ${op}`)
+      // The answer is that the connection ends: with this process the host is gone.
+      return component.stop()
+    })
+    return {
+      async stop(how) {
+        await kubelet.stop(how)
+        containerd.stop()
+        for (const each of relays) each.close()
+        await control.close()
+      },
+    }
+  })
+  return component
+}

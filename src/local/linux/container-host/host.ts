@@ -1,0 +1,151 @@
+/**
+ * The process that stands for a machine with real containers: a host made of namespaces of this machine (mounts, processes, network, host
+ * name, IPC; without root users too), so that nothing of the machine itself changes and everything is gone with the process, however it
+ * ends. What runs inside is guest.ts. The two sides reach each other by sockets in the node's directory; a way out for pods is slirp4netns,
+ * where there is one.
+ */
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { ownLibraries } from '../../../base/node/shared-libraries.js'
+import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
+import { messageOf, QuorateError } from '../../../base/errors.js'
+import { spawnBound } from '../../../base/node/bound-child.js'
+import { makeDirectory, remove, writeFileWhole } from '../../../base/node/files.js'
+import type { LossyWrite } from '../../../base/node/log-writer.js'
+import { untilAborted } from '../../../base/until-aborted.js'
+import { running } from '../../../component-base/components/component.js'
+import { askControl } from '../../home/control.js'
+import { bootScript } from './boot-script.js'
+import { recordVariable } from '../../home/run-record.js'
+import { fewArenas, kubeletHeap } from '../../../component-base/small-memory.js'
+import { type ContainerHostConfig, meetingPlace, socketNames } from './config.js'
+import { serveHttpsProxy } from './https-proxy.js'
+import { firstProcess, giveIds } from './namespaces.js'
+import { type Relay, relay } from './relay.js'
+import { removeCgroups } from './remains.js'
+import { startServiceAccess } from '../../services/service-access.js'
+
+const configName = 'machine.json'
+const mappedName = 'mapped'
+const pollMs = 50
+const readyMsMax = 120_000
+const stopMsMax = 9_000
+
+/** $1: the file that appears when this process has its ids; then what it becomes. */
+const waitScript = 'until [ -e "$1" ]; do sleep 0.01; done; shift; exec "$@"'
+
+/** `write` receives the output of the processes inside the host. */
+export function startContainerHost(config: ContainerHostConfig, deps: ComponentDeps, write: LossyWrite): RunningComponent {
+  const { logger } = deps
+  return running(async (fail, interrupted) => {
+    const dir = join(config.root, 'run')
+    makeDirectory(dir)
+    // Names of sockets are short that way, wherever the directory lies.
+    process.chdir(dir)
+    for (const name of readdirSync('.')) remove(name)
+    writeFileWhole(configName, `${JSON.stringify({ ...config, kind: 'guest' })}\n`)
+    const relays = await openRelays(config, deps)
+    const services = await startServiceAccess(config.services, deps)
+    const child = spawnBound('unshare', hostCommand(config, dir))
+    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', write)
+    const ended = new Promise<void>((resolve) => child.once('close', () => resolve()))
+    let stopping = false
+    const clear = async () => {
+      for (const each of relays) each.close()
+      await services.close()
+      if (config.cgroupRoot !== undefined) await removeCgroups(config.cgroupRoot, deps.clock)
+    }
+    ended.then(() => {
+      if (!stopping) clear().then(() => fail(new QuorateError('HostEnded', "the node's container host exited")), fail)
+    }, fail)
+    const stop = async ({ crash = false } = {}) => {
+      stopping = true
+      const asked = crash ? undefined : askControl(socketNames.control, { op: 'stop' }, stopMsMax).catch(() => undefined)
+      await Promise.race([asked, ended])
+      child.kill('SIGKILL')
+      await ended
+      await clear()
+    }
+    try {
+      writeFileWhole('resolv.conf', 'nameserver 10.0.2.3\n')
+      const pid = child.pid as number
+      if (process.getuid?.() !== 0) {
+        await giveIds(pid, deps.clock)
+        writeFileWhole(mappedName, '')
+      }
+      openWayOut(await firstProcess(pid, deps.clock), deps)
+      const failed = ended.then(() => Promise.reject(new Error("the node's container host exited")))
+      await untilAborted(Promise.race([untilReady(deps), failed]), interrupted)
+    } catch (error) {
+      logger.error("Failed to start the node's container host", { error: messageOf(error) })
+      await stop({ crash: true })
+      throw error
+    }
+    return { stop }
+  })
+}
+
+/** Arguments of unshare(1). A user namespace comes first: only its root may make the others. */
+function hostCommand({ root, name, address, apiServers, command, mounts }: ContainerHostConfig, dir: string): string[] {
+  const addresses = new Set([address, ...apiServers.map(({ host }) => host)])
+  addresses.delete('127.0.0.1')
+  const [node, entry] = command
+  const binds = [node, ...ownLibraries(node).map(({ target }) => target), join(entry, '../..')]
+  // The record names this process, not the one inside.
+  const program = [
+    'env',
+    '-u',
+    recordVariable,
+    `MALLOC_ARENA_MAX=${fewArenas.MALLOC_ARENA_MAX}`,
+    node,
+    ...kubeletHeap,
+    entry,
+    'machine',
+    '--config',
+    `${meetingPlace}/${configName}`,
+  ]
+  const mountWords = mounts.flatMap(({ source, target, readOnly }) => [source, target, readOnly ? 'ro' : 'rw'])
+  const paths = [String(binds.length), ...binds, String(mounts.length), ...mountWords]
+  const arguments_ = [root, name, [...addresses].join(' '), ...paths, ...program]
+  const namespaces = ['--mount', '--pid', '--net', '--uts', '--ipc', '--fork', '--kill-child=KILL']
+  const host = [...namespaces, 'sh', '-c', bootScript, 'sh', ...arguments_]
+  if (process.getuid?.() === 0) return host
+  return ['--user', 'sh', '-c', waitScript, 'sh', join(dir, mappedName), 'unshare', ...host]
+}
+
+async function openRelays(config: ContainerHostConfig, { logger }: ComponentDeps) {
+  const { address, apiServers, kubeletPort, httpsProxy, registries, services } = config
+  const ports = new Set(apiServers.map(({ port }) => port))
+  const opened: Promise<Relay>[] = [...ports].map((port) => relay({ path: socketNames.api(port) }, { host: '127.0.0.1', port }))
+  opened.push(relay({ host: '127.0.0.1', port: kubeletPort }, { path: socketNames.kubelet }))
+  opened.push(serveHttpsProxy({ socket: socketNames.proxy, parent: httpsProxy, logger }))
+  opened.push(...registries.map(({ socket, target }) => relay({ path: socket }, target)))
+  // The path in the node's directory can be too long for other processes to connect to.
+  if (services.tunnel) opened.push(relay({ path: services.tunnel }, { path: socketNames.tunnel }))
+  logger.info('Forwarding a local port to the kubelet', { address: `127.0.0.1:${kubeletPort}`, node: address })
+  return Promise.all(opened)
+}
+
+async function untilReady({ clock }: ComponentDeps): Promise<void> {
+  const endMs = clock.monotonic() + readyMsMax
+  for (;;) {
+    try {
+      return await askControl(socketNames.control, { op: 'ready' }, readyMsMax)
+    } catch (error) {
+      if (clock.monotonic() > endMs || (error instanceof QuorateError && error.code !== 'Unreachable')) throw error
+      await clock.sleep(pollMs)
+    }
+  }
+}
+
+/** Pods reach the network of the machine by user-mode networking; without it they have each other and the cluster. */
+function openWayOut(pid: number, { logger }: ComponentDeps): void {
+  const child = spawnBound('slirp4netns', ['--configure', '--mtu=65520', '--disable-host-loopback', String(pid), 'tap0'])
+  let words = ''
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (words = (words + text).slice(-1_000)))
+  child.stdout.resume()
+  child.once('exit', (code) => {
+    if (code === 127) logger.warn('Pods have no outbound network access because slirp4netns is not installed')
+    else if (code) logger.warn('Pods have no outbound network access because slirp4netns exited', { code, stderr: words.trim() })
+  })
+}

@@ -1,0 +1,47 @@
+/** Waits for namespaces that unshare(1) makes, and gives the users of one of them their ids. */
+import { readFileSync, readlinkSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import type { Clock } from '../../../base/clock.js'
+import { QuorateError } from '../../../base/errors.js'
+import { subordinateRange, writeIdMaps } from './id-maps.js'
+
+const pollMs = 10
+const patienceMs = 30_000
+
+/** To a process that has just been started as `unshare --user`. */
+export async function giveIds(pid: number, clock: Clock): Promise<void> {
+  await until('timed out waiting for unshare to create the user namespace', clock, () => isApart(pid, 'user'))
+  const { username: name, uid, gid } = userInfo()
+  const users = subordinateRange(readFileSync('/etc/subuid', 'utf8'), { name, id: uid })
+  const groups = subordinateRange(readFileSync('/etc/subgid', 'utf8'), { name, id: uid })
+  if (!users || !groups)
+    throw new QuorateError('NoSubordinateIds', `user ${name} needs a range of subordinate IDs in both /etc/subuid and /etc/subgid`)
+  await writeIdMaps(pid, { ...users, self: uid }, { ...groups, self: gid })
+}
+
+/** The first process in the namespaces that `unshare --pid --net --fork` makes, as this machine counts. */
+export async function firstProcess(unshare: number, clock: Clock): Promise<number> {
+  let found = 0
+  await until('timed out waiting for unshare to create the PID and network namespaces', clock, () => {
+    const children = readFileSync(`/proc/${unshare}/task/${unshare}/children`, 'utf8').trim().split(' ').map(Number)
+    found = children.find((pid) => pid > 0 && isApart(pid, 'pid') && isApart(pid, 'net')) ?? 0
+    return found > 0
+  })
+  return found
+}
+
+function isApart(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/ns/${kind}`) !== readlinkSync(`/proc/self/ns/${kind}`)
+  } catch {
+    return false
+  }
+}
+
+async function until(fault: string, clock: Clock, done: () => boolean): Promise<void> {
+  const endMs = clock.monotonic() + patienceMs
+  while (!done()) {
+    if (clock.monotonic() > endMs) throw new QuorateError('HostNotMade', fault)
+    await clock.sleep(pollMs)
+  }
+}

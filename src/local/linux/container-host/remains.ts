@@ -1,0 +1,58 @@
+/** What of a container host outlives its processes: groups of the kernel, and files whose owners only its user namespace knows. */
+import { spawn } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, rmdirSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Clock } from '../../../base/clock.js'
+import { QuorateError } from '../../../base/errors.js'
+import { remove } from '../../../base/node/files.js'
+import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
+import { giveIds } from './namespaces.js'
+
+const pollMs = 20
+const patienceMs = 5_000
+
+/** The group that holds those of all pods of a host; undefined without root, who alone may make groups. */
+export function cgroupRootOf(cluster: string, portBlock: number): string | undefined {
+  return process.getuid?.() === 0 ? `/quorate-${cluster}-${portBlock}` : undefined
+}
+
+/** Removes a host's groups from every hierarchy; the last processes may take a moment to leave them. */
+export async function removeCgroups(root: string, clock: Clock): Promise<void> {
+  const hierarchies = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8')).filter(({ type }) => /^cgroup2?$/.test(type))
+  const endMs = clock.monotonic() + patienceMs
+  for (const { path } of hierarchies)
+    while (!removeGroup(join(path, root))) {
+      if (clock.monotonic() > endMs)
+        throw new QuorateError('CgroupBusy', `cannot remove cgroup ${join(path, root)}: it still contains processes`)
+      await clock.sleep(pollMs)
+    }
+}
+
+/** Deepest first. False: something is in one of them. */
+function removeGroup(path: string): boolean {
+  if (!existsSync(path)) return true
+  for (const entry of readdirSync(path, { withFileTypes: true }))
+    if (entry.isDirectory() && !removeGroup(join(path, entry.name))) return false
+  try {
+    rmdirSync(path)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Removes the directory of a node, files of other users of its containers too. */
+export async function removeNodeFiles(directory: string, clock: Clock): Promise<void> {
+  if (process.getuid?.() !== 0 && existsSync(join(directory, 'var/lib/containerd'))) {
+    // Reads what it removes only once it has its ids.
+    const child = spawn('unshare', ['--user', 'sh', '-c', 'read -r _; exec rm -rf -- "$1"', 'sh', directory], {
+      stdio: ['pipe', 'ignore', 'ignore'],
+    })
+    const ended = new Promise((resolve) => child.once('close', resolve))
+    child.once('error', () => undefined)
+    await giveIds(child.pid ?? 0, clock)
+    child.stdin.end('\n')
+    await ended
+  }
+  remove(directory)
+}

@@ -1,0 +1,161 @@
+/** What a machine needs so that `quorate up --runtime cri` can run containers on it. Everything that is missing is said at once. */
+import { spawnSync } from 'node:child_process'
+import { accessSync, constants, existsSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import { join } from 'node:path'
+import { QuorateError } from '../../base/errors.js'
+import { readIfPresent } from '../../base/node/files.js'
+import { sh } from '../../base/shell-word.js'
+import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
+import type { Platform } from '../home/platform.js'
+
+/** The parts of a machine that are asked; a test gives its own. */
+export interface ContainerMachine {
+  readonly os: NodeJS.Platform
+  readonly isRoot: boolean
+  readonly user: Owner
+  hasProgram(name: string): boolean
+  readonly hasCniPlugins: boolean
+  read(path: string): string | undefined
+  /** Whether this user can make a user namespace and, as its root, a network in it. */
+  canMakeNamespaces(): boolean
+  /** Whether this user can open /dev/net/tun, which slirp4netns needs. */
+  canOpenTun(): boolean
+}
+
+export interface Need {
+  readonly cause: string
+  /** The command that mends it. */
+  readonly remedy: string
+}
+
+/** program → the Debian package that has it. */
+const programs = {
+  containerd: 'containerd',
+  ctr: 'containerd',
+  runc: 'runc',
+  ip: 'iproute2',
+  nft: 'nftables',
+  conntrack: 'conntrack',
+  unshare: 'util-linux',
+  nsenter: 'util-linux',
+}
+const rootlessPrograms = { newuidmap: 'uidmap', newgidmap: 'uidmap' }
+
+export function missingNeeds(machine: ContainerMachine): Need[] {
+  if (machine.os !== 'linux')
+    return [{ cause: 'containers require Linux', remedy: 'Run Quorate on Linux, or use --runtime process on this host.' }]
+  const wanted = Object.entries({ ...programs, ...(machine.isRoot ? {} : rootlessPrograms) })
+  const absent = wanted.filter(([program]) => !machine.hasProgram(program))
+  const packages = new Set(absent.map(([, name]) => name))
+  const names = absent.map(([program]) => program)
+  if (!machine.hasCniPlugins) {
+    names.push('the CNI plugins')
+    packages.add('containernetworking-plugins')
+  }
+  const needs: Need[] = []
+  if (names.length > 0)
+    needs.push({ cause: `not installed: ${names.join(', ')}`, remedy: `sudo apt-get install ${[...packages].join(' ')}` })
+  return machine.isRoot ? needs : [...needs, ...rootlessNeeds(machine)]
+}
+
+function rootlessNeeds(machine: ContainerMachine): Need[] {
+  const needs: Need[] = []
+  const { name } = machine.user
+  const without = (['uid', 'gid'] as const).filter((kind) => !subordinateRange(machine.read(`/etc/sub${kind}`) ?? '', machine.user))
+  if (without.length > 0) {
+    const range = `100000-${100_000 + idsNeeded - 1}`
+    needs.push({
+      cause: `user ${name} has no range of ${idsNeeded} subordinate IDs in ${without.map((kind) => `/etc/sub${kind}`).join(' and ')}`,
+      remedy: `sudo usermod ${without.map((kind) => `--add-sub${kind}s ${range}`).join(' ')} ${sh`${name}`}`,
+    })
+  }
+  if (!machine.canMakeNamespaces())
+    needs.push({ cause: 'unprivileged users cannot create user namespaces', remedy: namespaceRemedy(machine) })
+  // The pod network loads this module itself, but only root can.
+  if (machine.read('/proc/sys/net/bridge/bridge-nf-call-iptables') === undefined)
+    needs.push({
+      cause: 'the br_netfilter kernel module is not loaded, so Services, DNS and NetworkPolicies would not work between pods',
+      remedy: 'sudo modprobe br_netfilter',
+    })
+  return needs
+}
+
+/** The settings that forbid them, in the order in which distributions use them. */
+const guards = [
+  ['kernel.apparmor_restrict_unprivileged_userns', '1', '0'],
+  ['kernel.unprivileged_userns_clone', '0', '1'],
+  ['user.max_user_namespaces', '0', '15000'],
+] as const
+
+function namespaceRemedy({ read }: ContainerMachine): string {
+  const set = guards.filter(([setting, forbids]) => read(`/proc/sys/${setting.replaceAll('.', '/')}`)?.trim() === forbids)
+  if (set.length === 0) return 'Run this command as root. If Quorate runs in a container, allow that container to create user namespaces.'
+  return `sudo sysctl -w ${set.map(([setting, , allows]) => `${setting}=${allows}`).join(' ')}`
+}
+
+/** Throws QuorateError that names everything that is missing. */
+export function checkContainerNeeds(machine: ContainerMachine): void {
+  const needs = missingNeeds(machine)
+  if (needs.length === 0) return
+  throw new QuorateError(
+    'RuntimeMissing',
+    `--runtime cri cannot run containers on this host:\n${needs.map(({ cause }) => `  - ${cause}`).join('\n')}`,
+    {
+      remedy: `To fix this:\n${needs.map(({ remedy }) => `  ${remedy}`).join('\n')}\nTo run without containers, use --runtime process or --runtime sim.`,
+    },
+  )
+}
+
+/** Returns a warning for each feature that pods would silently lack on this machine. */
+export function containerWarnings(machine: ContainerMachine): string[] {
+  const warnings: string[] = []
+  if (!machine.isRoot)
+    warnings.push('CPU, memory and process limits are not enforced without root. To enforce them, create the cluster as root.')
+  if (!machine.hasProgram('slirp4netns'))
+    warnings.push(
+      'pods have no outbound network access, because slirp4netns is not installed. To fix this, run: sudo apt-get install slirp4netns',
+    )
+  else if (!machine.canOpenTun())
+    warnings.push(
+      'pods have no outbound network access, because you cannot open /dev/net/tun. Ask for read and write access to that device.',
+    )
+  return warnings
+}
+
+/** Programs of the system are not on the PATH of every user. */
+export function programPath(path = ''): string {
+  return [...new Set([...path.split(':').filter((dir) => dir !== ''), '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'])].join(
+    ':',
+  )
+}
+
+export const cniDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
+
+export function cniDirectory(): string | undefined {
+  return cniDirectories.find((dir) => ['bridge', 'host-local', 'loopback'].every((plugin) => existsSync(join(dir, plugin))))
+}
+
+export function thisContainerMachine({ os }: Platform): ContainerMachine {
+  const { username: name, uid: id } = userInfo()
+  const env = { ...process.env, PATH: programPath(process.env.PATH) }
+  return {
+    os,
+    isRoot: id === 0,
+    user: { name, id },
+    hasCniPlugins: cniDirectory() !== undefined,
+    read: readIfPresent,
+    hasProgram: (program) => env.PATH.split(':').some((dir) => existsSync(join(dir, program))),
+    canMakeNamespaces: () => spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true'], { env, stdio: 'ignore' }).status === 0,
+    canOpenTun,
+  }
+}
+
+function canOpenTun(): boolean {
+  try {
+    accessSync('/dev/net/tun', constants.R_OK | constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}

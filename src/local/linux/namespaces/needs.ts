@@ -1,0 +1,80 @@
+/** What a machine needs to run namespace hosts. The programs that run inside the hosts are not checked here: see package-layer.ts. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { readIfPresent } from '../../../base/node/files.js'
+import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
+import type { Need } from '../container-needs.js'
+import { systemPath } from './run.js'
+
+/** The facts that the checks use. Tests pass their own. */
+export interface HostsMachine {
+  readonly os: NodeJS.Platform
+  readonly isRoot: boolean
+  exists(path: string): boolean
+  read(path: string): string | undefined
+}
+
+const thisMachine = (): HostsMachine => ({
+  os: process.platform,
+  isRoot: process.getuid?.() === 0,
+  exists: existsSync,
+  read: readIfPresent,
+})
+
+/** Maps each program to its Debian package. */
+const programs = {
+  bash: 'bash',
+  find: 'findutils',
+  flock: 'util-linux',
+  ip: 'iproute2',
+  mount: 'mount',
+  nsenter: 'util-linux',
+  pivot_root: 'util-linux',
+  setpriv: 'util-linux',
+  unshare: 'util-linux',
+}
+
+/** Returns the file of a program in the system's directories. An absolute name is checked as it is. */
+export function findProgram(name: string, exists: (path: string) => boolean = existsSync): string | undefined {
+  return (name.startsWith('/') ? [name] : systemPath.split(':').map((dir) => join(dir, name))).find((file) => exists(file))
+}
+
+/** Returns a name that runs the program whatever the caller's PATH is. */
+export function programFile(name: string): string {
+  return findProgram(name) ?? name
+}
+
+/** Returns everything that the machine lacks, or an empty list. With `stock`, the hosts do not use the machine's root file system. */
+export function missingForHosts({ stock = false }: { stock?: boolean } = {}, machine: HostsMachine = thisMachine()): Need[] {
+  if (machine.os !== 'linux') return [{ cause: 'hosts require Linux', remedy: 'Run Quorate on Linux, or use --runtime process.' }]
+  const needs: Need[] = []
+  if (!machine.isRoot) needs.push({ cause: 'hosts require root', remedy: 'Run this command with sudo.' })
+  const absent = Object.entries(programs).filter(([name]) => findProgram(name, machine.exists) === undefined)
+  if (absent.length > 0)
+    needs.push({
+      cause: `not installed: ${absent.map(([name]) => name).join(', ')}`,
+      remedy: `sudo apt-get install ${[...new Set(absent.map(([, name]) => name))].join(' ')}`,
+    })
+  // A host cannot load kernel modules, because they would stay loaded on the machine.
+  if (!/\soverlay$/m.test(machine.read('/proc/filesystems') ?? ''))
+    needs.push({ cause: 'the overlay kernel module is not loaded', remedy: 'sudo modprobe overlay' })
+  if (!machine.exists('/proc/sys/net/bridge/bridge-nf-call-iptables'))
+    needs.push({ cause: 'the br_netfilter kernel module is not loaded', remedy: 'sudo modprobe br_netfilter' })
+  const mounts = parseMountInfo(machine.read('/proc/self/mountinfo') ?? '')
+  if (!mounts.some(({ path, type }) => /^cgroup2?$/.test(type) && path.startsWith('/sys/fs/cgroup')))
+    needs.push({ cause: 'no cgroup file system is mounted', remedy: 'sudo mount -t cgroup2 cgroup2 /sys/fs/cgroup' })
+  // An overlay does not show the file systems that are mounted below its lower layer.
+  const separate = ['/etc', '/usr', '/var', '/var/lib'].filter((dir) => mounts.some(({ path }) => path === dir))
+  if (!stock && separate.length > 0)
+    needs.push({
+      cause: `hosts start from the root file system of this machine, which does not contain ${separate.join(' or ')}`,
+      remedy: 'Create a root directory with debootstrap, and pass it with --host-root and --no-init.',
+    })
+  return needs
+}
+
+/** Returns a prefix that keeps a program and its children from setting the machine's clock and from loading or removing kernel modules. */
+export function withoutMachineCapabilities(): string[] {
+  const dropped = '-sys_time,-sys_module'
+  return [programFile('setpriv'), `--bounding-set=${dropped}`, `--inh-caps=${dropped}`]
+}

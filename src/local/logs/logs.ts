@@ -1,0 +1,113 @@
+/**
+ * `quorate logs`: read from the files of the node, so that it works when no API server does. A static pod's log is where its kubelet
+ * keeps it, in the format of the CRI; machines and processes write their own.
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Clock } from '../../base/clock.js'
+import { QuorateError } from '../../base/errors.js'
+import { rotatedLogPath } from '../../base/node/process-log.js'
+import { commandOn, type LocalCluster } from '../context.js'
+import { LogReader } from './log-reader.js'
+import { parseTarget, type Target } from '../providers/processes/targets.js'
+
+export interface LogsOptions {
+  readonly target: string
+  readonly follow: boolean
+  /** Only so many of the last lines; undefined: all. */
+  readonly tail: number | undefined
+  readonly signal: AbortSignal
+  write(text: string): void
+}
+
+const pollMs = 200
+
+export async function showLogs(cluster: LocalCluster, clock: Clock, options: LogsOptions): Promise<void> {
+  await printLog(cluster.state.name, sourceOf(cluster, parseTarget(cluster.state, options.target)), clock, options)
+}
+
+export async function printLog(cluster: string, source: LogSource, clock: Clock, options: LogsOptions): Promise<void> {
+  const file = source.file()
+  if (file === undefined)
+    throw new QuorateError('NoLog', `${options.target} has not written any logs yet`, {
+      remedy: `Run \`quorate status ${cluster}\` to check whether it is running.`,
+    })
+  let reader = new LogReader(file, source.plain)
+  const lines = [...readWhole(rotatedLogPath(file), source.plain), ...reader.read()]
+  const first = options.tail === undefined ? lines : lines.slice(Math.max(0, lines.length - options.tail))
+  for (const line of first) options.write(line)
+  while (options.follow && !options.signal.aborted) {
+    await clock.sleep(pollMs, options.signal).catch(() => undefined)
+    // Looked up before the read, so that the old file is read to its end.
+    const newest = source.file()
+    const isReplaced = newest !== undefined && !reader.isFile(newest)
+    for (const line of reader.read()) options.write(line)
+    // A restarted container and a rotated container log both continue in a new file.
+    if (isReplaced) {
+      reader.close()
+      reader = new LogReader(newest, source.plain)
+    }
+  }
+  reader.close()
+}
+
+function readWhole(path: string, plain: (line: string) => string): string[] {
+  if (!existsSync(path)) return []
+  const reader = new LogReader(path, plain)
+  try {
+    return reader.read()
+  } finally {
+    reader.close()
+  }
+}
+
+interface LogSource {
+  /** The newest file. */
+  file(): string | undefined
+  plain(line: string): string
+}
+
+function sourceOf({ state, paths }: LocalCluster, target: Target): LogSource {
+  if (target.kind === 'worker')
+    throw new QuorateError('BadUsage', `${target.name} is a simulated node and has no logs of its own`, {
+      remedy: `Run \`${commandOn(state.name, 'logs fleet')}\` for the process that simulates it, or \`kubectl logs\` for its pods.`,
+    })
+  if (target.kind !== 'component') return fileSource(paths.log(target.name))
+  return podSource(join(paths.node(target.node), 'var/log/pods'), `kube-system_${target.component}-${target.node}_`, target.component)
+}
+
+export function fileSource(file: string): LogSource {
+  return { file: () => (modifiedMs(file) === undefined ? undefined : file), plain: (line) => line }
+}
+
+/** The log of a pod whose directory in `pods` starts with `prefix`. Without `container`, any of its containers qualifies. */
+export function podSource(pods: string, prefix: string, container?: string): LogSource {
+  return { file: () => newestLog(pods, prefix, container), plain: withoutCriHead }
+}
+
+/** The newest file of the newest pod: every change of a manifest is a pod of its own. */
+function newestLog(pods: string, prefix: string, container: string | undefined): string | undefined {
+  const files = entries(pods)
+    .filter((dir) => dir.startsWith(prefix))
+    .flatMap((dir) => (container ? [container] : entries(join(pods, dir))).map((name) => join(pods, dir, name)))
+    .flatMap((dir) => entries(dir).map((file) => join(dir, file)))
+    .filter((file) => file.endsWith('.log'))
+  return files.map((file) => ({ file, at: modifiedMs(file) ?? 0 })).toSorted((a, b) => b.at - a.at)[0]?.file
+}
+
+function entries(dir: string): string[] {
+  try {
+    return readdirSync(dir)
+  } catch {
+    return []
+  }
+}
+
+function modifiedMs(file: string): number | undefined {
+  return statSync(file, { throwIfNoEntry: false })?.mtimeMs
+}
+
+/** "2026-11-25T02:00:00.000000000Z stderr F text" → "text" */
+export function withoutCriHead(line: string): string {
+  return /^\S+ (?:stdout|stderr) [FP] (.*)$/s.exec(line)?.[1] ?? line
+}

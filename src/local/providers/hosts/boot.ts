@@ -1,0 +1,23 @@
+/** Turns a lab's hosts on and installs their software. */
+import { hostsFiles } from '../../config/layout/registries.js'
+import { gatewayAddress, proxyUrl } from './gateway.js'
+import type { Host } from '../../linux/namespaces/host.js'
+import type { Lab } from './lab.js'
+import { prepareHost } from './software/prepare.js'
+
+/** A host that is already running is only resumed and prepared again, in case an earlier command was interrupted. */
+export async function bootHosts(lab: Lab, hosts: readonly Host[]): Promise<void> {
+  await allSettled(hosts.map((host) => bootHost(lab, host)))
+}
+
+async function bootHost(lab: Lab, host: Host): Promise<void> {
+  await host.boot()
+  await host.setPeers(lab.hosts())
+  const { offline, settings } = lab.state
+  if (!lab.isStock) await prepareHost(host, { proxy: offline ? undefined : proxyUrl, registries: hostsFiles(settings, gatewayAddress) })
+}
+
+/** Like `Promise.all`, but waits for every task before it rejects, so that no task overlaps with the caller's cleanup. */
+export async function allSettled(tasks: readonly Promise<unknown>[]): Promise<void> {
+  for (const result of await Promise.allSettled(tasks)) if (result.status === 'rejected') throw result.reason
+}

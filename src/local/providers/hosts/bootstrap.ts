@@ -1,0 +1,153 @@
+/** Builds a lab's cluster by running `quorate etcd install`, `quorate init` and `quorate join` on its hosts, as the deployment guides do. */
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
+import { QuorateError } from '../../../base/errors.js'
+import type { Host } from '../../linux/namespaces/host.js'
+import type { Progress } from '../processes/up.js'
+import { allSettled } from './boot.js'
+import { isActive, type Lab } from './lab.js'
+import { type LabHost, virtualIp, withRole } from './lab-state.js'
+import { partitionOf } from './partition.js'
+import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
+import { initDocuments, kubeadmApi, nodeRegistration } from './kubeadm-config.js'
+
+export interface BootstrapOptions {
+  readonly progress: Progress
+  readonly signal: AbortSignal
+}
+
+interface JoinSecrets {
+  readonly token: string
+  readonly caCertHash: string
+  readonly certificateKey: string | undefined
+}
+
+const configFile = '/root/kubeadm.yaml'
+const etcdDirectory = '/root/etcd-cluster'
+const commandTimeoutMs = 600_000
+const errorLines = 15
+/** All hosts report the resources of this machine, and kubeadm's minimums are meant for hosts of their own. */
+const ignoreSize = '--ignore-preflight-errors=NumCPU,Mem'
+
+/** Sets up every host that is not set up yet. It continues where an interrupted or failed call stopped. */
+export async function bootstrap(lab: Lab, options: BootstrapOptions): Promise<void> {
+  const pending = (role: LabHost['role']): LabHost[] => withRole(lab.state.hosts, role).filter(({ setup }) => setup !== 'done')
+  let secrets: JoinSecrets | undefined
+  const [first] = pending('control-plane')
+  if (first && !withRole(lab.state.hosts, 'control-plane').some(({ setup }) => setup === 'done')) {
+    if (pending('etcd').length > 0) await installEtcd(lab, lab.host(first.name), options)
+    secrets = await setUp(lab, first, options, (host) => init(lab, host, options))
+  }
+  const controlPlanes = pending('control-plane')
+  const workers = pending('worker')
+  if (controlPlanes.length + workers.length === 0) return
+  const joinSecrets = secrets ?? (await newJoinSecrets(lab, controlPlanes.length > 0, options))
+  const joinNode = (entry: LabHost): Promise<void> => setUp(lab, entry, options, (host) => join(lab, host, joinSecrets, options))
+  // etcd accepts one learner at a time.
+  const joinControlPlanes = async (): Promise<void> => {
+    for (const entry of controlPlanes) await joinNode(entry)
+  }
+  await allSettled([joinControlPlanes(), ...workers.map(joinNode)])
+}
+
+/** Returns a control plane node, other than `except`, that is running and connected. */
+export function workingControlPlane(lab: Lab, except?: string): Host {
+  const host = withRole(lab.state.hosts, 'control-plane')
+    .filter(({ name, setup }) => setup === 'done' && name !== except)
+    .map(({ name }) => lab.host(name))
+    .find((each) => isActive(each) && partitionOf(each) === undefined)
+  if (host) return host
+  throw new QuorateError('NotRunning', `cluster "${lab.state.name}" has no${except ? ' other' : ''} reachable control plane node`, {
+    remedy: `Run \`quorate status ${lab.state.name}\` to see which nodes are off, paused or partitioned.`,
+  })
+}
+
+async function setUp<T>(lab: Lab, entry: LabHost, options: BootstrapOptions, act: (host: Host) => Promise<T>): Promise<T> {
+  const host = lab.activeHost(entry.name)
+  if (entry.setup === 'started') await runQuorate(lab, host, ['reset', '--force'], options.signal)
+  markSetup(lab, entry.name, 'started')
+  const result = await act(host)
+  markSetup(lab, entry.name, 'done')
+  return result
+}
+
+function markSetup(lab: Lab, name: string, setup: 'started' | 'done'): void {
+  lab.save({ hosts: lab.state.hosts.map((host) => (host.name === name ? { ...host, setup } : host)) })
+}
+
+async function installEtcd(lab: Lab, first: Host, { progress, signal }: BootstrapOptions): Promise<void> {
+  const members = lab.hosts('etcd')
+  progress.working('Installing etcd')
+  await runQuorate(
+    lab,
+    first,
+    ['etcd', 'create', `--output-dir=${etcdDirectory}`, ...members.map(({ name, ip }) => `${name}=${ip}`)],
+    signal,
+  )
+  await allSettled(
+    members.map(async (host) => {
+      await copyDirectory(first, `${etcdDirectory}/${host.name}`, host, `/root/${host.name}`)
+      await runQuorate(lab, host, ['etcd', 'install', `/root/${host.name}`], signal)
+      markSetup(lab, host.name, 'done')
+    }),
+  )
+  progress.done(`Installed etcd on ${members.map(({ name }) => name).join(', ')}`)
+}
+
+async function copyDirectory(from: Host, source: string, to: Host, target: string): Promise<void> {
+  const files = await from.must(['find', source, '-type', 'f', '-printf', '%P\\n'])
+  for (const file of files.split('\n').filter(Boolean)) await to.write(`${target}/${file}`, await from.read(`${source}/${file}`))
+}
+
+async function init(lab: Lab, host: Host, { progress, signal }: BootstrapOptions): Promise<JoinSecrets> {
+  progress.working(`Running quorate init on ${host.name}`)
+  const isExternal = lab.state.store === 'external'
+  if (isExternal) await copyDirectory(host, `${etcdDirectory}/control-planes/pki`, host, '/etc/kubernetes/pki')
+  const etcdFile = `${etcdDirectory}/control-planes/kubeadm.yaml`
+  const base = isExternal ? parseYamlFile(await host.read(etcdFile), etcdFile) : undefined
+  const documents = initDocuments(lab.state, lab.entry(host.name).settings, base)
+  await host.write(configFile, documents.map((document) => writeYaml(document)).join('---\n'))
+  const args = ['init', `--config=${configFile}`, `--virtual-ip=${virtualIp}`, '--upload-certs', ignoreSize]
+  const printed = await runQuorate(lab, host, args, signal)
+  progress.done(`Ran quorate init on ${host.name}`)
+  return joinSecretsIn(printed)
+}
+
+async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: BootstrapOptions): Promise<JoinSecrets> {
+  const host = workingControlPlane(lab)
+  const command = await runQuorate(lab, host, ['token', 'create', '--ttl=1h', '--print-join-command'], signal)
+  const key = forControlPlane ? await runQuorate(lab, host, ['init', 'phase', 'upload-certs', '--upload-certs'], signal) : ''
+  return joinSecretsIn(command + key)
+}
+
+function joinSecretsIn(printed: string): JoinSecrets {
+  const [, token, caCertHash] = /--token (\S+) --discovery-token-ca-cert-hash (\S+)/.exec(printed) ?? []
+  if (!token || !caCertHash) throw new Error('the output of quorate contains no join command')
+  return { token, caCertHash, certificateKey: /Using certificate key:\n([0-9a-f]{64})/.exec(printed)?.[1] }
+}
+
+/** The secrets go into a file, because every user of this machine can read the hosts' command lines. */
+async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, signal }: BootstrapOptions): Promise<void> {
+  progress.working(`Running quorate join on ${host.name}`)
+  const { token, caCertHash, certificateKey } = secrets
+  const configuration = {
+    apiVersion: kubeadmApi,
+    kind: 'JoinConfiguration',
+    nodeRegistration: nodeRegistration(lab.entry(host.name).settings),
+    discovery: { bootstrapToken: { apiServerEndpoint: `${virtualIp}:6443`, token, caCertHashes: [caCertHash] } },
+    ...(lab.entry(host.name).role === 'control-plane' ? { controlPlane: { certificateKey } } : {}),
+  }
+  await host.write(configFile, writeYaml(configuration))
+  await runQuorate(lab, host, ['join', `--config=${configFile}`, ignoreSize], signal)
+  progress.done(`Ran quorate join on ${host.name}`)
+}
+
+/** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
+export async function runQuorate(lab: Lab, host: Host, args: readonly string[], signal?: AbortSignal): Promise<string> {
+  const { code, stdout, stderr } = await host.exec(['quorate', ...args], { timeoutMs: commandTimeoutMs, ...(signal ? { signal } : {}) })
+  signal?.throwIfAborted()
+  if (code === 0) return stdout
+  const reason = stderr.trim().split('\n').slice(-errorLines).join('\n')
+  throw new QuorateError('StartFailed', `\`quorate ${args[0]}\` failed on ${host.name}:\n${reason}`, {
+    remedy: `To investigate, run \`${lab.command(`ssh ${host.name}`)}\`. After you fix the cause, run \`quorate up ${lab.state.name}\` to continue.`,
+  })
+}

@@ -1,0 +1,86 @@
+/** Checks the options of a new lab and writes its state. Nothing runs yet. */
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { timestamp } from '../../../base/clock.js'
+import { QuorateError } from '../../../base/errors.js'
+import { reservedBlocks } from '../../home/cluster-state.js'
+import type { LocalContext } from '../../context.js'
+import { busy } from '../processes/launch.js'
+import { packageLayer } from '../../linux/namespaces/package-layer.js'
+import { clusterPaths } from '../../home/paths.js'
+import { type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
+import type { UpOptions } from '../processes/up.js'
+import { Lab } from './lab.js'
+import { type HostRole, type LabHost, type LabState, planHosts } from './lab-state.js'
+import { hostPrograms } from './software/programs.js'
+import { checkPortMappings } from '../../config/layout/port-mappings.js'
+import { type NodeSettings, settingsField } from '../../config/layout/settings.js'
+import { inZones } from '../../config/layout/zones.js'
+
+export interface LabOptions extends Omit<UpOptions, 'runtime'> {
+  readonly runtime: string | undefined
+  readonly offline: boolean
+  readonly init: boolean
+  readonly hostRoot: string | undefined
+}
+
+const externalEtcdMembers = 3
+
+/** The caller releases the claim after the gateway listens. */
+export async function createLab(context: LocalContext, options: LabOptions): Promise<{ lab: Lab; claim: BlockClaim }> {
+  const { name, offline, init, store = 'stacked', apiPort = 0 } = options
+  if (store === 'embedded')
+    throw new QuorateError('BadUsage', '--runtime hosts cannot use the embedded store, because `quorate init` uses etcd', {
+      remedy: 'Specify --etcd stacked or --etcd external, or omit the flag.',
+    })
+  const { settings, controlPlanes, workers } = options.layout ?? {}
+  const plan = (role: HostRole, count: number, nodes: readonly NodeSettings[] = []): LabHost[] =>
+    inZones(
+      planHosts([], role, count).map((host, index) => ({ ...host, ...settingsField(nodes[index]) })),
+      settings?.zones,
+    )
+  const hosts = [
+    ...plan('control-plane', options.controlPlanes ?? 3, controlPlanes),
+    ...plan('worker', options.workers ?? 2, workers),
+    ...plan('etcd', store === 'external' ? externalEtcdMembers : 0),
+  ]
+  await checkPortMappings(options.layout)
+  if (apiPort !== 0 && !(await isPortFree(apiPort)))
+    throw busy(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
+  const root = await chooseRoot(context, options)
+  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
+  const lab = new Lab(context, {
+    version: 2,
+    runtime: 'hosts',
+    name,
+    createdAt: timestamp(context.clock.now()),
+    store,
+    apiPort: apiPort || loadBalancerPort(claim.block),
+    portBlock: claim.block,
+    offline,
+    init,
+    ...(root ? { root } : {}),
+    hosts,
+    mergedInto: [],
+    ...settingsField(settings),
+  })
+  lab.save()
+  return { lab, claim }
+}
+
+async function chooseRoot({ home }: LocalContext, { hostRoot, init, offline, progress, signal }: LabOptions): Promise<LabState['root']> {
+  if (hostRoot === undefined) {
+    const layer = await packageLayer({ cacheDir: join(home, 'cache'), needs: hostPrograms, offline, progress: progress.done, signal })
+    return layer === undefined ? undefined : { layer }
+  }
+  if (init)
+    throw new QuorateError('BadUsage', '--host-root needs --no-init, because Quorate installs nothing in that root', {
+      remedy: 'Add --no-init. Then prepare each host as the deployment guide describes.',
+    })
+  const stock = resolve(hostRoot)
+  if (!['lib/systemd/systemd', 'usr/lib/systemd/systemd'].some((path) => existsSync(join(stock, path))))
+    throw new QuorateError('BadUsage', `--host-root ${stock} is not the root of a Linux distribution with systemd`, {
+      remedy: 'Create one with `debootstrap --include=systemd,systemd-sysv,dbus trixie DIRECTORY`.',
+    })
+  return { stock }
+}

@@ -1,0 +1,51 @@
+/** The kubeadm configuration with which a lab's hosts run `init` and `join`. */
+import type { JsonValue } from '../../../api/object.js'
+import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
+import { addOnArgs, componentExtras, loadBalancerCidr } from '../../config/layout/components.js'
+import { type ClusterSettings, kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
+import type { LabState } from './lab-state.js'
+import { merged } from '../../../kubelet/configuration/read.js'
+
+export const kubeadmApi = 'kubeadm.k8s.io/v1beta4'
+
+export function labSubnets({ podSubnet = '10.244.0.0/16', serviceSubnet = '10.96.0.0/12' }: ClusterSettings = {}): {
+  readonly podSubnet: string
+  readonly serviceSubnet: string
+} {
+  return { podSubnet, serviceSubnet }
+}
+
+/** Returns the documents for `init`. `base` is the ClusterConfiguration that points to an external etcd. */
+export function initDocuments({ settings, portBlock }: LabState, node: NodeSettings | undefined, base: JsonValue = {}): object[] {
+  const extras = componentExtras(addOnArgs(loadBalancerCidr('hosts', portBlock)), settings)
+  const section = (component: ControlPlaneComponentName): object => ({
+    extraArgs: extras[component].args,
+    extraVolumes: extras[component].volumes,
+  })
+  const cluster = {
+    apiVersion: kubeadmApi,
+    kind: 'ClusterConfiguration',
+    networking: labSubnets(settings),
+    apiServer: { ...section('kube-apiserver'), certSANs: settings?.certSans },
+    controllerManager: section('kube-controller-manager'),
+    scheduler: section('kube-scheduler'),
+  }
+  return [
+    { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node) },
+    { ...(base as object), ...cluster },
+    merged(kubeletConfiguration, settings?.kubelet ?? {}),
+    ...(settings?.noPodNetwork ? [{ apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', disabled: true }] : []),
+  ]
+}
+
+export function nodeRegistration(node: NodeSettings | undefined): object {
+  return { kubeletExtraArgs: kubeletArgsOf(node), taints: node?.taints }
+}
+
+/** The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free. */
+const kubeletConfiguration = {
+  apiVersion: 'kubelet.config.k8s.io/v1beta1',
+  kind: 'KubeletConfiguration',
+  evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi', 'imagefs.available': '500Mi' },
+  imageGCHighThresholdPercent: 100,
+}

@@ -1,0 +1,59 @@
+/** The administrator's kubeconfig of a lab, for use on this machine. */
+import { existsSync } from 'node:fs'
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
+import { QuorateError } from '../../../base/errors.js'
+import { writeFileWhole } from '../../../base/node/files.js'
+import type { Client } from '../../../client/client.js'
+import { currentCluster, currentUser, parseKubeconfig } from '../../../client/kubeconfig/config.js'
+import { connectAsAdmin } from '../../api/api-access.js'
+import { apiUrl, contextName } from '../processes/certificates/credentials.js'
+import { isActive, type Lab } from './lab.js'
+
+const adminConf = '/etc/kubernetes/admin.conf'
+
+/** Copies the credentials from the first control plane node that has usable ones. Returns whether the lab has a kubeconfig now. */
+export async function refreshKubeconfig(lab: Lab): Promise<boolean> {
+  for (const host of lab.hosts('control-plane').filter(isActive)) {
+    // The file is missing before `init`, and a user who practices repairs may have broken it.
+    const text = await host
+      .read(adminConf)
+      .then((content) => outerKubeconfig(lab, content))
+      .catch(() => undefined)
+    if (text === undefined) continue
+    writeFileWhole(lab.paths.kubeconfig, text)
+    return true
+  }
+  return existsSync(lab.paths.kubeconfig)
+}
+
+/** Throws QuorateError if no host has been initialized. */
+export async function requireKubeconfig(lab: Lab): Promise<void> {
+  if (await refreshKubeconfig(lab)) return
+  throw new QuorateError('KubeconfigMissing', `no running control plane node of cluster "${lab.state.name}" has a usable ${adminConf}`, {
+    remedy: `Run \`${lab.command('ssh cp-1')}\`, and create the cluster there with \`quorate init\`.`,
+  })
+}
+
+/** Takes only the embedded certificates, so that a file on a host cannot make kubectl run a program on this machine. */
+function outerKubeconfig({ state }: Lab, content: string): string | undefined {
+  const config = parseKubeconfig(content, adminConf)
+  const cluster = currentCluster(config)?.value
+  const user = currentUser(config)?.value
+  const pems = [cluster?.['certificate-authority-data'], user?.['client-certificate-data'], user?.['client-key-data']]
+  const [ca, certificate, key] = pems.map((pem) => pem && Buffer.from(pem).toString('base64'))
+  if (!ca || !certificate || !key) return undefined
+  const name = contextName(state.name)
+  return writeYaml({
+    apiVersion: 'v1',
+    kind: 'Config',
+    // Every API server certificate has the name "kubernetes", but not the address 127.0.0.1.
+    clusters: [{ name, cluster: { server: apiUrl(state), 'tls-server-name': 'kubernetes', 'certificate-authority-data': ca } }],
+    users: [{ name, user: { 'client-certificate-data': certificate, 'client-key-data': key } }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  })
+}
+
+export function connectToLab({ context, paths }: Lab): Client {
+  return connectAsAdmin(context, paths)
+}

@@ -1,0 +1,27 @@
+/** `quorate load` for a lab: imports an image archive on every node. */
+import { createReadStream, createWriteStream } from 'node:fs'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { remove } from '../../../base/node/files.js'
+import type { LocalContext } from '../../context.js'
+import { checkedImport } from '../processes/load-images.js'
+import { openLab } from './lab.js'
+import { importImages } from './software/images.js'
+
+/** Fails before it loads anything if a node is off, because a pod could later be scheduled there. */
+export function loadLabImages(context: LocalContext, name: string, archive: string): Promise<string[]> {
+  const lab = openLab(context, name)
+  const hosts = lab.hosts('control-plane', 'worker').map((host) => lab.activeHost(host.name))
+  // Standard input and other pipes can be read only once.
+  const copy = join(lab.paths.run, `load-${process.pid}.tar`)
+  return checkedImport(archive, async () => {
+    try {
+      await pipeline(archive === '-' ? process.stdin : createReadStream(archive), createWriteStream(copy, { mode: 0o600 }))
+      let names: string[] = []
+      for (const host of hosts) names = await importImages(host, createReadStream(copy))
+      return names
+    } finally {
+      remove(copy)
+    }
+  })
+}

@@ -1,0 +1,101 @@
+/** `quorate node add` and `quorate node remove` for a lab. */
+import { QuorateError } from '../../../base/errors.js'
+import { type LocalContext, withClusterLock } from '../../context.js'
+import { deleteNodeObject, type NodeAddition } from '../processes/node-change.js'
+import { bootHosts } from './boot.js'
+import { bootstrap, runQuorate, workingControlPlane } from './bootstrap.js'
+import { connectToLab } from './kubeconfig.js'
+import { isActive, type Lab, openLab } from './lab.js'
+import { type LabHost, planHosts, withRole } from './lab-state.js'
+import { gatewayProcess } from './network.js'
+import { partitionOf } from './partition.js'
+import { untilReady } from './ready.js'
+import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
+import { settingsField } from '../../config/layout/settings.js'
+import { inZones } from '../../config/layout/zones.js'
+
+/** Returns the names of the new nodes. In a lab that was created with `--no-init`, they are empty hosts. */
+export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
+  const { role, count, settings, waitMs, progress } = addition
+  await checkKubeletSettings(settings)
+  const { signal } = new AbortController()
+  const { lab, nodes } = await withClusterLock(context, name, async () => {
+    const lab = openRunningLab(context, name)
+    if (lab.state.init) workingControlPlane(lab)
+    else if (settingsField(settings).settings)
+      throw new QuorateError('BadUsage', `cannot set labels or taints: cluster "${name}" was created with --no-init`, {
+        remedy: 'Omit these flags, and set the labels and taints in the configuration that you pass to `quorate join`.',
+      })
+    const planned = planHosts(lab.state.hosts, role, count).map((host) => ({ ...host, ...settingsField(settings) }))
+    const added = inZones(planned, lab.state.settings?.zones, withRole(lab.state.hosts, role))
+    lab.save({ hosts: [...lab.state.hosts, ...added] })
+    const nodes = added.map((host) => lab.host(host.name))
+    for (const host of lab.hosts()) await host.setPeers(lab.hosts())
+    await bootHosts(lab, nodes)
+    progress.done(`Started hosts: ${nodes.map((host) => host.name).join(', ')}`)
+    if (lab.state.init) await bootstrap(lab, { progress, signal })
+    return { lab, nodes }
+  })
+  if (lab.state.init && waitMs > 0) await untilReady(lab, { nodes, systemPods: false, waitMs, progress, signal })
+  return nodes.map((host) => host.name)
+}
+
+export function removeNode(context: LocalContext, name: string, node: string): Promise<void> {
+  return withClusterLock(context, name, async () => {
+    const lab = openRunningLab(context, name)
+    const entry = lab.entry(node)
+    checkRemoval(lab, entry)
+    const isMember = entry.setup !== undefined
+    if (isMember && entry.role === 'control-plane') await leaveControlPlane(lab, node)
+    await lab.host(node).remove()
+    lab.save({ hosts: lab.state.hosts.filter((host) => host.name !== node) })
+    if (isMember) await deleteNode(lab, node)
+  })
+}
+
+function openRunningLab(context: LocalContext, name: string): Lab {
+  const lab = openLab(context, name)
+  if (lab.processes.running(gatewayProcess)) return lab
+  throw new QuorateError('NotRunning', `cluster "${name}" must be running to add or remove a node`, {
+    remedy: `Run \`quorate up ${name}\` first.`,
+  })
+}
+
+function checkRemoval({ state }: Lab, { name, role }: LabHost): void {
+  if (role === 'etcd' && state.init)
+    throw new QuorateError('NotSupported', `cannot remove ${name}: it is a member of the external etcd cluster`, {
+      remedy: 'To simulate its loss, use `quorate kill`.',
+    })
+  if (role === 'control-plane' && withRole(state.hosts, role).length === 1)
+    throw new QuorateError('BadUsage', `cannot remove ${name}: it is the only control plane node`, {
+      remedy: `To remove the whole cluster, run \`quorate delete ${state.name}\`.`,
+    })
+}
+
+/** Both commands fail if the remaining etcd members would have no quorum. `reset` also hands over the virtual IP. */
+async function leaveControlPlane(lab: Lab, node: string): Promise<void> {
+  const other = workingControlPlane(lab, node)
+  const host = lab.host(node)
+  if (isActive(host) && partitionOf(host) === undefined) await runQuorate(lab, host, ['reset', '--force'])
+  else if (lab.state.store === 'stacked' && lab.entry(node).setup === 'done')
+    await runQuorate(lab, other, ['etcd', 'member', 'remove', node])
+}
+
+const attempts = 30
+const retryMs = 1_000
+
+/** Retries while the virtual IP moves to another node. */
+async function deleteNode(lab: Lab, node: string): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await deleteNodeObject(connectToLab(lab), node)
+    } catch (error) {
+      if (attempt === attempts)
+        throw new QuorateError('Unreachable', `removed the host ${node}, but could not delete its Node object`, {
+          cause: error,
+          remedy: `When the API is available again, run \`kubectl delete node ${node}\`.`,
+        })
+      await lab.context.clock.sleep(retryMs)
+    }
+  }
+}

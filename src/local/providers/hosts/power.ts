@@ -1,0 +1,114 @@
+/** `quorate kill`, `stop`, `start`, `pause` and `resume` for a lab. Each function returns a sentence that reports the outcome. */
+import { QuorateError } from '../../../base/errors.js'
+import { containerState } from '../../../kubelet/runtimes/cri/api/types.js'
+import { type LocalContext, withClusterLock } from '../../context.js'
+import { bootHosts } from './boot.js'
+import { newestContainer, withRuntime } from './containers.js'
+import { type Lab, openLab } from './lab.js'
+import { gatewayProcess, startNetwork } from './network.js'
+import { type LabTarget, parseLabTarget } from './targets.js'
+
+type Component = Extract<LabTarget, { readonly name: string }>
+type TargetAction = (context: LocalContext, cluster: string, target: string) => Promise<string>
+
+const runtimeTimeoutMs = 30_000
+
+function onTarget(act: (lab: Lab, target: LabTarget, text: string) => Promise<string>): TargetAction {
+  return (context, cluster, text) =>
+    withClusterLock(context, cluster, () => {
+      const lab = openLab(context, cluster)
+      return act(lab, parseLabTarget(lab.state, text), text)
+    })
+}
+
+export const killTarget: TargetAction = onTarget(async (lab, target, text) => {
+  if (target.kind === 'gateway') {
+    if (!(await lab.processes.kill(gatewayProcess))) throw notRunning(lab, text)
+  } else if (target.kind === 'host') {
+    const host = lab.host(target.node)
+    if (!host.running) throw notRunning(lab, text)
+    await host.powerCut()
+  } else return target.kind === 'service' ? killService(lab, target) : killContainer(lab, target)
+  return `Killed ${text}. Run \`${lab.command(`start ${text}`)}\` to start it again.`
+})
+
+export const stopTarget: TargetAction = onTarget(async (lab, target, text) => {
+  if (target.kind === 'container') throw managedByKubelet(lab, target)
+  if (target.kind === 'service') await lab.activeHost(target.node).must(['systemctl', 'stop', target.name])
+  else if (target.kind === 'gateway') {
+    if (!(await lab.processes.kill(gatewayProcess))) return `${text} is already stopped.`
+  } else {
+    const host = lab.host(target.node)
+    if (!host.running) return `${text} is already stopped.`
+    await host.shutDown()
+  }
+  return `Stopped ${text}.`
+})
+
+export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
+  if (target.kind === 'container') throw managedByKubelet(lab, target)
+  if (target.kind === 'service') await lab.activeHost(target.node).must(['systemctl', 'start', target.name])
+  else if (target.kind === 'gateway') {
+    if (!(await startNetwork(lab))) return `${text} is already running.`
+  } else {
+    const host = lab.host(target.node)
+    if (host.running && !host.paused) return `${text} is already running.`
+    // A lab that is down has no network, but a gateway that the user stopped stays stopped.
+    if (lab.fabric.pid === undefined) await startNetwork(lab)
+    await bootHosts(lab, [host])
+  }
+  return `Started ${text}.`
+})
+
+export const pauseTarget: TargetAction = onTarget(async (lab, target, text) => {
+  const host = lab.host(nodeToPause(lab, target, text))
+  if (!host.running) throw notRunning(lab, text)
+  if (host.paused) return `${text} is already paused.`
+  await host.pause()
+  return `Paused ${text}. Run \`${lab.command(`resume ${text}`)}\` to continue.`
+})
+
+export const resumeTarget: TargetAction = onTarget(async (lab, target, text) => {
+  const host = lab.host(nodeToPause(lab, target, text))
+  if (!host.running) throw notRunning(lab, text)
+  if (!host.paused) return `${text} is not paused.`
+  await host.resume()
+  return `Resumed ${text}.`
+})
+
+function nodeToPause(lab: Lab, target: LabTarget, text: string): string {
+  if (target.kind === 'host') return target.node
+  throw new QuorateError('BadUsage', `cannot pause or resume ${text}: the target must be a node`, {
+    remedy: `Specify one of these nodes: ${lab.state.hosts.map(({ name }) => name).join(', ')}.`,
+  })
+}
+
+async function killService(lab: Lab, { node, name }: Component): Promise<string> {
+  // Without this limit, systemd would also kill containerd's shims.
+  await lab.activeHost(node).must(['systemctl', 'kill', '--kill-who=main', '--signal=KILL', name])
+  return `Killed ${name}/${node}. systemd will restart it.`
+}
+
+async function killContainer(lab: Lab, { node, name }: Component): Promise<string> {
+  await withRuntime(lab.activeHost(node), lab.context.clock, runtimeTimeoutMs, async (runtime) => {
+    const container = newestContainer(await runtime.listContainers(), name)
+    if (container?.state !== containerState.running)
+      throw new QuorateError('NotRunning', `${name} is not running on ${node}`, {
+        remedy: `Run \`${lab.command(`ssh ${node}`)} -- crictl ps -a\` to list the node's containers.`,
+      })
+    await runtime.stopContainer(container.id, 0)
+  })
+  return `Killed ${name}/${node}. The kubelet on ${node} will restart it.`
+}
+
+function notRunning(lab: Lab, target: string): QuorateError {
+  return new QuorateError('NotRunning', `${target} is not running`, { remedy: `Start it with \`${lab.command(`start ${target}`)}\`.` })
+}
+
+function managedByKubelet(lab: Lab, { node, name }: Component): QuorateError {
+  return new QuorateError('BadUsage', `cannot stop or start ${name}/${node}: it runs in a pod, which the kubelet manages`, {
+    remedy:
+      `To stop a static pod, run \`${lab.command(`ssh ${node}`)}\` and move its file out of /etc/kubernetes/manifests. ` +
+      `To simulate a crash, run \`${lab.command(`kill ${name}/${node}`)}\`.`,
+  })
+}

@@ -1,0 +1,106 @@
+/** Implements `ClusterProbes` for a lab. It queries each host directly, so that it also reports hosts that the API cannot reach. */
+import type { CriClient } from '../../../kubelet/runtimes/cri/api/client.js'
+import { type CriContainer, containerState } from '../../../kubelet/runtimes/cri/api/types.js'
+import { healthOfStatus, type MemberHealth } from '../../status/etcd-health.js'
+import { zoneOf } from '../../config/layout/zones.js'
+import type { Host } from '../../linux/namespaces/host.js'
+import type { ClusterProbes, HostedComponent, NodeStatus } from '../../status/probes.js'
+import { newestContainer, withRuntime } from './containers.js'
+import { isActive, type Lab } from './lab.js'
+import { gatewayProcess } from './network.js'
+import { partitionOf } from './partition.js'
+import { controlPlaneComponents } from './targets.js'
+
+const timeoutMs = 3_000
+const curl = ['curl', '--silent', '--fail', '--noproxy', '*', '--max-time', String(timeoutMs / 1000)]
+
+export function labProbes(lab: Lab): ClusterProbes {
+  const { store } = lab.state
+  const gateway = lab.processes.running(gatewayProcess)
+  const member = onceForEachHost(lab, memberHealth)
+  const serving = onceForEachHost(lab, isServing)
+  return {
+    nodes: nodeStatuses(lab),
+    processes: [{ name: gatewayProcess, ...(gateway ? { pid: gateway.pid } : {}) }],
+    storeKind: store,
+    members: lab.hosts(store === 'external' ? 'etcd' : 'control-plane').map(({ name }) => name),
+    member,
+    isServing: serving,
+    async components(node) {
+      const [apiServer, etcd] = await Promise.all([serving(node), store === 'stacked' ? member(node) : undefined])
+      return componentsOf(lab, lab.host(node), { 'kube-apiserver': apiServer, etcd: etcd?.healthy })
+    },
+  }
+}
+
+/** Each request starts a process on the host, so the probes that need the same result share it. */
+function onceForEachHost<T>(lab: Lab, probe: (host: Host) => Promise<T>): (node: string) => Promise<T> {
+  const results = new Map<string, Promise<T>>()
+  return (node) => {
+    const result = results.get(node) ?? probe(lab.host(node))
+    results.set(node, result)
+    return result
+  }
+}
+
+function nodeStatuses(lab: Lab): NodeStatus[] {
+  return lab.state.hosts.map((planned) => {
+    const host = lab.host(planned.name)
+    const [zone, partition] = [zoneOf(planned), partitionOf(host)]
+    return {
+      name: planned.name,
+      role: planned.role,
+      address: host.ip,
+      machine: host.running ? 'on' : 'off',
+      ...(zone === undefined ? {} : { zone }),
+      ...(host.paused ? { paused: true } : {}),
+      ...(partition === undefined ? {} : { partition }),
+    }
+  })
+}
+
+/** Returns the response body, or undefined if the request fails. */
+async function request(host: Host, args: readonly string[]): Promise<string | undefined> {
+  if (!isActive(host)) return undefined
+  const result = await host.exec([...curl, ...args], { timeoutMs: 2 * timeoutMs }).catch(() => undefined)
+  return result?.code === 0 ? result.stdout : undefined
+}
+
+async function isServing(host: Host): Promise<boolean> {
+  return (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', `https://${host.ip}:6443/readyz`])) !== undefined
+}
+
+async function memberHealth(host: Host): Promise<MemberHealth> {
+  const endpoint = `https://${host.ip}:2379`
+  const pki = '/etc/kubernetes/pki/etcd'
+  const tls = ['--cacert', `${pki}/ca.crt`, '--cert', `${pki}/healthcheck-client.crt`, '--key', `${pki}/healthcheck-client.key`]
+  return healthOfStatus(host.name, endpoint, await request(host, [...tls, '--data', '{}', `${endpoint}/v3/maintenance/status`]))
+}
+
+/** `health` has the results of the components that were probed. The others are ready if they run. */
+async function componentsOf(lab: Lab, host: Host, health: Readonly<Record<string, boolean | undefined>>): Promise<HostedComponent[]> {
+  const names = controlPlaneComponents(lab.state)
+  const all = (state: string): HostedComponent[] => names.map((name) => ({ name, node: host.name, state, ready: false, restarts: 0 }))
+  if (!isActive(host)) return all(host.running ? 'Paused' : 'Off')
+  return withRuntime(host, lab.context.clock, timeoutMs, async (runtime) => {
+    const containers = await runtime.listContainers()
+    return Promise.all(
+      names.map(async (name) => {
+        const found = await containerStatus(runtime, newestContainer(containers, name))
+        return { name, node: host.name, ...found, ready: found.state === 'Running' && (health[name] ?? true) }
+      }),
+    )
+  }).catch(() => all('Unknown'))
+}
+
+async function containerStatus(
+  runtime: CriClient,
+  container: CriContainer | undefined,
+): Promise<Pick<HostedComponent, 'state' | 'restarts' | 'message'>> {
+  if (!container) return { state: 'NoContainer', restarts: 0 }
+  const restarts = container.metadata?.attempt ?? 0
+  if (container.state === containerState.running) return { state: 'Running', restarts }
+  if (container.state !== containerState.exited) return { state: 'Pending', restarts }
+  const { reason, exitCode = 0, message } = await runtime.containerStatus(container.id)
+  return { state: reason || 'Error', restarts, message: message || `exited with code ${exitCode}` }
+}

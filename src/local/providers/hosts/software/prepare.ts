@@ -1,0 +1,73 @@
+/**
+ * Turns a booted host into an empty node, as "Preparing a host" in docs/deploy.md does. Configuration, services and images are set up
+ * only once, so a user's changes to them survive a reboot. Quorate's commands and the proxy setting are refreshed on every call.
+ */
+import { type ImageFile, tar } from '../../../linux/container-host/image-archive.js'
+import { commandFiles } from './commands.js'
+import { containerdFiles, pluginDirectory, proxyEnvironment, proxyFile } from './containerd-service.js'
+import { demoArchive, pauseArchive } from './demo-image.js'
+import { preparedMarker, type Survey, stateDirectory, surveyHost } from './survey.js'
+import type { Target } from './target.js'
+import type { HostsFile } from '../../../config/layout/registries.js'
+
+export interface PrepareOptions {
+  /** The value of HTTPS_PROXY for containerd. */
+  readonly proxy?: string | undefined
+  readonly registries?: readonly HostsFile[]
+}
+
+/**
+ * Reads the files as a tar archive from its standard input, and takes the directory of the machine's CNI plugins as its argument. The
+ * plugins are copied, because a pod network's installer cannot overwrite a link whose target its container lacks. One script does all the
+ * work, because entering a host is slow.
+ */
+const script = `
+umask 022
+tar -x -m -f - -C /
+if cmp -s ${proxyFile}.new ${proxyFile}; then
+  rm ${proxyFile}.new
+else
+  mv ${proxyFile}.new ${proxyFile}
+  if [ -e ${preparedMarker} ]; then systemctl try-restart containerd; fi
+fi
+if [ -e ${preparedMarker} ]; then exit; fi
+
+if ! node --version > /dev/null; then
+  echo 'The Node.js of this machine does not run in a host. Use a build from nodejs.org, nvm, conda or your distribution.' >&2
+  exit 1
+fi
+command -v vi > /dev/null || ln -sf "$(command -v busybox)" /usr/local/bin/vi
+if [ "$1" != ${pluginDirectory} ]; then
+  mkdir -p ${pluginDirectory} ${pluginDirectory}.new
+  cp "$1"/* ${pluginDirectory}.new
+  mv ${pluginDirectory}.new/* ${pluginDirectory}
+  rmdir ${pluginDirectory}.new
+fi
+echo 1 > /proc/sys/net/ipv4/ip_forward
+if [ -L /etc/systemd/system/multi-user.target.wants/etcd.service ]; then systemctl disable --now etcd; fi
+systemctl daemon-reload
+if ! systemctl restart containerd; then
+  journalctl --unit containerd --lines 10 --output cat >&2
+  exit 1
+fi
+for image in pause demo; do ctr --namespace k8s.io images import ${stateDirectory}/$image.tar; done
+: > ${preparedMarker}
+`
+
+/** Call it after each boot. If it fails or is interrupted, the next call starts over. */
+export async function prepareHost(host: Target, { proxy, registries = [] }: PrepareOptions = {}): Promise<void> {
+  const proxySetting = { path: `${proxyFile.slice(1)}.new`, content: proxyEnvironment(proxy), mode: 0o600 }
+  const survey = await surveyHost(host)
+  const files = [...commandFiles, proxySetting, ...(survey ? firstFiles(survey, registries) : [])]
+  await host.must(['sh', '-ec', script, 'prepare', survey?.cniDir ?? pluginDirectory], { stdin: tar(files) })
+}
+
+function firstFiles({ busybox }: Survey, registries: readonly HostsFile[]): ImageFile[] {
+  return [
+    ...containerdFiles(),
+    ...registries.map(({ path, content }) => ({ path: path.slice(1), content })),
+    { path: 'etc/sysctl.d/99-kubernetes.conf', content: 'net.ipv4.ip_forward=1\n' },
+    { path: `${stateDirectory.slice(1)}/pause.tar`, content: pauseArchive(busybox) },
+    { path: `${stateDirectory.slice(1)}/demo.tar`, content: demoArchive(busybox) },
+  ]
+}

@@ -1,0 +1,42 @@
+/** The targets that `kill`, `stop`, `start`, `pause`, `resume` and `logs` accept in a lab. */
+import { QuorateError } from '../../../base/errors.js'
+import type { HostRole, LabState } from './lab-state.js'
+import { gatewayProcess } from './network.js'
+
+export type LabTarget =
+  | { readonly kind: 'host'; readonly node: string }
+  | { readonly kind: 'gateway' }
+  /** A systemd service, or a container of a pod in kube-system. */
+  | { readonly kind: 'service' | 'container'; readonly node: string; readonly name: string }
+
+export function controlPlaneComponents({ store }: LabState): string[] {
+  return ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', ...(store === 'stacked' ? ['etcd'] : [])]
+}
+
+function servicesOf(role: HostRole): string[] {
+  return role === 'etcd' ? ['etcd'] : ['kubelet', 'containerd']
+}
+
+function containersOf(state: LabState, role: HostRole): string[] {
+  if (role === 'etcd') return []
+  const everywhere = ['kube-proxy', 'coredns', ...(state.settings?.noPodNetwork ? [] : ['quorate-network'])]
+  return role === 'worker' ? everywhere : [...controlPlaneComponents(state), 'quorate-virtual-ip', ...everywhere]
+}
+
+/** Throws QuorateError, which lists the valid targets. */
+export function parseLabTarget(state: LabState, text: string): LabTarget {
+  if (text === gatewayProcess) return { kind: 'gateway' }
+  if (state.hosts.some((host) => host.name === text)) return { kind: 'host', node: text }
+  const [name = '', node, ...rest] = text.split('/')
+  const host = rest.length === 0 ? state.hosts.find((each) => each.name === node) : undefined
+  if (host && servicesOf(host.role).includes(name)) return { kind: 'service', node: host.name, name }
+  if (host && containersOf(state, host.role).includes(name)) return { kind: 'container', node: host.name, name }
+  const role = host?.role ?? 'control-plane'
+  const components = [...servicesOf(role), ...containersOf(state, role)]
+  throw new QuorateError('TargetUnknown', `cluster "${state.name}" has no node, component or process named ${JSON.stringify(text)}`, {
+    remedy:
+      `Specify one of these targets:\n  Nodes: ${state.hosts.map((each) => each.name).join(', ')}\n` +
+      `  Components: ${components.join(', ')} (with a node, as in ${components[0]}/${(host ?? state.hosts[0])?.name})\n` +
+      `  Processes: ${gatewayProcess}`,
+  })
+}

@@ -1,0 +1,128 @@
+/** `quorate up --runtime hosts`: creates a lab or starts its stopped parts, and waits until it is usable. */
+import { resolve } from 'node:path'
+import { QuorateError } from '../../../base/errors.js'
+import { findCluster, type LocalContext, withClusterLock } from '../../context.js'
+import { missingForHosts } from '../../linux/namespaces/needs.js'
+import { clusterPaths } from '../../home/paths.js'
+import { layoutDifferences } from '../../config/layout/differences.js'
+import { addOnObjects, createObjects } from '../processes/ready.js'
+import { checkControlPlaneCount, clusterDiffers } from '../processes/up.js'
+import { writeContext } from '../../api/user-kubeconfig.js'
+import { bootHosts } from './boot.js'
+import { bootstrap } from './bootstrap.js'
+import { createLab, type LabOptions } from './create.js'
+import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
+import { type Lab, openLab } from './lab.js'
+import { isLab, withRole } from './lab-state.js'
+import { gatewayProcess, startNetwork } from './network.js'
+import { partitionOf } from './partition.js'
+import { needsPodNetwork, untilReady } from './ready.js'
+import { removeLab } from './teardown.js'
+
+export interface LabReport {
+  readonly lab: Lab
+  readonly created: boolean
+  readonly started: readonly string[]
+  /** Whether this command ran `init` or `join`. */
+  readonly bootstrapped: boolean
+  /** False until the user has run `init` in a lab that was created with `--no-init`. */
+  readonly hasKubeconfig: boolean
+  /** Whether the user has yet to install the pod network of a lab that was created with `--no-pod-network`. */
+  readonly needsPodNetwork: boolean
+}
+
+export async function upLab(context: LocalContext, options: LabOptions): Promise<LabReport> {
+  const { name, waitMs, progress, signal } = options
+  checkControlPlaneCount(options)
+  checkMachine(context, options)
+  const report = await withClusterLock(context, name, () => openAndStart(context, options))
+  const { lab, bootstrapped } = report
+  if (!lab.state.init || waitMs === 0) return report
+  const nodes = lab.hosts('control-plane', 'worker').filter((host) => partitionOf(host) === undefined)
+  await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal }).catch((error: unknown) => {
+    if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
+    throw error
+  })
+  progress.done(`All nodes ${report.needsPodNetwork ? 'have registered' : 'are Ready'} (${nodes.length})`)
+  return report
+}
+
+function checkMachine(context: LocalContext, { name, hostRoot }: LabOptions): void {
+  const stock = isLab(clusterPaths(context.home, name)) ? openLab(context, name).isStock : hostRoot !== undefined
+  const needs = missingForHosts({ stock })
+  if (needs.length === 0) return
+  const lines = (texts: readonly string[]): string => texts.map((text) => `\n  ${text}`).join('')
+  throw new QuorateError('RuntimeMissing', `cannot use --runtime hosts on this machine:${lines(needs.map(({ cause }) => `- ${cause}`))}`, {
+    remedy: `To fix this:${lines(needs.map(({ remedy }) => remedy))}`,
+  })
+}
+
+async function openAndStart(context: LocalContext, options: LabOptions): Promise<LabReport> {
+  const { name, signal } = options
+  const exists = isLab(clusterPaths(context.home, name))
+  const other = exists ? undefined : findCluster(context, name)
+  if (other) throw clusterDiffers(name, [`--runtime is ${other.state.realNode?.runtime ?? 'sim'}, not hosts`])
+  const { lab, claim } = exists ? { lab: openLab(context, name), claim: undefined } : await createLab(context, options)
+  if (exists) checkUnchanged(lab, options)
+  try {
+    return { lab, created: !exists, ...(await start(lab, options)) }
+  } catch (error) {
+    if (!signal.aborted) throw error
+    if (!exists) await removeLab(context, name)
+    const outcome = exists ? `run \`quorate up ${name}\` to continue` : 'the new cluster has been deleted'
+    throw new QuorateError('Interrupted', `interrupted: ${outcome}`)
+  } finally {
+    await claim?.release()
+  }
+}
+
+async function start(lab: Lab, options: LabOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
+  const { progress, signal } = options
+  progress.working('Starting the hosts')
+  const startedGateway = await startNetwork(lab)
+  const booted = lab.hosts().flatMap((host) => (host.running ? [] : [host.name]))
+  await bootHosts(lab, lab.hosts())
+  progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
+  signal.throwIfAborted()
+  const bootstrapped = lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')
+  if (bootstrapped) await bootstrap(lab, options)
+  const hasKubeconfig = await refreshKubeconfig(lab)
+  if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
+  if (bootstrapped) await createAddOns(lab, signal)
+  return {
+    started: [...(startedGateway ? [gatewayProcess] : []), ...booted],
+    bootstrapped,
+    hasKubeconfig,
+    needsPodNetwork: await needsPodNetwork(lab),
+  }
+}
+
+const addOnTimeoutMs = 120_000
+
+async function createAddOns(lab: Lab, signal: AbortSignal): Promise<void> {
+  const client = connectToLab(lab)
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(addOnTimeoutMs)])
+  try {
+    await createObjects(lab.context, client, addOnObjects(lab.state.settings), limited)
+  } finally {
+    await client.close()
+  }
+}
+
+function checkUnchanged({ state }: Lab, options: LabOptions): void {
+  const differences: string[] = []
+  const compare = (flag: string, given: unknown, is: unknown): void => {
+    if (given !== undefined && given !== is) differences.push(`--${flag} is ${String(is)}, not ${String(given)}`)
+  }
+  compare('runtime', options.runtime, state.runtime)
+  compare('control-planes', options.controlPlanes, withRole(state.hosts, 'control-plane').length)
+  compare('workers', options.workers, withRole(state.hosts, 'worker').length)
+  compare('etcd', options.store, state.store)
+  compare('api-port', options.apiPort || undefined, state.apiPort)
+  compare('host-root', options.hostRoot && resolve(options.hostRoot), state.root && 'stock' in state.root ? state.root.stock : 'not set')
+  if (options.offline && !state.offline) differences.push('it was created without --offline')
+  if (!options.init && state.init) differences.push('it was created without --no-init')
+  const nodes = { controlPlanes: withRole(state.hosts, 'control-plane'), workers: withRole(state.hosts, 'worker') }
+  differences.push(...layoutDifferences(options.layout, { ...state, ...nodes }))
+  if (differences.length > 0) throw clusterDiffers(state.name, differences)
+}

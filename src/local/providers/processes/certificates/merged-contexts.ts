@@ -1,0 +1,40 @@
+/** Keeps the copies of a cluster's context in users' kubeconfigs up to date. */
+import { messageOf } from '../../../../base/errors.js'
+import type { LocalCluster, LocalContext } from '../../../context.js'
+import { contextName } from './credentials.js'
+import { selectContext } from '../../../api/kubeconfig-merge.js'
+import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
+import { writeContext } from '../../../api/user-kubeconfig.js'
+
+export interface RefreshedContexts {
+  readonly refreshed: string[]
+  /** One for each file that could not be updated. */
+  readonly warnings: string[]
+}
+
+/**
+ * Merges the context again into each kubeconfig that still has it and whose text `isStale`. The file's current context stays. A file
+ * that cannot be updated does not keep the cluster from starting.
+ */
+export async function refreshMergedContexts(
+  context: LocalContext,
+  cluster: LocalCluster,
+  isStale: (text: string) => boolean,
+): Promise<RefreshedContexts> {
+  const { name, mergedInto } = cluster.state
+  const result: RefreshedContexts = { refreshed: [], warnings: [] }
+  const hasContext = new RegExp(`name"?: *["']?${contextName(name)}(?![\\w-])`)
+  for (const file of mergedInto) {
+    try {
+      const text = readTextFileIfPresent(file) ?? ''
+      if (!hasContext.test(text) || !isStale(text)) continue
+      const { before } = await writeContext(context, cluster, file)
+      await selectContext(file, before, context.clock)
+      result.refreshed.push(file)
+    } catch (error) {
+      const merge = `quorate kubeconfig ${name} --kubeconfig FILE`
+      result.warnings.push(`Could not update the kubeconfig ${file}: ${messageOf(error)}. Fix the file, then run \`${merge}\`.`)
+    }
+  }
+  return result
+}

@@ -1,0 +1,30 @@
+/** `quorate down`: ends every process of a cluster in order and keeps its data. */
+import { type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
+import { resumeAll } from './pause.js'
+import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
+
+const graceMs = 10_000
+
+/** The names of the processes that ran. */
+export async function down(context: LocalContext, name: string): Promise<string[]> {
+  return withClusterLock(context, name, () => {
+    const cluster = openCluster(context, name)
+    // A graceful shutdown would wait for a paused store or load balancer.
+    resumeAll(cluster)
+    return stopProcesses(cluster, () => true)
+  })
+}
+
+/** Gracefully stops the chosen processes and returns the names of those that were running. */
+export async function stopProcesses({ state, processes }: LocalCluster, isChosen: (name: string) => boolean): Promise<string[]> {
+  const stopped: string[] = []
+  const stop = async (process: string): Promise<void> => {
+    if (isChosen(process) && (await processes.stop(process, graceMs))) stopped.push(process)
+  }
+  // Each writes its last (a status, a released lease) through what is stopped after it.
+  await stop(fleetProcess)
+  await Promise.all(state.controlPlanes.map((controlPlane) => stop(controlPlane.name)))
+  await stop(balancerProcess)
+  await Promise.all(processNames(state).map(stop))
+  return stopped
+}

@@ -1,0 +1,55 @@
+/** The files of the fleet, the process of all simulated workers. */
+import { join } from 'node:path'
+import type { ClusterState } from '../../home/cluster-state.js'
+import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
+import type { ClusterPaths } from '../../home/paths.js'
+
+export interface FleetFiles {
+  readonly kubeconfig: string
+  /** The certificate of the kubelet server that answers for every worker. */
+  readonly cert: string
+  readonly key: string
+  /** Its nodes. */
+  readonly nodes: string
+}
+
+export function fleetFiles({ pki, run }: ClusterPaths): FleetFiles {
+  return {
+    kubeconfig: join(pki, 'fleet.conf'),
+    cert: join(pki, 'fleet.crt'),
+    key: join(pki, 'fleet.key'),
+    nodes: join(run, 'fleet-nodes.json'),
+  }
+}
+
+const pausedWorkersFile = ({ run }: ClusterPaths): string => join(run, 'paused-workers')
+
+/** Returns the names of the simulated workers that are paused. */
+export function pausedWorkers(paths: ClusterPaths): string[] {
+  return (readIfPresent(pausedWorkersFile(paths)) ?? '').split('\n').filter((name) => name !== '')
+}
+
+/** Sets the workers that are paused, and notifies the fleet. */
+export function setPausedWorkers(cluster: { state: ClusterState; paths: ClusterPaths }, names: readonly string[]): void {
+  writeFileWhole(pausedWorkersFile(cluster.paths), names.join('\n'))
+  writeFleetNodes(cluster)
+}
+
+/**
+ * Writes the file that the fleet follows while it runs. A paused worker is left out: the fleet then does nothing for it, and adopts its
+ * pods without a restart when it is listed again.
+ */
+export function writeFleetNodes({ state, paths }: { state: ClusterState; paths: ClusterPaths }): void {
+  const paused = new Set(pausedWorkers(paths))
+  const nodes = state.workers
+    .filter(({ name }) => !paused.has(name))
+    .map(({ name, address, stopped, settings: { labels, taints, capacity } = {} }) => ({
+      name,
+      ip: address,
+      labels,
+      taints,
+      capacity,
+      ...(stopped ? { stopped } : {}),
+    }))
+  writeFileWhole(fleetFiles(paths).nodes, `${JSON.stringify({ nodes })}\n`)
+}

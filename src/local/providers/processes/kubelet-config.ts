@@ -1,0 +1,51 @@
+/** The KubeletConfiguration of a kubelet, as kubeadm writes it, with the ports of this cluster. */
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
+import type { ControlPlanePorts } from '../../home/cluster-state.js'
+import { dnsServiceIp } from '../../../dns/manifests.js'
+import type { ClusterSettings } from '../../config/layout/settings.js'
+import { subnetsOf } from '../../config/node-addresses.js'
+import { type Document, merged } from '../../../kubelet/configuration/read.js'
+
+/** The user's fields are merged into the defaults, so that one field of `authentication` does not remove the client CA. */
+function common(settings: ClusterSettings | undefined, own: Document = {}): Document {
+  return merged({ ...defaults(settings), ...own }, settings?.kubelet ?? {})
+}
+
+const defaults = (settings: ClusterSettings | undefined): Document => ({
+  apiVersion: 'kubelet.config.k8s.io/v1beta1',
+  kind: 'KubeletConfiguration',
+  authentication: {
+    anonymous: { enabled: false },
+    webhook: { enabled: true },
+    x509: { clientCAFile: '/etc/kubernetes/pki/ca.crt' },
+  },
+  authorization: { mode: 'Webhook' },
+  clusterDNS: [dnsServiceIp(subnetsOf(settings).serviceSubnet)],
+  clusterDomain: 'cluster.local',
+})
+
+/** Of a control plane's. */
+export function kubeletConfigText(settings: ClusterSettings | undefined, ports?: ControlPlanePorts): string {
+  return writeYaml({
+    ...common(settings, { rotateCertificates: true }),
+    ...(ports ? { address: '127.0.0.1', port: ports.kubelet, healthzBindAddress: '127.0.0.1', healthzPort: ports.kubeletHealthz } : {}),
+    staticPodPath: '/etc/kubernetes/manifests',
+  })
+}
+
+export interface RealNodeKubelet {
+  /** Where it listens. */
+  readonly address: string
+  readonly port: number
+  readonly endpoint: string
+  /** undefined: there are no groups to put pods in. */
+  readonly cgroupRoot: string | undefined
+}
+
+export function realNodeConfigText(
+  settings: ClusterSettings | undefined,
+  { address, port, endpoint, cgroupRoot }: RealNodeKubelet,
+): string {
+  const groups = cgroupRoot === undefined ? { cgroupsPerQOS: false, enforceNodeAllocatable: [] } : { cgroupRoot }
+  return writeYaml({ ...common(settings), address, port, healthzPort: 0, containerRuntimeEndpoint: endpoint, ...groups })
+}

@@ -1,0 +1,56 @@
+/**
+ * Generates the static pod manifests of a control plane node in a local cluster. They differ from kubeadm's in that each node has its own
+ * ports on the shared loopback address, the API server uses the cluster's store, the images name Quorate's built-in components, and the
+ * host-path provisioner, resource metrics and LoadBalancer addresses are enabled.
+ */
+import { permissiveSimulation } from '../../../api/simulation.js'
+import { nativeImage } from '../../../manifests/images.js'
+import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } from '../../../manifests/control-plane.js'
+import { manifestText } from '../../../manifests/static-pod.js'
+import type { ControlPlane } from '../../home/cluster-state.js'
+import { addOnArgs, componentExtras } from '../../config/layout/components.js'
+import type { ClusterSettings } from '../../config/layout/settings.js'
+import { subnetsOf } from '../../config/node-addresses.js'
+
+/** The values that differ between control plane nodes. */
+export interface ManifestOptions {
+  readonly controlPlane: ControlPlane
+  /** The URLs for the API server's --etcd-servers flag. */
+  readonly etcdServers: readonly string[]
+  readonly loadBalancerCidr: string
+  readonly settings?: ClusterSettings | undefined
+}
+
+const pki = '/etc/kubernetes/pki'
+
+/** Returns the YAML of each manifest, keyed by its file name in etc/kubernetes/manifests. */
+export function controlPlaneManifests({ controlPlane, etcdServers, loadBalancerCidr, settings }: ManifestOptions): Record<string, string> {
+  const { address, ports } = controlPlane
+  const own = addOnArgs(loadBalancerCidr)
+  const apiServerArgs = [
+    ...own['kube-apiserver'],
+    ...(settings?.permissive ? [{ name: permissiveSimulation, value: 'true' }] : []),
+    ...(settings?.faults ? [{ name: 'enable-fault-injection', value: 'true' }] : []),
+  ]
+  const managerArgs = [...own['kube-controller-manager'], { name: 'enable-hostpath-provisioner', value: 'true' }]
+  const secure = etcdServers.some((server) => server.startsWith('https:'))
+  const etcdClient = `${pki}/apiserver-etcd-client`
+  const options: ControlPlaneOptions = {
+    advertiseAddress: address,
+    bindAddress: '127.0.0.1',
+    apiServerPort: ports.apiServer,
+    controllerManagerPort: ports.controllerManager,
+    schedulerPort: ports.scheduler,
+    etcd: {
+      servers: etcdServers,
+      ...(secure ? { tls: { caFile: `${pki}/etcd/ca.crt`, certFile: `${etcdClient}.crt`, keyFile: `${etcdClient}.key` } } : {}),
+    },
+    ...subnetsOf(settings),
+    certificatesDir: pki,
+    clusterName: 'kubernetes',
+    dnsDomain: 'cluster.local',
+    image: nativeImage,
+    extras: componentExtras({ 'kube-apiserver': apiServerArgs, 'kube-controller-manager': managerArgs }, settings),
+  }
+  return Object.fromEntries(controlPlaneComponents.map((name) => [`${name}.yaml`, manifestText(controlPlanePod(name, options))]))
+}

@@ -1,0 +1,204 @@
+/** `quorate node add` and `node remove`: a cluster grows and shrinks while it runs. */
+import { QuorateError } from '../../../base/errors.js'
+import { quorumOf, toleratedLosses } from '../../../base/quorum.js'
+import { hasReason } from '../../../api/status.js'
+import type { Node } from '../../../api/types/core-v1.js'
+import type { Client } from '../../../client/client.js'
+import { resources } from '../../../client/resources.js'
+import { connectAsSuperAdmin } from '../../api/api-access.js'
+import { type ClusterState, type ControlPlane, nodeNames, writeState } from '../../home/cluster-state.js'
+import { commandOn, type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
+import { plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
+import { createAdminConfigs, readAuthorities } from './certificates/credentials.js'
+import { remove } from '../../../base/node/files.js'
+import { writeFleetNodes } from './fleet-nodes.js'
+import { startProcess } from './launch.js'
+import { maxWorkers } from '../../config/node-addresses.js'
+import { checkNotPaused, resumeIfPaused } from './pause.js'
+import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
+import type { StartedProcess } from '../../home/process-table.js'
+import { controlPlanesMax } from '../../config/quorum.js'
+import { nodesReady } from './ready.js'
+import { checkCas, dueCertificates } from './certificates/renewal.js'
+import { failure, untilListening } from './started.js'
+import type { Progress } from './up.js'
+import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
+import type { NodeSettings } from '../../config/layout/settings.js'
+import { inZones } from '../../config/layout/zones.js'
+
+export interface NodeAddition {
+  readonly role: 'control-plane' | 'worker'
+  readonly count: number
+  readonly settings?: NodeSettings
+  /** Bounds the wait for Ready; 0: do not wait. */
+  readonly waitMs: number
+  /** Receives the steps of an addition that takes long. */
+  readonly progress: Progress
+}
+
+/** The names of the new nodes. */
+export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
+  const [cluster, added, started = []] = await withClusterLock(context, name, async () => {
+    const before = openCluster(context, name)
+    checkApiNotPaused(before)
+    if (addition.role === 'worker') checkNotPaused(before, fleetProcess)
+    checkCertificates(before, context.clock.now())
+    return addition.role === 'worker' ? addWorkers(before, addition) : addControlPlanes(context, before, addition)
+  })
+  if (addition.waitMs > 0 && cluster.processes.running(balancerProcess))
+    await waitFor(context, cluster, { added, started, waitMs: addition.waitMs })
+  return added
+}
+
+/** Any request to the API may hang while a process that serves it is paused. */
+function checkApiNotPaused(cluster: LocalCluster, except?: string): void {
+  const ignored = [fleetProcess, cluster.state.realNode?.name, except]
+  for (const name of processNames(cluster.state)) if (!ignored.includes(name)) checkNotPaused(cluster, name)
+}
+
+/** A new node cannot become Ready in a running cluster whose certificates have expired. A stopped one gets new ones when it starts. */
+function checkCertificates(cluster: LocalCluster, nowMs: number): void {
+  checkCas(cluster, nowMs)
+  if (!cluster.processes.running(balancerProcess)) return
+  const expired = dueCertificates(cluster, nowMs).find(({ isInvalid }) => isInvalid)
+  if (expired)
+    throw new QuorateError('CertificateExpired', `the certificate in ${expired.path} has expired or is not valid yet`, {
+      remedy: `Run \`quorate up ${cluster.state.name}\` to renew the cluster's certificates, then add the node.`,
+    })
+}
+
+type Changed = [cluster: LocalCluster, names: string[], started?: StartedProcess[]]
+
+async function addWorkers(cluster: LocalCluster, { count, settings }: NodeAddition): Promise<Changed> {
+  const { state, paths } = cluster
+  if (state.workers.length + count > maxWorkers)
+    throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
+  const free = freeNumbers(state.workers, 'worker-', count)
+  const planned = free.map((number) => plannedWorker(number - 1, settings))
+  const added = inZones(planned, state.settings?.zones, state.workers)
+  const after = { ...cluster, state: { ...state, workers: [...state.workers, ...added] } }
+  writeState(paths, after.state)
+  writeFleetNodes(after)
+  return [after, added.map((worker) => worker.name)]
+}
+
+async function addControlPlanes(context: LocalContext, cluster: LocalCluster, { count, settings }: NodeAddition): Promise<Changed> {
+  const { state, paths } = cluster
+  await checkKubeletSettings(settings)
+  if (state.store === 'stacked')
+    throw new QuorateError('NotSupported', 'cannot add control plane nodes to a local cluster that uses stacked etcd', {
+      remedy: 'Create a larger cluster instead, for example with `quorate up NAME --etcd stacked --control-planes 5`.',
+    })
+  if (state.controlPlanes.length + count > controlPlanesMax)
+    throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${controlPlanesMax} control plane nodes`)
+  const planned = freeNumbers(state.controlPlanes, 'cp-', count).map((number) => plannedControlPlane(state.portBlock, number - 1, settings))
+  const added = inZones(planned, state.settings?.zones, state.controlPlanes)
+  const after = { ...cluster, state: { ...state, controlPlanes: [...state.controlPlanes, ...added] } }
+  const credentials = { state: after.state, paths, pki: readAuthorities(paths), nowMs: context.clock.now() }
+  const admins = await createAdminConfigs(credentials)
+  for (const controlPlane of added) await writeControlPlane(credentials, controlPlane, admins)
+  writeState(paths, after.state)
+  const started: StartedProcess[] = []
+  if (cluster.processes.running(balancerProcess)) {
+    for (const { name } of added) started.push(await startProcess(context, after, name))
+    await restartBalancer(context, after)
+  }
+  return [after, added.map((controlPlane) => controlPlane.name), started]
+}
+
+/** The smallest numbers that no node's name has. */
+function freeNumbers(nodes: readonly { readonly name: string }[], prefix: string, count: number): number[] {
+  const taken = new Set(nodes.map(({ name }) => name))
+  const free: number[] = []
+  for (let number = 1; free.length < count; number++) if (!taken.has(`${prefix}${number}`)) free.push(number)
+  return free
+}
+
+/** It has its backends from its flags. Connections through it break once, as when it dies. */
+async function restartBalancer(context: LocalContext, cluster: LocalCluster): Promise<void> {
+  await cluster.processes.kill(balancerProcess)
+  await untilListening(context, cluster, await startProcess(context, cluster, balancerProcess), Number.POSITIVE_INFINITY)
+}
+
+async function waitFor(
+  context: LocalContext,
+  cluster: LocalCluster,
+  { added, started, waitMs }: { added: readonly string[]; started: readonly StartedProcess[]; waitMs: number },
+): Promise<void> {
+  const isNew = ({ name }: { name: string }) => added.includes(name)
+  const only: ClusterState = {
+    ...cluster.state,
+    controlPlanes: cluster.state.controlPlanes.filter(isNew),
+    workers: cluster.state.workers.filter(isNew),
+  }
+  const client = connectAsSuperAdmin(context, cluster)
+  const late = new AbortController()
+  const cancel = context.clock.timer(waitMs, () => late.abort())
+  try {
+    const wait = { signal: late.signal, forReady: true, onProgress: () => undefined }
+    await Promise.race([nodesReady(context, { ...cluster, state: only }, client, wait), ...started.map(failure)])
+  } finally {
+    late.abort()
+    cancel()
+    await client.close()
+  }
+}
+
+/** Removes the node from the cluster, its Node object with it. */
+export async function removeNode(context: LocalContext, name: string, node: string): Promise<void> {
+  await withClusterLock(context, name, async () => {
+    const cluster = openCluster(context, name)
+    const { state, paths, processes } = cluster
+    if (!nodeNames(state).includes(node))
+      throw new QuorateError('TargetUnknown', `cluster "${name}" has no node ${JSON.stringify(node)}`, {
+        remedy: `Specify one of its nodes: ${nodeNames(state).slice(0, 12).join(', ')}${nodeNames(state).length > 12 ? ` and ${nodeNames(state).length - 12} more` : ''}.`,
+      })
+    if (node === state.realNode?.name)
+      throw new QuorateError('NotSupported', `cannot remove ${node}: cluster "${name}" needs it for --runtime ${state.realNode.runtime}`, {
+        remedy: `Stop the node with \`${commandOn(name, `stop ${node}`)}\`, or delete the cluster with \`quorate delete ${name}\`.`,
+      })
+    const controlPlane = state.controlPlanes.find((each) => each.name === node)
+    if (controlPlane) checkRemoval(state, controlPlane)
+    checkApiNotPaused(cluster, node)
+    const others = <T extends { readonly name: string }>(all: readonly T[]) => all.filter((each) => each.name !== node)
+    const after = { ...cluster, state: { ...state, controlPlanes: others(state.controlPlanes), workers: others(state.workers) } }
+    writeState(paths, after.state)
+    if (controlPlane) {
+      await processes.stop(node, 10_000)
+      remove(paths.node(node))
+      if (processes.running(balancerProcess)) await restartBalancer(context, after)
+    } else {
+      resumeIfPaused(after, { kind: 'worker', name: node })
+      writeFleetNodes(after)
+    }
+    if (processes.running(balancerProcess)) await deleteNodeObject(connectAsSuperAdmin(context, after), node)
+  })
+}
+
+function checkRemoval({ name: cluster, store, controlPlanes }: ClusterState, { name }: ControlPlane): void {
+  if (controlPlanes.length === 1)
+    throw new QuorateError('BadUsage', `cannot remove ${name}: it is the only control plane node`, {
+      remedy: `To delete the whole cluster, run \`quorate delete ${cluster}\`.`,
+    })
+  if (store === 'stacked')
+    throw new QuorateError(
+      'NotSupported',
+      `cannot remove ${name}: it runs one of ${controlPlanes.length} etcd members (quorum ${quorumOf(controlPlanes.length)}), ` +
+        `and etcd's failure tolerance would drop to ${toleratedLosses(controlPlanes.length) - 1}`,
+      { remedy: `To simulate the failure of a member, run \`${commandOn(cluster, `kill ${name}`)}\`.` },
+    )
+}
+
+/** Closes the client. */
+export async function deleteNodeObject(client: Client, node: string): Promise<void> {
+  try {
+    await client
+      .resource<Node>(resources.nodes)
+      .delete('', node)
+      .catch((error: unknown) => {
+        if (!hasReason(error, 'NotFound')) throw error
+      })
+  } finally {
+    await client.close()
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * The process that stands for one control-plane machine of a cluster on this machine: its kubelet, and in the same process the
+ * static pods of this package. Killed, it takes all of them with it, as a power cut would.
+ */
+import type { ComponentDeps, RunningComponent } from '../../../../base/component.js'
+import { QuorateError } from '../../../../base/errors.js'
+import type { HostedDeps } from '../../../../client/hosted.js'
+import { SharedEvents } from '../../../../client/shared-events.js'
+import { running } from '../../../../component-base/components/component.js'
+import { type KubeletComponent, startKubeletComponent } from '../../../../components/kubelet/main.js'
+import { type ControlRequest, serveControl } from '../../../home/control.js'
+import { byAddress } from './by-address.js'
+import { resolveOnNode } from './node-root.js'
+import type { Mount } from '../../../config/layout/settings.js'
+import { type ServiceAccessConfig, startServiceAccess } from '../../../services/service-access.js'
+import { nodeNetwork, type TunnelConfig } from './network.js'
+
+/** What `quorate machine --config FILE` reads. */
+export interface MachineConfig {
+  readonly name: string
+  /** The node's own directory. */
+  readonly root: string
+  /** Files of /run/quorate → where they really are. */
+  readonly shared: Readonly<Record<string, string>>
+  /** Networks whose addresses exist in the cluster alone: they are reached on the loopback address. */
+  readonly simulatedNetworks: readonly string[]
+  readonly tunnel?: TunnelConfig | undefined
+  readonly mounts?: readonly Mount[] | undefined
+  /** Set for the node of `--runtime process`. */
+  readonly services?: ServiceAccessConfig
+  readonly controlSocket: string
+  readonly kubeletFlags: readonly string[]
+}
+
+export function startMachine(config: MachineConfig, deps: ComponentDeps): RunningComponent {
+  const hosted: HostedDeps = {
+    ...deps,
+    hostname: config.name,
+    resolvePath: resolveOnNode({ dir: config.root, shared: config.shared, mounts: config.mounts }),
+    ...nodeNetwork(config.simulatedNetworks, config.tunnel),
+    hostedApiServers: byAddress(),
+    hostedHealth: byAddress(),
+    sharedEvents: new SharedEvents(),
+  }
+  return running(async (fail) => {
+    const kubelet = startKubeletComponent(config.kubeletFlags, hosted)
+    kubelet.done.catch(fail)
+    const control = await serveControl(config.controlSocket, (request) => answer(kubelet, request))
+    const services = config.services && (await startServiceAccess(config.services, deps))
+    await kubelet.ready
+    return {
+      async stop(how) {
+        await services?.close()
+        await control.close()
+        await kubelet.stop(how)
+      },
+    }
+  })
+}
+
+/** What the control socket can be asked. */
+function answer(kubelet: KubeletComponent, { op, component }: ControlRequest): unknown {
+  switch (op) {
+    case 'pods':
+      return kubelet.staticPods()
+    case 'faults':
+      return Object.fromEntries(kubelet.manifestFaults())
+    case 'kill':
+      if (!kubelet.crashComponent(String(component))) throw new QuorateError('NotRunning', `${String(component)} is not running`)
+      return undefined
+    default:
+      throw new QuorateError('BadRequest', `unknown operation ${op}`)
+  }
+}

@@ -1,0 +1,35 @@
+/**
+ * The file system that a node of a cluster on this machine sees. The directories that belong to a node lie under its own root;
+ * /run/quorate is what the nodes of a cluster share; every other path is the machine's.
+ */
+import { join } from 'node:path'
+import type { Mount } from '../../../config/layout/settings.js'
+
+export interface NodeRoot {
+  /** The node's own directory. */
+  readonly dir: string
+  /** Files of /run/quorate, by name: where they really are. */
+  readonly shared: Readonly<Record<string, string>>
+  /** Paths of the machine that the node sees elsewhere. */
+  readonly mounts?: readonly Mount[] | undefined
+}
+
+const own = ['/etc/kubernetes', '/var', '/run', '/opt/cni', '/etc/cni']
+const sharedPrefix = '/run/quorate/'
+
+/** HostedDeps.resolvePath */
+export function resolveOnNode({ dir, shared, mounts = [] }: NodeRoot): (path: string) => string {
+  const innermostFirst = mounts.toSorted((a, b) => b.target.length - a.target.length)
+  return (path) => {
+    if (path.startsWith(dir)) return path
+    const mount = innermostFirst.find(({ target }) => isUnder(path, target))
+    if (mount) return join(mount.source, path.slice(mount.target.length))
+    const common = path.startsWith(sharedPrefix) ? shared[path.slice(sharedPrefix.length)] : undefined
+    if (common !== undefined) return common
+    return own.some((prefix) => isUnder(path, prefix)) ? join(dir, path) : path
+  }
+}
+
+function isUnder(path: string, directory: string): boolean {
+  return path === directory || path.startsWith(`${directory}/`)
+}

@@ -1,0 +1,119 @@
+/** `quorate kill`, `stop` and `start`: machines, components and processes of a cluster, one at a time. */
+import { join } from 'node:path'
+import { QuorateError } from '../../../base/errors.js'
+import { type ClusterState, writeState } from '../../home/cluster-state.js'
+import { commandOn, type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
+import { writeFleetNodes } from './fleet-nodes.js'
+import { killComponent } from './machine-access.js'
+import { startProcess } from './launch.js'
+import { checkNotPaused, resumeIfPaused } from './pause.js'
+import { finishMove } from './port-move.js'
+import { storeProcess } from './process-specs.js'
+import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './certificates/renewal.js'
+import { untilListening } from './started.js'
+import { parseTarget } from './targets.js'
+
+const graceMs = 10_000
+const controlTimeoutMs = 5_000
+const listenWaitMs = 30_000
+
+/** What happened, as a sentence. */
+export async function killTarget(context: LocalContext, name: string, target: string): Promise<string> {
+  return withClusterLock(context, name, async () => {
+    const cluster = openCluster(context, name)
+    const found = parseTarget(cluster.state, target)
+    switch (found.kind) {
+      case 'component': {
+        if (!cluster.processes.running(found.node)) throw off(name, found.node)
+        checkNotPaused(cluster, found.node)
+        await killComponent(context, cluster, { node: found.node, component: found.component, timeoutMs: controlTimeoutMs })
+        return `Killed ${target}. The kubelet on ${found.node} will restart it.`
+      }
+      case 'worker':
+        return setWorkerPower(cluster, { name: found.name, on: false })
+      default:
+        if (!(await cluster.processes.kill(found.name))) throw off(name, found.name)
+        return `Killed ${found.name}. Run \`${commandOn(name, `start ${found.name}`)}\` to start it again.`
+    }
+  })
+}
+
+export async function stopTarget(context: LocalContext, name: string, target: string): Promise<string> {
+  return withClusterLock(context, name, async () => {
+    const cluster = openCluster(context, name)
+    const found = parseTarget(cluster.state, target)
+    if (found.kind === 'component') throw componentHasNoPower(cluster, found)
+    if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: false })
+    return (await cluster.processes.stop(found.name, graceMs)) ? `Stopped ${found.name}.` : `${found.name} is already stopped.`
+  })
+}
+
+export async function startTarget(context: LocalContext, name: string, target: string): Promise<string> {
+  const outcome = await withClusterLock(context, name, async () => {
+    const { cluster } = await finishMove(context, openCluster(context, name))
+    const found = parseTarget(cluster.state, target)
+    if (found.kind === 'component') throw componentHasNoPower(cluster, found)
+    if (resumeIfPaused(cluster, found)) return `Resumed ${found.name}, which was paused.`
+    if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: true })
+    if (cluster.processes.running(found.name)) return `${found.name} is already running.`
+    const notes = await renewForStart(cluster, found.name, context.clock.now())
+    return { cluster, notes, started: await startProcess(context, cluster, found.name) }
+  })
+  if (typeof outcome === 'string') return outcome
+  const { cluster, notes, started } = outcome
+  const summary = (await untilListening(context, cluster, started, listenWaitMs))
+    ? `Started ${started.name}.`
+    : `Started ${started.name}, but it is not listening yet. Run \`${commandOn(name, `logs ${started.name}`)}\` to see why.`
+  return [summary, ...notes].join(' ')
+}
+
+/**
+ * Renews the aged certificates of one stopped process and returns sentences for the user. The others need the restarts that `up` does.
+ * A certificate that a user has replaced stays, because it may be a fault to practice on.
+ */
+async function renewForStart(cluster: LocalCluster, process: string, nowMs: number): Promise<string[]> {
+  // The embedded store uses no certificate, so it can be backed up after the CA has expired.
+  if (process === storeProcess) return []
+  const warnings = checkCas(cluster, nowMs)
+  const due = dueCertificates(cluster, nowMs)
+  const own = due.filter((each) => each.process === process)
+  const aged = own.filter(({ isReplaced }) => !isReplaced)
+  await replaceCertificates(cluster, aged)
+  const up = `Run \`quorate up ${cluster.state.name}\``
+  return [
+    ...(aged.length > 0 ? [`${renewalMessage(aged.length)}.`] : []),
+    ...own
+      .filter(({ isReplaced }) => isReplaced)
+      .map(({ path }) => `The certificate in ${path} is expired or expiring, and Quorate did not issue it. ${up} to renew it.`),
+    ...(due.length > own.length ? [`Other certificates are expired or expiring. ${up} to renew them.`] : []),
+    ...warnings,
+  ]
+}
+
+function off(cluster: string, name: string): QuorateError {
+  return new QuorateError('NotRunning', `${name} is not running`, { remedy: `Start it with \`${commandOn(cluster, `start ${name}`)}\`.` })
+}
+
+function componentHasNoPower({ state, paths }: LocalCluster, { component, node }: { component: string; node: string }): QuorateError {
+  const manifests = join(paths.node(node), 'etc/kubernetes/manifests')
+  return new QuorateError('BadUsage', `cannot stop or start ${component}/${node}: it is a static pod, which the kubelet manages`, {
+    remedy:
+      `To stop it, move ${component}.yaml out of ${manifests}. To start it, move the file back. ` +
+      `To simulate a crash, run \`${commandOn(state.name, `kill ${component}/${node}`)}\`.`,
+  })
+}
+
+async function setWorkerPower(cluster: LocalCluster, { name, on }: { name: string; on: boolean }): Promise<string> {
+  const state: ClusterState = {
+    ...cluster.state,
+    workers: cluster.state.workers.map((worker) => {
+      if (worker.name !== name) return worker
+      const { stopped: _, ...rest } = worker
+      return on ? rest : { ...rest, stopped: true }
+    }),
+  }
+  writeState(cluster.paths, state)
+  resumeIfPaused({ ...cluster, state }, { kind: 'worker', name })
+  writeFleetNodes({ ...cluster, state })
+  return on ? `Started ${name}.` : `Powered off ${name}. Run \`${commandOn(state.name, `start ${name}`)}\` to start it again.`
+}

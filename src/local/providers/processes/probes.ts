@@ -1,0 +1,159 @@
+/** Implements `ClusterProbes` for a cluster whose nodes are processes of this machine. */
+import { readFileSync } from 'node:fs'
+import { Agent } from 'node:https'
+import { basename, join } from 'node:path'
+import type { Pod } from '../../../api/types/core-v1.js'
+import { socketUrl } from '../../../base/local-socket.js'
+import { type ReadyzCheck, readyzCheck } from '../../../lb/readyz.js'
+import type { ControlPlane } from '../../home/cluster-state.js'
+import type { LocalCluster, LocalContext } from '../../context.js'
+import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
+import { pausedWorkers } from './fleet-nodes.js'
+import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
+import { zoneOf } from '../../config/layout/zones.js'
+import { machinePods, manifestFaults } from './machine-access.js'
+import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
+import { fleetProcess, processNames, storeProcess } from './process-specs.js'
+import { componentNames } from './targets.js'
+
+const timeoutMs = 2_000
+
+/** Connections for a caller that probes several times a second, which would otherwise spend most of its CPU time on TLS handshakes. */
+export class KeptConnections {
+  readonly etcd = new Agent({ keepAlive: true })
+  readonly #closing = new AbortController()
+  #readyz: { readonly ca: string; readonly check: ReadyzCheck } | undefined
+
+  readyz(ca: string): ReadyzCheck {
+    if (this.#readyz?.ca !== ca) this.#readyz = { ca, check: readyzCheck(ca, { keepUntil: this.#closing.signal }) }
+    return this.#readyz.check
+  }
+
+  close(): void {
+    this.#closing.abort()
+    this.etcd.destroy()
+  }
+}
+
+export function processProbes(context: LocalContext, cluster: LocalCluster, kept?: KeptConnections): ClusterProbes {
+  const { state } = cluster
+  const processes = processNames(state).map((name): ProcessStatus => {
+    const record = cluster.processes.running(name)
+    return { name, ...(record ? { pid: record.pid } : {}), ...(cluster.processes.isPaused(name) ? { paused: true } : {}) }
+  })
+  const processNamed = (name: string): ProcessStatus => processes.find((each) => each.name === name) ?? { name }
+  const stores = { embedded: [{ name: storeProcess }], stacked: state.controlPlanes, external: state.etcdMembers }
+  return {
+    nodes: nodeStatuses(cluster, processNamed),
+    processes,
+    storeKind: state.store,
+    members: stores[state.store].map(({ name }) => name),
+    member: (name) => storeMember(context, cluster, processNamed(name), kept),
+    async isServing(node) {
+      const controlPlane = state.controlPlanes.find(({ name }) => name === node)
+      return controlPlane !== undefined && isActive(processNamed(node)) && serves(cluster, controlPlane, kept)
+    },
+    components: (node) => componentsOf(context, cluster, processNamed(node)),
+  }
+}
+
+function isActive({ pid, paused }: ProcessStatus): boolean {
+  return pid !== undefined && !paused
+}
+
+/** Returns whether an API server is ready, as it reports on its own port. */
+export async function serves({ paths }: LocalCluster, { name, ports }: ControlPlane, kept?: KeptConnections): Promise<boolean> {
+  try {
+    const ca = readFileSync(join(paths.pki, 'ca.crt'), 'utf8')
+    const check = kept?.readyz(ca) ?? readyzCheck(ca)
+    return (await check({ name, host: '127.0.0.1', port: ports.apiServer }, AbortSignal.timeout(timeoutMs))) === 'ready'
+  } catch {
+    return false
+  }
+}
+
+async function storeMember(
+  { platform }: LocalContext,
+  { state, paths }: LocalCluster,
+  process: ProcessStatus,
+  kept: KeptConnections | undefined,
+): Promise<MemberHealth> {
+  const { name } = process
+  if (state.store === 'embedded') {
+    const endpoint = socketUrl(platform.socketAddress(paths.socket(storeProcess)))
+    return { name, endpoint, healthy: isActive(process), leader: isActive(process) }
+  }
+  const clientPort =
+    state.etcdMembers.find((member) => member.name === name)?.clientPort ??
+    state.controlPlanes.find((node) => node.name === name)?.ports.etcdClient ??
+    0
+  // A request to a paused member would only wait for its timeout.
+  if (process.paused) return healthOfStatus(name, `https://127.0.0.1:${clientPort}`, undefined)
+  const pki = join(paths.node(state.controlPlanes[0]?.name ?? ''), 'etc/kubernetes/pki')
+  return memberHealth({ name, clientPort, pki, agent: kept?.etcd }, timeoutMs)
+}
+
+type PlannedNode = WithSettings<NodeSettings> & Pick<NodeStatus, 'name' | 'address'>
+
+function nodeStatuses({ state, paths }: LocalCluster, processNamed: (name: string) => ProcessStatus): NodeStatus[] {
+  const statusOf = (node: PlannedNode, role: NodeStatus['role'], isOn: boolean, isPaused: boolean | undefined): NodeStatus => {
+    const zone = zoneOf(node)
+    return {
+      name: node.name,
+      role,
+      address: node.address,
+      machine: isOn ? 'on' : 'off',
+      ...(zone === undefined ? {} : { zone }),
+      ...(isOn && isPaused ? { paused: true } : {}),
+    }
+  }
+  const ofProcess = (node: PlannedNode, role: NodeStatus['role']): NodeStatus => {
+    const { pid, paused } = processNamed(node.name)
+    return statusOf(node, role, pid !== undefined, paused)
+  }
+  const fleet = processNamed(fleetProcess)
+  const paused = new Set(pausedWorkers(paths))
+  return [
+    ...state.controlPlanes.map((node) => ofProcess(node, 'control-plane')),
+    ...(state.realNode ? [ofProcess(state.realNode, 'worker')] : []),
+    ...state.workers.map((node) =>
+      statusOf(node, 'worker', fleet.pid !== undefined && !node.stopped, fleet.paused || paused.has(node.name)),
+    ),
+  ]
+}
+
+/** Asks the node's kubelet about its static pods, which works while no API server does. */
+async function componentsOf(
+  context: LocalContext,
+  cluster: LocalCluster,
+  { name: node, pid, paused }: ProcessStatus,
+): Promise<HostedComponent[]> {
+  const names = componentNames(cluster.state)
+  if (paused || pid === undefined) return names.map((name) => ({ name, node, state: paused ? 'Paused' : 'Off', ready: false, restarts: 0 }))
+  const asked = await Promise.all([
+    machinePods(context, cluster, node, timeoutMs),
+    manifestFaults(context, cluster, node, timeoutMs),
+  ]).catch(() => undefined)
+  const [pods, faults = {}] = asked ?? []
+  return names.map((name) => {
+    const pod = pods?.find(({ metadata }) => metadata.labels?.component === name)
+    const fault = Object.entries(faults).find(([file]) => basename(file) === `${name}.yaml`)?.[1]
+    const state = stateOf(pod, asked !== undefined)
+    return { name, node, ...state, ...(fault ? { state: pod ? state.state : 'BadManifest', message: fault } : {}) }
+  })
+}
+
+function stateOf(pod: Pod | undefined, answers: boolean): Pick<ComponentStatus, 'state' | 'ready' | 'restarts' | 'message'> {
+  const container = pod?.status?.containerStatuses?.[0]
+  if (!pod) return { state: answers ? 'NoManifest' : 'Unknown', ready: false, restarts: 0 }
+  if (!container) return { state: 'Pending', ready: false, restarts: 0 }
+  const { state = {}, lastState, ready, restartCount } = container
+  const ended = state.terminated ?? lastState?.terminated
+  const why = state.running ? undefined : (ended?.message ?? state.waiting?.message)
+  return {
+    state: state.running ? 'Running' : (state.waiting?.reason ?? state.terminated?.reason ?? 'Pending'),
+    ready,
+    restarts: restartCount,
+    ...(why ? { message: why.trim() } : {}),
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Defines the processes of a local cluster: the embedded store or the external etcd members, one process for each control plane node, the
+ * load balancer, the fleet and the optional real node. This file provides their command lines and configuration files. launch.ts starts them.
+ */
+import { join } from 'node:path'
+import smallHeap from './small-heap.json' with { type: 'json' }
+import type { MachineConfig } from './node-process/machine.js'
+import { fewArenas } from '../../../component-base/small-memory.js'
+import type { ClusterState, ControlPlane, EtcdMember, RealNode } from '../../home/cluster-state.js'
+import type { LocalCluster, LocalContext } from '../../context.js'
+import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
+import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { socketUrl } from '../../../base/local-socket.js'
+import { fleetFiles, writeFleetNodes } from './fleet-nodes.js'
+import { simulatedNetworks } from '../../config/node-addresses.js'
+import type { ProcessSpec } from '../../home/process-table.js'
+import { programPath } from '../../linux/container-needs.js'
+import { tunnelOf, writeRealNode } from './real-node.js'
+import { maintenanceUrl } from './store/store-access.js'
+import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
+import { permissiveSimulation } from '../../../api/simulation.js'
+
+/** The name of the embedded store's process. */
+export const storeProcess = 'store'
+/** The name of the process that balances connections across the API servers. */
+export const balancerProcess = 'lb'
+/** On one machine, a server that has died refuses connections immediately, so the health checks matter only for one that hangs. */
+export const balancerCheckInterval = '2s'
+/** The name of the process that simulates all workers. */
+export const fleetProcess = 'fleet'
+
+/** The path of the store's socket as the nodes see it. node-process/node-root.ts maps it to the real socket. */
+export const storeSocketOnNodes = '/run/quorate/store.sock'
+
+/** Returns the names of all processes of a cluster, in the order in which they are started and listed. */
+export function processNames({ store, controlPlanes, etcdMembers, realNode }: ClusterState): string[] {
+  return [
+    ...(store === 'embedded' ? [storeProcess] : []),
+    ...etcdMembers.map(({ name }) => name),
+    ...controlPlanes.map(({ name }) => name),
+    balancerProcess,
+    fleetProcess,
+    ...(realNode ? [realNode.name] : []),
+  ]
+}
+
+/** Returns the command, arguments and environment of a process. `name` must be one of `processNames`. */
+export function processSpec(context: LocalContext, cluster: LocalCluster, name: string): ProcessSpec {
+  if (name === storeProcess) return withinCluster(storeSpec(context, cluster))
+  if (name === balancerProcess) return withinCluster(balancerSpec(context, cluster))
+  if (name === fleetProcess) return withinCluster(fleetSpec(context, cluster))
+  if (name === cluster.state.realNode?.name) return realNodeSpec(context, cluster, cluster.state.realNode)
+  const member = cluster.state.etcdMembers.find((each) => each.name === name)
+  return member ? etcdMemberSpec(context, cluster, member) : machineSpec(context, cluster, name)
+}
+
+/** These flags start like those of small-heap.json. bin/quorate.js lets the young generation grow when the cluster is large. */
+const elasticHeap = ['--min-semi-space-size=4', '--max-semi-space-size=32', '--heap-growing-percent=30']
+
+/**
+ * `flags` of small-heap.json are for Node's own memory: garbage is taken before it doubles what is resident. Half a dozen processes
+ * share one machine, and each would grow as if it had it to itself; measured, a third of the memory goes and no speed.
+ */
+function nodeCommand({ launcher }: LocalContext, name: string, flags: readonly string[], args: readonly string[]): ProcessSpec {
+  return { name, command: launcher.node, args: [...flags, launcher.entry, ...args], env: fewArenas }
+}
+
+/**
+ * Of processes that meet none but the cluster's own certificates. Where NODE_EXTRA_CA_CERTS is set, as companies and images do, Node reads
+ * all of that file before anything else: a tenth of a second of processor time for each process.
+ */
+function withinCluster(spec: ProcessSpec): ProcessSpec {
+  return { ...spec, env: { ...spec.env, NODE_EXTRA_CA_CERTS: '' } }
+}
+
+function storeSpec(context: LocalContext, { paths }: LocalCluster): ProcessSpec {
+  const socket = context.platform.socketAddress(paths.socket(storeProcess))
+  return nodeCommand(context, storeProcess, smallHeap, [
+    'etcd',
+    '--name=store',
+    `--data-dir=${paths.store}`,
+    `--listen-client-urls=${socketUrl(socket)}`,
+    `--listen-maintenance-url=${maintenanceUrl(context, paths)}`,
+    '--initial-cluster-state=existing',
+  ])
+}
+
+function etcdMemberSpec(context: LocalContext, { state, paths }: LocalCluster, { name, ...ports }: EtcdMember): ProcessSpec {
+  const url = (port: number) => `https://127.0.0.1:${port}`
+  const flags = etcdFlags({
+    name,
+    clientUrl: url(ports.clientPort),
+    peerUrl: url(ports.peerPort),
+    metricsPort: ports.metricsPort,
+    initialCluster: state.etcdMembers.map((member) => ({ name: member.name, peerUrl: url(member.peerPort) })),
+    pki: join(paths.node(name), 'etc/kubernetes/pki/etcd'),
+    dataDir: join(paths.store, name),
+    version: state.etcdVersion as EtcdVersion,
+  })
+  return nodeCommand(context, name, [], ['etcd-host', ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)])
+}
+
+function balancerSpec(context: LocalContext, { state, paths }: LocalCluster): ProcessSpec {
+  const backends = state.controlPlanes.map(({ name, ports }) => `${name}=127.0.0.1:${ports.apiServer}`)
+  return nodeCommand(context, balancerProcess, smallHeap, [
+    'lb',
+    `--listen=127.0.0.1:${state.apiPort}`,
+    `--backends=${backends.join(',')}`,
+    `--ca-file=${join(paths.pki, 'ca.crt')}`,
+    `--check-interval=${balancerCheckInterval}`,
+  ])
+}
+
+function fleetSpec(context: LocalContext, { state, paths }: LocalCluster): ProcessSpec {
+  const files = fleetFiles(paths)
+  return nodeCommand(context, fleetProcess, elasticHeap, [
+    'fleet',
+    `--kubeconfig=${files.kubeconfig}`,
+    `--config=${files.nodes}`,
+    '--address=127.0.0.1',
+    `--port=${state.fleetPort}`,
+    `--tls-cert-file=${files.cert}`,
+    `--tls-private-key-file=${files.key}`,
+    `--client-ca-file=${join(paths.pki, 'ca.crt')}`,
+    ...simulationFlags(state),
+  ])
+}
+
+/** Returns the flags of the processes that simulate pods. */
+function simulationFlags({ settings }: ClusterState): string[] {
+  return settings?.permissive ? [`--${permissiveSimulation}`] : []
+}
+
+function machineSpec(context: LocalContext, { paths }: LocalCluster, name: string): ProcessSpec {
+  return nodeCommand(context, name, elasticHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
+}
+
+function realNodeSpec(context: LocalContext, { paths }: LocalCluster, { name }: RealNode): ProcessSpec {
+  const spec = nodeCommand(context, name, smallHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
+  return { ...spec, env: { ...spec.env, PATH: programPath(process.env.PATH) } }
+}
+
+function machineConfigFile(nodeDirectory: string): string {
+  return join(nodeDirectory, 'machine.json')
+}
+
+/** Writes the files that a process reads at startup. Call it before every start, because QUORATE_HOME may have moved. */
+export function prepareProcess(context: LocalContext, cluster: LocalCluster, name: string): void {
+  const controlPlane = cluster.state.controlPlanes.find((each) => each.name === name)
+  if (name === fleetProcess) writeFleetNodes(cluster)
+  if (name === cluster.state.realNode?.name)
+    writeRealNode(context, cluster, { node: cluster.state.realNode, file: machineConfigFile(cluster.paths.node(name)) })
+  if (controlPlane) writeMachineConfig(context, cluster, controlPlane)
+  if (cluster.state.etcdMembers.some((member) => member.name === name)) makeDirectory(join(cluster.paths.store, name))
+}
+
+function writeMachineConfig(context: LocalContext, cluster: LocalCluster, { name, address, settings }: ControlPlane): void {
+  const { platform } = context
+  const { state, paths } = cluster
+  const config: MachineConfig = {
+    name,
+    root: paths.node(name),
+    shared: { 'store.sock': platform.socketAddress(paths.socket(storeProcess)) },
+    mounts: settings?.mounts,
+    simulatedNetworks: simulatedNetworks(state.settings),
+    tunnel: tunnelOf(context, cluster),
+    controlSocket: platform.socketAddress(paths.socket(name)),
+    kubeletFlags: [
+      '--config=/var/lib/kubelet/config.yaml',
+      '--kubeconfig=/etc/kubernetes/kubelet.conf',
+      `--hostname-override=${name}`,
+      `--node-ip=${address}`,
+      ...kubeletFlagsOf(settings, [controlPlaneTaint]),
+      ...simulationFlags(state),
+    ],
+  }
+  writeFileWhole(machineConfigFile(paths.node(name)), `${JSON.stringify(config, null, 2)}\n`)
+}

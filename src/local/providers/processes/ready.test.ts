@@ -1,0 +1,77 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { silentLogger } from '../../../base/logger.js'
+import { seededRandom } from '../../../base/random.js'
+import { realClock } from '../../../base/real-clock.js'
+import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
+import type { Node } from '../../../api/types/core-v1.js'
+import { type Client, ConnectionError } from '../../../client/client.js'
+import { resources } from '../../../client/resources.js'
+import { testApiServer } from '../../../client/testdata/api-server.js'
+import type { LocalCluster, LocalContext } from '../../context.js'
+import { makeUsable, nodesReady } from './ready.js'
+
+type Verb = 'create' | 'patch'
+
+/** A client whose first call of the verb is lost on the way there, or its answer on the way back. */
+function losesFirst(client: Client, of: GroupVersionResource, verb: Verb, where: 'there' | 'back'): Client {
+  let lost = false
+  const resource = (wanted: GroupVersionResource) => {
+    const real = client.resource(wanted)
+    if (wanted !== of) return real
+    const call = async (...args: never[]) => {
+      const act = () => (real[verb] as (...all: never[]) => Promise<KubeObject>)(...args)
+      if (lost) return act()
+      lost = true
+      if (where === 'back') await act()
+      throw new ConnectionError('reset')
+    }
+    return new Proxy(real, { get: (target, name) => (name === verb ? call : (Reflect.get(target, name) as () => void).bind?.(target)) })
+  }
+  return { ...client, resource } as Client
+}
+
+const context = { clock: realClock(), logger: silentLogger, random: seededRandom(1) } as unknown as LocalContext
+
+describe('the objects of a new cluster', () => {
+  it('are made although the answer to one that has an address is lost', async () => {
+    const { client, stop } = await testApiServer()
+    const pki = mkdtempSync(join(tmpdir(), 'quorate-ready-'))
+    writeFileSync(join(pki, 'ca.crt'), 'a certificate')
+    const state = { name: 'test', apiPort: 6443, realNode: { runtime: 'cri', name: 'node-1' } }
+    const cluster = { state, paths: { pki } } as unknown as LocalCluster
+    await makeUsable(context, cluster, losesFirst(client, resources.services, 'create', 'back'), AbortSignal.timeout(10_000))
+    expect((await client.resource(resources.services).get('kube-system', 'kube-dns')).metadata.name).toBe('kube-dns')
+    rmSync(pki, { recursive: true })
+    await stop()
+  })
+})
+
+describe('waiting for the nodes of a new cluster', () => {
+  it('reports why each node is not Ready when the time is up', async () => {
+    const { client, stop } = await testApiServer()
+    const conditions = [{ type: 'Ready', status: 'False', message: 'the runtime is down' }]
+    await client.resource<Node>(resources.nodes).create({ metadata: { name: 'a' }, status: { conditions } } as Node)
+    const cluster = { state: { name: 'test', controlPlanes: [], workers: [{ name: 'a' }, { name: 'b' }] } } as unknown as LocalCluster
+    const late = new AbortController()
+    const waiting = nodesReady(context, cluster, client, { signal: late.signal, forReady: true, onProgress: () => late.abort() })
+    await expect(waiting).rejects.toThrow('a: the runtime is down\n  b: its kubelet has not registered it')
+    await stop()
+  })
+
+  it('marks a control plane although the first patch is lost', async () => {
+    const { client, stop } = await testApiServer()
+    const nodes = client.resource<Node>(resources.nodes)
+    await nodes.create({ metadata: { name: 'cp-1' } } as Node)
+    const cluster = { state: { name: 'test', controlPlanes: [{ name: 'cp-1' }], workers: [] } } as unknown as LocalCluster
+    await nodesReady(context, cluster, losesFirst(client, resources.nodes, 'patch', 'there'), {
+      signal: AbortSignal.timeout(10_000),
+      forReady: false,
+      onProgress: () => undefined,
+    })
+    expect((await nodes.get('', 'cp-1')).metadata.labels).toHaveProperty(['node-role.kubernetes.io/control-plane'], '')
+    await stop()
+  })
+})

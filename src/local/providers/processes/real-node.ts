@@ -1,0 +1,182 @@
+/** The one node of a cluster on this machine whose containers are real: what its machine reads, and what the cluster runs for it. */
+import { realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import type { KubeObject } from '../../../api/object.js'
+import type { PodSpec } from '../../../api/types/core-v1.js'
+import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { dnsManifests } from '../../../dns/manifests.js'
+import { networkManifests } from '../../../network/manifests.js'
+import { type ContainerHostConfig, meetingPlace, socketNames } from '../../linux/container-host/config.js'
+import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/remains.js'
+import type { MachineConfig } from './node-process/machine.js'
+import { nativeImage } from '../../../manifests/images.js'
+import { kubernetesVersion } from '../../../api/version.js'
+import { kubeProxyManifests } from '../../../proxy/manifests.js'
+import type { ClusterState, RealNode } from '../../home/cluster-state.js'
+import { cniDirectory } from '../../linux/container-needs.js'
+import type { LocalCluster, LocalContext } from '../../context.js'
+import { apiUrl } from './certificates/credentials.js'
+import { type RealNodeKubelet, realNodeConfigText } from './kubelet-config.js'
+import { controlPlaneAddress, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
+import { controlPlanePorts, realNodePort } from '../../home/port-allotment.js'
+import { controlPlanesMax } from '../../config/quorum.js'
+import { hostsFiles, registryRelays } from '../../config/layout/registries.js'
+import { kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
+import type { TunnelConfig } from './node-process/network.js'
+import { servicesSocket, tunnelSocket } from '../../home/paths.js'
+import { mappingForwards } from '../../services/forwards.js'
+import type { ServiceAccessConfig } from '../../services/service-access.js'
+
+const name = 'node-1'
+/** Of Ethernet: its uplink is a device without a bound of its own. */
+const podMtu = 1_500
+
+export function plannedRealNode(block: number, runtime: RealNode['runtime'], settings?: NodeSettings): RealNode {
+  return { name, address: realNodeAddress, runtime, kubeletPort: realNodePort(block), ...settingsField(settings) }
+}
+
+/** Returns the tunnel through which API servers reach the node's pods, if they have a network of their own. */
+export function tunnelOf({ platform }: LocalContext, { state, paths }: LocalCluster): TunnelConfig | undefined {
+  if (state.realNode?.runtime !== 'cri') return undefined
+  const networks = [`${state.realNode.address}/32`, subnetsOf(state.settings).podSubnet]
+  return { socket: platform.socketAddress(paths.socket(tunnelSocket)), networks }
+}
+
+/** The node's own credentials are enough to watch Services. */
+function serviceAccess(context: LocalContext, cluster: LocalCluster, node: RealNode): ServiceAccessConfig {
+  const { paths } = cluster
+  const tunnel = tunnelOf(context, cluster)?.socket
+  return {
+    kubeconfig: join(paths.node(node.name), 'etc/kubernetes/kubelet.conf'),
+    controlSocket: context.platform.socketAddress(paths.socket(servicesSocket)),
+    ...(tunnel ? { tunnel } : {}),
+    node: node.name,
+    mappings: mappingForwards(node.address, node.settings?.ports),
+  }
+}
+
+interface RealNodeFiles {
+  readonly node: RealNode
+  /** The configuration of its process. */
+  readonly file: string
+}
+
+/** Writes what its process reads as it starts. */
+export function writeRealNode(context: LocalContext, cluster: LocalCluster, { node, file }: RealNodeFiles): void {
+  const config = node.runtime === 'cri' ? containerHost(context, cluster, node) : processMachine(context, cluster, node)
+  makeDirectory(join(cluster.paths.node(node.name), 'var/log'))
+  writeFileWhole(file, `${JSON.stringify(config, null, 2)}\n`)
+}
+
+function kubeletFlags({ name: node, address, settings }: RealNode): string[] {
+  return [
+    '--config=/var/lib/kubelet/config.yaml',
+    '--kubeconfig=/etc/kubernetes/kubelet.conf',
+    `--hostname-override=${node}`,
+    `--node-ip=${address}`,
+    ...kubeletFlagsOf(settings),
+  ]
+}
+
+function writeKubeletConfig(
+  { state, paths }: LocalCluster,
+  { name: node, kubeletPort: port }: RealNode,
+  more: Omit<RealNodeKubelet, 'port'>,
+): void {
+  writeFileWhole(join(paths.node(node), 'var/lib/kubelet/config.yaml'), realNodeConfigText(state.settings, { port, ...more }))
+}
+
+/** Its pods are processes of this machine: the kubelet sees what they see, and only the node's own directories are elsewhere. */
+function processMachine(context: LocalContext, cluster: LocalCluster, node: RealNode): MachineConfig {
+  const { state, paths } = cluster
+  writeKubeletConfig(cluster, node, { endpoint: 'process:', address: '127.0.0.1', cgroupRoot: undefined })
+  return {
+    name: node.name,
+    root: paths.node(node.name),
+    shared: {},
+    simulatedNetworks: simulatedNetworks(state.settings),
+    services: serviceAccess(context, cluster, node),
+    controlSocket: context.platform.socketAddress(paths.socket(node.name)),
+    kubeletFlags: kubeletFlags(node),
+  }
+}
+
+function containerHost(context: LocalContext, cluster: LocalCluster, node: RealNode): ContainerHostConfig {
+  const { launcher } = context
+  const { state, paths } = cluster
+  const root = paths.node(node.name)
+  const cgroupRoot = cgroupRootOf(state.name, state.portBlock)
+  const controlPlanes = Array.from({ length: controlPlanesMax }, (_, index) => ({
+    host: controlPlaneAddress(index),
+    port: controlPlanePorts(state.portBlock, index).apiServer,
+  }))
+  writeKubeletConfig(cluster, node, { endpoint: `unix://${meetingPlace}/${socketNames.containerd}`, address: '0.0.0.0', cgroupRoot })
+  return {
+    kind: 'containers',
+    name: node.name,
+    root,
+    address: node.address,
+    kubeletPort: node.kubeletPort,
+    cgroupRoot,
+    // Clients of the node use the load balancer; the Service "kubernetes" names the API servers themselves.
+    apiServers: [{ host: '127.0.0.1', port: state.apiPort }, ...controlPlanes],
+    command: [realpathSync(launcher.node), realpathSync(launcher.entry)],
+    cniDir: cniDirectory() ?? '',
+    httpsProxy: process.env.HTTPS_PROXY || process.env.https_proxy,
+    services: serviceAccess(context, cluster, node),
+    registries: registryRelays(state.settings),
+    hostsFiles: hostsFiles(state.settings, '127.0.0.1'),
+    mounts: node.settings?.mounts ?? [],
+    kubeletFlags: kubeletFlags(node),
+  }
+}
+
+/** Services, names and a network for the pods of a node with a network of its own; kubeadm's objects, kept to that node. */
+export function realNodeObjects(state: ClusterState): KubeObject[] {
+  if (state.realNode?.runtime !== 'cri') return []
+  const server = apiUrl(state)
+  const { podSubnet, serviceSubnet } = subnetsOf(state.settings)
+  return [
+    ...dnsManifests({ serviceSubnet, dnsDomain: 'cluster.local', tag: kubernetesVersion, replicas: 1 }),
+    ...kubeProxyManifests({ image: nativeImage('kube-proxy'), server, clusterCidr: podSubnet }),
+    ...networkManifests({ image: nativeImage('network'), server, backend: 'host-gw', mtu: podMtu }),
+  ].map((object) => onNode(object as KubeObject, state.realNode?.name ?? ''))
+}
+
+/**
+ * The node's programs already see the machine's /lib/modules, if it has one. If it has none, mounting the volume would create the
+ * directory on the machine, which fails without root.
+ */
+function withoutKernelModules(pod: PodSpec): PodSpec {
+  const modules = pod.volumes?.find(({ hostPath }) => hostPath?.path === '/lib/modules')
+  if (!modules) return pod
+  return {
+    ...pod,
+    volumes: pod.volumes?.filter((volume) => volume !== modules) ?? [],
+    containers: pod.containers.map((container) => ({
+      ...container,
+      volumeMounts: container.volumeMounts?.filter((mount) => mount.name !== modules.name) ?? [],
+    })),
+  }
+}
+
+function onNode(object: KubeObject, node: string): KubeObject {
+  const { spec } = object as KubeObject & { spec?: { template?: { spec?: PodSpec } } }
+  if (!spec?.template?.spec) return object
+  const { template } = spec
+  const pod = withoutKernelModules(spec.template.spec)
+  const nodeSelector = { ...pod.nodeSelector, 'kubernetes.io/hostname': node }
+  // Whoever has just made the cluster waits for its first names.
+  const containers = pod.containers.map((container) =>
+    container.readinessProbe ? { ...container, readinessProbe: { ...container.readinessProbe, periodSeconds: 1 } } : container,
+  )
+  return { ...object, spec: { ...spec, template: { ...template, spec: { ...pod, nodeSelector, containers } } } } as KubeObject
+}
+
+/** What of a node that does not run any more the removal of the cluster's directory would not remove. */
+export async function removeRealNode({ clock }: LocalContext, { state, paths }: LocalCluster): Promise<void> {
+  if (state.realNode?.runtime !== 'cri') return
+  const cgroupRoot = cgroupRootOf(state.name, state.portBlock)
+  if (cgroupRoot !== undefined) await removeCgroups(cgroupRoot, clock)
+  await removeNodeFiles(paths.node(state.realNode.name), clock)
+}

@@ -1,0 +1,260 @@
+/** `quorate up`: makes a cluster, or starts what is missing of one, and waits until it is usable. */
+import { existsSync } from 'node:fs'
+import { messageOf, QuorateError } from '../../../base/errors.js'
+import { connectAsSuperAdmin } from '../../api/api-access.js'
+import { type ControlPlane, nodeNames, reservedBlocks, type RuntimeKind, type StoreKind } from '../../home/cluster-state.js'
+import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
+import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from '../../context.js'
+import { checkWorkers, createCluster } from './create.js'
+import { apiUrl } from './certificates/credentials.js'
+import { deleteFiles } from './delete.js'
+import { busy, startMissing } from './launch.js'
+import { selectContext } from '../../api/kubeconfig-merge.js'
+import { clusterPaths } from '../../home/paths.js'
+import { resumeAll } from './pause.js'
+import { type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
+import { finishMove, securePorts } from './port-move.js'
+import type { StartedProcess } from '../../home/process-table.js'
+import { checkControlPlanes } from '../../config/quorum.js'
+import { makeUsable, nodesReady, podsWelcome, republishAddress } from './ready.js'
+import { renewalMessage, renewCertificates } from './certificates/renewal.js'
+import { failure, watchStaticPods, withLoggedProblems } from './started.js'
+import { serves } from './probes.js'
+import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
+import { layoutDifferences } from '../../config/layout/differences.js'
+import { checkPortMappings } from '../../config/layout/port-mappings.js'
+import type { Layout } from '../../config/layout/settings.js'
+
+export interface UpOptions {
+  readonly name: string
+  /** undefined: not given, so what the cluster has, or the default. */
+  readonly controlPlanes: number | undefined
+  readonly workers: number | undefined
+  readonly store: StoreKind | undefined
+  readonly runtime: RuntimeKind | undefined
+  readonly apiPort: number | undefined
+  readonly kubeconfig: string | undefined
+  readonly layout?: Layout | undefined
+  /** Bounds the wait for the nodes to be Ready; 0: only the API is waited for. */
+  readonly waitMs: number
+  readonly progress: Progress
+  /** Aborted: what this call has started is ended again. */
+  readonly signal: AbortSignal
+}
+
+/** Told as things happen, for whoever watches. */
+export interface Progress {
+  /** What is being done or waited for now. */
+  working(text: string): void
+  /** What has been reached. */
+  done(text: string): void
+}
+
+export interface UpReport {
+  readonly cluster: LocalCluster
+  readonly created: boolean
+  readonly started: readonly string[]
+  /** The files whose certificates were renewed. */
+  readonly renewed: readonly string[]
+}
+
+const defaults = { controlPlanes: 3, workers: 2, store: 'embedded', runtime: 'sim', apiPort: 0 } as const
+
+export async function up(context: LocalContext, options: UpOptions): Promise<UpReport> {
+  const { name } = options
+  checkControlPlaneCount(options)
+  if (options.workers !== undefined) checkWorkers(options.workers)
+  // Held until the processes listen, so that no other `up` takes the same ports meanwhile.
+  const claims: BlockClaim[] = []
+  try {
+    const launched = await withClusterLock(context, name, async () => launch(context, await prepare(context, options, claims), options))
+    await settle(context, launched, options)
+    const { cluster, created, started, renewed } = launched
+    return { cluster, created, started: started.map((each) => each.name), renewed }
+  } finally {
+    for (const claim of claims) await claim.release()
+  }
+}
+
+/** A file that lists the nodes may have an even number of control plane nodes, because kind accepts it. */
+export function checkControlPlaneCount({ controlPlanes, layout }: Pick<UpOptions, 'controlPlanes' | 'layout'>): void {
+  if (controlPlanes !== undefined && !layout?.controlPlanes) checkControlPlanes(controlPlanes)
+}
+
+/** A cluster whose files are ready for its processes to start. */
+interface Prepared {
+  readonly cluster: LocalCluster
+  readonly created: boolean
+  /** Whether this command created the cluster's directory. One that only lacked its cluster.json may hold data. */
+  readonly ownsDirectory: boolean
+  readonly hasMoved: boolean
+  readonly renewed: readonly string[]
+}
+
+interface Launched extends Prepared {
+  readonly started: readonly StartedProcess[]
+  /** What was done to the user's kubeconfig. */
+  written?: WrittenContext
+}
+
+async function prepare(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<Prepared> {
+  const { progress } = options
+  const existing = findCluster(context, options.name)
+  if (existing) checkUnchanged(existing, options)
+  if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
+    const machine = thisContainerMachine(context.platform)
+    checkContainerNeeds(machine)
+    for (const warning of containerWarnings(machine)) progress.done(`Warning: ${warning}`)
+  }
+  if (!existing) {
+    const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
+    return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [] }
+  }
+  const resumed = resumeAll(existing)
+  if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
+  const secured = await securePorts(context, existing, Boolean(options.apiPort))
+  if (secured.claim) claims.push(secured.claim)
+  const { cluster, messages } = await finishMove(context, secured.cluster)
+  for (const message of messages) progress.done(message)
+  const { renewed, stopped, warnings } = await renewCertificates(context, cluster)
+  if (renewed.length > 0) progress.done(renewalMessage(renewed.length) + (stopped.length > 0 ? `; restarting ${stopped.join(', ')}` : ''))
+  for (const warning of warnings) progress.done(`Warning: ${warning}`)
+  return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed }
+}
+
+async function launch(context: LocalContext, prepared: Prepared, options: UpOptions): Promise<Launched> {
+  const { progress, signal } = options
+  const { cluster } = prepared
+  const started: StartedProcess[] = []
+  const launched: Launched = { ...prepared, started }
+  try {
+    await startMissing(context, cluster, (process) => started.push(process))
+    launched.written = await writeContext(context, cluster, options.kubeconfig)
+    signal.throwIfAborted()
+  } catch (error) {
+    await undo(context, launched, progress)
+    throw error
+  }
+  progress.done(
+    started.length === 0 ? 'All processes are already running' : `Started processes: ${started.map(({ name }) => name).join(', ')}`,
+  )
+  return launched
+}
+
+/** A cluster starts in a few seconds; a machine that is very busy gets this long for the API alone. */
+const apiWaitMs = 60_000
+const servingPollMs = 50
+const dyingMs = 500
+
+/** Waits until the cluster is usable. What cannot be waited for any longer is left running, for its logs; an interruption ends it. */
+async function settle(context: LocalContext, launched: Launched, { waitMs, progress, signal }: UpOptions): Promise<void> {
+  const { clock } = context
+  const { cluster, started } = launched
+  const late = new AbortController()
+  const cancel = clock.timer(waitMs || apiWaitMs, () => late.abort())
+  const waiting = AbortSignal.any([signal, late.signal])
+  const client = connectAsSuperAdmin(context, cluster)
+  const wait = async () => {
+    progress.working('Waiting for the API')
+    await makeUsable(context, cluster, client, waiting)
+    if (launched.hasMoved) await republishAddress(context, cluster, client, waiting)
+    progress.done(`The API is available at ${apiUrl(cluster.state)}`)
+    await nodesReady(context, cluster, client, {
+      signal: waiting,
+      forReady: waitMs > 0,
+      onProgress: ({ ready, of, missing }) =>
+        progress.working(`${ready} of ${of} nodes are Ready, waiting for ${missing.join(', ') || 'the control plane'}`),
+    })
+    if (waitMs > 0) await podsWelcome(context, client, waiting)
+    await Promise.all(cluster.state.controlPlanes.map((each) => untilServing(context, cluster, each, waiting)))
+    if (waitMs > 0) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
+  }
+  try {
+    const crashed = watchStaticPods(context, cluster, started, waiting)
+    const usable = Promise.all([wait(), startDying(context, launched, waiting)])
+    await Promise.race([usable, crashed.then(() => usable), ...started.map(failure)])
+  } catch (error) {
+    const timedOut = late.signal.aborted
+    late.abort()
+    const ended = error instanceof QuorateError && error.code === 'ProcessEnded'
+    if (signal.aborted || (ended && launched.created))
+      await withClusterLock(context, cluster.state.name, () => undo(context, launched, progress))
+    if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted: the processes that this command started have been stopped')
+    throw timedOut && error instanceof QuorateError ? withLoggedProblems(error, started) : error
+  } finally {
+    cancel()
+    late.abort()
+    await client.close()
+  }
+}
+
+/** The Ready condition of a node that died with the whole cluster is as old as its death: its API server tells that it is back. */
+async function untilServing(context: LocalContext, cluster: LocalCluster, controlPlane: ControlPlane, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted && !(await serves(cluster, controlPlane))) await context.clock.sleep(servingPollMs, signal).catch(() => undefined)
+}
+
+/** A process that was killed just before this command may still have been there when it looked. */
+async function startDying(context: LocalContext, { cluster, started }: Launched, signal: AbortSignal): Promise<void> {
+  const own = new Set(started.map(({ name }) => name))
+  await context.clock.sleep(dyingMs, signal).catch(() => undefined)
+  if (signal.aborted || own.size === 0) return
+  await startMissing(context, cluster, ({ name }) => own.add(name), { except: own })
+}
+
+async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<LocalCluster> {
+  const apiPort = options.apiPort ?? defaults.apiPort
+  if (apiPort !== 0 && !(await isPortFree(apiPort)))
+    throw busy(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
+  await checkPortMappings(options.layout)
+  const runtime = options.runtime ?? defaults.runtime
+  const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
+  claims.push(claim)
+  const cluster = await createCluster(context, {
+    name: options.name,
+    controlPlanes: options.controlPlanes ?? defaults.controlPlanes,
+    // Beside a real node simulated ones are there only when they are asked for: they would take pods that are meant to run.
+    workers: options.workers ?? (runtime === 'sim' ? defaults.workers : 0),
+    runtime,
+    store: options.store ?? defaults.store,
+    apiPort,
+    portBlock: claim.block,
+    kubeconfig: options.kubeconfig,
+    layout: options.layout,
+  })
+  options.progress.done('Generated certificates, kubeconfigs and static pod manifests')
+  return cluster
+}
+
+/** A flag that contradicts what the cluster is must not be ignored. */
+function checkUnchanged({ state }: LocalCluster, options: UpOptions): void {
+  const differences: string[] = []
+  const compare = (flag: string, given: unknown, is: unknown) => {
+    if (given !== undefined && given !== is) differences.push(`--${flag} is ${String(is)}, not ${String(given)}`)
+  }
+  compare('control-planes', options.controlPlanes, state.controlPlanes.length)
+  compare('workers', options.workers, state.workers.length)
+  compare('etcd', options.store, state.store)
+  compare('runtime', options.runtime, state.realNode?.runtime ?? 'sim')
+  if (options.apiPort) compare('api-port', options.apiPort, state.apiPort)
+  differences.push(...layoutDifferences(options.layout, state))
+  if (differences.length > 0) throw clusterDiffers(state.name, differences)
+}
+
+export function clusterDiffers(name: string, differences: readonly string[]): QuorateError {
+  return new QuorateError('ClusterDiffers', `cluster "${name}" already exists with different settings: ${differences.join('; ')}`, {
+    remedy:
+      'To start it unchanged, omit these flags. To resize it, use `quorate node add` or `quorate node remove`.\n' +
+      `For other settings, create a second cluster with \`quorate up NAME\`, or run \`quorate delete ${name}\` first.`,
+  })
+}
+
+/** Never rejects, because its own failure would hide the reason for which `up` failed. */
+async function undo(context: LocalContext, { cluster, ownsDirectory, started, written }: Launched, progress: Progress): Promise<void> {
+  try {
+    await Promise.all(started.map(({ name }) => cluster.processes.kill(name)))
+    if (ownsDirectory) await deleteFiles(context, cluster)
+    if (written) await selectContext(written.file, written.before, context.clock)
+  } catch (error) {
+    progress.done(`Warning: could not clean up cluster "${cluster.state.name}": ${messageOf(error)}`)
+  }
+}

@@ -1,0 +1,52 @@
+/** The state of a local cluster as its hosts report it, without the API. `quorate status` and the dashboard both read it. */
+import type { ClusterState } from '../home/cluster-state.js'
+import type { MemberHealth } from './etcd-health.js'
+
+/** The power states are those at the time of its creation. Each method sends its own request, and never rejects. */
+export interface ClusterProbes {
+  readonly nodes: readonly NodeStatus[]
+  readonly processes: readonly ProcessStatus[]
+  readonly storeKind: ClusterState['store']
+  /** The names of the nodes or processes on which the store runs. */
+  readonly members: readonly string[]
+  member(name: string): Promise<MemberHealth>
+  /** Returns whether the API server of a control plane node is ready. */
+  isServing(node: string): Promise<boolean>
+  components(node: string): Promise<HostedComponent[]>
+}
+
+export type HostedComponent = Omit<ComponentStatus, 'leads'>
+
+export interface NodeStatus {
+  readonly name: string
+  readonly role: 'control-plane' | 'worker' | 'etcd'
+  readonly address: string
+  readonly zone?: string
+  /** Whether the machine is on. */
+  readonly machine: 'on' | 'off'
+  /** Set while the node is paused. Its machine is still on. */
+  readonly paused?: true
+  /** Set while the node is isolated. Nodes with the same number reach each other. */
+  readonly partition?: number
+  /** The Ready condition; undefined when the API does not tell. */
+  readonly ready?: boolean
+}
+
+export interface ComponentStatus {
+  readonly name: string
+  readonly node: string
+  /** The container's state ("Running", "CrashLoopBackOff", "Error"); "Off" or "Paused" with its machine. */
+  readonly state: string
+  readonly ready: boolean
+  readonly restarts: number
+  readonly leads: boolean
+  /** Why it does not run. */
+  readonly message?: string
+}
+
+export interface ProcessStatus {
+  readonly name: string
+  readonly pid?: number
+  /** Set while the process is paused. */
+  readonly paused?: true
+}

@@ -1,0 +1,184 @@
+/**
+ * `quorate status`: what a cluster is made of, what of it works, who leads, and how much more may fail. Everything is asked at once and
+ * with a bound, so that a cluster that hangs is shown as one.
+ */
+import { isReady } from '../../api/conditions.js'
+import type { Lease } from '../../api/types/coordination-v1.js'
+import type { Node } from '../../api/types/core-v1.js'
+import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../../availability/tolerance.js'
+import { counted } from '../../base/counted.js'
+import { quorumOf } from '../../base/quorum.js'
+import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
+import { connectAsSuperAdmin } from '../api/api-access.js'
+import type { ClusterState } from '../home/cluster-state.js'
+import { type LocalContext, openCluster } from '../context.js'
+import { apiUrl, contextName } from '../providers/processes/certificates/credentials.js'
+import type { MemberHealth } from './etcd-health.js'
+import { zoneLabel } from '../../api/well-known.js'
+import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from './probes.js'
+import { processProbes } from '../providers/processes/probes.js'
+import { balancerProcess, storeProcess } from '../providers/processes/process-specs.js'
+
+export interface ClusterStatus {
+  readonly name: string
+  /** Of the cluster's processes. */
+  readonly state: 'Running' | 'Degraded' | 'Down'
+  readonly server: string
+  readonly context: string
+  /** Whether the API answers through the load balancer. */
+  readonly apiAnswers: boolean
+  readonly nodes: readonly NodeStatus[]
+  readonly components: readonly ComponentStatus[]
+  readonly processes: readonly ProcessStatus[]
+  /** Component → node. */
+  readonly leaders: Readonly<Record<string, string>>
+  readonly store: StoreStatus
+  /** Counts only the losses of control plane nodes and etcd members. `tolerance` has the whole picture. */
+  readonly survives: Survival
+  readonly tolerance: Tolerance
+}
+
+export interface StoreStatus {
+  readonly kind: ClusterState['store']
+  readonly members: readonly MemberHealth[]
+  readonly quorum: number
+}
+
+/** How many more losses of which kind the cluster survives. */
+export interface Survival {
+  readonly losses: number
+  readonly because: string
+}
+
+const timeoutMs = 2_000
+
+export async function clusterStatus(context: LocalContext, name: string): Promise<ClusterStatus> {
+  const cluster = openCluster(context, name)
+  const probes = processProbes(context, cluster)
+  const { processes } = probes
+  const isPaused = (process: string): boolean => processes.some((each) => each.name === process && each.paused)
+  const seen = isPaused(balancerProcess) ? undefined : queryApi(connectAsSuperAdmin(context, cluster))
+  const surveyed = await survey(probes, seen, 'lb')
+  const isWhole = surveyed.apiAnswers && processes.every(({ pid, paused }) => pid !== undefined && !paused)
+  return {
+    name,
+    state: processes.every(({ pid }) => pid === undefined) ? 'Down' : isWhole ? 'Running' : 'Degraded',
+    server: apiUrl(cluster.state),
+    context: contextName(name),
+    ...surveyed,
+    ...(isPaused(storeProcess) ? { survives: { losses: 0, because: 'the embedded store is paused' } } : {}),
+  }
+}
+
+/** Runs all probes concurrently, and combines their results with the API's. */
+export async function survey(
+  probes: ClusterProbes,
+  fromApi: Promise<Seen | undefined> | undefined,
+  entry: ToleranceInput['entry'],
+): Promise<Omit<ClusterStatus, 'name' | 'state' | 'server' | 'context'>> {
+  const controlPlanes = probes.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name)
+  const [seen, members, serving, components] = await Promise.all([
+    fromApi,
+    Promise.all(probes.members.map((member) => probes.member(member))),
+    Promise.all(controlPlanes.map((node) => probes.isServing(node))),
+    Promise.all(controlPlanes.map((node) => probes.components(node))),
+  ])
+  const leaders = leadersOf(seen?.leases ?? [])
+  const nodes = seen ? withNodeObjects(probes.nodes, seen.nodes) : probes.nodes
+  const store = { kind: probes.storeKind, members, quorum: quorumOf(members.length) }
+  const replica = (name: string, isHealthy: boolean): Replica => ({ name, isHealthy, zone: nodes.find((node) => node.name === name)?.zone })
+  return {
+    apiAnswers: seen !== undefined,
+    nodes,
+    components: components.flat().map((each) => ({ ...each, leads: leaders[each.name] === each.node && each.state === 'Running' })),
+    processes: probes.processes,
+    leaders,
+    store,
+    survives: survival(store, serving.filter(Boolean).length),
+    tolerance: toleranceOf({
+      apiServers: controlPlanes.map((name, at) => replica(name, serving[at] === true)),
+      storeKind: store.kind,
+      storeMembers: members.map(({ name, healthy }) => replica(name, healthy)),
+      entry,
+    }),
+  }
+}
+
+/** A node's zone label overrides its saved zone, because a user can change the label. */
+function withNodeObjects(nodes: readonly NodeStatus[], objects: readonly Node[]): NodeStatus[] {
+  const byName = new Map(objects.map((node) => [node.metadata.name, node]))
+  return nodes.map((node) => {
+    if (node.role === 'etcd') return node
+    const object = byName.get(node.name)
+    return object ? { ...node, zone: object.metadata.labels?.[zoneLabel], ready: isReady(object) } : { ...node, ready: false }
+  })
+}
+
+export interface Seen {
+  readonly nodes: readonly Node[]
+  readonly leases: readonly Lease[]
+}
+
+/** Returns undefined if the API does not respond in time. Closes the client. */
+export async function queryApi(client: Client): Promise<Seen | undefined> {
+  const signal = AbortSignal.timeout(timeoutMs)
+  // The signal alone does not end the TLS handshake with a paused API server.
+  signal.addEventListener('abort', () => void client.close())
+  try {
+    const [nodes, leases] = await Promise.all([
+      list<Node>(client, 'nodes', { signal }),
+      list<Lease>(client, 'leases', { signal, namespace: 'kube-system' }),
+    ])
+    return { nodes, leases }
+  } catch {
+    return undefined
+  } finally {
+    await client.close()
+  }
+}
+
+async function list<T extends Node | Lease>(
+  client: Client,
+  of: 'nodes' | 'leases',
+  options: { signal: AbortSignal; namespace?: string },
+): Promise<readonly T[]> {
+  return (await client.resource<T>(resources[of]).list(options)).items
+}
+
+/** Of leases that are held: an identity is the node's name, an underscore and something unique. */
+export function leadersOf(leases: readonly Lease[]): Record<string, string> {
+  const leaders: Record<string, string> = {}
+  for (const { metadata, spec } of leases) {
+    const { name = '' } = metadata
+    if (name !== 'kube-controller-manager' && name !== 'kube-scheduler') continue
+    const holder = spec?.holderIdentity?.split('_')[0]
+    if (holder) leaders[name] = holder
+  }
+  return leaders
+}
+
+/** What of the store and of the API servers may still be lost, whichever is less. */
+export function survival({ kind, members, quorum }: StoreStatus, servers: number): Survival {
+  const healthy = members.filter((member) => member.healthy).length
+  // Without its store no API server is ready either: the cause is named, not what follows from it.
+  const margin = healthy - quorum
+  if (margin < 0)
+    return {
+      losses: 0,
+      because:
+        kind === 'embedded'
+          ? 'the embedded store is not running'
+          : `etcd has lost quorum and cannot accept writes: ${healthy} of ${counted(members.length, 'member')} healthy, ${quorum} needed`,
+    }
+  if (servers === 0) return { losses: 0, because: 'no API server is ready' }
+  if (kind === 'embedded')
+    return {
+      losses: servers - 1,
+      because: `${counted(servers, 'API server')} ready; the embedded store is a single process that keeps its data across restarts`,
+    }
+  return {
+    losses: Math.min(margin, servers - 1),
+    because: `${healthy} of ${counted(members.length, 'etcd member')} healthy, ${quorum} needed for quorum, ${counted(servers, 'API server')} ready`,
+  }
+}

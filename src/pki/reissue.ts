@@ -1,0 +1,34 @@
+import type { X509Certificate } from 'node:crypto'
+import { issue, type KeyPair, oids } from './certificates.js'
+import { type Element, elements } from './der-reader.js'
+import { oid } from './der.js'
+
+/** The lifetime of every certificate that a local cluster issues. */
+export const lifetimeMs = 365 * 24 * 3600_000
+/** The margin that new certificates get for clocks that differ. */
+const backdateMs = 5 * 60_000
+const versionTag = 0xa0
+const extensionsTag = 0xa3
+
+/**
+ * Returns a copy of a certificate, in PEM, that is valid for a year from now. Subject, SANs and usages stay byte for byte. The key stays
+ * too, so renewal replaces one file and cannot leave a certificate next to the wrong key.
+ */
+export function reissue(certificate: X509Certificate, ca: KeyPair, nowMs: number): string {
+  const fields = childrenOf(childrenOf(elements(certificate.raw)[0])[0])
+  const subject = fields[fields[0]?.tag === versionTag ? 5 : 4] as Element
+  const extensions = childrenOf(childrenOf(fields.find(({ tag }) => tag === extensionsTag))[0])
+  // `issue` adds this extension itself.
+  const issuerKeyId = Buffer.from(oid(oids.authorityKeyIdentifier))
+  return issue(ca, {
+    subject: subject.whole,
+    publicKey: certificate.publicKey,
+    notBeforeMs: nowMs - backdateMs,
+    notAfterMs: nowMs + lifetimeMs,
+    extensions: extensions.filter((each) => !issuerKeyId.equals((childrenOf(each)[0] as Element).whole)).map(({ whole }) => whole),
+  })
+}
+
+function childrenOf(element: Element | undefined): Element[] {
+  return element ? elements(element.content) : []
+}
