@@ -18,7 +18,9 @@ const rows = [
   ['component-base'],
   ['components'],
   ['test-pods', 'availability'],
-  ['adm', 'local', 'doctor', 'e2e', 'drills', 'design', 'dashboard'],
+  ['adm', 'crictl'],
+  ['local'],
+  ['doctor', 'e2e', 'drills', 'design', 'dashboard'],
   ['sdk'],
   ['explore'],
   ['cli'],
@@ -46,6 +48,10 @@ const yamlUsers = new Set(['api/codec/yaml/write-yaml.ts', 'client/kubeconfig/ed
 
 /** The one file that imports from a later layer: it loads each component by name when the component first runs. */
 const componentTable = 'component-base/components/mains.ts'
+
+/** A provider of local clusters is private, except to the list of providers and to the commands that its processes run. */
+const providerUsers = new Set(['local/clusters.ts', 'cli/machine-command.ts', 'cli/component-command.ts'])
+const providerOf = (path) => /^local\/providers\/([^/]+)\//.exec(path)?.[1]
 
 function* files(dir) {
   for (const entry of readdirSync(dir, { withFileTypes: true })) {
@@ -79,6 +85,8 @@ for (const file of files(src)) {
     const to = relative(src, join(dirname(file), target)).replace(/\.js$/, '.ts')
     if (!typeOnly && !match[3]) edges.push(to)
     const toFolder = to.split('/')[0]
+    if (providerOf(to) && providerOf(to) !== providerOf(from) && !isTest && !providerUsers.has(from))
+      problems.push(`${from}: imports ${to}, which is private to its provider; use LocalCluster from local/cluster.ts`)
     if (toFolder === folder || isTest) continue
     if (from === componentTable && match[3]) continue
     if (!rowOf.has(folder)) problems.push(`${from}: the folder ${folder}/ has no layer in scripts/layers.mjs`)

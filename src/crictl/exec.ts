@@ -2,10 +2,10 @@
 import { on } from 'node:events'
 import type { Command } from 'commander'
 import { QuorateError } from '../base/errors.js'
+import { withExamples } from '../component-base/help-examples.js'
 import type { Streams } from '../kubelet/runtime.js'
 import type { CriClient } from '../kubelet/runtimes/cri/api/client.js'
 import { streamCommand } from '../kubelet/runtimes/cri/streaming/commands.js'
-import { withExamples } from '../cli/local/cluster-option.js'
 import { findContainer, withRuntime } from './runtime.js'
 
 interface ExecFlags {

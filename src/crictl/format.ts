@@ -1,7 +1,7 @@
 /** Formats the runtime's objects with crictl's columns and JSON keys. */
-import { label } from '../kubelet/runtimes/cri/names.js'
+import { table } from '../base/table.js'
 import type { CriContainer, CriImage, PodSandbox } from '../kubelet/runtimes/cri/api/types.js'
-import { table } from '../cli/local/output.js'
+import { label } from '../kubelet/runtimes/cri/names.js'
 
 /** The states by their value in the CRI. */
 const containerStates = ['Created', 'Running', 'Exited', 'Unknown']

@@ -1,8 +1,8 @@
 /** The commands that describe one object or the runtime: `inspect`, `inspectp`, `inspecti`, `info` and `version`. */
 import { type Command, Option } from 'commander'
 import { escapeLine } from '../base/terminal-text.js'
+import { withExamples } from '../component-base/help-examples.js'
 import type { CriClient } from '../kubelet/runtimes/cri/api/client.js'
-import { withExamples } from '../cli/local/cluster-option.js'
 import { containerJson, imageJson, podJson, printJson } from './format.js'
 import { findContainer, findImage, findPod, withRuntime } from './runtime.js'
 

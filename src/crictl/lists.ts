@@ -3,9 +3,9 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { messageOf } from '../base/errors.js'
 import { realClock } from '../base/real-clock.js'
 import { escapeLine } from '../base/terminal-text.js'
+import { withExamples } from '../component-base/help-examples.js'
 import type { PodSandbox } from '../kubelet/runtimes/cri/api/types.js'
 import { label } from '../kubelet/runtimes/cri/names.js'
-import { withExamples } from '../cli/local/cluster-option.js'
 import {
   containerJson,
   containerStateName,

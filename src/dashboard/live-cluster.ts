@@ -39,8 +39,8 @@ export class LiveCluster {
   constructor(source: DashboardSource) {
     const { local, clock } = source
     this.source = source
-    this.#hosts = local && new HostPoller(local, clock)
-    this.#recorder = new FailoverRecorder(local?.balancer?.checkInterval)
+    this.#hosts = local && new HostPoller(local.monitor, clock)
+    this.#recorder = new FailoverRecorder(local?.monitor.balancer?.checkInterval)
     this.doctor = new DoctorRunner(source, (result) => reportOf(result, this.picture))
     this.#connection = this.#connect(source.access())
     this.picture = this.#look(undefined)
@@ -94,7 +94,7 @@ export class LiveCluster {
     if (this.#connection.probe.view.state === 'down') this.#followAccess()
     this.picture = this.#look(this.picture)
     // A cluster that is created again under the same name has nothing to do with the failures of the deleted one.
-    if (this.#hosts?.error) this.#recorder = new FailoverRecorder(this.source.local?.balancer?.checkInterval)
+    if (this.#hosts?.error) this.#recorder = new FailoverRecorder(this.source.local?.monitor.balancer?.checkInterval)
     if (!this.#hosts || this.picture.hosts?.isComplete) this.#recorder.observe(this.picture)
     const drill = this.#drill()
     const isHidden = drill.running !== undefined || drill.isExam === true
@@ -120,7 +120,15 @@ export class LiveCluster {
     const { name, local } = this.source
     const { nowMs, api, entry, components, store, processes, leases, nodes } = this.picture
     const { access, probe } = this.#connection
-    const cluster: ClusterView = { name, kind: local ? (local.isLab ? 'lab' : 'local') : 'other', server: access.server }
+    const capabilities = local?.cluster.capabilities
+    const kind = capabilities ? (capabilities.hosts ? 'lab' : 'local') : 'other'
+    const cluster: ClusterView = {
+      name,
+      kind,
+      server: access.server,
+      canPartition: capabilities?.partitions,
+      canPauseProcesses: capabilities?.pauseProcesses,
+    }
     const hostError = this.#hosts?.error
     const overview: Overview = {
       cluster,

@@ -40,6 +40,8 @@ export interface ClusterView {
   readonly name: string
   /** "local" and "lab" are clusters of `quorate up`. Any other cluster is read-only. */
   readonly kind: 'local' | 'lab' | 'other'
+  readonly canPartition?: boolean
+  readonly canPauseProcesses?: boolean
   readonly server: string
 }
 

@@ -1,18 +1,8 @@
 /** Everything that the dashboard needs from the folders in its own layer. `cli/dashboard/` implements it. */
-import type { ToleranceInput } from '../availability/tolerance.js'
 import type { Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
-import type {
-  ComponentView,
-  ControlVerb,
-  DoctorReport,
-  DrillChoice,
-  DrillOutcome,
-  DrillVerb,
-  DrillView,
-  NodeView,
-  Subject,
-} from './model.js'
+import type { ClusterMonitor, LocalCluster } from '../local/cluster.js'
+import type { ControlVerb, DoctorReport, DrillChoice, DrillOutcome, DrillVerb, DrillView, Subject } from './model.js'
 
 export interface DashboardSource {
   readonly name: string
@@ -43,14 +33,10 @@ export interface DoctorResult extends Pick<DoctorReport, 'verdict' | 'checked' |
   }[]
 }
 
+/** A local cluster, and the actions on it that run as commands in a child process. */
 export interface LocalSource {
-  readonly isLab: boolean
-  /** Throws QuorateError if the cluster's state cannot be read, as after `quorate delete`. */
-  hosts(): HostProbes
-  /** Undefined for a lab, which has a virtual IP instead. */
-  readonly balancer?: { readonly checkInterval: string; dropped(): readonly string[] }
-  /** Returns the last lines that `quorate logs` prints for a target. */
-  logs(target: string, lines: number): Promise<string>
+  readonly cluster: LocalCluster
+  readonly monitor: ClusterMonitor
   /** Returns a sentence that reports the outcome. */
   control(verb: ControlVerb, subject: Subject): Promise<string>
   readonly drills: {
@@ -58,30 +44,4 @@ export interface LocalSource {
     choices(): DrillChoice[]
     act(verb: DrillVerb, id: string | undefined): Promise<DrillOutcome>
   }
-}
-
-/** The power states at one moment, and the requests that hosts respond to while the API is down. */
-export interface HostProbes {
-  readonly nodes: readonly HostNode[]
-  readonly processes: readonly { readonly name: string; readonly pid?: number; readonly paused?: true }[]
-  readonly storeKind: ToleranceInput['storeKind']
-  readonly members: readonly string[]
-  member(name: string): Promise<MemberReport>
-  isServing(node: string): Promise<boolean>
-  components(node: string): Promise<readonly ComponentView[]>
-}
-
-export interface HostNode extends Pick<NodeView, 'name' | 'role' | 'partition'> {
-  readonly zone?: string
-  readonly machine: 'on' | 'off'
-  readonly paused?: true
-}
-
-export interface MemberReport {
-  /** Whether the member knows a leader. */
-  readonly healthy: boolean
-  readonly leader: boolean
-  /** An etcd member that responds has a term and an index. */
-  readonly term?: number
-  readonly index?: number
 }

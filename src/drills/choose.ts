@@ -1,6 +1,7 @@
 import { QuorateError } from '../base/errors.js'
 import type { Random } from '../base/random.js'
-import type { Area, Domain, Drill, Level, Machines } from './drill.js'
+import type { LocalCluster } from '../local/cluster.js'
+import type { Area, Domain, Drill, Level } from './drill.js'
 import { drills } from './drills.js'
 import { whyUnfit } from './fit.js'
 
@@ -13,12 +14,12 @@ export interface Wishes {
 
 export interface Choice {
   readonly done: ReadonlySet<string>
-  readonly machines: Machines
+  readonly cluster: LocalCluster
   readonly random: Random
 }
 
 /** One that is not done yet, of those that fit; when all are done, any of them. Throws QuorateError when there is none. */
-export function chooseDrill({ id, area, domain, level }: Wishes, { done, machines, random }: Choice): Drill {
+export function chooseDrill({ id, area, domain, level }: Wishes, { done, cluster, random }: Choice): Drill {
   if (id !== undefined) {
     const found = drills.find((drill) => drill.id === id)
     if (found) return found
@@ -30,7 +31,7 @@ export function chooseDrill({ id, area, domain, level }: Wishes, { done, machine
     .filter(
       (drill) => (area ?? drill.area) === drill.area && (domain ?? drill.domain) === drill.domain && (level ?? drill.level) === drill.level,
     )
-    .filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, machines))
+    .filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, cluster))
   const left = fit.filter((drill) => !done.has(drill.id))
   const from = left.length > 0 ? left : fit
   const chosen = from[Math.floor(random.next() * from.length)]

@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
+import type { LocalCluster } from '../local/cluster.js'
 
 /** The topics of the drills, modeled on the domains of the Certified Kubernetes Administrator (CKA) exam. */
 export const areas = ['workloads', 'network', 'storage', 'access', 'cluster'] as const
@@ -20,7 +21,7 @@ export type Level = 1 | 2 | 3
 /** A fault or an unfinished task. A drill adds a story to it, and the doctor's tests inject the same definition. */
 export interface Fault {
   /** Returns the reason why the drill cannot run on this cluster, or undefined if it can. */
-  unfit?(machines: Machines): string | undefined
+  unfit?(cluster: LocalCluster): string | undefined
   /** Creates the drill's objects and injects the fault. */
   inject(bench: Bench): Promise<void>
   /** Returns the remaining symptoms without revealing the cause, or none once the fault is fixed. Called only while the API is ready. */
@@ -80,7 +81,7 @@ export interface Bench {
   readonly client: Client
   readonly namespace: string
   readonly clock: Clock
-  readonly machines: Machines
+  readonly cluster: LocalCluster
   /** State that the drill needs in later commands. */
   readonly notes: Notes
 }
@@ -89,28 +90,4 @@ export interface Bench {
 export interface Notes {
   get(key: string): string | undefined
   set(key: string, value: string): void
-}
-
-/** Direct control of a local cluster's hosts and processes, without its API. A target is a node name or one of `processes`. */
-export interface Machines {
-  readonly runtime: 'simulated' | 'hosts'
-  /** Whether the cluster is a lab that was created with `--no-init`. */
-  readonly isNoInit?: boolean
-  /** Whether the cluster is a lab whose etcd runs on hosts of its own. */
-  readonly hasExternalEtcd?: boolean
-  readonly controlPlanes: readonly string[]
-  /** The names of the workers. */
-  readonly workers: readonly string[]
-  /** The processes that all nodes share, such as "store" and "lb". */
-  readonly processes: readonly string[]
-  /** Returns the directory that acts as "/" on a control plane node. */
-  root(node: string): string
-  /** Runs a script with `sh -e` as root on a host of `--runtime hosts`, and returns its output. Throws if the script fails. */
-  shell(node: string, script: string, stdin?: string): Promise<string>
-  isOn(target: string): boolean
-  kill(target: string): Promise<void>
-  /** Starts the target unless it is already running. */
-  start(target: string): Promise<void>
-  /** Returns the control plane nodes on which this static pod is not ready. */
-  without(component: string): Promise<readonly string[]>
 }

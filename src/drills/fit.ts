@@ -1,15 +1,16 @@
 /** Decides whether a drill can run on a cluster. */
-import type { Drill, Machines, RunsOn } from './drill.js'
+import type { LocalCluster } from '../local/cluster.js'
+import type { Drill, RunsOn } from './drill.js'
 
 export const runsOnOf = ({ runsOn }: Drill): RunsOn => runsOn ?? 'simulated'
 
 /** Returns the reason why the drill cannot run on this cluster, or undefined if it can. */
-export function whyUnfit(drill: Drill, machines: Machines): string | undefined {
+export function whyUnfit(drill: Drill, cluster: LocalCluster): string | undefined {
   const runsOn = runsOnOf(drill)
-  if (runsOn !== 'any' && runsOn !== machines.runtime)
-    return runsOn === 'hosts' ? 'it needs a cluster with --runtime hosts' : 'it needs simulated workers'
-  if (drill.needsEmptyHosts && !machines.isNoInit) return 'it needs a lab that was created with --no-init'
-  return drill.unfit?.(machines)
+  if (runsOn === 'hosts' && !cluster.capabilities.hosts) return 'it needs a cluster with --runtime hosts'
+  if (runsOn === 'simulated' && !cluster.capabilities.simulatedWorkers) return 'it needs simulated workers'
+  if (drill.needsEmptyHosts && !cluster.isNoInit) return 'it needs a lab that was created with --no-init'
+  return drill.unfit?.(cluster)
 }
 
 /** Returns the command that creates a cluster on which the drill can run. */

@@ -1,5 +1,6 @@
 import type { Node } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
+import type { LocalCluster } from '../local/cluster.js'
 import type { Bench } from './drill.js'
 
 /** Nodes that take any pod. */
@@ -10,4 +11,10 @@ export async function openNodes({ client }: Pick<Bench, 'client'>): Promise<read
 
 export async function patchNode({ client }: Bench, { metadata }: Node, body: unknown): Promise<void> {
   await client.resource(resources.nodes).patch('', metadata.name ?? '', { type: 'merge', body })
+}
+
+/** Returns the control plane nodes on which this static pod is not ready. */
+export async function nodesWithout(cluster: LocalCluster, component: string): Promise<string[]> {
+  const { components } = await cluster.status()
+  return cluster.controlPlanes.filter((node) => !components.some((each) => each.node === node && each.name === component && each.ready))
 }

@@ -1,6 +1,5 @@
 /** The small shop that drills happen in, as few words as its objects need. */
-import type { KubeObject } from '../api/object.js'
-import { parseApiVersion } from '../api/object.js'
+import { type KubeObject, parseApiVersion } from '../api/object.js'
 import { builtinKind } from '../api/registry.js'
 import type { Deployment } from '../api/types/apps-v1.js'
 import type { Container, PodSpec, Service } from '../api/types/core-v1.js'
@@ -48,8 +47,8 @@ export function service(name: string, selector: Record<string, string>, targetPo
 }
 
 /** One after the other, in the drill's namespace where they can be in one. */
-export async function create({ client, namespace, machines }: Bench, ...objects: readonly KubeObject[]): Promise<void> {
-  for (const object of machines.runtime === 'hosts' ? objects.map(withDemoImage) : objects) {
+export async function create({ client, namespace, cluster }: Bench, ...objects: readonly KubeObject[]): Promise<void> {
+  for (const object of cluster.capabilities.simulatedWorkers ? objects : objects.map(withDemoImage)) {
     const { apiVersion = '', kind = '' } = object
     const of = builtinKind({ ...parseApiVersion(apiVersion), kind })
     assert(of, `${apiVersion} ${kind} is not built in`)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { seededRandom } from '../base/random.js'
 import { resources } from '../client/resources.js'
+import { capabilitiesOf } from '../local/capabilities.js'
 import { chooseDrill } from './choose.js'
 import { drills } from './drills.js'
 import { cart } from './network/cart.js'
@@ -19,8 +20,8 @@ let place: Place
 beforeAll(async () => {
   rehearsal = await startRehearsal()
   await rehearsal.clock.advance(10_000)
-  const { client, clock, machines } = rehearsal.bench(cart)
-  place = { client, clock, machines, record: new DrillRecord(directory) }
+  const { client, clock, cluster } = rehearsal.bench(cart)
+  place = { client, clock, cluster, record: new DrillRecord(directory) }
 })
 afterAll(async () => {
   await rehearsal.stop()
@@ -58,7 +59,7 @@ test('a drill that needs hosts is rejected with the command that creates a lab',
 test('a drill for empty hosts starts without an API server', async () => {
   const client = { ...place.client, raw: () => Promise.reject(new Error('no kubeconfig')) }
   const drill = { ...cart, runsOn: 'hosts', needsEmptyHosts: true, isClusterWide: true, inject: async () => undefined } as const
-  const lab = { ...place, client, machines: { ...place.machines, runtime: 'hosts', isNoInit: true } } as const
+  const lab = { ...place, client, cluster: { ...place.cluster, capabilities: capabilitiesOf.hosts, isNoInit: true } } as const
   await expect(startDrill({ ...lab, client: place.client }, drill)).rejects.toThrow('already run a cluster')
   await startDrill(lab, drill)
   expect(place.record.running()?.id).toBe('cart')
@@ -66,9 +67,9 @@ test('a drill for empty hosts starts without an API server', async () => {
 })
 
 test('the choice is among those that are wished for, fit and are not done; by a seed it is the same again', () => {
-  const { machines } = place
+  const { cluster } = place
   const choose = (wishes: object, done: readonly string[] = [], seed = 1) =>
-    chooseDrill(wishes, { machines, done: new Set(done), random: seededRandom(seed) }).id
+    chooseDrill(wishes, { cluster, done: new Set(done), random: seededRandom(seed) }).id
   expect(choose({ area: 'access', level: 3 })).toBe('bookkeeper')
   expect(choose({ domain: 'networking', level: 1 }, ['cart'])).toBe('selfservice')
   expect(choose({ area: 'access', level: 3 }, ['bookkeeper'])).toBe('bookkeeper')

@@ -1,23 +1,21 @@
 /** A drill from its start to its end. What a command did not finish, for lack of an API server or of patience, the next `end` does. */
-import { QuorateError } from '../base/errors.js'
 import type { Clock } from '../base/clock.js'
-import { type Client, ConnectionError } from '../client/client.js'
-import type { Bench, Drill, Machines } from './drill.js'
+import { QuorateError } from '../base/errors.js'
+import { ConnectionError } from '../client/client.js'
+import type { LocalCluster, AdminConnection } from '../local/cluster.js'
+import type { Bench, Drill } from './drill.js'
 import { drills } from './drills.js'
 import { upCommandFor, whyUnfit } from './fit.js'
 import { until } from './judge.js'
-import { openNodes } from './nodes.js'
 import { createNamespace, removeNamespace } from './namespace.js'
+import { openNodes } from './nodes.js'
 import type { DrillRecord, ExamResult, Running } from './record.js'
 
 /** Where a drill takes place. */
-export interface Place {
-  readonly client: Client
+export interface Place extends AdminConnection {
   readonly clock: Clock
-  readonly machines: Machines
+  readonly cluster: LocalCluster
   readonly record: DrillRecord
-  /** Reads the administrator's credentials from a lab's hosts again. */
-  reloadCredentials?(): Promise<void>
 }
 
 export const namespaceOf = ({ id }: Drill) => `drill-${id}`
@@ -58,12 +56,12 @@ function alreadyRunning(record: DrillRecord): QuorateError {
 }
 
 async function requireFit(place: Place, drill: Drill): Promise<void> {
-  const { machines } = place
+  const { cluster } = place
   const unfit = (why: string) =>
     new QuorateError('DrillUnfit', `drill ${drill.id} cannot run on this cluster: ${why}`, {
       remedy: `Create a cluster that fits with \`${upCommandFor(drill)}\`, then run \`quorate drill start ${drill.id} -c NAME\`.`,
     })
-  const why = whyUnfit(drill, machines)
+  const why = whyUnfit(drill, cluster)
   if (why) throw unfit(why)
   const isUp = await answersAfterInit(place)
   if (drill.needsEmptyHosts) {
@@ -72,7 +70,7 @@ async function requireFit(place: Place, drill: Drill): Promise<void> {
   }
   if (!isUp)
     throw new QuorateError('NotReady', 'the API server is not responding', {
-      remedy: `Run \`quorate up\` to start the cluster.${machines.isNoInit ? ' If its hosts are empty, run `quorate init` on one of them.' : ''}`,
+      remedy: `Run \`quorate up\` to start the cluster.${cluster.isNoInit ? ' If its hosts are empty, run `quorate init` on one of them.' : ''}`,
     })
   if (!drill.isClusterWide && (await openNodes(place)).length === 0)
     throw new QuorateError('NotReady', 'the cluster has no schedulable node', { remedy: 'Run `quorate node add` to add a worker.' })
@@ -164,8 +162,8 @@ async function cleanUp(place: Place, drill: Drill): Promise<void> {
   place.record.end()
 }
 
-function benchOf({ client, clock, machines, record }: Place, drill: Drill): Bench {
-  return { client, clock, machines, namespace: namespaceOf(drill), notes: record.notes() }
+function benchOf({ client, clock, cluster, record }: Place, drill: Drill): Bench {
+  return { client, clock, cluster, namespace: namespaceOf(drill), notes: record.notes() }
 }
 
 const answerMs = 3_000

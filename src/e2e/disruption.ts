@@ -1,18 +1,15 @@
 /** The check of `--disruptive`: the API must stay available without one control plane node. The node is always started again. */
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
+import type { LocalCluster } from '../local/cluster.js'
+import type { ClusterStatus } from '../local/status/status.js'
 import type { Scratch } from '../test-pods/scratch.js'
 import { eventually, Skipped } from './check.js'
 import { type Availability, measure, type Outage, recoveryMs } from './outage.js'
 import type { Step } from './runner.js'
 
-/** Direct control of a local cluster's control plane nodes. */
-export interface ControlPlanes {
-  readonly nodes: readonly string[]
-  kill(node: string): Promise<unknown>
-  start(node: string): Promise<unknown>
-  /** Returns the reason why the cluster cannot lose a control plane node now, or undefined if it can. */
-  obstacle(): Promise<string | undefined>
+export interface Disruption {
+  readonly cluster: Pick<LocalCluster, 'controlPlanes' | 'kill' | 'start' | 'status'>
   /** Returns a client with a new connection to the API. */
   connect(): Client
 }
@@ -22,20 +19,20 @@ const restartMs = 120_000
 export const disruptionStep = (node: string): Step => ({ id: `kill-${node}`, area: 'availability' })
 
 /** Kills the node, adds the outage to `outages`, and waits until the node is back. */
-export async function disrupt(scratch: Scratch, controlPlanes: ControlPlanes, node: string, outages: Outage[]): Promise<string> {
+export async function disrupt(scratch: Scratch, disruption: Disruption, node: string, outages: Outage[]): Promise<string> {
   scratch.signal.throwIfAborted()
-  const obstacle = await controlPlanes.obstacle()
+  const obstacle = obstacleIn(await disruption.cluster.status())
   if (obstacle) throw new Skipped(obstacle)
   await scratch.client.resource(resources.configMaps).create({ metadata: { name: node, namespace: scratch.namespace } })
   let outage: Outage
   try {
-    outage = await outageOf(scratch, controlPlanes, node)
+    outage = await outageOf(scratch, disruption, node)
   } finally {
-    await controlPlanes.start(node)
+    await disruption.cluster.start(node)
   }
   outages.push(outage)
   await eventually(scratch, restartMs, async () => {
-    const remaining = await controlPlanes.obstacle()
+    const remaining = obstacleIn(await disruption.cluster.status())
     return remaining && `${node} was started again, but ${remaining}`
   })
   const { reads, writes } = outage
@@ -44,16 +41,16 @@ export async function disrupt(scratch: Scratch, controlPlanes: ControlPlanes, no
   return text
 }
 
-async function outageOf({ clock, signal, namespace }: Scratch, controlPlanes: ControlPlanes, node: string): Promise<Outage> {
+async function outageOf({ clock, signal, namespace }: Scratch, disruption: Disruption, node: string): Promise<Outage> {
   let isKilled = false
   let count = 0
-  const measuring = { clock, signal, connect: () => controlPlanes.connect(), isKilled: () => isKilled }
+  const measuring = { clock, signal, connect: () => disruption.connect(), isKilled: () => isKilled }
   const configMaps = (client: Client) => client.resource(resources.configMaps)
   const measured = Promise.all([
     measure(measuring, (client) => configMaps(client).get(namespace, node)),
     measure(measuring, (client) => configMaps(client).patch(namespace, node, { type: 'merge', body: { data: { count: `${++count}` } } })),
   ])
-  const killed = controlPlanes.kill(node).finally(() => {
+  const killed = disruption.cluster.kill(node).finally(() => {
     isKilled = true
   })
   // After an interruption, the kill must finish before the node is started again.
@@ -65,3 +62,14 @@ async function outageOf({ clock, signal, namespace }: Scratch, controlPlanes: Co
 
 const gapText = ({ longestGapMs, failedRequests, requests }: Availability, noun: string) =>
   `${(longestGapMs / 1000).toFixed(1)} s for ${noun} (${failedRequests} of ${requests} failed)`
+
+/** Returns the reason why the cluster cannot lose a control plane node now, or undefined if it can. */
+function obstacleIn(status: ClusterStatus): string | undefined {
+  const node = status.nodes
+    .filter(({ role }) => role === 'control-plane')
+    .find(({ machine, paused, ready }) => machine === 'off' || paused || !ready)
+  if (node) return `node ${node.name} is not Ready`
+  const component = status.components.find(({ ready }) => !ready)
+  if (component) return `${component.name} on ${component.node} is not ready`
+  return status.survives.losses > 0 ? undefined : `the cluster cannot tolerate the loss of a control plane node: ${status.survives.because}`
+}

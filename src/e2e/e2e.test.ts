@@ -2,9 +2,10 @@ import { expect, test } from 'vitest'
 import { ConnectionError } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { restClient } from '../client/rest-client.js'
+import type { ClusterStatus } from '../local/status/status.js'
 import { podLifetimeSeconds } from '../test-pods/test-pods.js'
 import { startTestCluster, type TestCluster } from '../test-pods/testdata/test-cluster.js'
-import type { ControlPlanes } from './disruption.js'
+import type { Disruption } from './disruption.js'
 import { type E2eOptions, type E2eReport, runE2e } from './e2e.js'
 import { junitXml } from './junit.js'
 
@@ -74,8 +75,8 @@ test('a run that is killed leaves no running pod and no volume', async () => {
   const cluster = await startTestCluster()
   const { client, clock } = cluster
   const hang = () => new Promise<never>(() => undefined)
-  const controlPlanes = { nodes: ['cp-1'], obstacle: hang, kill: hang, start: hang, connect: () => client }
-  void start(cluster, { controlPlanes })
+  const disruption = { cluster: { controlPlanes: ['cp-1'], status: hang, kill: hang, start: hang }, connect: () => client }
+  void start(cluster, { disruption })
   const running = async () => (await client.resource(resources.pods).list({ fieldSelector: 'status.phase=Running' })).items
   await clock.advance(30_000)
   expect(await running()).toHaveLength(4)
@@ -85,28 +86,32 @@ test('a run that is killed leaves no running pod and no volume', async () => {
 })
 
 /** Killing cp-1 makes the API unreachable for `outageMs`, or until the node is started. */
-function controlPlanesWith({ client, clock }: TestCluster, outageMs: number, acts: string[]): ControlPlanes {
+function disruptionWith({ client, clock }: TestCluster, outageMs: number, acts: string[]): Disruption {
   let downUntilMs = 0
   const request = (each: Parameters<typeof client.raw>[0]) =>
     clock.now() < downUntilMs ? Promise.reject(new ConnectionError('connection refused')) : client.raw(each)
   return {
-    nodes: ['cp-1', 'cp-2'],
-    obstacle: async () => undefined,
     connect: () => restClient({ request, stream: () => Promise.reject(new Error('unused')), close: async () => undefined }),
-    async kill(node) {
-      acts.push(`kill ${node}`)
-      if (node === 'cp-1') downUntilMs = clock.now() + outageMs
-    },
-    async start(node) {
-      acts.push(`start ${node}`)
-      downUntilMs = 0
+    cluster: {
+      controlPlanes: ['cp-1', 'cp-2'],
+      status: async () => ({ nodes: [], components: [], survives: { losses: 1 } }) as unknown as ClusterStatus,
+      async kill(node) {
+        acts.push(`kill ${node}`)
+        if (node === 'cp-1') downUntilMs = clock.now() + outageMs
+        return 'Killed.'
+      },
+      async start(node) {
+        acts.push(`start ${node}`)
+        downUntilMs = 0
+        return 'Started.'
+      },
     },
   }
 }
 
 test('the disruptive checks measure the outage of each node in turn', async () => {
   const [cluster, acts] = [await startTestCluster(), [] as string[]]
-  const { verdict, outages } = await run(cluster, { controlPlanes: controlPlanesWith(cluster, 5_000, acts) })
+  const { verdict, outages } = await run(cluster, { disruption: disruptionWith(cluster, 5_000, acts) })
   expect(verdict).toBe('passed')
   expect(acts).toEqual(['kill cp-1', 'start cp-1', 'kill cp-2', 'start cp-2'])
   expect(outages.map(({ reads, writes }) => [reads, writes].map(({ longestGapMs }) => Math.round(longestGapMs / 1000)))).toEqual([
@@ -117,16 +122,18 @@ test('the disruptive checks measure the outage of each node in turn', async () =
 
 test('an API that does not recover fails the check, and no other node is killed', async () => {
   const [cluster, acts] = [await startTestCluster(), [] as string[]]
-  const report = await run(cluster, { controlPlanes: controlPlanesWith(cluster, 3_600_000, acts) })
+  const report = await run(cluster, { disruption: disruptionWith(cluster, 3_600_000, acts) })
   expect(having(report, 'failed')).toMatchObject([{ id: 'kill-cp-1', message: expect.stringMatching(/did not recover/) }])
   expect(acts).toEqual(['kill cp-1', 'start cp-1'])
 })
 
 test('an interruption still starts the killed node', async () => {
   const [cluster, acts, interrupted] = [await startTestCluster(), [] as string[], new AbortController()]
-  const real = controlPlanesWith(cluster, 5_000, acts)
-  const kill = (node: string) => real.kill(node).then(() => interrupted.abort(new Error('interrupted')))
-  await expect(run(cluster, { controlPlanes: { ...real, kill }, signal: interrupted.signal })).rejects.toThrow('interrupted')
+  const real = disruptionWith(cluster, 5_000, acts)
+  const kill = (node: string) => real.cluster.kill(node).finally(() => interrupted.abort(new Error('interrupted')))
+  await expect(run(cluster, { disruption: { ...real, cluster: { ...real.cluster, kill } }, signal: interrupted.signal })).rejects.toThrow(
+    'interrupted',
+  )
   expect(acts).toEqual(['kill cp-1', 'start cp-1'])
   expect(await cluster.leftovers()).toEqual([])
 })

@@ -8,13 +8,13 @@ import { testNodesOf } from '../test-pods/test-nodes.js'
 import type { CheckResult } from './check.js'
 import { checks } from './checks/checks.js'
 import { checkContext } from './context.js'
-import { type ControlPlanes, disrupt, disruptionStep } from './disruption.js'
+import { type Disruption, disrupt, disruptionStep } from './disruption.js'
 import type { Outage } from './outage.js'
 import { type Recorder, record, runChecks, skip } from './runner.js'
 
 export interface E2eOptions<Diagnosis> extends TestAccess, Recorder {
   /** Enables the disruptive checks. */
-  readonly controlPlanes?: ControlPlanes
+  readonly disruption?: Disruption
   /** Called after a failure, while the test's objects still exist. */
   diagnose(): Promise<Diagnosis>
 }
@@ -48,13 +48,13 @@ export async function runE2e<Diagnosis>(options: E2eOptions<Diagnosis>): Promise
     const setup = await record({ id: 'namespace', area: 'api' }, options, setUp, signal)
     const context = scratch && checkContext(scratch)
     results.push(setup, ...(context ? await runChecks(checks, context, options) : checks.map((check) => skip(check, setup, options))))
-    const { controlPlanes } = options
-    for (const node of controlPlanes?.nodes ?? []) {
+    const { disruption } = options
+    for (const node of disruption?.cluster.controlPlanes ?? []) {
       // A cluster that is already failing might not survive the loss of another node.
       const obstacle = results.find(hasFailed) ?? setup
       const step = disruptionStep(node)
-      if (!context || !controlPlanes || obstacle.status !== 'passed') results.push(skip(step, obstacle, options))
-      else results.push(await record(step, options, () => disrupt(context, controlPlanes, node, outages), signal))
+      if (!context || !disruption || obstacle.status !== 'passed') results.push(skip(step, obstacle, options))
+      else results.push(await record(step, options, () => disrupt(context, disruption, node, outages), signal))
     }
     if (results.some(hasFailed)) explanation = await explain(options)
   } finally {

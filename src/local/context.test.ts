@@ -2,12 +2,13 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { realClock } from '../base/real-clock.js'
-import { impliedClusterName, type LocalContext, openCluster, withClusterLock } from './context.js'
-import { deleteCluster } from './providers/processes/delete.js'
 import { makeDirectory } from '../base/node/files.js'
+import { realClock } from '../base/real-clock.js'
+import { impliedClusterName, type LocalContext, withClusterLock } from './context.js'
 import { clustersDirectory } from './home/paths.js'
 import { thisPlatform } from './home/platform.js'
+import { deleteCluster } from './providers/processes/delete.js'
+import { openProcessCluster } from './providers/processes/process-cluster.js'
 
 let context: LocalContext
 beforeEach(() => {
@@ -47,9 +48,9 @@ describe('a cluster by its name', () => {
   })
 
   it('that does not exist, or can be none, is refused', () => {
-    expect(() => openCluster(context, 'dev')).toThrow(/cluster "dev" does not exist/)
+    expect(() => openProcessCluster(context, 'dev')).toThrow(/cluster "dev" does not exist/)
     for (const name of ['', 'Dev', '../x', 'a'.repeat(41), '-a'])
-      expect(() => openCluster(context, name), name).toThrow(/invalid cluster name/)
+      expect(() => openProcessCluster(context, name), name).toThrow(/invalid cluster name/)
   })
 
   it('is the default one when none is named and not exactly one is there', () => {

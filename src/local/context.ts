@@ -1,9 +1,9 @@
 /** What the commands of clusters on this machine are given; a test gives its own. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
-import { type ClusterState, checkClusterName, listClusterNames, readState } from './home/cluster-state.js'
 import { createExclusively, makeDirectory, readIfPresent, remove } from '../base/node/files.js'
-import { type ClusterPaths, clusterPaths, clustersDirectory } from './home/paths.js'
+import { checkClusterName, listClusterNames } from './home/cluster-state.js'
+import { type ClusterPaths, clustersDirectory } from './home/paths.js'
 import type { Platform } from './home/platform.js'
 import { ProcessTable } from './home/process-table.js'
 
@@ -18,36 +18,8 @@ export interface LocalContext {
   readonly kubeconfigVariable: string | undefined
 }
 
-/** A cluster that exists. */
-export interface LocalCluster {
-  readonly state: ClusterState
-  readonly paths: ClusterPaths
-  readonly processes: ProcessTable
-}
-
 export function processesOf(context: LocalContext, paths: ClusterPaths): ProcessTable {
   return new ProcessTable(paths, context.platform, context.clock)
-}
-
-/** undefined when there is none of this name. */
-export function findCluster(context: LocalContext, name: string): LocalCluster | undefined {
-  checkClusterName(name)
-  const paths = clusterPaths(context.home, name)
-  const state = readState(paths)
-  return state && { state, paths, processes: processesOf(context, paths) }
-}
-
-/** Throws QuorateError when there is none of this name. */
-export function openCluster(context: LocalContext, name: string): LocalCluster {
-  const cluster = findCluster(context, name)
-  if (cluster) return cluster
-  const others = listClusterNames(context.home)
-  throw new QuorateError('ClusterUnknown', `cluster "${name}" does not exist`, {
-    remedy:
-      others.length > 0
-        ? `Specify an existing cluster (${others.join(', ')}), or run \`quorate up ${name}\` to create this one.`
-        : `Run \`quorate up ${name}\` to create it.`,
-  })
 }
 
 export const defaultClusterName = 'default'
@@ -99,4 +71,14 @@ function isAlive(held: string, platform: Platform): boolean {
   } catch {
     return false
   }
+}
+
+export function clusterUnknown(context: LocalContext, name: string): QuorateError {
+  const others = listClusterNames(context.home)
+  return new QuorateError('ClusterUnknown', `cluster "${name}" does not exist`, {
+    remedy:
+      others.length > 0
+        ? `Specify an existing cluster (${others.join(', ')}), or run \`quorate up ${name}\` to create this one.`
+        : `Run \`quorate up ${name}\` to create it.`,
+  })
 }

@@ -33,7 +33,7 @@ function lasting(component: Component, inject: (bench: Bench) => Promise<unknown
     isClusterWide: true,
     inject: async (bench) => void (await inject(bench)),
     faults: async (bench) =>
-      (await succeeds(bench, lastControlPlane(bench.machines), script)) ? ['the fault remains'] : unhealthy(bench, component),
+      (await succeeds(bench, lastControlPlane(bench.cluster), script)) ? ['the fault remains'] : unhealthy(bench, component),
     undo: (bench) => restore(bench, component),
   }
 }
@@ -41,20 +41,21 @@ function lasting(component: Component, inject: (bench: Bench) => Promise<unknown
 const edited = (component: Component, change: (text: string) => string, word: string) =>
   lasting(
     component,
-    (bench) => editFile(bench, lastControlPlane(bench.machines), manifestOf(component), change),
+    (bench) => editFile(bench, lastControlPlane(bench.cluster), manifestOf(component), change),
     sh`grep -F ${word} ${manifestOf(component)}`,
   )
 
 const movedAway = stoppedBy(scheduler, async (bench, node) => {
   await saveFile(bench, node, manifestOf(scheduler))
   await saveFile(bench, node, '/root/kube-scheduler.yaml')
-  await bench.machines.shell(node, sh`mv ${manifestOf(scheduler)} /root/`)
+  await bench.cluster.node(node).shell(sh`mv ${manifestOf(scheduler)} /root/`)
 })
 
 const copy = `${manifestOf(scheduler)}.bak`
 const strayCopy = lasting(
   scheduler,
-  async (bench) => writeFile(bench, 'cp-1', copy, withFlags('--v=2')(await bench.machines.shell('cp-1', sh`cat ${manifestOf(scheduler)}`))),
+  async (bench) =>
+    writeFile(bench, 'cp-1', copy, withFlags('--v=2')(await bench.cluster.node('cp-1').shell(sh`cat ${manifestOf(scheduler)}`))),
   sh`test -e ${copy}`,
 )
 
@@ -62,42 +63,45 @@ const portTaken: Fault = {
   ...stoppedBy(scheduler, async (bench, node) => {
     await editFile(bench, node, manifestOf(scheduler), (text) => text.replace('kind: Pod', 'kind: None'))
     await until(bench, 'free the port', () => succeeds(bench, node, '! ss -Hltn | grep :10259'), restartMs)
-    await bench.machines.shell(
-      node,
-      sh`systemd-run --collect --unit squatter ${process.execPath} -e ${"require('net').createServer((s) => s.destroy()).listen(10259, '127.0.0.1')"}`,
-    )
+    await bench.cluster
+      .node(node)
+      .shell(
+        sh`systemd-run --collect --unit squatter ${process.execPath} -e ${"require('net').createServer((s) => s.destroy()).listen(10259, '127.0.0.1')"}`,
+      )
     await until(bench, 'take the port', () => succeeds(bench, node, 'ss -Hltn | grep :10259'))
     await editFile(bench, node, manifestOf(scheduler), (text) => text.replace('kind: None', 'kind: Pod'))
   }),
   async undo(bench) {
-    await succeeds(bench, lastControlPlane(bench.machines), 'systemctl stop squatter')
+    await succeeds(bench, lastControlPlane(bench.cluster), 'systemctl stop squatter')
     await restore(bench, scheduler)
   },
 }
 
 const twoHostsOff: Fault = {
   isClusterWide: true,
-  inject: async ({ machines }) => void (await Promise.all([machines.kill('cp-2'), machines.kill('cp-3')])),
+  inject: async ({ cluster }) => void (await Promise.all([cluster.kill('cp-2'), cluster.kill('cp-3')])),
   faults: (bench) => unhealthy(bench, 'etcd'),
   async undo(bench) {
-    await Promise.all([bench.machines.start('cp-2'), bench.machines.start('cp-3')])
+    await Promise.all([bench.cluster.start('cp-2'), bench.cluster.start('cp-3')])
     await restore(bench, 'etcd')
   },
 }
 
 const idOfThird = `$(${etcdctl} member list | grep cp-3 | cut -d, -f1)`
 const setPeerPort = (bench: Bench, port: number) =>
-  bench.machines.shell('cp-1', `${etcdctl} member update ${idOfThird} --peer-urls https://10.89.0.13:${port}`)
+  bench.cluster.node('cp-1').shell(`${etcdctl} member update ${idOfThird} --peer-urls https://10.89.0.13:${port}`)
 const wrongPeerUrl: Fault = {
   ...lasting('etcd', (bench) => setPeerPort(bench, 2390), `${etcdctl} member list | grep :2390`),
   undo: async (bench) => void (await setPeerPort(bench, 2380)),
 }
 
 const lostData: Fault = {
-  ...stoppedBy('etcd', (bench, node) => bench.machines.shell(node, 'rm -rf /var/lib/etcd/member; crictl stop $(crictl ps -q --name etcd)')),
+  ...stoppedBy('etcd', (bench, node) =>
+    bench.cluster.node(node).shell('rm -rf /var/lib/etcd/member; crictl stop $(crictl ps -q --name etcd)'),
+  ),
   async undo(bench) {
     if ((await unhealthy(bench, 'etcd')).length > 0)
-      await bench.machines.shell('cp-3', 'quorate etcd rejoin --endpoints https://10.89.0.11:2379')
+      await bench.cluster.node('cp-3').shell('quorate etcd rejoin --endpoints https://10.89.0.11:2379')
     await restore(bench, 'etcd')
   },
 }
@@ -105,7 +109,7 @@ const lostData: Fault = {
 const wrongVirtualIp: Fault = {
   isClusterWide: true,
   async inject(bench) {
-    for (const node of bench.machines.controlPlanes)
+    for (const node of bench.cluster.controlPlanes)
       await editFile(bench, node, manifestOf('quorate-virtual-ip'), withValue('address', '10.89.0.6'))
   },
   faults: (bench) => unhealthy(bench, apiServer),

@@ -44,13 +44,13 @@ const noDns = withoutPods(resources.deployments, 'coredns', 'kube-dns', [{ repli
 /** No API object shows this fault: a firewall rule drops the packets that other nodes send to the worker's pods. */
 const firewall: Fault = {
   isClusterWide: true,
-  async inject({ machines }) {
+  async inject({ cluster }) {
     const chain = 'chain forward { type filter hook forward priority -10; iifname != "cni0" tcp dport 8080 drop; }'
-    await machines.shell('worker-1', 'nft -f -', `table inet test {\n${chain}\n}\n`)
+    await cluster.node('worker-1').shell('nft -f -', `table inet test {\n${chain}\n}\n`)
   },
-  faults: async ({ machines }) =>
-    (await machines.shell('worker-1', 'nft list tables')).includes('inet test') ? ['packets are dropped'] : [],
-  undo: async ({ machines }) => void (await machines.shell('worker-1', 'nft add table inet test; nft delete table inet test')),
+  faults: async ({ cluster }) =>
+    (await cluster.node('worker-1').shell('nft list tables')).includes('inet test') ? ['packets are dropped'] : [],
+  undo: async ({ cluster }) => void (await cluster.node('worker-1').shell('nft add table inet test; nft delete table inet test')),
 }
 
 /** A server that declares no port, behind a Service with targetPort 8080. */
@@ -93,7 +93,7 @@ describeLab('tests with real traffic', ['--control-planes=3', '--workers=1'], (l
   it('passes on a healthy cluster', async () => {
     const report = await e2e(lab())
     expect(having(report, 'failed')).toEqual([])
-    expect(having(report, 'skipped')).toEqual(['storage/volume', 'storage/persistence'])
+    expect(having(report, 'skipped')).toEqual([])
     expect(await probe(lab())).toMatchObject({ verdict: 'healthy', trafficTried: true })
     expect(await lab().diagnosis()).toMatchObject({ trafficTried: false })
   })

@@ -25,8 +25,8 @@ function memberFault(inject: (bench: Bench) => Promise<unknown>, repair?: string
     faults: memberFaults,
     async undo(bench) {
       await restoreFiles(bench)
-      if (repair && (await memberFaults(bench)).length > 0) await bench.machines.shell('etcd-3', repair)
-      await Promise.all(members.map((node) => bench.machines.shell(node, 'systemctl start etcd')))
+      if (repair && (await memberFaults(bench)).length > 0) await bench.cluster.node('etcd-3').shell(repair)
+      await Promise.all(members.map((node) => bench.cluster.node(node).shell('systemctl start etcd')))
       await until(bench, 'start its members', async () => (await memberFaults(bench)).length === 0, restartMs)
       await restore(bench, 'kube-apiserver')
     },
@@ -34,16 +34,18 @@ function memberFault(inject: (bench: Bench) => Promise<unknown>, repair?: string
 }
 
 const stopped = (...nodes: readonly string[]) =>
-  memberFault(({ machines }) => Promise.all(nodes.map((node) => machines.shell(node, 'systemctl stop etcd'))))
+  memberFault(({ cluster }) => Promise.all(nodes.map((node) => cluster.node(node).shell('systemctl stop etcd'))))
 
 const missingCertificate = memberFault(async (bench) => {
   await editFile(bench, 'etcd-3', flagsFile, (text) => text.replace('server.crt', 'server.pem'))
-  await bench.machines.shell('etcd-3', 'systemctl restart --no-block etcd')
+  await bench.cluster.node('etcd-3').shell('systemctl restart --no-block etcd')
 })
 
-const separateCluster = memberFault(async ({ machines }) => {
+const separateCluster = memberFault(async ({ cluster }) => {
   const alone = 's|--initial-cluster=[^ "]*|--initial-cluster=etcd-3=https://10.89.0.53:2380|'
-  await machines.shell('etcd-3', sh`systemctl stop etcd; rm -rf /var/lib/etcd/member; sed -i ${alone} ${flagsFile}; systemctl start etcd`)
+  await cluster
+    .node('etcd-3')
+    .shell(sh`systemctl stop etcd; rm -rf /var/lib/etcd/member; sed -i ${alone} ${flagsFile}; systemctl start etcd`)
 }, 'quorate etcd rejoin --endpoints https://10.89.0.51:2379')
 
 describeLab('external etcd faults', ['--control-planes=1', '--workers=0', '--etcd=external'], (lab) => {

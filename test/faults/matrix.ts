@@ -3,11 +3,11 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { sh } from '../../src/base/shell-word.js'
-import { openPlace } from '../../src/drills/place.js'
 import { localContext } from '../../src/cli/local/context.js'
 import type { Diagnosis } from '../../src/doctor/diagnose.js'
 import type { Bench, Fault } from '../../src/drills/drill.js'
 import { createNamespace, removeNamespace } from '../../src/drills/namespace.js'
+import { openPlace } from '../../src/drills/place.js'
 import { clusterIn, command, type TestCluster, upCluster } from '../cluster.js'
 import { missingForHosts } from '../hosts/hosts.js'
 import { must } from '../programs.js'
@@ -114,9 +114,9 @@ function testLab(cluster: TestCluster): TestLab {
       return JSON.parse(stdout)
     },
     async inject(fault) {
-      const { client, clock, machines } = openPlace(context, name)
+      const { client, clock, cluster: local } = openPlace(context, name)
       const notes = new Map<string, string>()
-      const bench = { client, clock, machines, notes, namespace: `drill-${fault.id ?? 'test'}` }
+      const bench = { client, clock, cluster: local, notes, namespace: `drill-${fault.id ?? 'test'}` }
       onTestFinished(async () => {
         await fault.undo?.(bench)
         if (!fault.isClusterWide) await vi.waitFor(() => removeNamespace(bench), soon)

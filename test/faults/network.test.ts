@@ -11,7 +11,7 @@ import { deleteObject, editConfig, patchObject, replacePods } from '../../src/dr
 import { describeLab, type FaultCase, type TestLab, testFaults } from './matrix.js'
 
 const broken = (apply: Breakage['apply'], more: Omit<Breakage, 'apply'> = {}) => networkFault({ apply, ...more })
-const scripted = (script: string, undoScript: string) => broken(({ machines }, node) => machines.shell(node, script), { undoScript })
+const scripted = (script: string, undoScript: string) => broken(({ cluster }, node) => cluster.node(node).shell(script), { undoScript })
 const proxyConfig = (key: string, from: string | RegExp, to: string) =>
   broken((bench) => editConfig(bench, 'kube-proxy', key, (text) => text.replace(from, to)), { restarts: 'kube-proxy' })
 const patchPods = (bench: Bench, name: string, spec: object) => patchObject(bench, 'daemonSets', name, { spec: { template: { spec } } })
@@ -35,7 +35,7 @@ function kubeletSetting(change: (text: string) => string, before?: Breakage['app
   const apply = async (bench: Bench, node: string) => {
     await before?.(bench, node)
     await editFile(bench, node, '/var/lib/kubelet/config.yaml', change)
-    await bench.machines.shell(node, 'systemctl restart kubelet')
+    await bench.cluster.node(node).shell('systemctl restart kubelet')
   }
   return broken(apply, { undoScript: 'systemctl restart kubelet', restarts })
 }
@@ -194,7 +194,7 @@ const podNetwork: readonly FaultCase[] = [
     name: 'an unknown CNI plugin type',
     fault: broken(
       async (bench, node) => {
-        const text = await bench.machines.shell(node, 'cat /etc/cni/net.d/10-quorate.conflist')
+        const text = await bench.cluster.node(node).shell('cat /etc/cni/net.d/10-quorate.conflist')
         await addCniFile(bench, node, '/etc/cni/net.d/09-quorate.conflist', text.replace('"portmap"', '"portmaps"'))
       },
       { restarts: 'quorate-network' },
@@ -208,7 +208,7 @@ const podNetwork: readonly FaultCase[] = [
       async (bench, node) => {
         await editFile(bench, node, '/etc/containerd/config.toml', (text) => text.replace('/etc/cni/net.d', '/etc/cni/conf.d'))
         await saveFile(bench, node, '/etc/cni/conf.d')
-        await bench.machines.shell(node, 'systemctl restart containerd')
+        await bench.cluster.node(node).shell('systemctl restart containerd')
       },
       { undoScript: 'systemctl restart containerd' },
     ),
@@ -229,16 +229,16 @@ const podNetwork: readonly FaultCase[] = [
     fault: broken(async (bench, node) => {
       await patchPods(bench, 'quorate-network', { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })
       await replacePods(bench, 'quorate-network')
-      await bench.machines.shell(node, 'rm /etc/cni/net.d/*; ip route flush dev quorate.1')
+      await bench.cluster.node(node).shell('rm /etc/cni/net.d/*; ip route flush dev quorate.1')
     }),
     cause: /quorate-network does not run on 2 nodes/,
   },
   {
     name: 'a route that diverts pod traffic',
     fault: broken(
-      async ({ client, machines }, node) => {
+      async ({ client, cluster }, node) => {
         const { spec } = await client.resource(resources.nodes).get('', 'worker-2')
-        await machines.shell(node, `ip route add blackhole ${spec?.podCIDR?.replace('/24', '/25')}`)
+        await cluster.node(node).shell(`ip route add blackhole ${spec?.podCIDR?.replace('/24', '/25')}`)
       },
       { undoScript: 'ip route flush type blackhole' },
     ),
@@ -266,7 +266,7 @@ describeLab('network faults', ['--control-planes=1', '--workers=2'], (lab) => {
 
   it('rejects a repair that does not survive a reboot', async () => {
     const bench = await lab().inject(depot)
-    await bench.machines.shell('worker-1', 'sysctl -w net.ipv4.ip_forward=1')
+    await bench.cluster.node('worker-1').shell('sysctl -w net.ipv4.ip_forward=1')
     await expect.poll(() => depot.faults(bench), { timeout: 60_000 }).toEqual(['the problem would return when worker-1 reboots'])
   })
 })

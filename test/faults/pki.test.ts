@@ -7,7 +7,7 @@ import type { Bench, Fault } from '../../src/drills/drill.js'
 import { editFile, saveFile, writeFile } from '../../src/drills/hosts/host-files.js'
 import { anniversary } from '../../src/drills/hosts/pki/anniversary.js'
 import { badge } from '../../src/drills/hosts/pki/badge.js'
-import { freight } from '../../src/drills/hosts/pki/freight.js'
+import { cashbook } from '../../src/drills/hosts/pki/cashbook.js'
 import {
   type Changes,
   dayMs,
@@ -19,9 +19,9 @@ import {
   servedCertificate,
 } from '../../src/drills/hosts/pki/credentials.js'
 import { configureEncryption, encryptionFile, removeEncryption, rewrite, saveUnencrypted } from '../../src/drills/hosts/pki/encryption.js'
-import { cashbook } from '../../src/drills/hosts/pki/cashbook.js'
-import { nameplate } from '../../src/drills/hosts/pki/nameplate.js'
+import { freight } from '../../src/drills/hosts/pki/freight.js'
 import { kubeletCertificateFault, giftwrap } from '../../src/drills/hosts/pki/giftwrap.js'
+import { nameplate } from '../../src/drills/hosts/pki/nameplate.js'
 import { notReady, restartPods, restorePods, untilReady } from '../../src/drills/hosts/pki/restarts.js'
 import { strongbox } from '../../src/drills/hosts/pki/strongbox.js'
 import { createAuthority, createSigningKey } from '../../src/pki/certificates.js'
@@ -58,7 +58,7 @@ const reissued = (name: string, ca: string, changes: () => Changes) => async (be
 /** Returns a symptom unless a script succeeds on the node. */
 function unless(script: string): Fault['faults'] {
   return async (bench) =>
-    (await bench.machines.shell(lastControlPlane(bench), `(${script}) >/dev/null 2>&1 && echo ok || true`)).trim() === 'ok'
+    (await bench.cluster.node(lastControlPlane(bench)).shell(`(${script}) >/dev/null 2>&1 && echo ok || true`)).trim() === 'ok'
       ? []
       : [`fails: ${script}`]
 }
@@ -108,7 +108,7 @@ const certificateCases: readonly FaultCase[] = [
   },
   {
     name: 'missing certificate',
-    fault: onNode(apiServer, ({ machines }) => machines.shell('cp-1', `rm ${pki}/apiserver-etcd-client.crt`)),
+    fault: onNode(apiServer, ({ cluster }) => cluster.node('cp-1').shell(`rm ${pki}/apiserver-etcd-client.crt`)),
     cause: /apiserver-etcd-client\.crt on cp-1 does not exist/,
   },
   {
@@ -146,7 +146,7 @@ const certificateCases: readonly FaultCase[] = [
       async inject(bench) {
         await onNode(apiServer, reissued('apiserver', 'ca', lastYear)).inject(bench)
         await vi.waitFor(async () => expect(await servedCertificate(bench, 'cp-1', 6443)).toBeDefined(), soon)
-        await bench.machines.shell('cp-1', 'quorate certs renew apiserver')
+        await bench.cluster.node('cp-1').shell('quorate certs renew apiserver')
       },
     },
     cause: /kube-apiserver on cp-1 still uses the old certificate/,
@@ -168,7 +168,7 @@ function withKeys(node: string, ...keys: object[]): Fault {
     ...strongbox,
     async inject(bench) {
       await strongbox.inject(bench)
-      await encryptWith(bench, bench.machines.controlPlanes, newKey, oldKey)
+      await encryptWith(bench, bench.cluster.controlPlanes, newKey, oldKey)
       await untilReady(bench, apiServer)
       await rewrite(bench, 'secrets')
       await encryptWith(bench, [node], ...keys)
@@ -233,7 +233,7 @@ describeLab('certificates and encryption', ['--control-planes=1', '--workers=1']
   it("giftwrap: rejects the administrator's credentials", async () => {
     const bench = await lab().inject(giftwrap)
     const admin = await readFile(bench, 'cp-1', '/etc/kubernetes/admin.conf')
-    await bench.machines.shell('worker-1', 'cat > /etc/kubernetes/kubelet.conf; systemctl restart kubelet', admin)
+    await bench.cluster.node('worker-1').shell('cat > /etc/kubernetes/kubelet.conf; systemctl restart kubelet', admin)
     await vi.waitFor(async () => expect(await giftwrap.faults(bench)).toEqual([expect.stringContaining('own identity')]), soon)
   })
 
@@ -284,7 +284,7 @@ describeLab('keys of several control plane nodes', ['--control-planes=3', '--wor
 
   it('strongbox: needs every API server and the old Secrets, and leaves no encryption behind', async () => {
     const bench = await lab().inject(strongbox)
-    const [all, node] = [bench.machines.controlPlanes, lastControlPlane(bench)]
+    const [all, node] = [bench.cluster.controlPlanes, lastControlPlane(bench)]
     await encryptWith(bench, all, newKey)
     await untilReady(bench, apiServer)
     expect(await strongbox.faults(bench)).toEqual([expect.stringContaining('unencrypted')])

@@ -25,12 +25,12 @@ const unitFile = '/etc/systemd/system/kubelet.service'
 const onWorker =
   (script: string): FaultCase['repair'] =>
   (_, bench) =>
-    bench.machines.shell('worker-1', script)
+    bench.cluster.node('worker-1').shell(script)
 const restoring =
   (services: string): FaultCase['repair'] =>
   async (_, bench) => {
     await restoreFiles(bench)
-    await bench.machines.shell('worker-1', restart(services))
+    await bench.cluster.node('worker-1').shell(restart(services))
   }
 
 function edited(path: string, from: string | RegExp, to: string, more: Partial<WorkerFault> & { service?: string } = {}): Fault {
@@ -56,7 +56,7 @@ function scripted(paths: readonly string[], script: string, more: Partial<Worker
 
 /** The fault lasts while the shell condition holds on the worker. */
 const during = (condition: string): Partial<WorkerFault> => ({
-  symptoms: async ({ machines }, node) => ((await machines.shell(node, `if ${condition}; then echo yes; fi`)) ? [condition] : []),
+  symptoms: async ({ cluster }, node) => ((await cluster.node(node).shell(`if ${condition}; then echo yes; fi`)) ? [condition] : []),
 })
 
 const servesConfig = (text: string): Partial<WorkerFault> => ({
@@ -68,7 +68,7 @@ const servesConfig = (text: string): Partial<WorkerFault> => ({
 
 /** Quorate's kubelet tolerates swap and follows the runtime's cgroup driver. This stand-in looks like Kubernetes 1.30, which does not. */
 async function installOldKubelet(bench: Bench, node: string): Promise<void> {
-  const [, command, flags] = /^ExecStart=(.* kubelet) (.*)$/m.exec(await bench.machines.shell(node, sh`cat ${unitFile}`)) ?? []
+  const [, command, flags] = /^ExecStart=(.* kubelet) (.*)$/m.exec(await bench.cluster.node(node).shell(sh`cat ${unitFile}`)) ?? []
   const script = `#!/bin/sh
 [ "$1" != --version ] || { echo Kubernetes v1.30.0; exit; }
 [ "$(wc -l < /proc/swaps)" = 1 ] || {
@@ -77,7 +77,7 @@ async function installOldKubelet(bench: Bench, node: string): Promise<void> {
 }
 exec ${command} "$@"\n`
   await writeFile(bench, node, '/usr/local/bin/kubelet', script)
-  await bench.machines.shell(node, 'chmod +x /usr/local/bin/kubelet')
+  await bench.cluster.node(node).shell('chmod +x /usr/local/bin/kubelet')
   await editFile(bench, node, unitFile, (text) => text.replace(/^ExecStart=.*$/m, () => `ExecStart=/usr/local/bin/kubelet ${flags}`))
 }
 
@@ -166,10 +166,10 @@ const settings: readonly FaultCase[] = [
       isClusterWide: true,
       async inject(bench) {
         await editFile(bench, 'cp-1', kubeletConfig, (text) => text.replace('kubernetes/manifests', 'kubernetes/manifest'))
-        await bench.machines.shell('cp-1', restart('kubelet'))
+        await bench.cluster.node('cp-1').shell(restart('kubelet'))
       },
-      faults: async ({ machines }) =>
-        [await machines.shell('cp-1', `grep 'kubernetes/manifest$' ${kubeletConfig} || true`)].filter(Boolean),
+      faults: async ({ cluster }) =>
+        [await cluster.node('cp-1').shell(`grep 'kubernetes/manifest$' ${kubeletConfig} || true`)].filter(Boolean),
       undo: restoreFiles,
     },
     cause: /staticPodPath in \S+config.yaml on cp-1 is \/etc\/kubernetes\/manifest, so/,
@@ -346,7 +346,7 @@ describeLab('faults of a worker', ['--control-planes=1', '--workers=1'], (lab) =
     ],
   ])('a shortcut does not pass %s', async (_, drill, shortcut, symptom) => {
     const bench = await lab().inject(drill)
-    await bench.machines.shell('worker-1', shortcut)
+    await bench.cluster.node('worker-1').shell(shortcut)
     await vi.waitFor(async () => expect(await symptomsOf(drill, bench)).toContain(symptom), soon)
   })
 

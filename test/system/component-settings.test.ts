@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect, type ConnectionOptions } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { ClusterState } from '../../src/local/home/cluster-state.js'
+import type { ClusterState } from '../../src/local/providers/processes/state.js'
 import { clusterIn } from '../cluster.js'
 import { isOnPath } from '../programs.js'
 

@@ -6,11 +6,11 @@ import { imagesOf, isInPackage, pullImages } from '../../adm/images/images.js'
 import { socketPath } from '../../adm/machine/cri-socket.js'
 import { machineFacts } from '../../adm/machine/facts.js'
 import { inspectRuntime } from '../../adm/machine/runtime-settings.js'
-import { realClock } from '../../base/real-clock.js'
 import { imagesOutput } from '../../adm/output/objects.js'
-import { withExamples } from '../local/cluster-option.js'
-import { formatOption, objectsText, type OutputFormat } from './output.js'
+import { realClock } from '../../base/real-clock.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { configOption, configSource, defined, featureGatesOption, idleOptions } from './options.js'
+import { formatOption, objectsText, type OutputFormat } from './output.js'
 
 interface ImagesFlags {
   readonly config?: string

@@ -4,11 +4,8 @@ import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
 import { ownDiskFault } from '../../adm/etcd/own-disk.js'
 import type { SurveyOptions } from '../../adm/etcd/survey.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
-import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
-import { commandOn, type LocalCluster, openCluster } from '../../local/context.js'
-import { storeProcess } from '../../local/providers/processes/process-specs.js'
-import { maintenanceUrl } from '../../local/providers/processes/store/store-access.js'
+import { openCluster } from '../../local/clusters.js'
 import { localContext } from '../local/context.js'
 import { listOption } from './options.js'
 
@@ -38,33 +35,21 @@ export function withEndpoints(command: Command): Command {
 }
 
 export function surveyOf(flags: AccessFlags): SurveyOptions {
-  const embedded = embeddedCluster(flags)
-  if (embedded) return embeddedSurvey(embedded)
-  const files = controlPlaneFiles(flags)
-  return { access: etcdAccess(flags.cluster === undefined ? flags : {}, files), clock: realClock(), ownFault: () => ownDiskFault(files) }
+  if (flags.cluster !== undefined) return openCluster(localContext(), flags.cluster).store.access()
+  const files = nodeFiles()
+  return { access: etcdAccess(flags, files), clock: realClock(), ownFault: () => ownDiskFault(files) }
 }
 
-/** Returns the cluster that `-c` names if it uses the embedded store. */
-export function embeddedCluster({ cluster }: AccessFlags): LocalCluster | undefined {
-  const found = cluster === undefined ? undefined : openCluster(localContext(), cluster)
-  return found?.state.store === 'embedded' ? found : undefined
-}
-
-function embeddedSurvey({ state: { name }, paths, processes }: LocalCluster): SurveyOptions {
-  if (!processes.running(storeProcess))
-    throw new QuorateError('EtcdUnreachable', `the store of cluster ${name} is not running`, {
-      remedy: `Start it with \`${commandOn(name, 'start store')}\`.`,
-    })
-  const ownFault = () =>
-    `If an older release started the store, restart it: \`${commandOn(name, 'stop store')}\`, then \`${commandOn(name, 'start store')}\`.`
-  return { access: { endpoints: [maintenanceUrl(localContext(), paths)] }, clock: realClock(), ownFault }
+/** Returns whether `-c` names a cluster that uses the embedded store. */
+export function usesEmbeddedStore({ cluster }: AccessFlags): boolean {
+  return cluster !== undefined && openCluster(localContext(), cluster).store.kind === 'embedded'
 }
 
 /** Of this machine; of a cluster on it, those of its first control plane. */
 export function controlPlaneFiles({ cluster }: AccessFlags): NodeFiles {
   if (cluster === undefined) return nodeFiles()
-  const { state, paths } = openCluster(localContext(), cluster)
-  return nodeFiles(paths.node(state.controlPlanes[0]?.name ?? ''))
+  const local = openCluster(localContext(), cluster)
+  return nodeFiles(local.node(local.controlPlanes[0] ?? '').root())
 }
 
 export function bytesText(bytes: number): string {

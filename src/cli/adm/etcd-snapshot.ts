@@ -1,10 +1,13 @@
 /** `quorate etcd snapshot save|status|restore`. */
 import type { Command } from 'commander'
 import { saveSnapshot } from '../../adm/etcd/operations.js'
+import { table } from '../../base/table.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { openCluster } from '../../local/clusters.js'
 import { assertSnapshotOf, readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
-import { withExamples } from '../local/cluster-option.js'
-import { outputOption, table } from '../local/output.js'
-import { type AccessFlags, bytesText, embeddedCluster, surveyOf, withAccess } from './etcd-options.js'
+import { localContext } from '../local/context.js'
+import { outputOption } from '../local/output.js'
+import { type AccessFlags, bytesText, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
 import { addRestore } from './etcd-recovery.js'
 
 export function addSnapshot(snapshot: Command): void {
@@ -28,7 +31,9 @@ export function addSnapshot(snapshot: Command): void {
 }
 
 async function runSave(file: string, { output, ...access }: AccessFlags & { output?: 'json' }): Promise<void> {
-  const saved = await saveSnapshot(file, surveyOf(access))
+  const saved = await (access.cluster === undefined
+    ? saveSnapshot(file, surveyOf(access))
+    : openCluster(localContext(), access.cluster).store.save(file))
   if (!saved.hasQuorum) console.error('warning: etcd has no quorum, so the snapshot may be missing the most recent writes')
   if (output === 'json') return console.log(JSON.stringify({ file, ...saved }))
   console.log(`Saved a snapshot of ${saved.member} to ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
@@ -36,7 +41,7 @@ async function runSave(file: string, { output, ...access }: AccessFlags & { outp
 
 function showSnapshot(file: string, { output, cluster }: { output?: 'json'; cluster?: string }): void {
   const info = readSnapshot(file)
-  if (cluster !== undefined) assertSnapshotOf(embeddedCluster({ cluster }) ? 'embedded' : 'etcd', info, file)
+  if (cluster !== undefined) assertSnapshotOf(usesEmbeddedStore({ cluster }) ? 'embedded' : 'etcd', info, file)
   if (output === 'json') return console.log(JSON.stringify(info))
   const members = info.members.map(({ name }) => name).join(',')
   console.log(

@@ -3,14 +3,15 @@ import type { Command } from 'commander'
 import { clusterStateOf, type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
 import { defragment, disarm, moveLeader } from '../../adm/etcd/operations.js'
 import { findMembers, memberClient, type SurveyOptions, surveyMembers } from '../../adm/etcd/survey.js'
+import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { memberFault } from '../../storage/etcd/member-client.js'
 import { runComponent } from '../component-command.js'
-import { withExamples } from '../local/cluster-option.js'
-import { outputOption, table } from '../local/output.js'
+import { outputOption } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
-import { type AccessFlags, bytesText, embeddedCluster, surveyOf, withAccess } from './etcd-options.js'
+import { type AccessFlags, bytesText, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
 import { addRejoin } from './etcd-recovery.js'
 import { addSnapshot } from './etcd-snapshot.js'
 
@@ -85,7 +86,7 @@ async function showStatus(flags: OutputFlags): Promise<void> {
   const state = clusterStateOf(await surveyMembers(survey))
   console.log(flags.output === 'json' ? JSON.stringify(state) : statusText(state))
   const own = survey.ownFault?.()
-  if (own !== undefined && !embeddedCluster(flags)) console.error(own)
+  if (own !== undefined && !usesEmbeddedStore(flags)) console.error(own)
   if (state.quorum.margin < 0) process.exitCode = 1
 }
 
@@ -149,7 +150,7 @@ async function showHealth(flags: OutputFlags): Promise<void> {
 
 async function runDefragment(flags: AccessFlags): Promise<void> {
   const survey = surveyOf(flags)
-  if (embeddedCluster(flags)) await compactHistory(survey)
+  if (usesEmbeddedStore(flags)) await compactHistory(survey)
   const failures = await defragment(survey, (member, outcome) =>
     'fault' in outcome
       ? console.error(`${member}: defragmentation failed: ${outcome.fault}`)

@@ -8,7 +8,7 @@ import { userKubeconfigText } from '../../adm/kubeconfigs/user.js'
 import { machineFacts } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { realClock } from '../../base/real-clock.js'
-import { withExamples } from '../local/cluster-option.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { configOption, configSource, listOption, rootfsOption } from './options.js'
 
 interface UserFlags {

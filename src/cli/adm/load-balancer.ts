@@ -1,12 +1,12 @@
 /** `quorate config load-balancer`: HAProxy and keepalived in front of the API servers. */
-import type { Command } from 'commander'
 import { isIP } from 'node:net'
-import { QuorateError } from '../../base/errors.js'
+import type { Command } from 'commander'
 import { hostOf, portOf } from '../../adm/certs/specs.js'
 import { defaultBindPort } from '../../adm/config/defaults.js'
 import { loadBalancerFiles } from '../../adm/load-balancer/files.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
-import { withExamples } from '../local/cluster-option.js'
+import { QuorateError } from '../../base/errors.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { listOption } from './options.js'
 
 interface LoadBalancerFlags {

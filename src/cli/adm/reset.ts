@@ -1,15 +1,13 @@
 /** `quorate reset`: this machine is no node any more. */
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import { realClock } from '../../base/real-clock.js'
 import { defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadReset } from '../../adm/config/load.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { resetPhases } from '../../adm/phases/reset/reset.js'
-import { withExamples } from '../local/cluster-option.js'
+import { realClock } from '../../base/real-clock.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { ask } from './confirm.js'
-import { addPhases } from './phase-commands.js'
-import { machineOf } from './pretend.js'
 import {
   configOption,
   configSource,
@@ -21,6 +19,8 @@ import {
   verbosityOption,
 } from './options.js'
 import { printWarning } from './output.js'
+import { addPhases } from './phase-commands.js'
+import { machineOf } from './pretend.js'
 
 interface ResetFlags {
   readonly config?: string

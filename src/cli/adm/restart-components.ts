@@ -8,7 +8,7 @@ import { kubeletService } from '../../adm/service/choose.js'
 import { withComponents } from '../../adm/service/components.js'
 import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
-import { withExamples } from '../local/cluster-option.js'
+import { withExamples } from '../../component-base/help-examples.js'
 
 export function addRestartComponents(program: Command): void {
   const command = program

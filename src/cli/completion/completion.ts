@@ -1,6 +1,6 @@
 import { Argument, type Command } from 'commander'
+import { withExamples } from '../../component-base/help-examples.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
-import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { candidates } from './candidates.js'
 import { completionScripts, type Shell } from './scripts.js'

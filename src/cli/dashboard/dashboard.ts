@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
+import { withExamples } from '../../component-base/help-examples.js'
 import type { TargetFlags } from '../doctor/target.js'
-import { withExamples } from '../local/cluster-option.js'
 import { outputOption } from '../local/output.js'
 import { portNumber } from '../local/values.js'
 

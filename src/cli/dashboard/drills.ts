@@ -4,11 +4,11 @@ import type { LocalSource } from '../../dashboard/source.js'
 import type { Solution } from '../../drills/drill.js'
 import { drills } from '../../drills/drills.js'
 import { whyUnfit } from '../../drills/fit.js'
+import { recordOf } from '../../drills/place.js'
 import type { DrillRecord } from '../../drills/record.js'
 import { drillNamed, namespaceOf } from '../../drills/session.js'
+import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
-import { machinesOf } from '../drill/machines.js'
-import { recordOf } from '../../drills/place.js'
 import { nameArgument, runCommand } from './child-command.js'
 
 interface DrillResult {
@@ -22,9 +22,9 @@ export function drillsOf(context: LocalContext, cluster: string): LocalSource['d
   return {
     state: () => stateOf(record),
     choices() {
-      const [machines, done] = [machinesOf(context, cluster), record.done()]
+      const [local, done] = [openCluster(context, cluster), record.done()]
       return drills
-        .filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, machines))
+        .filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, local))
         .map(({ id, title, area, level }) => ({ id, title, area, level, isDone: id in done }))
     },
     async act(verb, id) {

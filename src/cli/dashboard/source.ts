@@ -6,13 +6,9 @@ import { type ContextAccess, readKubeconfig } from '../../client/kubeconfig/read
 import { restClient } from '../../client/rest-client.js'
 import type { ApiAccess, DashboardSource, LocalSource } from '../../dashboard/source.js'
 import type { Diagnosis } from '../../doctor/diagnose.js'
-import { BalancerLog } from '../../local/providers/processes/balancer-log.js'
-import { listClusterNames } from '../../local/home/cluster-state.js'
+import { openCluster } from '../../local/clusters.js'
 import { impliedClusterName, type LocalContext } from '../../local/context.js'
-import { operationsFor, usesHosts } from '../../local/operations.js'
-import { clusterPaths } from '../../local/home/paths.js'
-import { KeptConnections } from '../../local/providers/processes/probes.js'
-import { balancerCheckInterval, balancerProcess } from '../../local/providers/processes/process-specs.js'
+import { listClusterNames } from '../../local/home/cluster-state.js'
 import { accessOf, connectionDeps, localClusterOf, type TargetFlags } from '../doctor/target.js'
 import { nameArgument, runCommand } from './child-command.js'
 import { drillsOf } from './drills.js'
@@ -52,30 +48,14 @@ function apiAccess(context: LocalContext, access: ContextAccess): ApiAccess {
 }
 
 function localSource(context: LocalContext, name: string, first: ContextAccess): OpenSource {
-  const operations = operationsFor(context, name)
-  const paths = clusterPaths(context.home, name)
-  const isLab = usesHosts(context, name)
-  const kept = new KeptConnections()
-  const balancerLog = new BalancerLog(paths.log(balancerProcess))
-  const cluster = `--cluster=${name}`
+  const cluster = openCluster(context, name)
+  const flag = `--cluster=${name}`
   const local: LocalSource = {
-    isLab,
-    hosts: () => operations.probes(context, name, kept),
-    balancer: isLab ? undefined : { checkInterval: balancerCheckInterval, dropped: () => balancerLog.dropped() },
-    async logs(target, tail) {
-      const lines: string[] = []
-      await operations.logs(context, name, {
-        target,
-        tail,
-        follow: false,
-        signal: AbortSignal.timeout(5_000),
-        write: (text) => lines.push(text),
-      })
-      return lines.join('')
-    },
+    cluster,
+    monitor: cluster.monitor(),
     async control(verb, subject) {
       const target = verb === 'heal' ? [] : [`${subject.kind === 'Zone' ? '--zone=' : ''}${nameArgument(subject.name)}`]
-      const { message } = await runCommand<{ message?: string }>(context, [verb, ...target, cluster])
+      const { message } = await runCommand<{ message?: string }>(context, [verb, ...target, flag])
       return message ?? (verb === 'heal' ? 'Reconnected all nodes.' : `Isolated ${subject.name}.`)
     },
     drills: drillsOf(context, name),
@@ -83,13 +63,10 @@ function localSource(context: LocalContext, name: string, first: ContextAccess):
   return {
     name,
     clock: context.clock,
-    access: followedAccess(context, paths.kubeconfig, first),
-    diagnose: (signal) => runCommand<Diagnosis>(context, ['doctor', cluster], signal),
+    access: followedAccess(context, cluster.paths.kubeconfig, first),
+    diagnose: (signal) => runCommand<Diagnosis>(context, ['doctor', flag], signal),
     local,
-    close() {
-      kept.close()
-      balancerLog.close()
-    },
+    close: () => local.monitor.close(),
   }
 }
 

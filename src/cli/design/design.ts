@@ -1,10 +1,10 @@
 /** `quorate design`: recommends a topology and where to run it, and prints the commands that create it. */
 import { type Command, Option } from 'commander'
 import { yamlDocuments } from '../../adm/output/yaml.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { type Design, designCluster } from '../../design/design.js'
 import { adviseHosting, type Purpose, productionWarning, purposes } from '../../design/hosting.js'
 import { defaultRequirements, etcdChoices, type Requirements, survivals } from '../../design/requirements.js'
-import { withExamples } from '../local/cluster-option.js'
 import { wholeNumber } from '../local/values.js'
 import { askPurpose } from './ask-purpose.js'
 import { designText } from './text.js'

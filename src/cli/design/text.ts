@@ -1,11 +1,11 @@
 /** A design in words and tables. */
+import { counted } from '../../base/counted.js'
+import { table } from '../../base/table.js'
 import type { Design } from '../../design/design.js'
+import { waysToApi } from '../../design/endpoint.js'
 import type { Hosting } from '../../design/hosting.js'
 import type { Role } from '../../design/placement.js'
 import { etcdNeeds, type MachineSize } from '../../design/sizes.js'
-import { waysToApi } from '../../design/endpoint.js'
-import { counted } from '../../base/counted.js'
-import { table } from '../local/output.js'
 
 interface TextOptions {
   readonly explain?: boolean

@@ -7,13 +7,12 @@ import { diagnoseBundle } from '../../doctor/bundle/replay.js'
 import type { Diagnosis } from '../../doctor/diagnose.js'
 import { type Examining, examineCluster, examineHosts, type Patient } from '../../doctor/doctor.js'
 import type { Host } from '../../doctor/host/host.js'
+import { localHosts } from '../../doctor/host/local-hosts.js'
 import { destinationsOf } from '../../doctor/host/ssh.js'
+import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
-import { usesHosts } from '../../local/operations.js'
 import type { TestAccess } from '../../test-pods/scratch.js'
-import { localHosts } from './local-hosts.js'
 import { isThisMachineANode, mergeHosts, thisMachine, withSshHosts } from './real-hosts.js'
-import { withStore } from '../../doctor/host/local-store.js'
 import { accessOf, kubectlTargetOf, patientOf, type TargetFlags } from './target.js'
 import { withTestAccess } from './test-access.js'
 
@@ -85,14 +84,14 @@ export async function examineBundle(path: string): Promise<{ name: string; diagn
 /** A flag that refers to a kubeconfig, a namespace or test pods needs one. */
 function canDoWithout(context: LocalContext, { cluster, kubeconfig, context: chosen, namespace, ssh, probe }: ExamineFlags): boolean {
   if ((kubeconfig ?? chosen ?? namespace ?? probe) !== undefined) return false
-  return cluster === undefined ? ssh !== undefined || isThisMachineANode() : usesHosts(context, cluster)
+  return cluster === undefined ? ssh !== undefined || isThisMachineANode() : openCluster(context, cluster).capabilities.hosts
 }
 
 async function hostsAtHand(context: LocalContext, { cluster }: ExamineFlags): Promise<Patient['machines']> {
-  if (cluster !== undefined) return localHosts(context, cluster)
+  if (cluster !== undefined) return localHosts(openCluster(context, cluster), context.clock)
   return { hosts: isThisMachineANode() ? [await thisMachine()] : [], shared: [] }
 }
 
 function withHosts(machines: Patient['machines'], remote: readonly Host[]): Patient['machines'] {
-  return { ...withStore(machines), hosts: mergeHosts(machines.hosts, remote) }
+  return { ...machines, hosts: mergeHosts(machines.hosts, remote) }
 }

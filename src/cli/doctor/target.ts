@@ -11,14 +11,13 @@ import { type ContextAccess, isNodeOf, readKubeconfig, readUserKubeconfig } from
 import { patientTransport } from '../../client/patient-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import type { Patient } from '../../doctor/doctor.js'
+import { localHosts } from '../../doctor/host/local-hosts.js'
 import type { KubectlTarget } from '../../doctor/kubectl.js'
-import { listClusterNames, reservedPorts } from '../../local/home/cluster-state.js'
-import type { LocalContext } from '../../local/context.js'
-import { contextName } from '../../local/providers/processes/certificates/credentials.js'
-import { kindContextName } from '../../local/config/kind/context-entries.js'
 import { kubeconfigFiles } from '../../local/api/kubeconfig-merge.js'
-import { operationsFor } from '../../local/operations.js'
-import { localHosts } from './local-hosts.js'
+import { openCluster } from '../../local/clusters.js'
+import { kindContextName } from '../../local/config/kind/context-entries.js'
+import type { LocalContext } from '../../local/context.js'
+import { listClusterNames, reservedPorts, contextName } from '../../local/home/cluster-state.js'
 import { thisMachine } from './real-hosts.js'
 
 /** For a page of a list, over a slow line. */
@@ -40,7 +39,7 @@ export function withTargetOptions(command: Command): Command {
 
 export async function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: TargetFlags): Promise<ContextAccess> {
   const asIs = (path: string) => path
-  if (cluster !== undefined) return readKubeconfig((await operationsFor(context, cluster).files(context, cluster)).paths.kubeconfig, asIs)
+  if (cluster !== undefined) return readKubeconfig((await openCluster(context, cluster).files()).paths.kubeconfig, asIs)
   const { platform, kubeconfigVariable } = context
   const files = kubeconfigFiles({
     given: kubeconfig,
@@ -62,7 +61,7 @@ export async function kubectlTargetOf(
   { cluster, kubeconfig, context: chosen }: TargetFlags,
 ): Promise<KubectlTarget> {
   // The user's kubeconfig may have no context for a local cluster.
-  if (cluster !== undefined) return { kubeconfig: (await operationsFor(context, cluster).files(context, cluster)).paths.kubeconfig }
+  if (cluster !== undefined) return { kubeconfig: (await openCluster(context, cluster).files()).paths.kubeconfig }
   return { kubeconfig: kubeconfig && resolve(kubeconfig), context: chosen }
 }
 
@@ -97,7 +96,7 @@ export function localClusterOf(context: LocalContext, access: ContextAccess): st
 export async function patientOf(context: LocalContext, access: ContextAccess): Promise<Patient> {
   const client = clientOf(context, access, 'quorate-doctor')
   const local = localClusterOf(context, access)
-  if (local !== undefined) return { access, client, machines: await localHosts(context, local) }
+  if (local !== undefined) return { access, client, machines: await localHosts(openCluster(context, local), context.clock) }
   const machine = isNodeOf(access) ? await thisMachine() : undefined
   return { access, client, machines: { hosts: machine ? [machine] : [], shared: [] } }
 }

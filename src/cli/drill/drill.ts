@@ -1,20 +1,21 @@
 import { type Command, Option } from 'commander'
 import { realRandom, seededRandom } from '../../base/random.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { chooseDrill } from '../../drills/choose.js'
 import { type Area, areas, type Domain, domains, type Level } from '../../drills/drill.js'
 import { drills } from '../../drills/drills.js'
 import { requireNoExam } from '../../drills/exam/exam.js'
 import { runsOnOf } from '../../drills/fit.js'
+import { recordOf } from '../../drills/place.js'
 import { checkDrill, endDrill, nextHint, type Place, startDrill } from '../../drills/session.js'
+import { openCluster } from '../../local/clusters.js'
+import { commandOn } from '../../local/context.js'
 import { checkClusterName } from '../../local/home/cluster-state.js'
-import { commandOn, openCluster } from '../../local/context.js'
-import { usesHosts } from '../../local/operations.js'
-import { clusterOf, withExamples } from '../local/cluster-option.js'
+import { clusterOf } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { wholeNumber } from '../local/values.js'
 import { type Flags, inPlace, subcommand } from './command.js'
 import { addExam } from './exam.js'
-import { recordOf } from '../../drills/place.js'
 import { assignmentOf, complaintText, doneText, listText, notYetText, solutionText, summaryOf } from './text.js'
 
 interface ListFlags extends Flags {
@@ -103,7 +104,7 @@ function addHint(parent: Command): void {
     const context = localContext()
     const name = clusterOf(context, cluster)
     // This reports a cluster that does not exist.
-    if (!usesHosts(context, name)) openCluster(context, name)
+    openCluster(context, name)
     const record = recordOf(context, name)
     requireNoExam(record)
     const hint = nextHint({ record })

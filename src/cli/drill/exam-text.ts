@@ -1,9 +1,9 @@
 /** Formats the tasks and the score report of an exam. */
+import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { OpenTask } from '../../drills/exam/exam.js'
-import { drillNamed } from '../../drills/session.js'
 import type { Report } from '../../drills/exam/plan.js'
-import { table } from '../local/output.js'
+import { drillNamed } from '../../drills/session.js'
 import { assignmentLines, durationText, solutionText } from './text.js'
 
 export function taskText({ drill, number, total, leftMs }: OpenTask, filesDirectory: string, suffix: string): string {

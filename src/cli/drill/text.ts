@@ -1,10 +1,10 @@
 /** What the commands of drills print. */
+import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Drill } from '../../drills/drill.js'
 import { runsOnOf } from '../../drills/fit.js'
 import type { Done } from '../../drills/record.js'
 import { namespaceOf } from '../../drills/session.js'
-import { table } from '../local/output.js'
 
 const columns = 88
 

@@ -3,19 +3,21 @@ import type { Command } from 'commander'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { ContextAccess } from '../../client/kubeconfig/read-kubeconfig.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import type { Diagnosis } from '../../doctor/diagnose.js'
+import type { Disruption } from '../../e2e/disruption.js'
 import { type E2eReport, runE2e } from '../../e2e/e2e.js'
 import { junitXml } from '../../e2e/junit.js'
+import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
+import { apiUrl } from '../../local/home/cluster-state.js'
 import { examineTarget } from '../doctor/examine.js'
 import { reportText } from '../doctor/report.js'
-import { accessOf, type TargetFlags, withTargetOptions } from '../doctor/target.js'
+import { accessOf, type TargetFlags, withTargetOptions, clientOf, localClusterOf } from '../doctor/target.js'
 import { imageOption, withTestAccess } from '../doctor/test-access.js'
-import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { terminalProgress } from '../local/progress.js'
-import { controlPlanesOf } from './control-planes.js'
 import { resultsText } from './report.js'
 
 interface Flags extends TargetFlags {
@@ -57,14 +59,14 @@ async function run(flags: Flags): Promise<void> {
 }
 
 async function test(context: LocalContext, access: ContextAccess, flags: Flags): Promise<E2eReport<Diagnosis>> {
-  const controlPlanes = flags.disruptive && (await controlPlanesOf(context, access))
+  const disruption = flags.disruptive && disruptionOf(context, access)
   // This reports a bad path before the test, and keeps CI from reading the results of an earlier run.
   if (flags.junit !== undefined) writeJunit(flags.junit, '')
   const progress = terminalProgress(context.clock, process.stderr)
   return withTestAccess(context, access, flags.image, (testAccess) =>
     runE2e({
       ...testAccess,
-      controlPlanes,
+      disruption,
       onResult({ status, area, id, message }) {
         progress.done(`${area}/${id} ${status}${status === 'failed' ? `: ${message}` : ''}`)
         progress.working('testing')
@@ -87,4 +89,15 @@ function writeJunit(path: string, text: string): void {
       cause: error,
     })
   }
+}
+
+function disruptionOf(context: LocalContext, access: ContextAccess): Disruption {
+  const name = localClusterOf(context, access)
+  const cluster = name === undefined ? undefined : openCluster(context, name)
+  // The context of another cluster can have the same name.
+  if (!cluster || apiUrl(cluster.state) !== access.server)
+    throw new QuorateError('BadUsage', `--disruptive needs a cluster that \`quorate up\` created, but context ${access.name} is not one`, {
+      remedy: 'Select a local cluster with --cluster, or omit --disruptive.',
+    })
+  return { cluster, connect: () => clientOf(context, access, 'quorate-e2e') }
 }

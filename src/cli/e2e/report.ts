@@ -1,8 +1,8 @@
 /** The results of `quorate e2e` as text. */
+import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { CheckResult } from '../../e2e/check.js'
 import type { E2eReport } from '../../e2e/e2e.js'
-import { table } from '../local/output.js'
 
 export function resultsText(report: E2eReport, cluster: string): string {
   const rows = report.checks.map(({ status, area, id, durationMs, message }) => [

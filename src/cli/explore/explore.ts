@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { withExamples } from '../local/cluster-option.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { outputOption } from '../local/output.js'
 import { duration } from '../local/values.js'
 

@@ -2,12 +2,13 @@
 import { type Command, Option } from 'commander'
 import { kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
-import { listClusterNames, runtimeKinds } from '../../local/home/cluster-state.js'
-import { operationsFor } from '../../local/operations.js'
-import { withExamples } from '../local/cluster-option.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { runtimes } from '../../local/capabilities.js'
+import { removeCluster } from '../../local/clusters.js'
+import { listClusterNames } from '../../local/home/cluster-state.js'
 import { localContext } from '../local/context.js'
-import { startCluster } from '../local/up.js'
 import { readKindFile, type UpFlags } from '../local/up-request.js'
+import { startCluster } from '../local/up.js'
 import { waitOption } from '../local/values.js'
 import { exportContext } from './export-context.js'
 import { defaultKindName, givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
@@ -25,10 +26,7 @@ export function addCreate(kind: Command): void {
     .addOption(waitOption('Maximum time to wait for all nodes to be Ready, or 0 to wait only for the control plane'))
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .addOption(
-      new Option('--runtime <kind>', 'Runtime for pods, as in `quorate up`')
-        .choices([...runtimeKinds, 'hosts'])
-        .default('cri')
-        .env('QUORATE_KIND_RUNTIME'),
+      new Option('--runtime <kind>', 'Runtime for pods, as in `quorate up`').choices(runtimes).default('cri').env('QUORATE_KIND_RUNTIME'),
     )
     .action(create)
   withExamples(command, [
@@ -72,7 +70,7 @@ export function addDelete(kind: Command): void {
 async function deleteClusters(names: readonly string[], command: Command): Promise<void> {
   const context = localContext()
   for (const name of names) {
-    const existed = await operationsFor(context, name).delete(context, name)
+    const existed = await removeCluster(context, name)
     inform(command, existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
   }
 }

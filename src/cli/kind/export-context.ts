@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 import { escapeLine } from '../../base/terminal-text.js'
-import { contextName } from '../../local/providers/processes/certificates/credentials.js'
-import { kindContextName } from '../../local/config/kind/context-entries.js'
 import { type ClusterFiles, findKindConflict, writeContext } from '../../local/api/user-kubeconfig.js'
+import { kindContextName } from '../../local/config/kind/context-entries.js'
+import { contextName } from '../../local/home/cluster-state.js'
 import { localContext } from '../local/context.js'
 import { inform } from './options.js'
 

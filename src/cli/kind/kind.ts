@@ -7,12 +7,12 @@ import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { packageVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { type ClusterFiles, ownKubeconfig } from '../../local/api/user-kubeconfig.js'
+import { openCluster } from '../../local/clusters.js'
+import { withKindEntries } from '../../local/config/kind/context-entries.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
 import { exportLogs } from '../../local/logs/export-logs.js'
-import { withKindEntries } from '../../local/config/kind/context-entries.js'
-import { operationsFor } from '../../local/operations.js'
-import { type ClusterFiles, ownKubeconfig } from '../../local/api/user-kubeconfig.js'
-import { withExamples } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { loadWithProgress } from '../local/load.js'
 import { addCreate, addDelete } from './create.js'
@@ -48,7 +48,7 @@ function addGet(kind: Command): void {
     .action(async (flags: KindFlags & { allClusters?: true }) => {
       const context = localContext()
       for (const name of flags.allClusters ? listClusterNames(context.home) : [nameOf(flags)])
-        for (const node of (await operationsFor(context, name).status(context, name)).nodes) console.log(node.name)
+        for (const node of (await openCluster(context, name).status()).nodes) console.log(node.name)
     })
   withExamples(nodes, [['quorate kind get nodes --name e2e', 'Print the nodes of the cluster "e2e"']])
   const kubeconfig = kindCommand(get, 'kubeconfig', "Print a cluster's kubeconfig")
@@ -67,7 +67,7 @@ function filesOf(flags: KubeconfigFlags): Promise<ClusterFiles> {
       remedy: "Omit --internal, and run the container that needs the kubeconfig in this machine's network (--network host).",
     })
   const context = localContext()
-  return operationsFor(context, nameOf(flags)).files(context, nameOf(flags))
+  return openCluster(context, nameOf(flags)).files()
 }
 
 function addLoad(kind: Command): void {
@@ -97,7 +97,7 @@ function addExport(kind: Command): void {
     .action(async (given: string | undefined, flags: KindFlags) => {
       await filesOf(flags)
       const directory = given === undefined ? mkdtempSync(join(tmpdir(), 'quorate-logs-')) : resolve(given)
-      await exportLogs(localContext(), nameOf(flags), directory)
+      await exportLogs(openCluster(localContext(), nameOf(flags)), directory)
       console.log(directory)
     })
   withExamples(logs, [['quorate kind export logs ./logs --name e2e', 'Save the logs after a failed test']])

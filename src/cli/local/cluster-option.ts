@@ -1,4 +1,4 @@
-import { Argument, type Command, Option } from 'commander'
+import { Argument, Option } from 'commander'
 import { impliedClusterName, type LocalContext } from '../../local/context.js'
 
 const implied = '(default: the only cluster if there is just one, otherwise "default")'
@@ -15,9 +15,4 @@ export function clusterArgument(): Argument {
 
 export function clusterOf(context: LocalContext, given: string | undefined): string {
   return given ?? impliedClusterName(context)
-}
-
-/** Appends an "Examples:" section to a command's help. Each command line follows its comment, so the section can be pasted into a shell. */
-export function withExamples(command: Command, examples: readonly (readonly [line: string, comment: string])[]): Command {
-  return command.addHelpText('after', `\nExamples:\n${examples.map(([line, comment]) => `  # ${comment}\n  ${line}`).join('\n\n')}`)
 }

@@ -1,8 +1,9 @@
 import type { Command } from 'commander'
+import { withExamples } from '../../component-base/help-examples.js'
+import { openCluster, removeCluster } from '../../local/clusters.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
-import { operationsFor } from '../../local/operations.js'
 import { existingText } from '../habits.js'
-import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
+import { clusterArgument, clusterOf } from './cluster-option.js'
 import { localContext } from './context.js'
 
 export function addDown(program: Command): void {
@@ -13,7 +14,7 @@ export function addDown(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      const stopped = await operationsFor(context, name).down(context, name)
+      const stopped = await openCluster(context, name).down()
       console.log(
         stopped.length > 0
           ? `Stopped cluster "${name}". Run \`quorate up ${name}\` to start it again.`
@@ -34,7 +35,7 @@ export function addDelete(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      const existed = await operationsFor(context, name).delete(context, name)
+      const existed = await removeCluster(context, name)
       console.log(existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
       const others = existed ? [] : listClusterNames(context.home)
       if (others.length > 0) console.error(existingText(others))

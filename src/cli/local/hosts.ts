@@ -1,14 +1,13 @@
 /** The commands that only a cluster with `--runtime hosts` has. */
 import type { Command } from 'commander'
-import { QuorateError } from '../../base/errors.js'
-import { commandOn, type LocalContext, openCluster } from '../../local/context.js'
-import { openLab } from '../../local/providers/hosts/lab.js'
-import { heal, partition } from '../../local/providers/hosts/partition.js'
-import { runShell } from './shell.js'
-import { usesHosts } from '../../local/operations.js'
-import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { hostsRequired } from '../../local/capabilities.js'
+import { openCluster } from '../../local/clusters.js'
+import { commandOn } from '../../local/context.js'
+import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
+import { runShell } from './shell.js'
 
 interface Flags {
   readonly cluster?: string
@@ -36,7 +35,9 @@ function addSsh(program: Command): void {
     .addHelpText('after', sshDetails)
     .action(async (node: string, words: string[], { cluster }: Flags) => {
       const context = localContext()
-      process.exitCode = await runShell(openLab(context, labName(context, cluster, 'ssh')), node, words)
+      const local = openCluster(context, clusterOf(context, cluster))
+      if (!local.capabilities.hosts) throw hostsRequired(local.name, 'ssh')
+      process.exitCode = await runShell(local.node(node), words)
     })
   withExamples(command, [
     ['quorate ssh cp-1', 'Open a shell on cp-1'],
@@ -54,9 +55,9 @@ function addPartition(program: Command): void {
     .addOption(outputOption())
     .action(async (given: string[], { cluster, output }: Flags) => {
       const context = localContext()
-      const name = labName(context, cluster, 'partition')
+      const name = clusterOf(context, cluster)
       const nodes = [...new Set(given)]
-      await partition(context, name, nodes)
+      await openCluster(context, name).partition(nodes)
       const text = `Isolated ${nodes.join(', ')}. Run \`${commandOn(name, 'heal')}\` to repair the network.`
       console.log(output === 'json' ? JSON.stringify({ cluster: name, partitioned: nodes }) : text)
     })
@@ -74,20 +75,10 @@ function addHeal(program: Command): void {
     .addOption(outputOption())
     .action(async ({ cluster, output }: Flags) => {
       const context = localContext()
-      const name = labName(context, cluster, 'heal')
-      const healed = await heal(context, name)
+      const name = clusterOf(context, cluster)
+      const healed = await openCluster(context, name).heal()
       const text = healed.length > 0 ? `Reconnected ${healed.join(', ')}.` : 'No node is partitioned.'
       console.log(output === 'json' ? JSON.stringify({ cluster: name, healed }) : text)
     })
   withExamples(command, [['quorate heal', 'Reconnect all nodes']])
-}
-
-/** Throws QuorateError if the cluster does not exist or has another runtime. */
-function labName(context: LocalContext, given: string | undefined, command: string): string {
-  const name = clusterOf(context, given)
-  if (usesHosts(context, name)) return name
-  openCluster(context, name)
-  throw new QuorateError('NotSupported', `\`quorate ${command}\` needs nodes that are hosts, and cluster "${name}" has none`, {
-    remedy: 'As root on Linux, run `quorate up NAME --runtime hosts` to create such a cluster.',
-  })
 }

@@ -1,9 +1,10 @@
 import type { Command } from 'commander'
-import { writeContext } from '../../local/api/user-kubeconfig.js'
-import { operationsFor } from '../../local/operations.js'
 import { readIfPresent } from '../../base/node/files.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { writeContext } from '../../local/api/user-kubeconfig.js'
+import { openCluster } from '../../local/clusters.js'
 import { addKubeconfigUser } from '../adm/kubeconfig-user.js'
-import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
+import { clusterArgument, clusterOf } from './cluster-option.js'
 import { localContext } from './context.js'
 
 export function addKubeconfig(program: Command): void {
@@ -16,7 +17,7 @@ export function addKubeconfig(program: Command): void {
     .action(async (given: string | undefined, { merge, kubeconfig }: { merge?: true; kubeconfig?: string }) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      const cluster = await operationsFor(context, name).files(context, name)
+      const cluster = await openCluster(context, name).files()
       if (merge || kubeconfig !== undefined)
         console.log(`Merged the kubeconfig into ${(await writeContext(context, cluster, kubeconfig)).entriesFile}.`)
       else process.stdout.write(readIfPresent(cluster.paths.kubeconfig) ?? '')

@@ -1,8 +1,9 @@
 import type { Command } from 'commander'
+import { table } from '../../base/table.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { listClusters } from '../../local/list.js'
-import { withExamples } from './cluster-option.js'
 import { localContext } from './context.js'
-import { outputOption, table } from './output.js'
+import { outputOption } from './output.js'
 
 export function addList(program: Command): void {
   const command = program

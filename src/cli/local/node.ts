@@ -1,9 +1,10 @@
 import type { Command } from 'commander'
 import type { Taint } from '../../api/types/core-v1.js'
-import { controlPlaneTaint, type NodeSettings } from '../../local/config/layout/settings.js'
 import { zoneLabel } from '../../api/well-known.js'
-import { operationsFor } from '../../local/operations.js'
-import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { openCluster } from '../../local/clusters.js'
+import { controlPlaneTaint, type NodeSettings } from '../../local/config/layout/settings.js'
+import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { capacities, labels, taints, zoneName } from './layout-values.js'
 import { outputOption } from './output.js'
@@ -45,8 +46,8 @@ export function addNode(program: Command): void {
       const name = clusterOf(context, flags.cluster)
       const progress = terminalProgress(context.clock, process.stderr)
       const role = flags.controlPlane ? 'control-plane' : 'worker'
-      const added = await operationsFor(context, name)
-        .addNodes(context, name, { role, count: flags.count, settings: settingsOf(flags), waitMs: flags.wait, progress })
+      const added = await openCluster(context, name)
+        .addNodes({ role, count: flags.count, settings: settingsOf(flags), waitMs: flags.wait, progress })
         .finally(progress.end)
       console.log(flags.output === 'json' ? JSON.stringify({ cluster: name, added }) : `Added ${shortList(added)}.`)
     })
@@ -65,7 +66,7 @@ export function addNode(program: Command): void {
     .action(async (removed: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
       const context = localContext()
       const name = clusterOf(context, cluster)
-      await operationsFor(context, name).removeNode(context, name, removed)
+      await openCluster(context, name).removeNode(removed)
       console.log(output === 'json' ? JSON.stringify({ cluster: name, removed }) : `Removed ${removed}.`)
     })
   withExamples(remove, [['quorate node remove worker-2', 'Remove a worker (controllers recreate its pods on other nodes)']])

@@ -1,21 +1,5 @@
 import { Option } from 'commander'
-import { escapeLine } from '../../base/terminal-text.js'
 
 export function outputOption(): Option {
   return new Option('-o, --output <format>', 'Machine-readable output format').choices(['json'])
-}
-
-/** Columns padded to their widest cell, two spaces apart; the first row is the header. */
-export function table(cells: readonly (readonly string[])[]): string {
-  const rows = cells.map((row) => row.map(escapeLine))
-  const widths: number[] = []
-  for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length)
-  return rows
-    .map((row) =>
-      row
-        .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n')
 }

@@ -1,11 +1,13 @@
 import type { Command } from 'commander'
 import { QuorateError } from '../../base/errors.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import type { PowerVerb } from '../../local/cluster.js'
+import { openCluster } from '../../local/clusters.js'
 import { commandOn } from '../../local/context.js'
-import { operationsFor, type PowerVerb } from '../../local/operations.js'
-import { powerZone } from './zone-power.js'
-import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
+import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
+import { powerZone } from './zone-power.js'
 
 interface TargetCommand {
   readonly description: string
@@ -44,7 +46,7 @@ async function runTargetCommand(verb: PowerVerb, target: string | undefined, { c
   const of = clusterOf(context, cluster)
   const print = (result: object, message: string): void =>
     console.log(output === 'json' ? JSON.stringify({ cluster: of, ...result, message }) : message)
-  if (target !== undefined) return print({ target }, await operationsFor(context, of)[verb](context, of, target))
+  if (target !== undefined) return print({ target }, await openCluster(context, of)[verb](target))
   const nodes = await powerZone(context, of, verb, zone as string)
   const { done, undo } = zoneWords[verb]
   const next = undo ? ` Run \`${commandOn(of, `${undo} --zone ${zone}`)}\` to undo it.` : ''

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import type { Progress } from '../../local/providers/processes/up.js'
+import type { Progress } from '../../local/config/options.js'
 
 /** Lines with the time since the start: on a terminal the last one shows what is waited for, elsewhere only what has been reached. */
 export function terminalProgress(clock: Clock, out: NodeJS.WriteStream): Progress & { end(): void } {

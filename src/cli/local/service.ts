@@ -1,8 +1,9 @@
 import type { Command } from 'commander'
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { withExamples } from '../../component-base/help-examples.js'
 import { serviceUrls } from '../../local/services/service-urls.js'
-import { clusterOf, clusterOption, withExamples } from './cluster-option.js'
+import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 

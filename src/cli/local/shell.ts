@@ -2,15 +2,15 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
-import type { Lab } from '../../local/providers/hosts/lab.js'
+import type { LocalNode } from '../../local/cluster.js'
 
 /**
  * Returns the command's exit code. A single word is a shell command line, as with ssh. Several words are a program and its arguments,
  * which no shell interprets.
  */
-export async function runShell(lab: Lab, node: string, words: readonly string[]): Promise<number> {
+export async function runShell(node: LocalNode, words: readonly string[]): Promise<number> {
   const argv = words.length > 1 ? words : ['bash', '--login', ...words.flatMap((line) => ['-c', line])]
-  const [program = '', ...args] = lab.activeHost(node).command(argv)
+  const [program = '', ...args] = node.command(argv)
   const child = spawn(program, args, { stdio: 'inherit' })
   // The terminal sends these to the command too, which decides whether to exit.
   for (const signal of ['SIGINT', 'SIGQUIT'] as const) process.on(signal, () => undefined)

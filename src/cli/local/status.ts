@@ -1,14 +1,16 @@
 import type { Command } from 'commander'
-import { escapeLine } from '../../base/terminal-text.js'
-import { commandOn } from '../../local/context.js'
-import { operationsFor } from '../../local/operations.js'
-import type { ClusterStatus } from '../../local/status/status.js'
-import type { NodeStatus } from '../../local/status/probes.js'
-import { clusterArgument, clusterOf, withExamples } from './cluster-option.js'
-import { localContext } from './context.js'
-import { outputOption, table } from './output.js'
 import { marginText } from '../../availability/margin-text.js'
 import { isAvailable, type Margin } from '../../availability/tolerance.js'
+import { table } from '../../base/table.js'
+import { escapeLine } from '../../base/terminal-text.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { openCluster } from '../../local/clusters.js'
+import { commandOn } from '../../local/context.js'
+import type { NodeStatus } from '../../local/status/probes.js'
+import type { ClusterStatus } from '../../local/status/status.js'
+import { clusterArgument, clusterOf } from './cluster-option.js'
+import { localContext } from './context.js'
+import { outputOption } from './output.js'
 
 export function addStatus(program: Command): void {
   const command = program
@@ -19,7 +21,7 @@ export function addStatus(program: Command): void {
     .action(async (given: string | undefined, { output }: { output?: 'json' }) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      const status = await operationsFor(context, name).status(context, name)
+      const status = await openCluster(context, name).status()
       console.log(output === 'json' ? JSON.stringify(status) : statusText(status))
     })
   withExamples(command, [

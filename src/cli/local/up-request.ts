@@ -1,19 +1,16 @@
 /** Combines the flags of `quorate up` with the kind configuration that --config names. */
-import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
-import type { RuntimeKind, StoreKind } from '../../local/home/cluster-state.js'
-import { defaultClusterName, findCluster, type LocalContext } from '../../local/context.js'
+import { type Capabilities, type Runtime, capabilitiesOf } from '../../local/capabilities.js'
+import { findCluster } from '../../local/clusters.js'
 import { type KindConfig, parseKindConfig } from '../../local/config/kind/config-file.js'
 import { planKindCluster } from '../../local/config/kind/plan.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
 import { ignoredStoredSettings } from '../../local/config/kind/stored-settings.js'
-import { openLab } from '../../local/providers/hosts/lab.js'
-import { readLabState } from '../../local/providers/hosts/lab-state.js'
 import type { RegistryMirror } from '../../local/config/layout/settings.js'
-import { usesHosts } from '../../local/operations.js'
-import { clusterPaths } from '../../local/home/paths.js'
-import type { UpOptions } from '../../local/providers/processes/up.js'
+import type { ProviderOptions } from '../../local/config/options.js'
+import { defaultClusterName, type LocalContext } from '../../local/context.js'
+import type { StoreKind } from '../../local/home/cluster-state.js'
 
 export interface UpFlags {
   readonly config?: string
@@ -21,7 +18,7 @@ export interface UpFlags {
   readonly workers?: number
   readonly zones?: string[]
   readonly etcd?: StoreKind
-  readonly runtime?: RuntimeKind | 'hosts'
+  readonly runtime?: Runtime
   readonly permissive?: true
   readonly faults?: true
   readonly registry?: string
@@ -37,9 +34,7 @@ export interface UpFlags {
 }
 
 export interface UpRequest {
-  readonly options: Omit<UpOptions, 'runtime' | 'progress' | 'signal'>
-  /** The runtime that the cluster has, or that it will get. */
-  readonly runtime: RuntimeKind | 'hosts'
+  readonly options: Omit<ProviderOptions, 'progress' | 'signal'>
   readonly ignored: readonly IgnoredField[]
   readonly applied: readonly string[]
   /** The sources of mounts that must be created before the nodes start. */
@@ -74,12 +69,13 @@ export async function upRequest(
   file: KindFile | undefined,
 ): Promise<UpRequest> {
   const name = given ?? (file?.config.name || defaultClusterName)
-  const runtime = usesHosts(context, name) ? 'hosts' : (flags.runtime ?? findCluster(context, name)?.state.realNode?.runtime ?? 'sim')
-  checkCombination(flags, runtime)
+  const existing = findCluster(context, name)
+  const runtime = flags.runtime ?? existing?.runtime ?? 'sim'
+  checkCombination(flags, capabilitiesOf[runtime])
   const plan = file && (await planKindCluster(file.config, runtime, file.source))
   const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
   // Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file.
-  const keepsNetwork = noPodNetwork && usesHosts(context, name) && !openLab(context, name).state.settings?.noPodNetwork
+  const keepsNetwork = noPodNetwork && existing?.capabilities.kubeadm && !existing.state.settings?.noPodNetwork
   const settings = {
     ...planned,
     zones: flags.zones,
@@ -94,28 +90,22 @@ export async function upRequest(
     controlPlanes: plan?.controlPlanes ?? flags.controlPlanes,
     workers: plan?.workers ?? flags.workers,
     store: flags.etcd,
+    runtime: flags.runtime,
+    offline: flags.offline ?? false,
+    init: flags.init,
+    hostRoot: flags.hostRoot,
     apiPort: flags.apiPort ?? plan?.apiPort,
     kubeconfig: flags.kubeconfig,
     waitMs: flags.wait,
     layout: { ...plan?.layout, settings },
   }
   const kept = { field: 'networking.disableDefaultCNI', reason: 'the cluster already has the built-in pod network' }
-  const ignored = [...(plan?.ignored ?? (await ignoredInCluster(context, name))), ...(keepsNetwork ? [kept] : [])]
-  return { options, runtime, ignored, applied: plan?.applied ?? [], missingDirectories: plan?.missingDirectories ?? [] }
+  const unused = plan?.ignored ?? (await ignoredStoredSettings(existing?.state.settings ?? {}, existing?.nodes ?? []))
+  const ignored = [...unused, ...(keepsNetwork ? [kept] : [])]
+  return { options, ignored, applied: plan?.applied ?? [], missingDirectories: plan?.missingDirectories ?? [] }
 }
 
-async function ignoredInCluster(context: LocalContext, name: string): Promise<IgnoredField[]> {
-  if (usesHosts(context, name)) {
-    const paths = clusterPaths(context.home, name)
-    if (!existsSync(paths.state)) return []
-    const { settings = {}, hosts } = readLabState(paths, name)
-    return ignoredStoredSettings(settings, hosts)
-  }
-  const { settings = {}, controlPlanes = [], realNode } = findCluster(context, name)?.state ?? {}
-  return ignoredStoredSettings(settings, [...controlPlanes, ...(realNode ? [realNode] : [])])
-}
-
-function checkCombination(flags: UpFlags, runtime: UpRequest['runtime']): void {
+function checkCombination(flags: UpFlags, { kubeadm, simulatedWorkers, faultRules, containers }: Capabilities): void {
   const firstOf = (given: Readonly<Record<string, unknown>>): string | undefined =>
     Object.keys(given).find((flag) => given[flag] !== undefined)
   const reject = (flag: string | undefined, problem: string, remedy: string): void => {
@@ -125,10 +115,11 @@ function checkCombination(flags: UpFlags, runtime: UpRequest['runtime']): void {
   const ownNetwork = { '--no-pod-network': flags.podNetwork === false ? true : undefined }
   const ofHosts = { ...ownNetwork, '--offline': flags.offline, '--no-init': flags.init ? undefined : true, '--host-root': flags.hostRoot }
   const counts = { '--control-planes': flags.controlPlanes, '--workers': flags.workers }
-  if (runtime !== 'hosts') reject(firstOf(ofHosts), 'works only with --runtime hosts', 'Add --runtime hosts')
-  else reject(flags.permissive && '--permissive', 'has no effect with --runtime hosts, which simulates no pods', 'Omit --runtime')
-  if (runtime === 'hosts') reject(flags.faults && '--faults', 'is not available in a cluster that `quorate init` builds', 'Omit --runtime')
-  if (runtime !== 'hosts' && runtime !== 'cri') reject(firstOf(registries), 'needs nodes that pull images', 'Add --runtime cri')
+  if (!kubeadm) reject(firstOf(ofHosts), 'works only with --runtime hosts', 'Add --runtime hosts')
+  if (!simulatedWorkers)
+    reject(flags.permissive && '--permissive', 'has no effect with --runtime hosts, which simulates no pods', 'Omit --runtime')
+  if (!faultRules) reject(flags.faults && '--faults', 'is not available in a cluster that `quorate init` builds', 'Omit --runtime')
+  if (!containers) reject(firstOf(registries), 'needs nodes that pull images', 'Add --runtime cri')
   if (flags.config !== undefined) reject(firstOf(counts), 'conflicts with --config, which lists the nodes', 'Change the nodes in the file')
   if (!flags.init)
     reject(

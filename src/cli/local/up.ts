@@ -1,19 +1,18 @@
 import { type Command, Option } from 'commander'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import { runtimeKinds, storeKinds } from '../../local/home/cluster-state.js'
-import { defaultClusterName, type LocalContext } from '../../local/context.js'
-import { apiUrl, contextName } from '../../local/providers/processes/certificates/credentials.js'
-import { upLab } from '../../local/providers/hosts/up.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { runtimes } from '../../local/capabilities.js'
+import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
-import { type Progress, type UpOptions, up } from '../../local/providers/processes/up.js'
-import type { ClusterFiles } from '../../local/api/user-kubeconfig.js'
-import { withExamples } from './cluster-option.js'
+import type { Progress } from '../../local/config/options.js'
+import { defaultClusterName } from '../../local/context.js'
+import { storeKinds, apiUrl, contextName } from '../../local/home/cluster-state.js'
+import type { UpOutcome } from '../../local/providers/provider.js'
 import { localContext } from './context.js'
 import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
-import { emptyLabNote, labNote, limitsNote, podNetworkNote } from '../../local/providers/processes/up-note.js'
 import { type KindFile, readKindFile, type UpFlags, type UpRequest, upRequest } from './up-request.js'
 import { portNumber, waitOption, wholeNumber } from './values.js'
 
@@ -48,7 +47,7 @@ export function addUp(program: Command): void {
         'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
           '"process" adds a node that runs each container\'s command as a local process, ' +
           'and "hosts" makes every node a host with systemd and containerd, built by init and join (Linux only, needs root) (default: sim)',
-      ).choices([...runtimeKinds, 'hosts']),
+      ).choices(runtimes),
     )
     .option(
       '--permissive',
@@ -96,15 +95,19 @@ async function runUp(name: string | undefined, flags: UpFlags, file: KindFile | 
   console.log(flags.output === 'json' ? outcomeJson(outcome) : outcome.text)
 }
 
+interface Outcome extends UpOutcome, Pick<UpRequest, 'ignored' | 'applied'> {
+  readonly text: string
+}
+
 /** Creates or starts a cluster, and writes its progress to `out`, if given. Ignored fields of the file go to standard error. */
 export async function startCluster(
   name: string | undefined,
   flags: UpFlags,
   file: KindFile | undefined,
   out: NodeJS.WriteStream | undefined,
-): Promise<Outcome & Pick<UpRequest, 'ignored' | 'applied'>> {
+): Promise<Outcome> {
   const context = localContext()
-  const { options: requested, runtime, ignored, applied, missingDirectories } = await upRequest(context, name, flags, file)
+  const { options: requested, ignored, applied, missingDirectories } = await upRequest(context, name, flags, file)
   for (const { field, reason } of ignored) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
   for (const directory of missingDirectories) {
     createMountSource(directory)
@@ -119,11 +122,9 @@ export async function startCluster(
   process.on('SIGTERM', interrupt)
   const progress = out ? terminalProgress(context.clock, out) : silentProgress
   try {
-    const options = { ...requested, progress, signal: interrupted.signal }
-    const outcome = await (runtime === 'hosts'
-      ? upHosts(context, options, flags)
-      : upProcesses(context, { ...options, runtime: flags.runtime && runtime }, flags))
-    return { ...outcome, ignored, applied }
+    const outcome = await upCluster(context, { ...requested, progress, signal: interrupted.signal })
+    const ready = outcome.hasKubeconfig ? `${readyText(requested.name, flags)}\n` : ''
+    return { ...outcome, text: ready + outcome.note, ignored, applied }
   } finally {
     progress.end()
     process.off('SIGINT', interrupt)
@@ -134,40 +135,7 @@ export async function startCluster(
 
 const silentProgress: Progress & { end(): void } = { working: () => undefined, done: () => undefined, end: () => undefined }
 
-interface Outcome {
-  readonly cluster: ClusterFiles
-  readonly created: boolean
-  readonly started: readonly string[]
-  readonly renewed: readonly string[]
-  readonly nodes: readonly { readonly name: string }[]
-  readonly text: string
-}
-
-async function upProcesses(context: LocalContext, options: UpOptions, flags: UpFlags): Promise<Outcome> {
-  const report = await up(context, options)
-  const { state } = report.cluster
-  const text = `${readyText(state.name, flags)}\n${limitsNote(state, context.platform.os)}`
-  return { ...report, nodes: [...state.controlPlanes, ...state.workers], text }
-}
-
-async function upHosts(context: LocalContext, options: Omit<UpOptions, 'runtime'>, flags: UpFlags): Promise<Outcome> {
-  const { runtime, offline = false, init, hostRoot } = flags
-  const { lab, created, started, hasKubeconfig, needsPodNetwork } = await upLab(context, { ...options, runtime, offline, init, hostRoot })
-  const text = hasKubeconfig
-    ? `${readyText(options.name, flags)}\n${labNote(lab)}${needsPodNetwork ? podNetworkNote(lab) : ''}`
-    : emptyLabNote(lab)
-  return { cluster: lab, created, started, renewed: [], nodes: lab.state.hosts, text }
-}
-
-function outcomeJson({
-  cluster: { state, paths },
-  created,
-  started,
-  renewed,
-  nodes,
-  ignored,
-  applied,
-}: Outcome & Pick<UpRequest, 'ignored' | 'applied'>): string {
+function outcomeJson({ cluster: { state, paths }, created, started, renewed, nodes, ignored, applied }: Outcome): string {
   return JSON.stringify({
     name: state.name,
     created,

@@ -1,7 +1,8 @@
 /** Applies `kill`, `stop`, `start`, `pause` or `resume` to all nodes of a zone. */
 import { QuorateError } from '../../base/errors.js'
+import type { PowerVerb } from '../../local/cluster.js'
+import { openCluster } from '../../local/clusters.js'
 import { commandOn, type LocalContext } from '../../local/context.js'
-import { operationsFor, type PowerVerb } from '../../local/operations.js'
 import type { NodeStatus } from '../../local/status/probes.js'
 
 /** Skips the nodes that are already in the requested state, which some operations would reject. */
@@ -15,8 +16,8 @@ const appliesTo: Readonly<Record<PowerVerb, (node: NodeStatus) => boolean>> = {
 
 /** Returns the names of the nodes that changed. */
 export async function powerZone(context: LocalContext, name: string, verb: PowerVerb, zone: string): Promise<string[]> {
-  const operations = operationsFor(context, name)
-  const { nodes } = await operations.status(context, name)
+  const cluster = openCluster(context, name)
+  const { nodes } = await cluster.status()
   const zones = [...new Set(nodes.flatMap((node) => node.zone ?? []))].toSorted()
   if (!zones.includes(zone))
     throw new QuorateError('TargetUnknown', `cluster "${name}" has no node in zone ${JSON.stringify(zone)}`, {
@@ -26,6 +27,6 @@ export async function powerZone(context: LocalContext, name: string, verb: Power
           : `Create a cluster with \`quorate up NAME --zones 3\`, or add nodes with \`${commandOn(name, 'node add --zone ZONE')}\`.`,
     })
   const targets = nodes.filter((node) => node.zone === zone && appliesTo[verb](node)).map((node) => node.name)
-  for (const target of targets) await operations[verb](context, name, target)
+  for (const target of targets) await cluster[verb](target)
   return targets
 }

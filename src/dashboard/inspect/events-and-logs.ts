@@ -3,11 +3,11 @@ import { stripVTControlCharacters } from 'node:util'
 import type { Event } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
+import type { LocalCluster } from '../../local/cluster.js'
 import type { EventView, Subject } from '../model.js'
-import type { LocalSource } from '../source.js'
+import { responseError } from '../observe/response-error.js'
 import type { Picture } from '../view/picture.js'
 import { podOf } from './details.js'
-import { responseError } from '../observe/response-error.js'
 
 const timeoutMs = 5_000
 const eventsMax = 30
@@ -38,8 +38,8 @@ function eventView({ metadata, type, reason = '', message = '', count, series, l
 }
 
 /** The logs of a local cluster's nodes, components and processes come from their files, so they are readable while the API is down. */
-export async function logsOf(subject: Subject, container: string, picture: Picture, local: LocalSource | undefined): Promise<string> {
-  const text = local && subject.kind !== 'Pod' ? await local.logs(subject.name, logLines) : await podLog(subject, container, picture)
+export async function logsOf(subject: Subject, container: string, picture: Picture, local: LocalCluster | undefined): Promise<string> {
+  const text = local && subject.kind !== 'Pod' ? await localLog(local, subject.name) : await podLog(subject, container, picture)
   return stripVTControlCharacters(text.slice(-logBytesMax)).replaceAll('\r\n', '\n')
 }
 
@@ -61,4 +61,10 @@ async function podLog(subject: Subject, container: string, picture: Picture): Pr
 
 function requireApi({ api }: Picture, what: string): void {
   if (api.state === 'down') throw new QuorateError('NotReady', `${what} are not available while the API is down`)
+}
+
+async function localLog(cluster: LocalCluster, target: string): Promise<string> {
+  const lines: string[] = []
+  await cluster.logs({ target, tail: logLines, follow: false, signal: AbortSignal.timeout(5_000), write: (text) => lines.push(text) })
+  return lines.join('')
 }

@@ -1,13 +1,15 @@
 /** Polls the hosts of a local cluster. Each probe runs on its own, so a host that hangs does not delay the news of the others. */
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
+import type { ClusterMonitor } from '../../local/cluster.js'
+import type { MemberHealth } from '../../local/status/etcd-health.js'
+import type { ClusterProbes } from '../../local/status/probes.js'
 import type { ComponentView, Power } from '../model.js'
-import type { HostProbes, LocalSource, MemberReport } from '../source.js'
 
 /** The latest results. A node that is not running, or whose first result has not arrived, has no entry in the maps. */
-export interface HostReadings extends Pick<HostProbes, 'nodes' | 'processes' | 'storeKind' | 'members'> {
+export interface HostReadings extends Pick<ClusterProbes, 'nodes' | 'processes' | 'storeKind' | 'members'> {
   readonly powerOf: (nodeOrProcess: string) => Power
-  readonly reports: ReadonlyMap<string, MemberReport>
+  readonly reports: ReadonlyMap<string, MemberHealth>
   readonly serving: ReadonlyMap<string, boolean>
   readonly components: ReadonlyMap<string, readonly ComponentView[]>
   /** The names of the components of a control plane node. */
@@ -18,29 +20,26 @@ export interface HostReadings extends Pick<HostProbes, 'nodes' | 'processes' | '
   readonly isComplete: boolean
 }
 
-/** A probe of a lab starts a process on the host. */
-const labProbeEveryMs = 700
-
 export class HostPoller {
   /** The reason why the cluster's state cannot be read. */
   error: string | undefined
-  readonly #local: LocalSource
+  readonly #monitor: ClusterMonitor
   readonly #clock: Clock
-  readonly #reports = new Latest<MemberReport>()
+  readonly #reports = new Latest<MemberHealth>()
   readonly #serving = new Latest<boolean>()
   readonly #components = new Latest<readonly ComponentView[]>()
   #probedAtMs = Number.NEGATIVE_INFINITY
   #isComplete = false
 
-  constructor(local: LocalSource, clock: Clock) {
-    this.#local = local
+  constructor(monitor: ClusterMonitor, clock: Clock) {
+    this.#monitor = monitor
     this.#clock = clock
   }
 
   /** Reads the power states, starts the probes that are due, and returns what is known now. */
   poll(): HostReadings | undefined {
     try {
-      const readings = this.#read(this.#local.hosts())
+      const readings = this.#read(this.#monitor.probes())
       this.error = undefined
       return readings
     } catch (error) {
@@ -49,14 +48,14 @@ export class HostPoller {
     }
   }
 
-  #read(hosts: HostProbes): HostReadings {
+  #read(hosts: ClusterProbes): HostReadings {
     const { nodes, processes, storeKind, members } = hosts
     const power = new Map<string, Power>()
     for (const { name, pid, paused } of processes) power.set(name, pid === undefined ? 'off' : paused ? 'paused' : 'on')
     for (const { name, machine, paused } of nodes) power.set(name, paused ? 'paused' : machine)
     const isOn = (name: string): boolean => power.get(name) === 'on'
     const controlPlanes = nodes.filter(({ name, role }) => role === 'control-plane' && isOn(name)).map(({ name }) => name)
-    const isDue = !this.#local.isLab || this.#clock.monotonic() - this.#probedAtMs >= labProbeEveryMs
+    const isDue = this.#clock.monotonic() - this.#probedAtMs >= this.#monitor.intervalMs
     if (isDue) this.#probedAtMs = this.#clock.monotonic()
     const areKnown = [
       this.#reports.refresh(members.filter(isOn), isDue, (name) => hosts.member(name)),
@@ -74,7 +73,7 @@ export class HostPoller {
       serving: this.#serving.values,
       components: this.#components.values,
       componentNames: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', ...(storeKind === 'stacked' ? ['etcd'] : [])],
-      dropped: this.#local.balancer?.dropped(),
+      dropped: this.#monitor.balancer?.dropped(),
       isComplete: this.#isComplete,
     }
   }

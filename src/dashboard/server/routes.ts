@@ -18,7 +18,7 @@ export function routesOf(cluster: LiveCluster): ReadonlyMap<string, Route> {
   return new Map<string, Route>([
     ['GET api/details', (query) => detailsOf(subjectIn(query), cluster.picture)],
     ['GET api/events', (query) => eventsOf(subjectIn(query), cluster.picture)],
-    ['GET api/logs', (query) => logsOf(subjectIn(query), query.get('container') ?? '', cluster.picture, local)],
+    ['GET api/logs', (query) => logsOf(subjectIn(query), query.get('container') ?? '', cluster.picture, local?.cluster)],
     ['GET api/drills', () => writable().drills.choices()],
     ['POST api/doctor', () => cluster.doctor.request()],
     ['POST api/control', (query) => writable().control(verbIn(query, controlVerbs), subjectIn(query))],

@@ -1,11 +1,11 @@
+import { isPodReady } from '../../api/pods/pod-state.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { zoneLabel } from '../../api/well-known.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
+import type { NodeStatus } from '../../local/status/probes.js'
 import type { NodeView } from '../model.js'
 import { isMirror } from '../observe/api-cache.js'
-import type { HostNode } from '../source.js'
-import type { Sources } from './picture.js'
 import { podViews } from './pods.js'
+import type { Sources } from './sources.js'
 
 /** A kubelet renews its Lease every 10 seconds. */
 const silentAfterMs = 25_000
@@ -24,7 +24,7 @@ export function nodeViews(sources: Sources): Map<string, NodeView> {
   return new Map([...names].map((name) => [name, nodeView(name, planned.get(name), isSmall, sources)]))
 }
 
-function nodeView(name: string, host: HostNode | undefined, isSmall: boolean, { nowMs, api, cache }: Sources): NodeView {
+function nodeView(name: string, host: NodeStatus | undefined, isSmall: boolean, { nowMs, api, cache }: Sources): NodeView {
   const node = cache.nodes.get(name)
   const labels = node?.metadata.labels
   const pods = cache.podsOn(name).filter((pod) => !isMirror(pod))

@@ -1,21 +1,12 @@
 /** Combines what the API and the hosts report into one picture of the cluster at one moment. */
 import type { ToleranceInput } from '../../availability/tolerance.js'
-import type { ApiView, ComponentView, EntryView, LeaseView, NodeView, ProcessView, StoreView } from '../model.js'
-import type { ApiCache } from '../observe/api-cache.js'
+import type { ComponentView, EntryView, LeaseView, NodeView, ProcessView, StoreView } from '../model.js'
 import type { HostReadings } from '../observe/host-poller.js'
 import { hostedComponents, mirroredComponents } from './components.js'
 import { controlPlaneLeases, virtualIpLeases } from './leases.js'
 import { nodeViews } from './nodes.js'
+import type { Sources } from './sources.js'
 import { hostedStore, mirroredStore } from './store.js'
-
-export interface Sources {
-  readonly nowMs: number
-  readonly api: ApiView
-  /** Unlike the rest of a picture, its contents keep changing. */
-  readonly cache: ApiCache
-  /** Undefined unless the cluster is local. */
-  readonly hosts: HostReadings | undefined
-}
 
 export interface Picture extends Sources {
   readonly nodes: ReadonlyMap<string, NodeView>

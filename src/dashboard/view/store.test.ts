@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
+import type { MemberHealth } from '../../local/status/etcd-health.js'
 import type { NodeView } from '../model.js'
 import type { HostReadings } from '../observe/host-poller.js'
-import type { MemberReport } from '../source.js'
 import { hostedStore } from './store.js'
 
-function membersOf(reports: Record<string, MemberReport>, { partitioned = '', electionMs = 0 } = {}) {
+function membersOf(reports: Record<string, Partial<MemberHealth>>, { partitioned = '', electionMs = 0 } = {}) {
   const hosts = { storeKind: 'stacked', members: ['a', 'b', 'c'], reports: new Map(Object.entries(reports)), powerOf: () => 'on' }
   const nodes = new Map([[partitioned, { partition: 1 } as NodeView]])
   const { members } = hostedStore(hosts as unknown as HostReadings, nodes, electionMs).store

@@ -1,45 +1,83 @@
 /** A cluster's nodes as machines, for the doctor: what runs on each, known from their processes and kubelets when no API server answers. */
-import { commandOn, type LocalContext } from '../../local/context.js'
-import { gatewayProcess } from '../../local/providers/hosts/network.js'
-import { operationsFor, usesHosts } from '../../local/operations.js'
-import { clusterPaths } from '../../local/home/paths.js'
+import { statfs } from 'node:fs/promises'
+import type { Clock } from '../../base/clock.js'
+import { sh, quotedWord } from '../../base/shell-word.js'
+import type { LocalCluster, LocalNode } from '../../local/cluster.js'
+import { commandOn } from '../../local/context.js'
+import type { ComponentStatus, NodeStatus } from '../../local/status/probes.js'
 import type { ClusterStatus } from '../../local/status/status.js'
-import type { ComponentStatus } from '../../local/status/probes.js'
+import type { Patient } from '../doctor.js'
+import { directoryView } from './directory-view.js'
+import type { Host, SharedPart } from './host.js'
+import { queryStore } from './local-store.js'
+import { programTimeoutMs } from './run-program.js'
+import { shellView } from './shell-view.js'
+import { surveyStaticPods } from './survey.js'
+import type { HostView } from './view.js'
 
-export async function hostsOf(context: LocalContext, name: string) {
-  const paths = clusterPaths(context.home, name)
-  const isLab = usesHosts(context, name)
-  const { nodes, components, processes, store } = await settledStatus(context, name)
-  const healthy = store.members.filter((member) => member.healthy).length
-  const balancerName = isLab ? gatewayProcess : 'lb'
-  const balancer = processes.find((process) => process.name === balancerName)
+export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<Patient['machines']> {
+  const status = await settledStatus(cluster, clock)
+  const { endpoints } = cluster.store
   return {
-    cluster: name,
-    hosts: nodes.map(({ name: node, machine, role, paused, partition }) => ({
-      node,
-      role: role === 'control-plane' || role === 'etcd' ? role : ('worker' as const),
-      isOn: machine === 'on',
-      ...(partition === undefined ? {} : { isolation: { how: 'partitioned' as const, undoCommand: commandOn(name, 'heal') } }),
-      ...(paused ? { isolation: { how: 'paused' as const, undoCommand: commandOn(name, `resume ${node}`) } } : {}),
-      startCommand: commandOn(name, `start ${node}`),
-      ...((role === 'control-plane' || role === 'etcd') && !isLab ? { root: paths.node(node) } : {}),
-      components: components.filter((each) => each.node === node).map(componentOf),
-    })),
-    shared: [
-      {
-        name: 'store' as const,
-        isServing: healthy >= store.quorum,
-        startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : `quorate up ${name}`,
-        logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
-        message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
-      },
-      {
-        name: 'load balancer' as const,
-        isServing: balancer?.pid !== undefined && !balancer.paused,
-        startCommand: commandOn(name, `start ${balancerName}`),
-        message: balancer?.paused ? 'its process is paused' : 'its process is not running',
-      },
-    ],
+    cluster: cluster.name,
+    hosts: await Promise.all(status.nodes.map((node) => withView(cluster, hostOf(status, node)))),
+    // The user builds a --no-init cluster, so its plan does not say which etcd members should exist.
+    shared: [...(cluster.isNoInit ? [] : [storePart(cluster, status)]), balancerPart(cluster, status)],
+    ...(endpoints ? { storeAnswers: () => Promise.all(endpoints.map((endpoint) => queryStore(cluster, endpoint, clock))) } : {}),
+  }
+}
+
+function hostOf({ name, components }: ClusterStatus, { name: node, machine, role, paused, partition }: NodeStatus): Host {
+  return {
+    node,
+    role,
+    isOn: machine === 'on',
+    ...(partition === undefined ? {} : { isolation: { how: 'partitioned', undoCommand: commandOn(name, 'heal') } }),
+    ...(paused ? { isolation: { how: 'paused', undoCommand: commandOn(name, `resume ${node}`) } } : {}),
+    startCommand: commandOn(name, `start ${node}`),
+    components: components.filter((each) => each.node === node).map(componentOf),
+  }
+}
+
+async function withView(cluster: LocalCluster, host: Host): Promise<Host> {
+  if (!cluster.capabilities.hosts) return host.role === 'worker' ? host : withDirectory(host, cluster.node(host.node).root())
+  const view = cluster.isOn(host.node) ? viewOf(cluster, cluster.node(host.node)) : undefined
+  if (!cluster.isNoInit) return { ...host, view }
+  return { ...host, view, components: view ? await surveyStaticPods(view) : [] }
+}
+
+async function withDirectory(host: Host, root: string): Promise<Host> {
+  const { bsize, blocks, bavail, files, ffree } = await statfs(root)
+  const fileSystem = { directory: '/', bytes: blocks * bsize, freeBytes: bavail * bsize, inodes: files, freeInodes: ffree }
+  return { ...host, view: directoryView(root), fileSystem }
+}
+
+function viewOf({ name }: LocalCluster, node: LocalNode): HostView {
+  return shellView(
+    node.name,
+    (argv) => node.exec(argv, { timeoutMs: programTimeoutMs }),
+    (script) => `${commandOn(name, sh`ssh ${node.name}`)} -- ${quotedWord(script)}`,
+  )
+}
+
+function storePart({ name, paths }: LocalCluster, { store }: ClusterStatus): SharedPart {
+  const healthy = store.members.filter((member) => member.healthy).length
+  return {
+    name: 'store',
+    isServing: healthy >= store.quorum,
+    startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : `quorate up ${name}`,
+    logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
+    message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
+  }
+}
+
+function balancerPart({ name, apiProcess }: LocalCluster, { processes }: ClusterStatus): SharedPart {
+  const balancer = processes.find((process) => process.name === apiProcess)
+  return {
+    name: 'load balancer',
+    isServing: balancer?.pid !== undefined && !balancer.paused,
+    startCommand: commandOn(name, `start ${apiProcess}`),
+    message: balancer?.paused ? 'its process is paused' : 'its process is not running',
   }
 }
 
@@ -47,13 +85,12 @@ export async function hostsOf(context: LocalContext, name: string) {
 const electionMs = 2_500
 
 /** No member of etcd is healthy during an election, so a lost quorum counts only if it lasts. */
-async function settledStatus(context: LocalContext, name: string): Promise<ClusterStatus> {
-  const status = () => operationsFor(context, name).status(context, name)
-  const first = await status()
+async function settledStatus(cluster: LocalCluster, clock: Clock): Promise<ClusterStatus> {
+  const first = await cluster.status()
   const { kind, members, quorum } = first.store
   if (kind === 'embedded' || first.state === 'Down' || members.filter(({ healthy }) => healthy).length >= quorum) return first
-  await context.clock.sleep(electionMs)
-  return status()
+  await clock.sleep(electionMs)
+  return cluster.status()
 }
 
 function componentOf({ name, state, ready, message }: ComponentStatus) {

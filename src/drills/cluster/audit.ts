@@ -1,10 +1,12 @@
 import { writeFileWhole } from '../../base/node/files.js'
-import type { Drill, Machines } from '../drill.js'
+import type { LocalCluster } from '../../local/cluster.js'
+import type { Drill } from '../drill.js'
 import { until } from '../judge.js'
+import { nodesWithout } from '../nodes.js'
 import { keepManifest, manifestOf, restoreManifests } from './manifests.js'
 
 const component = 'kube-apiserver'
-const nodeOf = ({ controlPlanes }: Machines) => controlPlanes.at(-1) ?? ''
+const nodeOf = ({ controlPlanes }: LocalCluster) => controlPlanes.at(-1) ?? ''
 
 export const audit: Drill = {
   id: 'audit',
@@ -28,14 +30,14 @@ export const audit: Drill = {
   isClusterWide: true,
   unfit: ({ controlPlanes }) => (controlPlanes.length < 2 ? 'it needs at least two control plane nodes' : undefined),
   async inject(bench) {
-    const node = nodeOf(bench.machines)
+    const node = nodeOf(bench.cluster)
     const text = keepManifest(bench, node, component)
     writeFileWhole(manifestOf(bench, node, component), text.replace(/^( *- )--authorization-mode=/m, '$1--audit-log-maxage=30d\n$&'))
-    await until(bench, `stop kube-apiserver on ${node}`, async () => (await bench.machines.without(component)).includes(node))
+    await until(bench, `stop kube-apiserver on ${node}`, async () => (await nodesWithout(bench.cluster, component)).includes(node))
   },
-  async faults({ machines }) {
-    const { length } = await machines.without(component)
-    return length > 0 ? [`${machines.controlPlanes.length - length} of ${machines.controlPlanes.length} API servers are ready`] : []
+  async faults({ cluster }) {
+    const { length } = await nodesWithout(cluster, component)
+    return length > 0 ? [`${cluster.controlPlanes.length - length} of ${cluster.controlPlanes.length} API servers are ready`] : []
   },
   undo: (bench) => restoreManifests(bench, component),
 }

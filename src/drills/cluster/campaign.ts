@@ -3,12 +3,13 @@ import { remove, writeFileWhole } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
 import type { Bench, Drill } from '../drill.js'
 import { replicasMissing, until } from '../judge.js'
+import { nodesWithout } from '../nodes.js'
 import { app, create } from '../objects.js'
 import { keepManifest, manifestOf, restoreManifests } from './manifests.js'
 
 const component = 'kube-scheduler'
 const backup = 'etc/kubernetes/manifests-before-upgrade'
-const backupOf = ({ machines }: Bench, node: string) => join(machines.root(node), backup)
+const backupOf = ({ cluster }: Bench, node: string) => join(cluster.node(node).root(), backup)
 
 export const campaign: Drill = {
   id: 'campaign',
@@ -29,25 +30,25 @@ export const campaign: Drill = {
     mend: [sh`In the directory of every control plane node, run: mv ${backup}/kube-scheduler.yaml etc/kubernetes/manifests/`],
   },
   async inject(bench) {
-    const { machines } = bench
-    for (const node of machines.controlPlanes) {
+    const { cluster } = bench
+    for (const node of cluster.controlPlanes) {
       writeFileWhole(join(backupOf(bench, node), `${component}.yaml`), keepManifest(bench, node, component))
       remove(manifestOf(bench, node, component))
     }
-    const isGone = async () => (await machines.without(component)).length === machines.controlPlanes.length
+    const isGone = async () => (await nodesWithout(cluster, component)).length === cluster.controlPlanes.length
     await until(bench, `stop every ${component}`, isGone)
     await create(bench, app({ name: 'campaign' }))
   },
   async faults(bench) {
     const missing = await replicasMissing(bench, 'campaign', 2)
     if (missing.length > 0) return missing
-    const { length } = await bench.machines.without(component)
+    const { length } = await nodesWithout(bench.cluster, component)
     return length > 0
       ? [`the pods are running, but ${length} control plane ${length === 1 ? 'node is' : 'nodes are'} still missing a component`]
       : []
   },
   async undo(bench) {
-    for (const node of bench.machines.controlPlanes) remove(backupOf(bench, node))
+    for (const node of bench.cluster.controlPlanes) remove(backupOf(bench, node))
     await restoreManifests(bench, component)
   },
 }

@@ -1,6 +1,8 @@
-import type { Drill, Machines } from '../drill.js'
+import type { LocalCluster } from '../../local/cluster.js'
+import type { Drill } from '../drill.js'
+import { nodesWithout } from '../nodes.js'
 
-const nodeOf = ({ controlPlanes }: Machines) => controlPlanes.at(-1) ?? ''
+const nodeOf = ({ controlPlanes }: LocalCluster) => controlPlanes.at(-1) ?? ''
 const note = 'wanted'
 
 export const nightshift: Drill = {
@@ -22,14 +24,14 @@ export const nightshift: Drill = {
   },
   isClusterWide: true,
   unfit: ({ controlPlanes }) => (controlPlanes.length < 3 ? 'it needs at least three control plane nodes' : undefined),
-  async inject({ machines, notes }) {
-    notes.set(note, `${machines.controlPlanes.length}`)
-    await machines.kill(nodeOf(machines))
+  async inject({ cluster, notes }) {
+    notes.set(note, `${cluster.controlPlanes.length}`)
+    await cluster.kill(nodeOf(cluster))
   },
-  async faults({ machines, notes }) {
-    const working = machines.controlPlanes.length - (await machines.without('kube-apiserver')).length
+  async faults({ cluster, notes }) {
+    const working = cluster.controlPlanes.length - (await nodesWithout(cluster, 'kube-apiserver')).length
     const wanted = Number(notes.get(note))
     return working < wanted ? [`${working} of ${wanted} control plane nodes are working`] : []
   },
-  undo: ({ machines }) => machines.start(nodeOf(machines)),
+  undo: async ({ cluster }) => void (await cluster.start(nodeOf(cluster))),
 }

@@ -6,10 +6,10 @@ const lost = (process: string): Pick<Drill, 'area' | 'domain' | 'isClusterWide' 
   domain: 'troubleshooting',
   isClusterWide: true,
   unfit: ({ processes }) => (processes.includes(process) ? undefined : `it needs a cluster with a "${process}" process`),
-  inject: ({ machines }) => machines.kill(process),
+  inject: async ({ cluster }) => void (await cluster.kill(process)),
   // An API server that has just lost its store still answers for a moment.
-  faults: async ({ machines }) => (machines.isOn(process) ? [] : ['the API server is not responding']),
-  undo: ({ machines }) => machines.start(process),
+  faults: async ({ cluster }) => (cluster.isOn(process) ? [] : ['the API server is not responding']),
+  undo: async ({ cluster }) => void (await cluster.start(process)),
 })
 
 export const release: Drill = {

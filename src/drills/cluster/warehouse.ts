@@ -7,9 +7,9 @@ import { app, create } from '../objects.js'
 const note = 'worker'
 
 /** The API learns of a dead machine some time later than customers. */
-async function works({ client, namespace, machines }: Bench): Promise<boolean> {
+async function works({ client, namespace, cluster }: Bench): Promise<boolean> {
   const { items } = await client.resource(resources.pods).list({ namespace, labelSelector: 'app=warehouse' })
-  const isDead = (node: string) => machines.workers.includes(node) && !machines.isOn(node)
+  const isDead = (node: string) => cluster.workers.includes(node) && !cluster.isOn(node)
   return items.some((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp && !isDead(pod.spec?.nodeName ?? ''))
 }
 
@@ -33,17 +33,17 @@ export const warehouse: Drill = {
   },
   unfit: ({ workers, isOn }) => (workers.some(isOn) ? undefined : 'it needs a running simulated worker'),
   async inject(bench) {
-    const { machines, notes } = bench
-    const worker = machines.workers.find((each) => machines.isOn(each)) ?? ''
+    const { cluster, notes } = bench
+    const worker = cluster.workers.find((each) => cluster.isOn(each)) ?? ''
     notes.set(note, worker)
     await create(bench, app({ name: 'warehouse', replicas: 1, pod: { nodeSelector: { 'kubernetes.io/hostname': worker } } }))
     await until(bench, 'start a pod', () => works(bench))
-    await machines.kill(worker)
+    await cluster.kill(worker)
   },
   faults: async (bench) =>
     (await works(bench)) ? replicasMissing(bench, 'warehouse', 1) : ['no pod of Deployment warehouse is responding'],
-  async undo({ machines, notes }) {
+  async undo({ cluster, notes }) {
     const worker = notes.get(note)
-    if (worker !== undefined && machines.workers.includes(worker)) await machines.start(worker)
+    if (worker !== undefined && cluster.workers.includes(worker)) await cluster.start(worker)
   },
 }

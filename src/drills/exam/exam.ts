@@ -29,10 +29,10 @@ export interface OpenTask {
 export type ExamStep = { readonly task: OpenTask } | { readonly report: Report }
 
 export async function startExam(place: Place, { minutes, tasks, random }: ExamOptions): Promise<ExamStep> {
-  const { record, machines } = place
+  const { record, cluster } = place
   requireNoExam(record)
   requireNoDrill(record)
-  const candidates = drills.filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, machines))
+  const candidates = drills.filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, cluster))
   if (tasks > candidates.length)
     throw new QuorateError('BadUsage', `only ${candidates.length} drills can run on this cluster`, { remedy: 'Specify fewer tasks.' })
   record.saveExam({

@@ -16,10 +16,9 @@ export async function saveFile(bench: Bench, node: string, path: string): Promis
   const saved = savedFiles(bench)
   if (saved.some((each) => each[0] === node && each[1] === path)) return
   const copy = `${backups}/${saved.length}`
-  await bench.machines.shell(
-    node,
-    sh`mkdir -p -m 700 ${backups}; rm -rf ${copy}; if [ -e ${path} ] || [ -L ${path} ]; then cp -a ${path} ${copy}; fi`,
-  )
+  await bench.cluster
+    .node(node)
+    .shell(sh`mkdir -p -m 700 ${backups}; rm -rf ${copy}; if [ -e ${path} ] || [ -L ${path} ]; then cp -a ${path} ${copy}; fi`)
   bench.notes.set(notesKey, JSON.stringify([...saved, [node, path]]))
 }
 
@@ -27,16 +26,14 @@ export async function saveFile(bench: Bench, node: string, path: string): Promis
 export async function writeFile(bench: Bench, node: string, path: string, text: string): Promise<void> {
   await saveFile(bench, node, path)
   const staged = `${backups}/new`
-  await bench.machines.shell(
-    node,
-    sh`umask 077; cat > ${staged}; [ ! -e ${path} ] || chmod --reference=${path} ${staged}; mv -fT ${staged} ${path}`,
-    text,
-  )
+  await bench.cluster
+    .node(node)
+    .shell(sh`umask 077; cat > ${staged}; [ ! -e ${path} ] || chmod --reference=${path} ${staged}; mv -fT ${staged} ${path}`, text)
 }
 
 /** Saves a file and rewrites it. Throws if `change` leaves the text as it is, because the fault would then be missing. */
 export async function editFile(bench: Bench, node: string, path: string, change: (text: string) => string): Promise<void> {
-  const text = await bench.machines.shell(node, sh`cat ${path}`)
+  const text = await bench.cluster.node(node).shell(sh`cat ${path}`)
   const changed = change(text)
   if (changed === text)
     throw new QuorateError('DrillUnfit', `the drill cannot change ${path} on ${node}, because the file differs from the original`, {
@@ -49,11 +46,12 @@ export async function editFile(bench: Bench, node: string, path: string, change:
 export async function restoreFiles(bench: Bench): Promise<void> {
   for (const [index, [node, path]] of [...savedFiles(bench).entries()].reverse()) {
     const copy = `${backups}/${index}`
-    await bench.machines.start(node)
-    await bench.machines.shell(
-      node,
-      sh`if [ -d ${copy} ] || [ ! -e ${copy} ]; then rm -rf ${path}; fi; if [ -e ${copy} ] || [ -L ${copy} ]; then mv -fT ${copy} ${path}; fi`,
-    )
+    await bench.cluster.start(node)
+    await bench.cluster
+      .node(node)
+      .shell(
+        sh`if [ -d ${copy} ] || [ ! -e ${copy} ]; then rm -rf ${path}; fi; if [ -e ${copy} ] || [ -L ${copy} ]; then mv -fT ${copy} ${path}; fi`,
+      )
     bench.notes.set(notesKey, JSON.stringify(savedFiles(bench).slice(0, index)))
   }
 }

@@ -3,7 +3,9 @@ import type { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { checks } from '../../doctor/checks/checks.js'
 import { type Patient, startPatient } from '../../doctor/testdata/patient.js'
-import type { Bench, Drill, Machines } from '../drill.js'
+import { capabilitiesOf } from '../../local/capabilities.js'
+import type { LocalCluster } from '../../local/cluster.js'
+import type { Bench, Drill } from '../drill.js'
 import { createNamespace, removeNamespace } from '../namespace.js'
 import { namespaceOf } from '../session.js'
 
@@ -24,10 +26,10 @@ export interface Rehearsal {
 const refuse = () => {
   throw new Error('this drill is one of the API alone')
 }
-const noMachines: Machines = {
-  runtime: 'simulated', shell: refuse,
+const apiOnly: Partial<LocalCluster> = {
+  capabilities: capabilitiesOf.sim,
   controlPlanes: [], workers: ['node-1', 'node-2'], processes: [],
-  root: refuse, isOn: () => true, kill: refuse, start: refuse, without: refuse,
+  node: refuse, isOn: () => true, kill: refuse, start: refuse, status: refuse,
 }
 
 /** With `serve`, programs such as kubectl can connect. */
@@ -46,7 +48,7 @@ export async function startRehearsal(options: { readonly serve?: boolean } = {})
   const bench = (drill: Drill): Bench => {
     const notes = new Map<string, string>()
     const kept = { get: (key: string) => notes.get(key), set: (key: string, value: string) => void notes.set(key, value) }
-    return { client, clock, machines: noMachines, namespace: namespaceOf(drill), notes: kept }
+    return { client, clock, cluster: apiOnly as LocalCluster, namespace: namespaceOf(drill), notes: kept }
   }
   return {
     kubeconfig: patient.served?.kubeconfig,

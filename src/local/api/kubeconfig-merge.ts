@@ -111,3 +111,14 @@ export async function selectContext(file: string, name: string, clock: Clock): P
 export async function removeContext(file: string, name: string, clock: Clock): Promise<void> {
   if (existsSync(file)) await changeKubeconfigFile(file, clock, (text) => withoutContext(text, name, file))
 }
+
+/** The same credentials with cluster, user and context of one name, so that kubeconfigs of many clusters can be one file. */
+export function renamed(config: Kubeconfig, name: string): Kubeconfig {
+  return {
+    ...config,
+    clusters: config.clusters.map((entry) => ({ ...entry, name })),
+    users: config.users.map((entry) => ({ ...entry, name })),
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  }
+}

@@ -4,10 +4,11 @@ import { delimiter, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { writeFileWhole } from '../../base/node/files.js'
 import { realClock } from '../../base/real-clock.js'
-import type { LocalCluster, LocalContext } from '../context.js'
-import { removeContext } from './kubeconfig-merge.js'
+import type { LocalContext } from '../context.js'
 import { clusterPaths } from '../home/paths.js'
 import { thisPlatform } from '../home/platform.js'
+import type { ProcessCluster } from '../providers/processes/process-cluster.js'
+import { removeContext } from './kubeconfig-merge.js'
 import { writeContext } from './user-kubeconfig.js'
 
 const home = mkdtempSync(join(tmpdir(), 'quorate-user-kubeconfig-'))
@@ -32,7 +33,7 @@ test('entries are updated in the file that has them, and current-context in the 
   const clock = realClock()
   const context = { home, clock, platform: thisPlatform(), kubeconfigVariable: [missing, first, second].join(delimiter) } as LocalContext
 
-  const written = await writeContext(context, { paths, state: { mergedInto: [] } } as unknown as LocalCluster, undefined)
+  const written = await writeContext(context, { paths, state: { mergedInto: [] } } as unknown as ProcessCluster, undefined)
   expect([readFileSync(first, 'utf8'), readFileSync(second, 'utf8')]).toEqual(['current-context: quorate-dev\n', entries(2)])
   expect(written).toEqual({ file: first, entriesFile: second, before: 'prod' })
 

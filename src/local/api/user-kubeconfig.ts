@@ -1,15 +1,14 @@
 /** The context of a cluster in the kubeconfig of the user. */
 import { resolve } from 'node:path'
+import { readIfPresent } from '../../base/node/files.js'
 import { entryNamed, kubeconfigData } from '../../client/kubeconfig/config.js'
 import { loadKubeconfig } from '../../client/kubeconfig/files.js'
 import type { Kubeconfig } from '../../pki/kubeconfig.js'
-import { type CommonState, writeState } from '../home/cluster-state.js'
-import type { LocalContext } from '../context.js'
-import { readIfPresent } from '../../base/node/files.js'
-import { contextName } from '../providers/processes/certificates/credentials.js'
 import { kindContextName, kindEntriesOwner, withKindEntries } from '../config/kind/context-entries.js'
-import { fileForContext, kubeconfigFiles, mergeKubeconfig, removeContext, selectContext } from './kubeconfig-merge.js'
+import type { LocalContext } from '../context.js'
+import { type CommonState, writeState, contextName } from '../home/cluster-state.js'
 import type { ClusterPaths } from '../home/paths.js'
+import { fileForContext, kubeconfigFiles, mergeKubeconfig, removeContext, selectContext } from './kubeconfig-merge.js'
 
 /** A cluster of any runtime. */
 export interface ClusterFiles {

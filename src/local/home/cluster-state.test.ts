@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { readState, reservedBlocks } from './cluster-state.js'
+import { readState } from '../providers/processes/state.js'
+import { reservedBlocks } from './cluster-state.js'
 import { clusterPaths } from './paths.js'
 
 let home: string

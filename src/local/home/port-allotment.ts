@@ -3,8 +3,8 @@
  * outgoing connections and of NodePort Services, so that they are still free when the cluster starts again.
  */
 import { connect, createServer } from 'node:net'
+import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
-import type { ControlPlanePorts, EtcdMember } from './cluster-state.js'
 
 export const blockSize = 100
 export const firstBlock = 20_000
@@ -98,7 +98,13 @@ export function realNodePort(block: number): number {
   return block + realNodeAt
 }
 
-export function etcdMemberPorts(block: number, index: number): Omit<EtcdMember, 'name'> {
+export interface EtcdMemberPorts {
+  readonly clientPort: number
+  readonly peerPort: number
+  readonly metricsPort: number
+}
+
+export function etcdMemberPorts(block: number, index: number): EtcdMemberPorts {
   const first = block + etcdAt + index * 3
   return { clientPort: first, peerPort: first + 1, metricsPort: first + 2 }
 }
@@ -129,4 +135,36 @@ function seedOf(name: string): number {
   let seed = 0
   for (const char of name) seed = (seed * 31 + (char.codePointAt(0) ?? 0)) % 1_000_003
   return seed
+}
+
+export interface ControlPlanePorts {
+  readonly apiServer: number
+  readonly kubelet: number
+  readonly kubeletHealthz: number
+  readonly controllerManager: number
+  readonly scheduler: number
+  readonly etcdClient: number
+  readonly etcdPeer: number
+  readonly etcdMetrics: number
+}
+
+const freeWithinMs = 1_500
+
+const freePollMs = 25
+
+/**
+ * Repeats an attempt on a port until its result is truthy or the time is up. The ports of a killed process are released a moment after
+ * it is gone: its threads do not end all at once.
+ */
+export async function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise<T> {
+  const deadline = clock.monotonic() + freeWithinMs
+  for (;;) {
+    const result = await attempt()
+    if (result || clock.monotonic() > deadline) return result
+    await clock.sleep(freePollMs)
+  }
+}
+
+export function busy(port: number, use: string, remedy: string): QuorateError {
+  return new QuorateError('PortBusy', `port ${port} is needed for ${use}, but is already in use`, { remedy })
 }

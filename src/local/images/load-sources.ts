@@ -1,10 +1,9 @@
 /** `quorate load`: decides whether each argument is an archive or the name of an image, and loads it. */
 import { existsSync, statSync } from 'node:fs'
+import { openCluster } from '../clusters.js'
 import type { LocalContext } from '../context.js'
-import { withSavedImage } from './image-export.js'
-import { containerdSocket } from '../providers/processes/load-images.js'
-import { operationsFor, usesHosts } from '../operations.js'
 import { clusterPaths } from '../home/paths.js'
+import { withSavedImage } from './image-export.js'
 
 /** A directory is no archive, because a project often has one with the name of its image. */
 export function isArchive(source: string): boolean {
@@ -26,8 +25,7 @@ export async function loadSources(
   options: LoadOptions,
 ): Promise<string[]> {
   // A cluster that cannot take images must fail before the export.
-  if (!usesHosts(context, name)) containerdSocket(context, name)
-  const load = (archive: string): Promise<string[]> => operationsFor(context, name).load(context, name, archive)
+  const load = openCluster(context, name).imageLoader()
   const images: string[] = []
   for (const source of sources) {
     options.working(`Loading ${source}`)

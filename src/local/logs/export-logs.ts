@@ -2,28 +2,19 @@
 import { chmodSync, copyFileSync, existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { makeDirectory, writeFileWhole } from '../../base/node/files.js'
-import { nodeNames } from '../home/cluster-state.js'
-import { type LocalContext, openCluster } from '../context.js'
-import { openLab } from '../providers/hosts/lab.js'
-import { operationsFor, usesHosts } from '../operations.js'
-import { clusterPaths } from '../home/paths.js'
+import type { LocalCluster } from '../cluster.js'
 
-export async function exportLogs(context: LocalContext, name: string, directory: string): Promise<void> {
-  const operations = operationsFor(context, name)
-  const status = await operations.status(context, name)
+export async function exportLogs(cluster: LocalCluster, directory: string): Promise<void> {
+  const status = await cluster.status()
   writeFileWhole(join(directory, 'status.json'), `${JSON.stringify(status, null, 2)}\n`)
-  copyLogs(clusterPaths(context.home, name).run, join(directory, 'processes'))
-  if (!usesHosts(context, name)) {
-    const { state, paths } = openCluster(context, name)
-    for (const node of nodeNames(state)) copyLogs(join(paths.node(node), 'var/log/pods'), join(directory, node, 'pods'))
-    return
-  }
-  for (const host of openLab(context, name).hosts()) {
-    copyLogs(host.diskPath('/var/log/pods'), join(directory, host.name, 'pods'))
+  copyLogs(cluster.paths.run, join(directory, 'processes'))
+  for (const node of cluster.nodes) {
+    copyLogs(node.podLogs(), join(directory, node.name, 'pods'))
+    if (!cluster.capabilities.hosts) continue
     const journal: string[] = []
     const { signal } = new AbortController()
-    await operations.logs(context, name, { target: host.name, follow: false, tail: undefined, signal, write: (text) => journal.push(text) })
-    writeFileWhole(join(directory, host.name, 'journal.log'), journal.join(''))
+    await cluster.logs({ target: node.name, follow: false, tail: undefined, signal, write: (text) => journal.push(text) })
+    writeFileWhole(join(directory, node.name, 'journal.log'), journal.join(''))
   }
 }
 

@@ -7,9 +7,7 @@ import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import { rotatedLogPath } from '../../base/node/process-log.js'
-import { commandOn, type LocalCluster } from '../context.js'
 import { LogReader } from './log-reader.js'
-import { parseTarget, type Target } from '../providers/processes/targets.js'
 
 export interface LogsOptions {
   readonly target: string
@@ -21,10 +19,6 @@ export interface LogsOptions {
 }
 
 const pollMs = 200
-
-export async function showLogs(cluster: LocalCluster, clock: Clock, options: LogsOptions): Promise<void> {
-  await printLog(cluster.state.name, sourceOf(cluster, parseTarget(cluster.state, options.target)), clock, options)
-}
 
 export async function printLog(cluster: string, source: LogSource, clock: Clock, options: LogsOptions): Promise<void> {
   const file = source.file()
@@ -61,19 +55,10 @@ function readWhole(path: string, plain: (line: string) => string): string[] {
   }
 }
 
-interface LogSource {
+export interface LogSource {
   /** The newest file. */
   file(): string | undefined
   plain(line: string): string
-}
-
-function sourceOf({ state, paths }: LocalCluster, target: Target): LogSource {
-  if (target.kind === 'worker')
-    throw new QuorateError('BadUsage', `${target.name} is a simulated node and has no logs of its own`, {
-      remedy: `Run \`${commandOn(state.name, 'logs fleet')}\` for the process that simulates it, or \`kubectl logs\` for its pods.`,
-    })
-  if (target.kind !== 'component') return fileSource(paths.log(target.name))
-  return podSource(join(paths.node(target.node), 'var/log/pods'), `kube-system_${target.component}-${target.node}_`, target.component)
 }
 
 export function fileSource(file: string): LogSource {

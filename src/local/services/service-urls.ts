@@ -2,13 +2,14 @@
 import { hasReason } from '../../api/status.js'
 import type { Service, ServicePort } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
+import { poll } from '../../base/poll.js'
 import { sh } from '../../base/shell-word.js'
 import { addressText } from '../../client/https/address.js'
 import { resources } from '../../client/resources.js'
 import { connectAsAdmin } from '../api/api-access.js'
-import { type LocalContext, openCluster } from '../context.js'
+import { openCluster } from '../clusters.js'
+import type { LocalContext } from '../context.js'
 import { askControl } from '../home/control.js'
-import { operationsFor, usesHosts } from '../operations.js'
 import { clusterPaths, servicesSocket } from '../home/paths.js'
 import type { ForwardStatus } from './forwarder.js'
 
@@ -35,7 +36,7 @@ const timeoutMs = 10_000
 
 export async function serviceUrls(context: LocalContext, cluster: string, service: ServiceName): Promise<PortUrl[]> {
   const { clock, platform, home } = context
-  const forwarder = usesHosts(context, cluster) ? 'gateway' : openCluster(context, cluster).state.realNode?.name
+  const forwarder = openCluster(context, cluster).serviceProcess
   if (forwarder === undefined)
     throw new QuorateError('NotSupported', `cannot reach Service ${service.name}: the pods of cluster "${cluster}" are simulated`, {
       remedy: 'To run real containers, create a cluster with `quorate up NAME --runtime cri`.',
@@ -54,19 +55,16 @@ export async function serviceUrls(context: LocalContext, cluster: string, servic
     })
     return all.filter(({ forward }) => forward.service?.namespace === service.namespace && forward.service.name === service.name)
   }
-  let forwards = await ownForwards()
+  // This reports a stopped cluster before the request to its API would time out.
+  await ownForwards()
   const found = await getService(context, cluster, service)
   checkExposed(found)
-  const deadline = clock.monotonic() + settleMs
-  while (!isSettled(found, forwards) && clock.monotonic() < deadline) {
-    await clock.sleep(pollMs)
-    forwards = await ownForwards()
-  }
+  const forwards = await poll({ clock, timeoutMs: settleMs, intervalMs: pollMs }, ownForwards, (each) => isSettled(found, each))
   return (found.spec?.ports ?? []).map((port) => portUrl(port, forwards))
 }
 
 async function getService(context: LocalContext, cluster: string, { namespace, name }: ServiceName): Promise<Service> {
-  const { paths } = await operationsFor(context, cluster).files(context, cluster)
+  const { paths } = await openCluster(context, cluster).files()
   const client = connectAsAdmin(context, paths)
   try {
     return await client.resource<Service>(resources.services).get(namespace, name)

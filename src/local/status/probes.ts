@@ -1,12 +1,12 @@
 /** The state of a local cluster as its hosts report it, without the API. `quorate status` and the dashboard both read it. */
-import type { ClusterState } from '../home/cluster-state.js'
+import type { StoreKind } from '../home/cluster-state.js'
 import type { MemberHealth } from './etcd-health.js'
 
 /** The power states are those at the time of its creation. Each method sends its own request, and never rejects. */
 export interface ClusterProbes {
   readonly nodes: readonly NodeStatus[]
   readonly processes: readonly ProcessStatus[]
-  readonly storeKind: ClusterState['store']
+  readonly storeKind: StoreKind
   /** The names of the nodes or processes on which the store runs. */
   readonly members: readonly string[]
   member(name: string): Promise<MemberHealth>

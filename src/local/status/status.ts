@@ -5,20 +5,15 @@
 import { isReady } from '../../api/conditions.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node } from '../../api/types/core-v1.js'
+import { zoneLabel } from '../../api/well-known.js'
 import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../../availability/tolerance.js'
 import { counted } from '../../base/counted.js'
 import { quorumOf } from '../../base/quorum.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { connectAsSuperAdmin } from '../api/api-access.js'
-import type { ClusterState } from '../home/cluster-state.js'
-import { type LocalContext, openCluster } from '../context.js'
-import { apiUrl, contextName } from '../providers/processes/certificates/credentials.js'
+import type { StoreKind } from '../home/cluster-state.js'
 import type { MemberHealth } from './etcd-health.js'
-import { zoneLabel } from '../../api/well-known.js'
 import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from './probes.js'
-import { processProbes } from '../providers/processes/probes.js'
-import { balancerProcess, storeProcess } from '../providers/processes/process-specs.js'
 
 export interface ClusterStatus {
   readonly name: string
@@ -40,7 +35,7 @@ export interface ClusterStatus {
 }
 
 export interface StoreStatus {
-  readonly kind: ClusterState['store']
+  readonly kind: StoreKind
   readonly members: readonly MemberHealth[]
   readonly quorum: number
 }
@@ -52,24 +47,6 @@ export interface Survival {
 }
 
 const timeoutMs = 2_000
-
-export async function clusterStatus(context: LocalContext, name: string): Promise<ClusterStatus> {
-  const cluster = openCluster(context, name)
-  const probes = processProbes(context, cluster)
-  const { processes } = probes
-  const isPaused = (process: string): boolean => processes.some((each) => each.name === process && each.paused)
-  const seen = isPaused(balancerProcess) ? undefined : queryApi(connectAsSuperAdmin(context, cluster))
-  const surveyed = await survey(probes, seen, 'lb')
-  const isWhole = surveyed.apiAnswers && processes.every(({ pid, paused }) => pid !== undefined && !paused)
-  return {
-    name,
-    state: processes.every(({ pid }) => pid === undefined) ? 'Down' : isWhole ? 'Running' : 'Degraded',
-    server: apiUrl(cluster.state),
-    context: contextName(name),
-    ...surveyed,
-    ...(isPaused(storeProcess) ? { survives: { losses: 0, because: 'the embedded store is paused' } } : {}),
-  }
-}
 
 /** Runs all probes concurrently, and combines their results with the API's. */
 export async function survey(
@@ -181,4 +158,11 @@ export function survival({ kind, members, quorum }: StoreStatus, servers: number
     losses: Math.min(margin, servers - 1),
     because: `${healthy} of ${counted(members.length, 'etcd member')} healthy, ${quorum} needed for quorum, ${counted(servers, 'API server')} ready`,
   }
+}
+
+/** Explains why a node is still being waited for. */
+export function whyNotReady(node: Node | undefined): string {
+  if (!node) return 'its kubelet has not registered it'
+  const condition = node.status?.conditions?.find(({ type, status }) => type === 'Ready' && status !== 'True')
+  return condition?.message || 'its kubelet has not reported a current status'
 }

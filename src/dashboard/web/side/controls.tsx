@@ -1,6 +1,6 @@
 import { Cable, type LucideIcon, Pause, Play, Power, Unplug, Zap } from 'lucide-react'
 import type { ReactNode } from 'react'
-import type { ControlVerb, NodeView, Subject } from '../../model.js'
+import type { ControlVerb, NodeView, Subject, ClusterView } from '../../model.js'
 import { useNodes, useSection } from '../data/live.js'
 import { useAction } from '../data/requests.js'
 import { ErrorText, Prose } from '../parts/text.js'
@@ -19,8 +19,8 @@ type Target = Pick<NodeView, 'power' | 'partition'>
 
 export function Controls({ of }: { readonly of: Subject }): ReactNode {
   const action = useAction<string>('control')
-  const isLab = useSection('cluster').kind === 'lab'
-  const verbs = verbsFor(of, useTargets(of), isLab)
+  const cluster = useSection('cluster')
+  const verbs = verbsFor(of, useTargets(of), cluster)
   if (verbs.length === 0) return null
   return (
     <div className="stack tight">
@@ -42,7 +42,10 @@ export function Controls({ of }: { readonly of: Subject }): ReactNode {
           'Working…'
         ) : (
           <Prose
-            text={action.data ?? (of.kind === 'Node' && !isLab ? 'To partition nodes, create a cluster with `--runtime hosts`.' : '')}
+            text={
+              action.data ??
+              (of.kind === 'Node' && !cluster.canPartition ? 'To partition nodes, create a cluster with `--runtime hosts`.' : '')
+            }
           />
         )}
       </p>
@@ -59,7 +62,11 @@ function useTargets({ kind, name }: Subject): readonly Target[] {
   return nodes.filter((each) => each.name === node)
 }
 
-function verbsFor({ kind }: Subject, targets: readonly Target[], isLab: boolean): ControlVerb[] {
+function verbsFor(
+  { kind }: Subject,
+  targets: readonly Target[],
+  { canPartition = false, canPauseProcesses = false }: ClusterView,
+): ControlVerb[] {
   const has = (power: Target['power']): boolean => targets.some((target) => target.power === power)
   if (kind === 'Component') return has('on') ? ['kill'] : []
   const isPartitioned = targets.some(({ partition }) => partition !== undefined)
@@ -69,9 +76,8 @@ function verbsFor({ kind }: Subject, targets: readonly Target[], isLab: boolean)
     heal: isPartitioned,
     kill: has('on') || has('paused'),
     stop: has('on'),
-    // A lab's gateway cannot be paused.
-    pause: has('on') && !(isLab && kind === 'Process'),
-    partition: isLab && kind === 'Node' && has('on') && !isPartitioned,
+    pause: has('on') && (canPauseProcesses || kind !== 'Process'),
+    partition: canPartition && kind === 'Node' && has('on') && !isPartitioned,
   }
   return (Object.keys(offered) as ControlVerb[]).filter((verb) => offered[verb])
 }

@@ -86,7 +86,7 @@ export const logbook: Drill = {
   async faults(bench) {
     const down = await unhealthy(bench, component)
     if (down.length > 0) return down
-    const node = lastControlPlane(bench.machines)
+    const node = lastControlPlane(bench.cluster)
     // The API server also logs a request that it denies.
     const path = `/api/v1/namespaces/default/secrets/logbook-${bench.clock.now()}`
     const script = sh`curl -sk --noproxy '*' ${`https://127.0.0.1:6443${path}`}; for i in 1 2 3 4 5; do grep -qF ${path} ${logDirectory}/audit.log && break; sleep 1; done; grep -qF ${path} ${logDirectory}/audit.log`
@@ -97,9 +97,9 @@ export const logbook: Drill = {
 const otherIssuer = 'https://login.shop.example'
 
 /** Returns a token that the API server on this node has issued. */
-function tokenFrom({ machines, namespace }: Bench, node: string): Promise<string> {
+function tokenFrom({ cluster, namespace }: Bench, node: string): Promise<string> {
   const local = '--kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --tls-server-name kubernetes'
-  return machines.shell(node, `${sh`kubectl create token turnstile -n ${namespace} --duration 720h`} ${local}`)
+  return cluster.node(node).shell(`${sh`kubectl create token turnstile -n ${namespace} --duration 720h`} ${local}`)
 }
 
 export const turnstile: Drill = {
@@ -122,7 +122,7 @@ export const turnstile: Drill = {
   },
   unfit: ({ controlPlanes }) => (controlPlanes.length < 2 ? 'it needs at least two control plane nodes' : undefined),
   async inject(bench) {
-    const node = lastControlPlane(bench.machines)
+    const node = lastControlPlane(bench.cluster)
     await bench.client.resource(resources.serviceAccounts).create({ metadata: { name: 'turnstile', namespace: bench.namespace } })
     bench.notes.set('token', await tokenFrom(bench, node))
     await restartWith(bench, node, component, withValue('service-account-issuer', otherIssuer), otherIssuer)
@@ -130,7 +130,7 @@ export const turnstile: Drill = {
   async faults(bench) {
     const down = await unhealthy(bench, component)
     if (down.length > 0) return down
-    const { controlPlanes } = bench.machines
+    const { controlPlanes } = bench.cluster
     const tokens = [bench.notes.get('token') ?? '', ...(await Promise.all(controlPlanes.map((node) => tokenFrom(bench, node))))]
     const accepts = (node: string, token: string) =>
       succeeds(bench, node, "curl -fsk --noproxy '*' --header @- https://127.0.0.1:6443/api", `Authorization: Bearer ${token.trim()}`)

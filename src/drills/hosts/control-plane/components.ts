@@ -1,6 +1,7 @@
 /** Breaks the manifests of a lab's control plane, and probes its components on their own hosts. */
 import { sh } from '../../../base/shell-word.js'
-import type { Bench, Fault, Machines } from '../../drill.js'
+import type { LocalCluster } from '../../../local/cluster.js'
+import type { Bench, Fault } from '../../drill.js'
 import { until } from '../../judge.js'
 import { editFile, restoreFiles } from '../host-files.js'
 
@@ -16,8 +17,8 @@ export type Component = keyof typeof healthUrls
 export const restartMs = 240_000
 
 export const manifestOf = (component: string): string => `/etc/kubernetes/manifests/${component}.yaml`
-export const lastControlPlane = ({ controlPlanes }: Machines): string => controlPlanes.at(-1) ?? ''
-export const needsThreeNodes = ({ controlPlanes }: Machines): string | undefined =>
+export const lastControlPlane = ({ controlPlanes }: LocalCluster): string => controlPlanes.at(-1) ?? ''
+export const needsThreeNodes = ({ controlPlanes }: LocalCluster): string | undefined =>
   controlPlanes.length < 3 ? 'it needs at least three control plane nodes' : undefined
 
 /** Returns a change that adds flags to a manifest's command. */
@@ -33,8 +34,10 @@ export const withValue =
     text.replace(new RegExp(`--${flag}=.*`), `--${flag}=${value}`)
 
 /** Runs a script on a host, and returns whether it succeeds. */
-export async function succeeds({ machines }: Bench, node: string, script: string, stdin?: string): Promise<boolean> {
-  return machines.isOn(node) && (await machines.shell(node, `if { ${script}; } >/dev/null 2>&1; then echo yes; fi`, stdin)).includes('yes')
+export async function succeeds({ cluster }: Bench, node: string, script: string, stdin?: string): Promise<boolean> {
+  return (
+    cluster.isOn(node) && (await cluster.node(node).shell(`if { ${script}; } >/dev/null 2>&1; then echo yes; fi`, stdin)).includes('yes')
+  )
 }
 
 export const isHealthy = (bench: Bench, node: string, component: Component): Promise<boolean> =>
@@ -42,7 +45,7 @@ export const isHealthy = (bench: Bench, node: string, component: Component): Pro
 
 /** Returns a symptom for each control plane node on which the component is not healthy. */
 export async function unhealthy(bench: Bench, component: Component): Promise<readonly string[]> {
-  const { controlPlanes } = bench.machines
+  const { controlPlanes } = bench.cluster
   const health = await Promise.all(controlPlanes.map((node) => isHealthy(bench, node, component)))
   return controlPlanes.filter((_, at) => !health[at]).map((node) => `${component} on ${node} is not healthy`)
 }
@@ -72,7 +75,7 @@ export function stoppedBy(component: Component, change: (bench: Bench, node: str
   return {
     isClusterWide: true,
     async inject(bench) {
-      const node = lastControlPlane(bench.machines)
+      const node = lastControlPlane(bench.cluster)
       await change(bench, node)
       await until(bench, `stop ${component} on ${node}`, async () => !(await isHealthy(bench, node, component)), restartMs)
     },

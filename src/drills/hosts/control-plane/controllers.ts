@@ -38,7 +38,7 @@ export const sorting: Drill = {
     mend: ["On each control plane node: sed -i 's/kube-schedular/kube-scheduler/' /etc/kubernetes/manifests/kube-scheduler.yaml"],
   },
   async inject(bench) {
-    const { controlPlanes } = bench.machines
+    const { controlPlanes } = bench.cluster
     for (const node of controlPlanes)
       await editFile(bench, node, manifestOf('kube-scheduler'), (text) => text.replace('- kube-scheduler\n', '- kube-schedular\n'))
     await until(
@@ -83,7 +83,7 @@ export const restock: Drill = {
     mend: ["On each control plane node: sed -i 's/,-replicaset//' /etc/kubernetes/manifests/kube-controller-manager.yaml"],
   },
   async inject(bench) {
-    for (const node of bench.machines.controlPlanes)
+    for (const node of bench.cluster.controlPlanes)
       await restartWith(bench, node, component, withValue('controllers', '*,bootstrapsigner,tokencleaner,-replicaset'), ',-replicaset')
   },
   async faults(bench) {

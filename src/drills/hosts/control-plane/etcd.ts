@@ -22,7 +22,7 @@ const pki = '/etc/kubernetes/pki/etcd'
 /** The start of an etcdctl command for the member on the same host. */
 export const etcdctl = sh`etcdctl --endpoints https://127.0.0.1:2379 --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`
 
-const firstControlPlane = ({ machines }: Bench): string => machines.controlPlanes[0] ?? ''
+const firstControlPlane = ({ cluster }: Bench): string => cluster.controlPlanes[0] ?? ''
 
 async function requireStackedEtcd(bench: Bench): Promise<void> {
   if (!(await succeeds(bench, firstControlPlane(bench), sh`test -f ${manifestOf('etcd')}`)))
@@ -67,7 +67,7 @@ export const backlog: Drill = {
   isClusterWide: true,
   async inject(bench) {
     await requireStackedEtcd(bench)
-    const node = lastControlPlane(bench.machines)
+    const node = lastControlPlane(bench.cluster)
     await editFile(bench, node, manifestOf('etcd'), withFlags(smallQuota))
     await until(bench, 'raise an alarm', () => succeeds(bench, node, `${etcdctl} alarm list | grep NOSPACE`), restartMs)
   },
@@ -78,7 +78,7 @@ export const backlog: Drill = {
   async undo(bench) {
     await restoreFiles(bench)
     const disarm = `! curl -s --noproxy '*' http://127.0.0.1:2381/metrics | grep '^etcd_server_quota_backend_bytes 100000$' && ${etcdctl} alarm disarm`
-    await until(bench, 'disarm the alarm', () => succeeds(bench, lastControlPlane(bench.machines), disarm), restartMs)
+    await until(bench, 'disarm the alarm', () => succeeds(bench, lastControlPlane(bench.cluster), disarm), restartMs)
     await restore(bench, 'etcd')
   },
 }
@@ -115,13 +115,13 @@ export const relocation: Drill = {
 
 /** Returns the ID and the status of each member, such as "started". */
 async function membersOn(bench: Bench, node: string): Promise<readonly { id: string; status: string }[]> {
-  const lines = (await bench.machines.shell(node, `${etcdctl} member list || true`)).split('\n').filter(Boolean)
+  const lines = (await bench.cluster.node(node).shell(`${etcdctl} member list || true`)).split('\n').filter(Boolean)
   return lines.map((line) => line.split(', ')).map(([id = '', status = '']) => ({ id, status }))
 }
 
 /** Each node must list one started member for each node. That excludes a member that was removed or runs a cluster of its own. */
 async function membershipFaults(bench: Bench): Promise<readonly string[]> {
-  const { controlPlanes } = bench.machines
+  const { controlPlanes } = bench.cluster
   const lists = await Promise.all(controlPlanes.map((node) => membersOn(bench, node)))
   const isComplete = lists.every(
     (members) => members.length === controlPlanes.length && members.every(({ status }) => status === 'started'),
@@ -157,8 +157,8 @@ export const expansion: Drill = {
   faults: membershipFaults,
   async undo(bench) {
     const node = firstControlPlane(bench)
-    await bench.machines.start(node)
+    await bench.cluster.start(node)
     for (const { id } of (await membersOn(bench, node)).filter(({ status }) => status === 'unstarted'))
-      await bench.machines.shell(node, `${etcdctl} ${sh`member remove ${id}`}`)
+      await bench.cluster.node(node).shell(`${etcdctl} ${sh`member remove ${id}`}`)
   },
 }

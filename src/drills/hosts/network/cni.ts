@@ -10,7 +10,7 @@ const leases = '/run/quorate-network/leases/quorate'
 /** containerd ignores a file that is only moved into its directory, and reloads the directory after a write. */
 export async function addCniFile(bench: Bench, node: string, path: string, text: string): Promise<void> {
   await writeFile(bench, node, path, text)
-  await bench.machines.shell(node, sh`echo >> ${path}`)
+  await bench.cluster.node(node).shell(sh`echo >> ${path}`)
 }
 
 export const couriers: Drill = {
@@ -65,7 +65,7 @@ export const engraving: Drill = {
       await editFile(bench, node, '/etc/containerd/config.toml', (text) =>
         text.replace(/(bin_dirs? = \[?)"[^"]*"/, '$1"/usr/local/cni/bin"'),
       )
-      await bench.machines.shell(node, 'systemctl restart containerd')
+      await bench.cluster.node(node).shell('systemctl restart containerd')
     },
     undoScript: 'systemctl restart containerd',
   }),
@@ -89,11 +89,12 @@ export const lockers: Drill = {
     mend: [sh`quorate ssh worker-1 -- ${`cd ${leases} && grep -LF "$(crictl pods -q)" [0-9]* | xargs rm`}`],
   },
   ...networkFault({
-    apply: ({ machines }, node) =>
-      machines.shell(
-        node,
-        sh`cd ${leases}; net=$(ls | grep -m 1 '^[0-9]' | cut -d . -f 1-3); for n in $(seq 2 254); do [ -e $net.$n ] || printf 'dead%060d\\r\\neth0' $n > $net.$n; done`,
-      ),
+    apply: ({ cluster }, node) =>
+      cluster
+        .node(node)
+        .shell(
+          sh`cd ${leases}; net=$(ls | grep -m 1 '^[0-9]' | cut -d . -f 1-3); for n in $(seq 2 254); do [ -e $net.$n ] || printf 'dead%060d\\r\\neth0' $n > $net.$n; done`,
+        ),
     undoScript: sh`grep -rl ^dead0000 ${leases} | xargs -r rm`,
   }),
 }

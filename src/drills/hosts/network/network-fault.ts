@@ -24,14 +24,14 @@ export function networkFault({ apply, restarts, undoScript, symptoms = trafficSy
     unfit: ({ workers }) => (workers.length === 0 ? 'it needs a worker' : undefined),
     async inject(bench) {
       await startServers(bench)
-      await apply(bench, frontNode(bench.machines))
+      await apply(bench, frontNode(bench.cluster))
       if (restarts) await replacePods(bench, restarts)
       await until(bench, 'show the symptom', async () => (await symptoms(bench)).length > 0)
     },
     faults: symptoms,
     async undo(bench) {
       await restoreFiles(bench)
-      if (undoScript) await bench.machines.shell(frontNode(bench.machines), undoScript)
+      if (undoScript) await bench.cluster.node(frontNode(bench.cluster)).shell(undoScript)
       await restoreObjects(bench)
       if (restarts) await replacePods(bench, restarts)
       for (const addon of ['quorate-network', 'kube-proxy', 'kube-dns'] as const) await reviveAddon(bench, addon)
@@ -44,7 +44,7 @@ export function sysctlFault(key: string): Fault {
   const fault = networkFault({
     async apply(bench, node) {
       await writeFile(bench, node, sysctlFile, `# Baseline for all servers\n${key} = 0\n`)
-      await bench.machines.shell(node, sh`chmod 644 ${sysctlFile}; sysctl -w ${key}=0`)
+      await bench.cluster.node(node).shell(sh`chmod 644 ${sysctlFile}; sysctl -w ${key}=0`)
     },
     undoScript: sh`sysctl -w ${key}=1`,
     symptoms: forwardingSymptoms,
@@ -54,8 +54,10 @@ export function sysctlFault(key: string): Fault {
     async faults(bench) {
       const symptoms = await fault.faults(bench)
       if (symptoms.length > 0) return symptoms
-      const node = frontNode(bench.machines)
-      const atBoot = await bench.machines.shell(node, sh`cat /etc/sysctl.d/*.conf 2>/dev/null | tr -d ' ' | grep ${`^${key}=`} | tail -n 1`)
+      const node = frontNode(bench.cluster)
+      const atBoot = await bench.cluster
+        .node(node)
+        .shell(sh`cat /etc/sysctl.d/*.conf 2>/dev/null | tr -d ' ' | grep ${`^${key}=`} | tail -n 1`)
       return atBoot.trim() === `${key}=0` ? [`the problem would return when ${node} reboots`] : []
     },
   }

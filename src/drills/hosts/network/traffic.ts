@@ -1,11 +1,12 @@
 /** Grades network faults with real traffic. Each check uses a new pod and new Services, so no leftover rule or pod edit can pass it. */
+import { isPodReady } from '../../../api/pods/pod-state.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
+import type { LocalCluster } from '../../../local/cluster.js'
 import { demoImage } from '../../../manifests/images.js'
-import type { Bench, Machines } from '../../drill.js'
+import type { Bench } from '../../drill.js'
 import { replicasMissing, until } from '../../judge.js'
 import { app, create } from '../../objects.js'
 
@@ -13,11 +14,11 @@ const servers = ['frontend', 'backend'] as const
 const probeMs = 25_000
 
 /** Returns the node of the frontend, from which the traffic starts. Faults of a single node are injected there. */
-export const frontNode = ({ workers }: Machines): string => workers[0] ?? ''
+export const frontNode = ({ workers }: LocalCluster): string => workers[0] ?? ''
 
 /** Starts a frontend and a backend on different nodes. */
 export async function startServers(bench: Bench): Promise<void> {
-  const { workers, controlPlanes } = bench.machines
+  const { workers, controlPlanes } = bench.cluster
   const nodes = [...workers, ...controlPlanes]
   const apps = servers.map((name, at) => app({ name, replicas: 1, pod: { nodeName: nodes[at] ?? '', terminationGracePeriodSeconds: 1 } }))
   await create(bench, ...apps)
@@ -32,7 +33,7 @@ async function serversMissing(bench: Bench): Promise<readonly string[]> {
 export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> {
   const missing = await serversMissing(bench)
   if (missing.length > 0) return missing
-  const { client, namespace, machines } = bench
+  const { client, namespace, cluster } = bench
   const [pods, services] = [client.resource(resources.pods), client.resource(resources.services)]
   const metadata = { generateName: 'check-', namespace }
   const [near, far] = await Promise.all(
@@ -51,7 +52,7 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
       `(for i in 1 2 3; do timeout 2 sh -c '${test}' && exit; sleep 0.5; done; echo ${symptom} >> /dev/termination-log) &`,
   )
   const containers = [{ name: 'check', image: demoImage, command: ['sh', '-c', `${script.join(' ')} wait`] }]
-  const probe = await pods.create({ metadata, spec: { nodeName: frontNode(machines), restartPolicy: 'Never', containers } })
+  const probe = await pods.create({ metadata, spec: { nodeName: frontNode(cluster), restartPolicy: 'Never', containers } })
   try {
     return await resultOf(bench, probe)
   } finally {
@@ -62,13 +63,13 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
 
 /** Tests the running frontend before it starts a new pod, because the CNI bridge plugin turns IP forwarding on for each new pod. */
 export async function forwardingSymptoms(bench: Bench): Promise<readonly string[]> {
-  const { client, namespace, machines } = bench
+  const { client, namespace, cluster } = bench
   const { items } = await client.resource(resources.pods).list({ namespace })
   const [frontend, backend] = servers.map((name) => items.find((pod) => pod.metadata.labels?.app === name && isPodReady(pod)))
   const container = frontend?.status?.containerStatuses?.[0]?.containerID?.split('//')[1]
   if (container === undefined || !backend) return trafficSymptoms(bench)
   const script = sh`crictl exec ${container} timeout 3 wget -qO- ${backend.status?.podIP} >/dev/null 2>&1 || echo failed`
-  return (await machines.shell(frontNode(machines), script)) ? ['the frontend cannot reach the backend'] : trafficSymptoms(bench)
+  return (await cluster.node(frontNode(cluster)).shell(script)) ? ['the frontend cannot reach the backend'] : trafficSymptoms(bench)
 }
 
 async function resultOf({ client, clock, namespace }: Bench, { metadata: { name = '' }, spec }: Pod): Promise<readonly string[]> {

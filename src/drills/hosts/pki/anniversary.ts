@@ -33,7 +33,7 @@ export const anniversary: Drill = {
   },
   isClusterWide: true,
   async inject(bench) {
-    const { controlPlanes } = bench.machines
+    const { controlPlanes } = bench.cluster
     const changes = { nowMs: bench.clock.now() - (365 - daysLeft) * dayMs }
     for (const { name, ca } of aged) {
       const issuer = await readCa(bench, ca)
@@ -44,10 +44,10 @@ export const anniversary: Drill = {
     await untilReady(bench, 'kube-apiserver')
   },
   async faults(bench) {
-    const symptoms = await Promise.all(bench.machines.controlPlanes.flatMap((node) => aged.map((each) => symptomsOf(bench, node, each))))
+    const symptoms = await Promise.all(bench.cluster.controlPlanes.flatMap((node) => aged.map((each) => symptomsOf(bench, node, each))))
     return [...symptoms.flat(), ...(await notReady(bench, 'kube-apiserver'))]
   },
-  undo: (bench) => restorePods(bench, bench.machines.controlPlanes, 'kube-apiserver'),
+  undo: (bench) => restorePods(bench, bench.cluster.controlPlanes, 'kube-apiserver'),
 }
 
 async function symptomsOf(bench: Bench, node: string, { name, ca, server, port }: (typeof aged)[number]): Promise<string[]> {

@@ -1,8 +1,8 @@
 import { sh } from '../../../base/shell-word.js'
 import type { Drill } from '../../drill.js'
+import { saveFile } from '../host-files.js'
 import { lastControlPlane, pki, readCa, replacePair } from './credentials.js'
 import { notReady, restartPods, restorePods } from './restarts.js'
-import { saveFile } from '../host-files.js'
 
 const component = 'kube-apiserver'
 const client = `${pki}/apiserver-kubelet-client`
@@ -42,7 +42,7 @@ export const cashbook: Drill = {
     const down = await notReady(bench, component)
     if (down.length > 0) return down
     const request = sh`curl -sk -m 10 --cert ${client}.crt --key ${client}.key https://127.0.0.1:2379/version || true`
-    const isOpen = (await bench.machines.shell(lastControlPlane(bench), request)).includes('etcdserver')
+    const isOpen = (await bench.cluster.node(lastControlPlane(bench)).shell(request)).includes('etcdserver')
     return isOpen ? ['etcd accepts client certificates from the Kubernetes CA, so every kubelet could read all data'] : []
   },
   undo: (bench) => restorePods(bench, [lastControlPlane(bench)], 'etcd', component),

@@ -13,12 +13,12 @@ import { saveFile, writeFile } from '../host-files.js'
 export const pki = '/etc/kubernetes/pki'
 export const dayMs = 86_400_000
 
-export const firstControlPlane = ({ machines }: Bench): string => machines.controlPlanes[0] ?? ''
-export const lastControlPlane = ({ machines }: Bench): string => machines.controlPlanes.at(-1) ?? ''
+export const firstControlPlane = ({ cluster }: Bench): string => cluster.controlPlanes[0] ?? ''
+export const lastControlPlane = ({ cluster }: Bench): string => cluster.controlPlanes.at(-1) ?? ''
 
 /** Returns "" for a file that does not exist, because the user may have removed it. */
-export function readFile({ machines }: Bench, node: string, path: string): Promise<string> {
-  return machines.shell(node, sh`cat ${path} 2>/dev/null || true`)
+export function readFile({ cluster }: Bench, node: string, path: string): Promise<string> {
+  return cluster.node(node).shell(sh`cat ${path} 2>/dev/null || true`)
 }
 
 export async function readCa(bench: Bench, name = 'ca'): Promise<KeyPair> {
@@ -60,7 +60,7 @@ export async function replaceKubeletPair(bench: Bench, node: string, ca: KeyPair
   await saveFile(bench, node, '/etc/kubernetes/kubelet.conf')
   await saveFile(bench, node, posix.dirname(current))
   const { cert, key } = await imitate(bench, await clientCertificateIn(bench, node, '/etc/kubernetes/kubelet.conf'), ca, changes)
-  await bench.machines.shell(node, sh`umask 077; cat > ${current}`, cert + key)
+  await bench.cluster.node(node).shell(sh`umask 077; cat > ${current}`, cert + key)
 }
 
 async function clientCertificateIn(bench: Bench, node: string, path: string): Promise<string> {
@@ -86,8 +86,8 @@ export async function hasIdentity(
 }
 
 /** Returns the certificate that a server on a host presents, or undefined if it completes no handshake. */
-export async function servedCertificate({ machines }: Bench, node: string, port: number): Promise<X509Certificate | undefined> {
+export async function servedCertificate({ cluster }: Bench, node: string, port: number): Promise<X509Certificate | undefined> {
   return firstCertificate(
-    await machines.shell(node, sh`timeout 10 openssl s_client -connect 127.0.0.1:${port} </dev/null 2>/dev/null || true`),
+    await cluster.node(node).shell(sh`timeout 10 openssl s_client -connect 127.0.0.1:${port} </dev/null 2>/dev/null || true`),
   )
 }

@@ -1,6 +1,6 @@
 /** Inspects the values in a lab's etcd, and turns encryption at rest on and off. */
-import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
+import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
@@ -22,7 +22,9 @@ export async function storedValues(
   prefix: string,
 ): Promise<readonly { readonly key: string; readonly isEncrypted: boolean }[]> {
   const tls = sh`--cacert ${pki}/etcd/ca.crt --cert ${pki}/apiserver-etcd-client.crt --key ${pki}/apiserver-etcd-client.key`
-  const output = await bench.machines.shell(firstControlPlane(bench), `ETCDCTL_API=3 etcdctl ${tls} ${sh`get --prefix ${prefix} -w json`}`)
+  const output = await bench.cluster
+    .node(firstControlPlane(bench))
+    .shell(`ETCDCTL_API=3 etcdctl ${tls} ${sh`get --prefix ${prefix} -w json`}`)
   const { kvs = [] } = JSON.parse(output) as { kvs?: readonly { key: string; value: string }[] }
   return kvs.map(({ key, value }) => ({ key: atob(key), isEncrypted: atob(value).startsWith('k8s:enc:') }))
 }
@@ -38,13 +40,13 @@ export async function configureEncryption(bench: Bench, node: string, rules: rea
 
 /** Saves the files that enabling encryption changes. Throws if it is enabled already. */
 export async function saveUnencrypted(bench: Bench): Promise<void> {
-  for (const node of bench.machines.controlPlanes) {
+  for (const node of bench.cluster.controlPlanes) {
     if ((await readFile(bench, node, apiServerManifest)).includes(flag))
       throw new QuorateError('DrillUnfit', `the API server on ${node} already encrypts data at rest`, {
         remedy: 'Use a new lab, or choose another drill.',
       })
   }
-  for (const node of bench.machines.controlPlanes) await saveFile(bench, node, apiServerManifest)
+  for (const node of bench.cluster.controlPlanes) await saveFile(bench, node, apiServerManifest)
   bench.notes.set('unencrypted', 'true')
 }
 
@@ -54,7 +56,7 @@ export async function saveUnencrypted(bench: Bench): Promise<void> {
  */
 export async function removeEncryption(bench: Bench): Promise<void> {
   if (bench.notes.get('unencrypted') === undefined) return
-  const { controlPlanes } = bench.machines
+  const { controlPlanes } = bench.cluster
   const encryptedKeys = async () => (await storedValues(bench, '/registry/')).filter(({ isEncrypted }) => isEncrypted)
   if ((await encryptedKeys()).length > 0) {
     const providers = [{ identity: {} }, ...(await knownProviders(bench))]
@@ -76,7 +78,7 @@ export async function removeEncryption(bench: Bench): Promise<void> {
 /** Returns the providers with keys in the files that the manifests name. */
 async function knownProviders(bench: Bench): Promise<unknown[]> {
   const providers = await Promise.all(
-    bench.machines.controlPlanes.map(async (node) => {
+    bench.cluster.controlPlanes.map(async (node) => {
       const [, path] = new RegExp(`${flag}=([^\\s"']+)`).exec(await readFile(bench, node, apiServerManifest)) ?? []
       const file = path && (parseYamlFile(await readFile(bench, node, path), path) as { resources?: readonly Rule[] } | null)
       return file ? (file.resources ?? []).flatMap((rule) => rule.providers) : []

@@ -28,7 +28,7 @@ export const freight: Drill = {
     mend: [`On each control plane node: sed -i 's/:8443$/:6443/' ${kubeconfig} && quorate restart-components`],
   },
   async inject(bench) {
-    const { controlPlanes } = bench.machines
+    const { controlPlanes } = bench.cluster
     for (const node of controlPlanes) await editFile(bench, node, kubeconfig, (text) => text.replace(/(server: .*):6443/, '$1:8443'))
     await restartPods(bench, controlPlanes, component)
     await create(bench, app({ name: 'freight', replicas: 1 }))
@@ -36,11 +36,11 @@ export const freight: Drill = {
   async faults(bench) {
     const identity = { commonName: 'system:kube-scheduler', organizations: [] }
     const borrowed = await Promise.all(
-      bench.machines.controlPlanes.map(async (node) =>
+      bench.cluster.controlPlanes.map(async (node) =>
         (await hasIdentity(bench, node, kubeconfig, identity)) ? [] : [`the scheduler on ${node} does not use its own identity`],
       ),
     )
     return [...(await replicasMissing(bench, 'freight', 1)), ...(await notReady(bench, component)), ...borrowed.flat()]
   },
-  undo: (bench) => restorePods(bench, bench.machines.controlPlanes, component),
+  undo: (bench) => restorePods(bench, bench.cluster.controlPlanes, component),
 }

@@ -33,16 +33,16 @@ export const nameplate: Drill = {
   isClusterWide: true,
   async inject(bench) {
     bench.notes.set('ca', (await readCa(bench)).cert)
-    for (const node of bench.machines.controlPlanes) {
+    for (const node of bench.cluster.controlPlanes) {
       bench.notes.set(node, await readFile(bench, node, `${pki}/apiserver.crt`))
       for (const extension of ['crt', 'key']) await saveFile(bench, node, `${pki}/apiserver.${extension}`)
     }
   },
   async faults(bench) {
-    const symptoms = await Promise.all(bench.machines.controlPlanes.map((node) => symptomsOf(bench, node)))
+    const symptoms = await Promise.all(bench.cluster.controlPlanes.map((node) => symptomsOf(bench, node)))
     return [...symptoms.flat(), ...(await notReady(bench, 'kube-apiserver'))]
   },
-  undo: (bench) => restorePods(bench, bench.machines.controlPlanes, 'kube-apiserver'),
+  undo: (bench) => restorePods(bench, bench.cluster.controlPlanes, 'kube-apiserver'),
 }
 
 async function symptomsOf(bench: Bench, node: string): Promise<string[]> {

@@ -1,27 +1,29 @@
 /** Restarts the components that have read a changed certificate, and grades whether they work. */
 import { ignoreNotFound } from '../../../api/status.js'
-import { sh } from '../../../base/shell-word.js'
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Machines } from '../../drill.js'
+import type { LocalCluster } from '../../../local/cluster.js'
+import type { Bench } from '../../drill.js'
 import { until } from '../../judge.js'
+import { nodesWithout } from '../../nodes.js'
 import { restoreFiles } from '../host-files.js'
 
 const startMs = 180_000
 
-export const firstWorker = ({ machines }: Bench): string => machines.workers[0] ?? ''
-export const needsWorker = ({ workers }: Machines): string | undefined => (workers.length === 0 ? 'it needs a worker' : undefined)
+export const firstWorker = ({ cluster }: Bench): string => cluster.workers[0] ?? ''
+export const needsWorker = ({ workers }: LocalCluster): string | undefined => (workers.length === 0 ? 'it needs a worker' : undefined)
 
 /** Restarts static pods. The kubelet restarts too, so that it reads the manifests again and forgets its back-off delays. */
-export async function restartPods({ machines }: Bench, nodes: readonly string[], ...components: readonly string[]): Promise<void> {
+export async function restartPods({ cluster }: Bench, nodes: readonly string[], ...components: readonly string[]): Promise<void> {
   const script = sh`systemctl stop kubelet; crictl ps -q --name ${`^(${components.join('|')})$`} | xargs -r crictl stop; systemctl start kubelet`
-  await Promise.all(nodes.map((node) => machines.shell(node, script)))
+  await Promise.all(nodes.map((node) => cluster.node(node).shell(script)))
 }
 
 /** Returns a symptom for each component that is not ready on every control plane node. */
-export async function notReady({ machines }: Bench, ...components: readonly string[]): Promise<string[]> {
+export async function notReady({ cluster }: Bench, ...components: readonly string[]): Promise<string[]> {
   const symptoms = components.map(async (component) =>
-    (await machines.without(component)).map((node) => `${component} on ${node} is not ready`),
+    (await nodesWithout(cluster, component)).map((node) => `${component} on ${node} is not ready`),
   )
   return (await Promise.all(symptoms)).flat()
 }
@@ -43,11 +45,11 @@ async function leaseOf({ client }: Bench, node: string): Promise<string> {
 
 /** Restarts a kubelet, and records its last heartbeat for `hasReported`. */
 export async function restartKubelet(bench: Bench, node: string): Promise<void> {
-  await bench.machines.shell(node, 'systemctl stop kubelet')
+  await bench.cluster.node(node).shell('systemctl stop kubelet')
   try {
     bench.notes.set('heartbeat', await leaseOf(bench, node))
   } finally {
-    await bench.machines.shell(node, 'systemctl start kubelet')
+    await bench.cluster.node(node).shell('systemctl start kubelet')
   }
 }
 

@@ -40,16 +40,16 @@ export const strongbox: Drill = {
   async faults(bench) {
     const plain = (await storedValues(bench, '/registry/secrets/')).filter(({ isEncrypted }) => !isEncrypted)
     if (plain[0]) return [`etcd has ${plain.length} unencrypted ${plain.length === 1 ? 'Secret' : 'Secrets'}, such as ${plain[0].key}`]
-    return (await Promise.all(bench.machines.controlPlanes.map((node) => symptomsOf(bench, node)))).flat()
+    return (await Promise.all(bench.cluster.controlPlanes.map((node) => symptomsOf(bench, node)))).flat()
   },
   undo: removeEncryption,
 }
 
 /** Calls one API server directly, because the load balancer would hide one that is configured differently. */
 async function symptomsOf(bench: Bench, node: string): Promise<string[]> {
-  const { machines, namespace } = bench
+  const { cluster, namespace } = bench
   const [client, url] = [`${pki}/apiserver-kubelet-client`, `https://127.0.0.1:6443/api/v1/namespaces/${namespace}/secrets`]
-  const curl = (args: string) => machines.shell(node, `${sh`curl -sk -m 10 --cert ${client}.crt --key ${client}.key`} ${args} || true`)
+  const curl = (args: string) => cluster.node(node).shell(`${sh`curl -sk -m 10 --cert ${client}.crt --key ${client}.key`} ${args} || true`)
   if (!(await curl(sh`${url}/${secret.metadata.name}`)).includes(secret.data?.account ?? ''))
     return [`the API server on ${node} does not return the contents of the Secret ${secret.metadata.name}`]
   const name = `written-by-${node}`

@@ -30,7 +30,7 @@ export const doorbell: Drill = {
       sh`kubectl run doorbell -n drill-doorbell --image ${demoImage} --dry-run=client -o yaml | quorate ssh ${worker} -- ${writeManifest}`,
     ],
   },
-  unfit: (machines) => lacks(machines, worker),
+  unfit: (cluster) => lacks(cluster, worker),
   async inject(bench) {
     for (const path of [manifests, kubeletConfig]) await saveFile(bench, worker, path)
   },

@@ -24,7 +24,7 @@ export const homecoming: Drill = {
     mend: [joinWorker],
   },
   isClusterWide: true,
-  unfit: (machines) => lacks(machines, controlPlane, worker),
+  unfit: (cluster) => lacks(cluster, controlPlane, worker),
   async inject(bench) {
     await removeWorker(bench)
     const secrets = bench.client.resource(resources.secrets)
@@ -33,7 +33,7 @@ export const homecoming: Drill = {
   },
   faults: (bench) => joinSymptoms(bench, worker),
   async undo(bench) {
-    for (const node of [controlPlane, worker]) await bench.machines.start(node)
+    for (const node of [controlPlane, worker]) await bench.cluster.start(node)
     const hasJoined = async () => (await joinSymptoms(bench, worker)).length === 0
     if (await hasJoined()) return
     await removeWorker(bench)
@@ -43,19 +43,20 @@ export const homecoming: Drill = {
 }
 
 async function removeWorker(bench: Bench): Promise<void> {
-  await bench.machines.shell(worker, 'quorate reset --force')
+  await bench.cluster.node(worker).shell('quorate reset --force')
   await removeGlobal(bench, resources.nodes, worker)
 }
 
 /** The token goes into a file, because every user of this machine can read the hosts' command lines. */
-async function join({ machines }: Bench): Promise<void> {
-  const printed = await machines.shell(controlPlane, 'quorate token create --ttl 10m --print-join-command')
+async function join({ cluster }: Bench): Promise<void> {
+  const printed = await cluster.node(controlPlane).shell('quorate token create --ttl 10m --print-join-command')
   const [, apiServerEndpoint, token, hash] = /join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)/.exec(printed) ?? []
   assert(hash, 'the output of quorate token create contains no join command')
   const discovery = { bootstrapToken: { apiServerEndpoint, token, caCertHashes: [hash] } }
-  await machines.shell(
-    worker,
-    `file=$(mktemp); trap 'rm -f "$file"' EXIT; cat > "$file"; quorate join --config "$file"`,
-    writeYaml({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'JoinConfiguration', discovery }),
-  )
+  await cluster
+    .node(worker)
+    .shell(
+      `file=$(mktemp); trap 'rm -f "$file"' EXIT; cat > "$file"; quorate join --config "$file"`,
+      writeYaml({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'JoinConfiguration', discovery }),
+    )
 }

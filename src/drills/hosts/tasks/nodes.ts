@@ -1,6 +1,7 @@
 /** The nodes that the build tasks name, and the test of whether a host has joined the cluster. */
 import { sh } from '../../../base/shell-word.js'
-import type { Bench, Drill, Machines } from '../../drill.js'
+import type { LocalCluster } from '../../../local/cluster.js'
+import type { Bench, Drill } from '../../drill.js'
 import { succeeds } from '../control-plane/components.js'
 import { nodeSymptoms } from '../worker/worker-fault.js'
 
@@ -13,7 +14,7 @@ export const hostTask = { area: 'cluster', domain: 'architecture', runsOn: 'host
 export const joinWorker = sh`quorate ssh ${worker} -- "$(quorate ssh ${controlPlane} -- quorate token create --print-join-command)"`
 
 /** Returns the reason why a drill is unfit if the lab lacks one of these nodes. */
-export function lacks({ controlPlanes, workers }: Machines, ...nodes: readonly string[]): string | undefined {
+export function lacks({ controlPlanes, workers }: LocalCluster, ...nodes: readonly string[]): string | undefined {
   const missing = nodes.find((node) => ![...controlPlanes, ...workers].includes(node))
   return missing && `it needs the node ${missing}`
 }

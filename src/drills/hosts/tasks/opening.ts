@@ -10,7 +10,7 @@ const podNetwork = `${podPrefix}0.0/16`
 const wereEmpty = 'wereEmpty'
 const listClusterFiles = 'find /etc/kubernetes /var/lib/etcd -type f 2>/dev/null || true'
 
-const hostsOf = ({ machines }: Bench): readonly string[] => [...machines.workers, ...machines.controlPlanes]
+const hostsOf = ({ cluster }: Bench): readonly string[] => [...cluster.workers, ...cluster.controlPlanes]
 
 export const opening: Drill = {
   ...hostTask,
@@ -35,11 +35,11 @@ export const opening: Drill = {
   },
   isClusterWide: true,
   needsEmptyHosts: true,
-  unfit: (machines) => lacks(machines, controlPlane, worker),
+  unfit: (cluster) => lacks(cluster, controlPlane, worker),
   async inject(bench) {
     // A cluster whose API is down looks like no cluster from the outside, and `undo` would destroy it.
     for (const host of hostsOf(bench))
-      if (/\.(conf|key|yaml|wal)$/m.test(await bench.machines.shell(host, listClusterFiles)))
+      if (/\.(conf|key|yaml|wal)$/m.test(await bench.cluster.node(host).shell(listClusterFiles)))
         throw new QuorateError('DrillUnfit', `the drill needs empty hosts, but ${host} has the files of a cluster`, {
           remedy: 'If you no longer need that cluster, run `quorate reset` on each host. Otherwise, create another lab with --no-init.',
         })
@@ -49,8 +49,8 @@ export const opening: Drill = {
   async undo(bench) {
     if (!bench.notes.get(wereEmpty)) return
     for (const host of hostsOf(bench)) {
-      await bench.machines.start(host)
-      await bench.machines.shell(host, 'quorate reset --force')
+      await bench.cluster.start(host)
+      await bench.cluster.node(host).shell('quorate reset --force')
     }
   },
 }

@@ -28,7 +28,7 @@ ${oldCommand} version | grep -F ${`quorate.${oldVersion}`}`
 /** Switches a node to the version of this command, even if that version is older or the cluster is unhealthy. */
 const switchTo = (command: string): string => sh`${command} upgrade node --ignore-preflight-errors=all --certificate-renewal=false`
 
-const nodesOf = ({ machines }: Bench): readonly string[] => [...machines.controlPlanes, ...machines.workers]
+const nodesOf = ({ cluster }: Bench): readonly string[] => [...cluster.controlPlanes, ...cluster.workers]
 
 export const patchday: Drill = {
   ...hostTask,
@@ -53,16 +53,16 @@ export const patchday: Drill = {
       ),
     ],
   },
-  unfit: (machines) => lacks(machines, controlPlane),
+  unfit: (cluster) => lacks(cluster, controlPlane),
   async inject(bench) {
-    const { client, machines, namespace, notes } = bench
+    const { client, cluster, namespace, notes } = bench
     const { metadata } = await client
       .resource(resources.configMaps)
       .create({ metadata: { name: orders, namespace }, data: { open: '412' } })
     notes.set(orders, metadata.uid ?? '')
     for (const node of nodesOf(bench).toReversed()) {
-      await machines.shell(node, installOldPackage)
-      await machines.shell(node, switchTo(oldCommand))
+      await cluster.node(node).shell(installOldPackage)
+      await cluster.node(node).shell(switchTo(oldCommand))
       await until(bench, `start the old release on ${node}`, async () => (await kubeletVersionOf(bench, node)) !== gitVersion)
     }
   },
@@ -78,17 +78,17 @@ export const patchday: Drill = {
     }
   }),
   async undo(bench) {
-    const { client, machines } = bench
-    for (const node of nodesOf(bench)) await machines.start(node)
+    const { client, cluster } = bench
+    for (const node of nodesOf(bench)) await cluster.start(node)
     await until(bench, 'start its API servers', async () => (await unhealthy(bench, 'kube-apiserver')).length === 0, restartMs)
     for (const node of nodesOf(bench)) {
       if (!(await succeeds(bench, node, sh`test -d ${oldPackage}`))) continue
       const [isNodeDone] = await isUpgraded(bench, node)
       const [areAddonsDone] = await hasNewAddons(bench)
-      if (!isNodeDone || !areAddonsDone) await machines.shell(node, switchTo('quorate'))
+      if (!isNodeDone || !areAddonsDone) await cluster.node(node).shell(switchTo('quorate'))
       await until(bench, `upgrade ${node}`, async () => (await kubeletVersionOf(bench, node)) === gitVersion)
       await ignoreNotFound(client.resource(resources.nodes).patch('', node, { type: 'merge', body: { spec: { unschedulable: null } } }))
-      await machines.shell(node, sh`rm -rf ${oldPackage}`)
+      await cluster.node(node).shell(sh`rm -rf ${oldPackage}`)
     }
   },
 }
@@ -100,7 +100,7 @@ async function kubeletVersionOf(bench: Bench, node: string): Promise<string | un
 /** Replacing only the kubelet of a control plane node is not enough. */
 async function isUpgraded(bench: Bench, node: string): Promise<Requirement> {
   if ((await kubeletVersionOf(bench, node)) !== gitVersion) return [false, `the kubelet of ${node} does not run ${gitVersion}`]
-  const staticPods = bench.machines.controlPlanes.includes(node) ? components : []
+  const staticPods = bench.cluster.controlPlanes.includes(node) ? components : []
   const areNew = await Promise.all(staticPods.map((name) => succeeds(bench, node, sh`grep -F ${nativeTag} ${manifestOf(name)}`)))
   return [areNew.every(Boolean), `the static pods of ${node} are those of the old release`]
 }

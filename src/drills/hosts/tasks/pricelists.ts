@@ -32,19 +32,19 @@ export const pricelists: Drill = {
     mend: [sh`quorate ssh ${controlPlane} -- quorate etcd snapshot restore ${file} --force`],
   },
   upFlags: '--control-planes 1',
-  unfit: (machines) =>
-    machines.controlPlanes.length > 1 || machines.hasExternalEtcd
+  unfit: (cluster) =>
+    cluster.controlPlanes.length > 1 || cluster.store.kind === 'external'
       ? 'it needs a single control plane node with stacked etcd'
-      : lacks(machines, controlPlane),
-  async inject({ client, machines, namespace, notes }) {
+      : lacks(cluster, controlPlane),
+  async inject({ client, cluster, namespace, notes }) {
     const configMaps = client.resource(resources.configMaps)
     for (const [name, price] of Object.entries(priceLists)) {
       const { metadata } = await configMaps.create({ metadata: { name, namespace }, data: { umbrella: price } })
       notes.set(name, metadata.uid ?? '')
     }
-    await machines.shell(controlPlane, sh`mkdir -p /var/backups; quorate etcd snapshot save ${file}`)
+    await cluster.node(controlPlane).shell(sh`mkdir -p /var/backups; quorate etcd snapshot save ${file}`)
     const copies = sh`rm -rf ${rescue}; mkdir -m 700 ${rescue}; cp -a ${manifests} ${rescue}; cp -a ${file} ${rescue}/snapshot.db`
-    await machines.shell(controlPlane, copies)
+    await cluster.node(controlPlane).shell(copies)
     for (const name of Object.keys(priceLists)) await configMaps.delete(namespace, name)
   },
   ...graded(async (bench) => ({
@@ -52,14 +52,14 @@ export const pricelists: Drill = {
     goals: await Promise.all(Object.keys(priceLists).map((name) => isOriginal(bench, name))),
   })),
   async undo(bench) {
-    await bench.machines.start(controlPlane)
+    await bench.cluster.start(controlPlane)
     // A working cluster stays as it is, because the user's restore may have moved etcd to another directory.
     if (!(await works(bench)) && (await succeeds(bench, controlPlane, sh`test -f ${rescue}/snapshot.db`))) {
       const restore = sh`mkdir -p ${manifests}; cp -a ${rescue}/manifests/. ${manifests}; systemctl start containerd kubelet; quorate etcd snapshot restore ${rescue}/snapshot.db --force`
-      await bench.machines.shell(controlPlane, restore)
+      await bench.cluster.node(controlPlane).shell(restore)
       await until(bench, 'start the control plane again', () => works(bench), restartMs)
     }
-    await bench.machines.shell(controlPlane, sh`rm -rf ${rescue} ${file}`)
+    await bench.cluster.node(controlPlane).shell(sh`rm -rf ${rescue} ${file}`)
   },
 }
 

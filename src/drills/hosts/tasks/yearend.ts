@@ -27,10 +27,10 @@ export const yearend: Drill = {
     mend: [sh`quorate ssh ${controlPlane} -- quorate etcd snapshot save ${file}`],
   },
   isClusterWide: true,
-  unfit: (machines) => lacks(machines, controlPlane),
+  unfit: (cluster) => lacks(cluster, controlPlane),
   async inject(bench) {
     await saveFile(bench, controlPlane, file)
-    await bench.machines.shell(controlPlane, 'mkdir -p /var/backups')
+    await bench.cluster.node(controlPlane).shell('mkdir -p /var/backups')
     const { metadata } = await bench.client
       .resource(resources.configMaps)
       .create({ metadata: { generateName: 'drill-yearend-', namespace: 'default' } })

@@ -44,9 +44,9 @@ export const parcels: Drill = {
   },
   ...workerFault({
     async damage(bench, node) {
-      const line = await bench.machines.shell(node, 'systemctl cat kubelet | grep ^ExecStart= | tail -n 1')
+      const line = await bench.cluster.node(node).shell('systemctl cat kubelet | grep ^ExecStart= | tail -n 1')
       await saveFile(bench, node, kubeletDropIns)
-      await bench.machines.shell(node, sh`mkdir -p ${kubeletDropIns}`)
+      await bench.cluster.node(node).shell(sh`mkdir -p ${kubeletDropIns}`)
       await writeFile(bench, node, `${kubeletDropIns}/20-paths.conf`, `[Service]\nExecStart=\n${line.replace(/=\S*\//, '=/opt/bin/')}\n`)
       return restart('kubelet')
     },

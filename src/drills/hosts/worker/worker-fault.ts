@@ -1,7 +1,7 @@
 /** The parts that all faults of a worker share: the choice of the node, the test of whether it works, and its restoration. */
 import { ignoreNotFound } from '../../../api/status.js'
-import { sh } from '../../../base/shell-word.js'
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Bench, Fault } from '../../drill.js'
 import { until } from '../../judge.js'
@@ -19,7 +19,7 @@ const lastRenewal = 'lastRenewal'
 /** A kubelet renews its Lease every 10 s, and the Lease lasts 40 s. */
 const leaseMs = 40_000
 
-export const workerOf = ({ machines }: Bench): string => machines.workers[0] ?? ''
+export const workerOf = ({ cluster }: Bench): string => cluster.workers[0] ?? ''
 
 export interface WorkerFault {
   /** Changes the worker's files, and returns the script that makes the change take effect. */
@@ -36,17 +36,17 @@ export function workerFault({ damage, cleanUp = '', symptoms }: WorkerFault): Fa
     unfit: ({ workers }) => (workers.length === 0 ? 'it needs a worker node' : undefined),
     async inject(bench) {
       const node = workerOf(bench)
-      await bench.machines.shell(node, await damage(bench, node))
+      await bench.cluster.node(node).shell(await damage(bench, node))
       bench.notes.set(lastRenewal, (await renewedAt(bench, node)) ?? '')
     },
     faults: async (bench) => [...(await nodeSymptoms(bench, workerOf(bench))), ...((await symptoms?.(bench, workerOf(bench))) ?? [])],
     async undo(bench) {
       const node = workerOf(bench)
-      await bench.machines.start(node)
-      await bench.machines.shell(node, `set +e\n${cleanUp}\ntrue`)
+      await bench.cluster.start(node)
+      await bench.cluster.node(node).shell(`set +e\n${cleanUp}\ntrue`)
       await restoreFiles(bench)
       const services = 'systemctl daemon-reload; systemctl unmask $units; systemctl enable $units; systemctl restart $units'
-      await bench.machines.shell(node, `units='containerd kubelet'; ${services}`)
+      await bench.cluster.node(node).shell(`units='containerd kubelet'; ${services}`)
       await until(bench, `bring ${node} back`, async () => (await nodeSymptoms(bench, node)).length === 0)
     },
   }
@@ -66,13 +66,13 @@ done
 
 /** The Ready condition lags by almost a minute, so the Lease must also have been renewed since the fault began. */
 export async function nodeSymptoms(bench: Bench, node: string): Promise<readonly string[]> {
-  const { client, clock, machines, notes } = bench
+  const { client, clock, cluster, notes } = bench
   const [found, renewed] = await Promise.all([ignoreNotFound(client.resource(resources.nodes).get('', node)), renewedAt(bench, node)])
   const isReady = found?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')
   const isFresh = renewed !== undefined && renewed !== notes.get(lastRenewal) && clock.now() - Date.parse(renewed) < leaseMs
-  if (!isReady || !isFresh || !machines.isOn(node)) return [`${node} is not reporting that it is ready`]
+  if (!isReady || !isFresh || !cluster.isOn(node)) return [`${node} is not reporting that it is ready`]
   const health = await client.raw({ method: 'GET', path: `/api/v1/nodes/${node}/proxy/healthz`, timeoutMs: 5_000 }).catch(() => undefined)
-  const onHost = (await machines.shell(node, hostTest)).split('\n').filter(Boolean)
+  const onHost = (await cluster.node(node).shell(hostTest)).split('\n').filter(Boolean)
   return [
     ...(health?.status === 200 ? [] : [`pods on ${node} have no logs and cannot run commands`]),
     ...onHost.map((line) => `${node} ${line}`),

@@ -1,13 +1,13 @@
 /** Converts the parts of a kind configuration that apply to the control plane components and to all kubelets. */
 import { type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
 import { isIp, isSubdomain, isWildcardSubdomain } from '../../../api/validation/names.js'
+import { checkArgs } from '../../../component-base/components/check-args.js'
 import { withFlagValues } from '../../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
 import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
 import { readFields } from '../../../kubelet/configuration/read.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod.js'
-import { checkArgs } from '../../../component-base/components/check-args.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
 import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
@@ -63,7 +63,7 @@ function volumesOf({ value, field }: PatchField, review: Review): ExtraVolume[] 
   return (value as (ExtraVolume | null)[]).flatMap((volume, index) => {
     if (!volume?.name || !volume.hostPath || !volume.mountPath)
       return review.reject(`${field}[${index}]`, 'must have a name, a hostPath and a mountPath')
-    if (review.runtime !== 'hosts' && volume.hostPath !== volume.mountPath)
+    if (!review.capabilities.hosts && volume.hostPath !== volume.mountPath)
       review.ignore(`${field}[${index}].mountPath`, "the component reads the node's files directly, so its flags must use the hostPath")
     return volume
   })

@@ -13,7 +13,7 @@ export async function reviewComponentFiles(
 ): Promise<void> {
   for (const [component, { args = [], volumes = [] }] of mounts.length > 0 ? Object.entries(components) : []) {
     // Only the components of a lab run in containers.
-    const inPod = review.runtime === 'hosts' ? volumes.map(({ hostPath, mountPath }) => ({ source: hostPath, target: mountPath })) : []
+    const inPod = review.capabilities.hosts ? volumes.map(({ hostPath, mountPath }) => ({ source: hostPath, target: mountPath })) : []
     const onMachine = (path: string): string | undefined => sourceOf(sourceOf(path, inPod) ?? path, mounts)
     const { flags } = await checkArgs(component, args)
     for (const { name, value } of args) {

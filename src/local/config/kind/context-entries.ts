@@ -2,11 +2,11 @@
  * The kubeconfig entries named kind-NAME, which scripts and Skaffold look for. They are copies of the entries named quorate-NAME. A
  * second context would not be enough, because Skaffold takes the name for `kind load` from the cluster entry.
  */
-import { isRecord } from '../../../base/record.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import { isRecord } from '../../../base/record.js'
 import { kubeconfigData } from '../../../client/kubeconfig/config.js'
 import type { Kubeconfig } from '../../../pki/kubeconfig.js'
-import { renamed } from '../../providers/processes/certificates/credentials.js'
+import { renamed } from '../../api/kubeconfig-merge.js'
 
 /** Tells the copies from the entries of a real kind cluster. kubectl keeps extensions, and kind replaces a whole entry. */
 const marker = { name: 'quorate', extension: { provider: 'quorate' } }

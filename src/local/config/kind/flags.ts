@@ -1,8 +1,9 @@
 /** Decides which additional flags of a kind configuration a component gets. */
-import { flagDocuments } from '../../../components/kubelet/config-sources.js'
-import { runtimeFields } from '../../../components/kubelet/supported-fields.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
+import { flagDocuments } from '../../../components/kubelet/config-sources.js'
+import { runtimeFields } from '../../../components/kubelet/supported-fields.js'
+import { capabilitiesOf } from '../../capabilities.js'
 import type { Arg } from '../layout/settings.js'
 import type { PatchedArg } from './patches.js'
 import type { Review } from './review.js'
@@ -59,7 +60,7 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
   const needRuntime = (component === 'kubelet' ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
     Object.keys(document).some((field) => needsContainers(field, review)) ? { setting: `--${flag}`, reason: noRuntime } : [],
   )
-  const [exception] = review.runtime === 'cri' || review.runtime === 'hosts' ? privilegedAddOns(flags) : []
+  const [exception] = review.capabilities.containers ? privilegedAddOns(flags) : []
   for (const { name, value, field } of args) {
     const found = [...ignored, ...needRuntime].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
     if (found) review.ignore(field, found.reason)
@@ -70,7 +71,7 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
 
 async function reasonToIgnore(component: string, arg: Arg, { runtime }: Review): Promise<string | undefined> {
   if (reserved.has(arg.name) || (component === 'kubelet' && arg.name === 'config')) return 'Quorate sets this flag itself'
-  if (arg.name === 'bind-address' && runtime !== 'hosts') return "it would open the component to this machine's network"
+  if (arg.name === 'bind-address' && !capabilitiesOf[runtime].hosts) return "it would open the component to this machine's network"
   const { faults, flags } = await checkArgs(component, [arg])
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
   return lists.has(arg.name) || !flags.has(arg.name) ? faults[0] : undefined

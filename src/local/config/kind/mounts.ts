@@ -22,7 +22,7 @@ export function mountOf(
     return review.ignore(field, `the node shares ${top} with this machine, so it cannot create ${target}. Use a path under /mnt`)
   const source = realPathOf(resolve(hostPath))
   if (!existsSync(source)) {
-    if (review.runtime === 'cri' || review.runtime === 'hosts') review.missingDirectories.add(source)
+    if (review.capabilities.containers) review.missingDirectories.add(source)
     else review.ignore(`${field}.hostPath`, `${hostPath} does not exist, and is created only for nodes that run containers`)
   }
   return { source, target, readOnly }

@@ -28,13 +28,13 @@ export function networkingOf(networking: KindNetworking, nodeCount: number, revi
   if (pods.prefix < 8) review.reject('networking.podSubnet', 'must not be larger than a /8')
   if (services.prefix < 12 || services.prefix > 28) review.reject('networking.serviceSubnet', 'must be between a /12 and a /28')
   if (overlap(pods, services)) review.reject('networking.serviceSubnet', `${serviceSubnet} overlaps the pod subnet ${podSubnet}`)
-  for (const reserved of [review.runtime === 'hosts' ? '10.89.0.0/16' : nodeNetwork, '127.0.0.0/8'])
+  for (const reserved of [review.capabilities.hosts ? '10.89.0.0/16' : nodeNetwork, '127.0.0.0/8'])
     for (const [field, cidr] of Object.entries({ podSubnet: pods, serviceSubnet: services }))
       if (overlap(cidr, parseCidr(reserved) as Cidr)) review.reject(`networking.${field}`, `overlaps ${reserved}, which the nodes use`)
   const { apiServerPort: port = 0 } = networking
   // kind takes both 0 and -1 for any free port.
   if (port !== 0 && port !== -1 && !isPort(port)) review.reject('networking.apiServerPort', 'must be between 1 and 65535')
-  const ownNetwork = networking.disableDefaultCNI && review.runtime === 'hosts' ? { noPodNetwork: true as const } : {}
+  const ownNetwork = networking.disableDefaultCNI && review.capabilities.kubeadm ? { noPodNetwork: true as const } : {}
   return { podSubnet, serviceSubnet, ...ownNetwork, apiPort: port > 0 ? port : undefined }
 }
 
@@ -43,7 +43,7 @@ function reviewUnsupported(networking: KindNetworking, review: Review): void {
   if (ipFamily && ipFamily !== 'ipv4') review.ignore('networking.ipFamily', onlyIpv4)
   if (apiServerAddress && apiServerAddress !== '127.0.0.1')
     review.ignore('networking.apiServerAddress', 'the API of a local cluster listens only on 127.0.0.1')
-  if (disableDefaultCNI && review.runtime !== 'hosts')
+  if (disableDefaultCNI && !review.capabilities.kubeadm)
     review.ignore('networking.disableDefaultCNI', 'this runtime always provides the pod network. To install your own, use --runtime hosts')
   if (kubeProxyMode && kubeProxyMode !== 'nftables') review.ignore('networking.kubeProxyMode', 'kube-proxy always uses nftables')
   if (dnsSearch?.length) review.ignore('networking.dnsSearch', "nodes have no search domains. Set them in a pod's dnsConfig")

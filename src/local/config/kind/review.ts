@@ -1,4 +1,4 @@
-import type { RuntimeKind } from '../../home/cluster-state.js'
+import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
 
 /** A field of a kind configuration that has no effect on the cluster. */
 export interface IgnoredField {
@@ -9,7 +9,8 @@ export interface IgnoredField {
 
 /** Collects the errors and the ignored fields of a kind configuration, so that all of them are reported together. */
 export class Review {
-  readonly runtime: RuntimeKind | 'hosts'
+  readonly runtime: Runtime
+  readonly capabilities: Capabilities
   readonly errors: string[] = []
   readonly ignored: IgnoredField[] = []
   /** The flags, feature gates, APIs and kubelet fields that a component acts on. */
@@ -17,8 +18,9 @@ export class Review {
   /** The sources of mounts that must be created before the nodes start. */
   readonly missingDirectories = new Set<string>()
 
-  constructor(runtime: RuntimeKind | 'hosts') {
+  constructor(runtime: Runtime) {
     this.runtime = runtime
+    this.capabilities = capabilitiesOf[runtime]
   }
 
   /** Returns an empty list, so that a `flatMap` can drop the field. */

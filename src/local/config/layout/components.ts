@@ -1,6 +1,7 @@
 /** The additional flags and volumes of a local cluster's control plane components. */
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { ComponentExtras } from '../../../manifests/static-pod.js'
+import type { Runtime } from '../../capabilities.js'
 import { firstBlock, blockSize } from '../../home/port-allotment.js'
 import type { Arg, ClusterSettings } from './settings.js'
 
@@ -10,16 +11,19 @@ export type ComponentArgs = Partial<Record<ControlPlaneComponentName, readonly A
  * Returns the range of the LoadBalancer addresses. With containers, it is a part of Linux's loopback network that no other cluster has,
  * so that every Service can use its own ports. Local processes share 127.0.0.1, the only loopback address of macOS.
  */
-export function loadBalancerCidr(runtime: 'sim' | 'process' | 'cri' | 'hosts', portBlock: number): string {
+export function loadBalancerCidr(runtime: Runtime, portBlock: number): string {
   if (runtime === 'sim') return '172.19.0.0/16'
   return runtime === 'process' ? '127.0.0.1/32' : `127.${100 + (portBlock - firstBlock) / blockSize}.0.0/16`
 }
 
-/** Returns the flags that give a cluster resource metrics and LoadBalancer addresses. */
+/** Returns the flags that give a cluster resource metrics, LoadBalancer addresses and volumes. */
 export function addOnArgs(loadBalancers: string): Required<Omit<ComponentArgs, 'kube-scheduler'>> {
   return {
     'kube-apiserver': [{ name: 'enable-resource-metrics', value: 'true' }],
-    'kube-controller-manager': [{ name: 'load-balancer-cidr', value: loadBalancers }],
+    'kube-controller-manager': [
+      { name: 'load-balancer-cidr', value: loadBalancers },
+      { name: 'enable-hostpath-provisioner', value: 'true' },
+    ],
   }
 }
 

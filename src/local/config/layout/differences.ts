@@ -1,7 +1,8 @@
 /** Compares the settings that `up` is given with those of an existing cluster, because a flag must never be ignored. */
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterSettings, Layout, NodeSettings, WithSettings } from './settings.js'
 import { zoneLabel } from '../../../api/well-known.js'
+import { QuorateError } from '../../../base/errors.js'
+import type { ClusterSettings, Layout, NodeSettings, WithSettings } from './settings.js'
 
 interface StoredNode extends WithSettings<NodeSettings> {
   readonly name: string
@@ -48,4 +49,19 @@ function withoutSpreadZone(settings: NodeSettings = {}, given: NodeSettings = se
 /** Compares as JSON, in which the stored settings have no undefined fields. */
 function isSame(one: unknown, other: unknown): boolean {
   return isDeepStrictEqual(JSON.parse(JSON.stringify(one ?? null)), JSON.parse(JSON.stringify(other ?? null)))
+}
+
+export function clusterDiffers(name: string, differences: readonly string[]): QuorateError {
+  return new QuorateError('ClusterDiffers', `cluster "${name}" already exists with different settings: ${differences.join('; ')}`, {
+    remedy:
+      'To start it unchanged, omit these flags. To resize it, use `quorate node add` or `quorate node remove`.\n' +
+      `For other settings, create a second cluster with \`quorate up NAME\`, or run \`quorate delete ${name}\` first.`,
+  })
+}
+
+/** Returns a phrase for each flag that was given with another value than the cluster has. */
+export function flagDifferences(values: Readonly<Record<string, readonly [given: unknown, stored: unknown]>>): string[] {
+  return Object.entries(values)
+    .filter(([, [given, stored]]) => given !== undefined && given !== stored)
+    .map(([flag, [given, stored]]) => `--${flag} is ${String(stored)}, not ${String(given)}`)
 }

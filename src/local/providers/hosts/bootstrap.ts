@@ -1,14 +1,14 @@
 /** Builds a lab's cluster by running `quorate etcd install`, `quorate init` and `quorate join` on its hosts, as the deployment guides do. */
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
-import { QuorateError } from '../../../base/errors.js'
-import type { Host } from '../../linux/namespaces/host.js'
-import type { Progress } from '../processes/up.js'
-import { allSettled } from './boot.js'
-import { isActive, type Lab } from './lab.js'
-import { type LabHost, virtualIp, withRole } from './lab-state.js'
-import { partitionOf } from './partition.js'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
+import { QuorateError } from '../../../base/errors.js'
+import type { Progress } from '../../config/options.js'
+import type { Host } from '../../linux/namespaces/host.js'
+import { allSettled } from './boot.js'
 import { initDocuments, kubeadmApi, nodeRegistration } from './kubeadm-config.js'
+import { type LabHost, virtualIp, withRole } from './lab-state.js'
+import { isActive, type Lab } from './lab.js'
+import { partitionOf } from './partition.js'
 
 export interface BootstrapOptions {
   readonly progress: Progress

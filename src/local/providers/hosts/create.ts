@@ -3,31 +3,23 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
-import { reservedBlocks } from '../../home/cluster-state.js'
-import type { LocalContext } from '../../context.js'
-import { busy } from '../processes/launch.js'
-import { packageLayer } from '../../linux/namespaces/package-layer.js'
-import { clusterPaths } from '../../home/paths.js'
-import { type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
-import type { UpOptions } from '../processes/up.js'
-import { Lab } from './lab.js'
-import { type HostRole, type LabHost, type LabState, planHosts } from './lab-state.js'
-import { hostPrograms } from './software/programs.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type NodeSettings, settingsField } from '../../config/layout/settings.js'
 import { inZones } from '../../config/layout/zones.js'
-
-export interface LabOptions extends Omit<UpOptions, 'runtime'> {
-  readonly runtime: string | undefined
-  readonly offline: boolean
-  readonly init: boolean
-  readonly hostRoot: string | undefined
-}
+import type { ProviderOptions } from '../../config/options.js'
+import type { LocalContext } from '../../context.js'
+import { reservedBlocks } from '../../home/cluster-state.js'
+import { clusterPaths } from '../../home/paths.js'
+import { busy, type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
+import { packageLayer } from '../../linux/namespaces/package-layer.js'
+import { type HostRole, type LabHost, type LabState, planHosts } from './lab-state.js'
+import { Lab } from './lab.js'
+import { hostPrograms } from './software/programs.js'
 
 const externalEtcdMembers = 3
 
 /** The caller releases the claim after the gateway listens. */
-export async function createLab(context: LocalContext, options: LabOptions): Promise<{ lab: Lab; claim: BlockClaim }> {
+export async function createLab(context: LocalContext, options: ProviderOptions): Promise<{ lab: Lab; claim: BlockClaim }> {
   const { name, offline, init, store = 'stacked', apiPort = 0 } = options
   if (store === 'embedded')
     throw new QuorateError('BadUsage', '--runtime hosts cannot use the embedded store, because `quorate init` uses etcd', {
@@ -68,7 +60,10 @@ export async function createLab(context: LocalContext, options: LabOptions): Pro
   return { lab, claim }
 }
 
-async function chooseRoot({ home }: LocalContext, { hostRoot, init, offline, progress, signal }: LabOptions): Promise<LabState['root']> {
+async function chooseRoot(
+  { home }: LocalContext,
+  { hostRoot, init, offline, progress, signal }: ProviderOptions,
+): Promise<LabState['root']> {
   if (hostRoot === undefined) {
     const layer = await packageLayer({ cacheDir: join(home, 'cache'), needs: hostPrograms, offline, progress: progress.done, signal })
     return layer === undefined ? undefined : { layer }

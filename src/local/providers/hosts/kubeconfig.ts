@@ -6,7 +6,8 @@ import { writeFileWhole } from '../../../base/node/files.js'
 import type { Client } from '../../../client/client.js'
 import { currentCluster, currentUser, parseKubeconfig } from '../../../client/kubeconfig/config.js'
 import { connectAsAdmin } from '../../api/api-access.js'
-import { apiUrl, contextName } from '../processes/certificates/credentials.js'
+import type { AdminConnection } from '../../cluster.js'
+import { apiUrl, contextName } from '../../home/cluster-state.js'
 import { isActive, type Lab } from './lab.js'
 
 const adminConf = '/etc/kubernetes/admin.conf'
@@ -56,4 +57,26 @@ function outerKubeconfig({ state }: Lab, content: string): string | undefined {
 
 export function connectToLab({ context, paths }: Lab): Client {
   return connectAsAdmin(context, paths)
+}
+
+/** Connects on first use, because a lab has no kubeconfig before `init`, and each `init` creates a new CA. */
+export function labConnection(lab: Lab): AdminConnection {
+  let current: Client | undefined
+  const connected = () => (current ??= connectToLab(lab))
+  const close = async () => {
+    await current?.close()
+    current = undefined
+  }
+  return {
+    client: {
+      resource: (...args: Parameters<Client['resource']>) => connected().resource(...args),
+      raw: async (request) => connected().raw(request),
+      withUserAgent: (userAgent) => connected().withUserAgent(userAgent),
+      close,
+    },
+    async reloadCredentials() {
+      await refreshKubeconfig(lab)
+      await close()
+    },
+  }
 }

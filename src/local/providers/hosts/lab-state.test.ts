@@ -4,12 +4,13 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
 import { realClock } from '../../../base/real-clock.js'
-import { type LocalContext, openCluster } from '../../context.js'
-import { listClusters } from '../../list.js'
+import type { LocalContext } from '../../context.js'
 import { clusterPaths } from '../../home/paths.js'
 import { thisPlatform } from '../../home/platform.js'
-import { Lab } from './lab.js'
+import { listClusters } from '../../list.js'
+import { openProcessCluster } from '../processes/process-cluster.js'
 import { fabricDirectory, isLab, planHosts, readLabState } from './lab-state.js'
+import { Lab } from './lab.js'
 import { parseLabTarget } from './targets.js'
 
 const fixture = readFileSync(join(import.meta.dirname, 'testdata/cluster-format-2.json'), 'utf8')
@@ -17,7 +18,7 @@ const withCode = (code: string) => expect.objectContaining({ code })
 
 let context: LocalContext
 beforeEach(() => {
-  const launcher = { node: process.execPath, entry: join(import.meta.dirname, '../../../bin/quorate.js') }
+  const launcher = { node: process.execPath, entry: join(import.meta.dirname, '../../../../bin/quorate.js') }
   const home = mkdtempSync(join(tmpdir(), 'quorate-lab-'))
   context = { home, platform: thisPlatform(), clock: realClock(), launcher, kubeconfigVariable: undefined }
 })
@@ -45,7 +46,7 @@ it('opens a cluster.json of format 2, and gives its hosts the addresses that the
 
 it('points commands that cannot act on a lab to quorate ssh', () => {
   save(fixture)
-  expect(() => openCluster(context, 'lab')).toThrow(
+  expect(() => openProcessCluster(context, 'lab')).toThrow(
     expect.objectContaining({ code: 'NotSupported', remedy: expect.stringContaining('quorate ssh cp-1 -c lab') }),
   )
 })

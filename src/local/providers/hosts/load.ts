@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { remove } from '../../../base/node/files.js'
 import type { LocalContext } from '../../context.js'
-import { checkedImport } from '../processes/load-images.js'
+import { checkedImport } from '../../images/checked-import.js'
 import { openLab } from './lab.js'
 import { importImages } from './software/images.js'
 

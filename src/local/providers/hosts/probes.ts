@@ -1,9 +1,9 @@
 /** Implements `ClusterProbes` for a lab. It queries each host directly, so that it also reports hosts that the API cannot reach. */
 import type { CriClient } from '../../../kubelet/runtimes/cri/api/client.js'
 import { type CriContainer, containerState } from '../../../kubelet/runtimes/cri/api/types.js'
-import { healthOfStatus, type MemberHealth } from '../../status/etcd-health.js'
 import { zoneOf } from '../../config/layout/zones.js'
 import type { Host } from '../../linux/namespaces/host.js'
+import { healthOfStatus, type MemberHealth } from '../../status/etcd-health.js'
 import type { ClusterProbes, HostedComponent, NodeStatus } from '../../status/probes.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { isActive, type Lab } from './lab.js'
@@ -17,7 +17,7 @@ const curl = ['curl', '--silent', '--fail', '--noproxy', '*', '--max-time', Stri
 export function labProbes(lab: Lab): ClusterProbes {
   const { store } = lab.state
   const gateway = lab.processes.running(gatewayProcess)
-  const member = onceForEachHost(lab, memberHealth)
+  const member = onceForEachHost(lab, hostMemberHealth)
   const serving = onceForEachHost(lab, isServing)
   return {
     nodes: nodeStatuses(lab),
@@ -70,7 +70,7 @@ async function isServing(host: Host): Promise<boolean> {
   return (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', `https://${host.ip}:6443/readyz`])) !== undefined
 }
 
-async function memberHealth(host: Host): Promise<MemberHealth> {
+export async function hostMemberHealth(host: Host): Promise<MemberHealth> {
   const endpoint = `https://${host.ip}:2379`
   const pki = '/etc/kubernetes/pki/etcd'
   const tls = ['--cacert', `${pki}/ca.crt`, '--cert', `${pki}/healthcheck-client.crt`, '--key', `${pki}/healthcheck-client.key`]

@@ -1,7 +1,7 @@
 /** `quorate status` for a lab. */
 import { existsSync } from 'node:fs'
 import type { LocalContext } from '../../context.js'
-import { apiUrl, contextName } from '../processes/certificates/credentials.js'
+import { apiUrl, contextName } from '../../home/cluster-state.js'
 import { type ClusterStatus, queryApi, survey } from '../../status/status.js'
 import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
 import { openLab } from './lab.js'

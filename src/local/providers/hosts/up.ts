@@ -1,19 +1,22 @@
 /** `quorate up --runtime hosts`: creates a lab or starts its stopped parts, and waits until it is usable. */
 import { resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
-import { findCluster, type LocalContext, withClusterLock } from '../../context.js'
-import { missingForHosts } from '../../linux/namespaces/needs.js'
-import { clusterPaths } from '../../home/paths.js'
-import { layoutDifferences } from '../../config/layout/differences.js'
-import { addOnObjects, createObjects } from '../processes/ready.js'
-import { checkControlPlaneCount, clusterDiffers } from '../processes/up.js'
+import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
+import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
+import { addOnObjects, createObjects } from '../../api/objects.js'
 import { writeContext } from '../../api/user-kubeconfig.js'
+import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
+import { checkControlPlaneCount, type ProviderOptions } from '../../config/options.js'
+import { type LocalContext, withClusterLock } from '../../context.js'
+import { parseState } from '../../home/cluster-state.js'
+import { clusterPaths } from '../../home/paths.js'
+import { missingForHosts } from '../../linux/namespaces/needs.js'
 import { bootHosts } from './boot.js'
 import { bootstrap } from './bootstrap.js'
-import { createLab, type LabOptions } from './create.js'
+import { createLab } from './create.js'
 import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
-import { type Lab, openLab } from './lab.js'
 import { isLab, withRole } from './lab-state.js'
+import { type Lab, openLab } from './lab.js'
 import { gatewayProcess, startNetwork } from './network.js'
 import { partitionOf } from './partition.js'
 import { needsPodNetwork, untilReady } from './ready.js'
@@ -31,7 +34,7 @@ export interface LabReport {
   readonly needsPodNetwork: boolean
 }
 
-export async function upLab(context: LocalContext, options: LabOptions): Promise<LabReport> {
+export async function upLab(context: LocalContext, options: ProviderOptions): Promise<LabReport> {
   const { name, waitMs, progress, signal } = options
   checkControlPlaneCount(options)
   checkMachine(context, options)
@@ -47,7 +50,7 @@ export async function upLab(context: LocalContext, options: LabOptions): Promise
   return report
 }
 
-function checkMachine(context: LocalContext, { name, hostRoot }: LabOptions): void {
+function checkMachine(context: LocalContext, { name, hostRoot }: ProviderOptions): void {
   const stock = isLab(clusterPaths(context.home, name)) ? openLab(context, name).isStock : hostRoot !== undefined
   const needs = missingForHosts({ stock })
   if (needs.length === 0) return
@@ -57,11 +60,11 @@ function checkMachine(context: LocalContext, { name, hostRoot }: LabOptions): vo
   })
 }
 
-async function openAndStart(context: LocalContext, options: LabOptions): Promise<LabReport> {
+async function openAndStart(context: LocalContext, options: ProviderOptions): Promise<LabReport> {
   const { name, signal } = options
   const exists = isLab(clusterPaths(context.home, name))
-  const other = exists ? undefined : findCluster(context, name)
-  if (other) throw clusterDiffers(name, [`--runtime is ${other.state.realNode?.runtime ?? 'sim'}, not hosts`])
+  // Another command may have created the cluster while this one waited for the lock.
+  if (!exists && parseState(clusterPaths(context.home, name)) !== undefined) throw clusterDiffers(name, ['--runtime is not hosts'])
   const { lab, claim } = exists ? { lab: openLab(context, name), claim: undefined } : await createLab(context, options)
   if (exists) checkUnchanged(lab, options)
   try {
@@ -76,7 +79,7 @@ async function openAndStart(context: LocalContext, options: LabOptions): Promise
   }
 }
 
-async function start(lab: Lab, options: LabOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
+async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
   const { progress, signal } = options
   progress.working('Starting the hosts')
   const startedGateway = await startNetwork(lab)
@@ -98,28 +101,28 @@ async function start(lab: Lab, options: LabOptions): Promise<Omit<LabReport, 'la
 }
 
 const addOnTimeoutMs = 120_000
+/** The provisioner's default directory is in /tmp, which a host loses when it restarts. */
+const storageClass = { ...defaultStorageClass(inTreeProvisionerName), parameters: { path: '/var/lib/hostpath_pv' } }
 
 async function createAddOns(lab: Lab, signal: AbortSignal): Promise<void> {
   const client = connectToLab(lab)
   const limited = AbortSignal.any([signal, AbortSignal.timeout(addOnTimeoutMs)])
   try {
-    await createObjects(lab.context, client, addOnObjects(lab.state.settings), limited)
+    await createObjects(lab.context, client, [storageClass, ...addOnObjects(lab.state.settings)], limited)
   } finally {
     await client.close()
   }
 }
 
-function checkUnchanged({ state }: Lab, options: LabOptions): void {
-  const differences: string[] = []
-  const compare = (flag: string, given: unknown, is: unknown): void => {
-    if (given !== undefined && given !== is) differences.push(`--${flag} is ${String(is)}, not ${String(given)}`)
-  }
-  compare('runtime', options.runtime, state.runtime)
-  compare('control-planes', options.controlPlanes, withRole(state.hosts, 'control-plane').length)
-  compare('workers', options.workers, withRole(state.hosts, 'worker').length)
-  compare('etcd', options.store, state.store)
-  compare('api-port', options.apiPort || undefined, state.apiPort)
-  compare('host-root', options.hostRoot && resolve(options.hostRoot), state.root && 'stock' in state.root ? state.root.stock : 'not set')
+function checkUnchanged({ state }: Lab, options: ProviderOptions): void {
+  const differences = flagDifferences({
+    runtime: [options.runtime, state.runtime],
+    'control-planes': [options.controlPlanes, withRole(state.hosts, 'control-plane').length],
+    workers: [options.workers, withRole(state.hosts, 'worker').length],
+    etcd: [options.store, state.store],
+    'api-port': [options.apiPort || undefined, state.apiPort],
+    'host-root': [options.hostRoot && resolve(options.hostRoot), state.root && 'stock' in state.root ? state.root.stock : 'not set'],
+  })
   if (options.offline && !state.offline) differences.push('it was created without --offline')
   if (!options.init && state.init) differences.push('it was created without --no-init')
   const nodes = { controlPlanes: withRole(state.hosts, 'control-plane'), workers: withRole(state.hosts, 'worker') }

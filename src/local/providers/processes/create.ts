@@ -3,17 +3,19 @@ import { execFileSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
+import { manifestText } from '../../../manifests/static-pod.js'
 import { kubeconfigText } from '../../../pki/kubeconfig.js'
-import {
-  type ClusterState,
-  type ControlPlane,
-  type EtcdMember,
-  type RuntimeKind,
-  type StoreKind,
-  type Worker,
-  writeState,
-} from '../../home/cluster-state.js'
-import { type LocalCluster, type LocalContext, processesOf } from '../../context.js'
+import { userKubeconfig } from '../../api/user-kubeconfig.js'
+import { loadBalancerCidr } from '../../config/layout/components.js'
+import { type Layout, type NodeSettings, settingsField } from '../../config/layout/settings.js'
+import { inZones } from '../../config/layout/zones.js'
+import { controlPlaneAddress, maxWorkers, workerAddress } from '../../config/node-addresses.js'
+import { type LocalContext, processesOf } from '../../context.js'
+import { type RuntimeKind, type StoreKind, writeState } from '../../home/cluster-state.js'
+import { clusterPaths } from '../../home/paths.js'
+import { controlPlanePorts, etcdMemberPorts, fleetPort, loadBalancerPort } from '../../home/port-allotment.js'
 import {
   type AdminConfigs,
   createAdminConfigs,
@@ -24,22 +26,14 @@ import {
   writeFleetCredentials,
   writeRealNodeCredentials,
 } from './certificates/credentials.js'
-import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
-import { manifestText } from '../../../manifests/static-pod.js'
-import { installedEtcd } from './store/installed-etcd.js'
-import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
 import { kubeletConfigText } from './kubelet-config.js'
 import { controlPlaneManifests } from './manifests.js'
-import { controlPlaneAddress, maxWorkers, workerAddress } from '../../config/node-addresses.js'
-import { clusterPaths } from '../../home/paths.js'
-import { plannedRealNode } from './real-node.js'
-import { controlPlanePorts, etcdMemberPorts, fleetPort, loadBalancerPort } from '../../home/port-allotment.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { storeSocketOnNodes } from './process-specs.js'
+import { plannedRealNode } from './real-node.js'
+import type { ClusterState, ControlPlane, EtcdMember, Worker } from './state.js'
+import { installedEtcd } from './store/installed-etcd.js'
 import { permitStoreCreation } from './store/store-access.js'
-import { userKubeconfig } from '../../api/user-kubeconfig.js'
-import { loadBalancerCidr } from '../../config/layout/components.js'
-import { type Layout, type NodeSettings, settingsField } from '../../config/layout/settings.js'
-import { inZones } from '../../config/layout/zones.js'
 
 export interface ClusterShape {
   readonly name: string
@@ -60,7 +54,7 @@ export function checkWorkers(count: number): void {
     throw new QuorateError('BadUsage', `--workers ${count} is out of range`, { remedy: `Specify a number from 0 to ${maxWorkers}.` })
 }
 
-export async function createCluster(context: LocalContext, shape: ClusterShape): Promise<LocalCluster> {
+export async function createCluster(context: LocalContext, shape: ClusterShape): Promise<ProcessCluster> {
   const { clock, home } = context
   const paths = clusterPaths(home, shape.name)
   const etcdVersion = shape.store === 'embedded' ? undefined : installedEtcd(context.platform, etcdVersionText)
@@ -68,7 +62,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   const nowMs = clock.now()
   const state = plan(context, { ...shape, etcdVersion }, nowMs)
   const pki = await createAuthorities(paths, nowMs)
-  const cluster: LocalCluster = { state, paths, processes: processesOf(context, paths) }
+  const cluster: ProcessCluster = { state, paths, processes: processesOf(context, paths) }
   const credentials: Credentials = { state, paths, pki, nowMs }
   const admins = await createAdminConfigs(credentials)
   writeFileWhole(paths.kubeconfig, kubeconfigText(admins.user))
@@ -147,7 +141,7 @@ function plannedEtcdMembers(block: number): EtcdMember[] {
   return Array.from({ length: etcdMemberCount }, (_, index) => ({ name: `etcd-${index + 1}`, ...etcdMemberPorts(block, index) }))
 }
 
-function writeEtcdManifests({ state, paths }: LocalCluster, version: EtcdVersion): void {
+function writeEtcdManifests({ state, paths }: ProcessCluster, version: EtcdVersion): void {
   const initialCluster = state.controlPlanes.map(({ name, ports }) => ({ name, peerUrl: loopbackUrl(ports.etcdPeer) }))
   for (const { name, ports } of state.controlPlanes) {
     const pod = etcdPod({

@@ -1,16 +1,17 @@
 /** `quorate delete`: ends every process of a cluster and removes its files and its kubeconfig context. */
-import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from '../../context.js'
-import { remove } from '../../../base/node/files.js'
 import { isPipe } from '../../../base/local-socket.js'
+import { remove } from '../../../base/node/files.js'
 import { removeContexts } from '../../api/user-kubeconfig.js'
+import { type LocalContext, withClusterLock } from '../../context.js'
+import { servicesSocket, tunnelSocket } from '../../home/paths.js'
+import { findProcessCluster, type ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'
 import { removeRealNode } from './real-node.js'
-import { servicesSocket, tunnelSocket } from '../../home/paths.js'
 
 /** False: there was none, which is no failure: scripts clean up whatever is there. */
 export async function deleteCluster(context: LocalContext, name: string): Promise<boolean> {
   return withClusterLock(context, name, async () => {
-    const cluster = findCluster(context, name)
+    const cluster = findProcessCluster(context, name)
     if (!cluster) return false
     await Promise.all(processNames(cluster.state).map((process) => cluster.processes.kill(process)))
     await deleteFiles(context, cluster)
@@ -19,7 +20,7 @@ export async function deleteCluster(context: LocalContext, name: string): Promis
 }
 
 /** Of a cluster that does not run. */
-export async function deleteFiles(context: LocalContext, cluster: LocalCluster): Promise<void> {
+export async function deleteFiles(context: LocalContext, cluster: ProcessCluster): Promise<void> {
   const { platform } = context
   const { state, paths } = cluster
   await removeRealNode(context, cluster)

@@ -1,6 +1,7 @@
 /** `quorate down`: ends every process of a cluster in order and keeps its data. */
-import { type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
+import { type LocalContext, withClusterLock } from '../../context.js'
 import { resumeAll } from './pause.js'
+import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
 
 const graceMs = 10_000
@@ -8,7 +9,7 @@ const graceMs = 10_000
 /** The names of the processes that ran. */
 export async function down(context: LocalContext, name: string): Promise<string[]> {
   return withClusterLock(context, name, () => {
-    const cluster = openCluster(context, name)
+    const cluster = openProcessCluster(context, name)
     // A graceful shutdown would wait for a paused store or load balancer.
     resumeAll(cluster)
     return stopProcesses(cluster, () => true)
@@ -16,7 +17,7 @@ export async function down(context: LocalContext, name: string): Promise<string[
 }
 
 /** Gracefully stops the chosen processes and returns the names of those that were running. */
-export async function stopProcesses({ state, processes }: LocalCluster, isChosen: (name: string) => boolean): Promise<string[]> {
+export async function stopProcesses({ state, processes }: ProcessCluster, isChosen: (name: string) => boolean): Promise<string[]> {
   const stopped: string[] = []
   const stop = async (process: string): Promise<void> => {
     if (isChosen(process) && (await processes.stop(process, graceMs))) stopped.push(process)

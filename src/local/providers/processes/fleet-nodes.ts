@@ -1,8 +1,8 @@
 /** The files of the fleet, the process of all simulated workers. */
 import { join } from 'node:path'
-import type { ClusterState } from '../../home/cluster-state.js'
 import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
 import type { ClusterPaths } from '../../home/paths.js'
+import type { ClusterState } from './state.js'
 
 export interface FleetFiles {
   readonly kubeconfig: string

@@ -1,10 +1,10 @@
 /** The KubeletConfiguration of a kubelet, as kubeadm writes it, with the ports of this cluster. */
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
-import type { ControlPlanePorts } from '../../home/cluster-state.js'
 import { dnsServiceIp } from '../../../dns/manifests.js'
+import { type Document, merged } from '../../../kubelet/configuration/read.js'
 import type { ClusterSettings } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
-import { type Document, merged } from '../../../kubelet/configuration/read.js'
+import type { ControlPlanePorts } from '../../home/port-allotment.js'
 
 /** The user's fields are merged into the defaults, so that one field of `authentication` does not remove the client CA. */
 function common(settings: ClusterSettings | undefined, own: Document = {}): Document {

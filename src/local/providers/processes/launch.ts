@@ -1,16 +1,16 @@
 /** Starts processes of a cluster, once it is sure that their ports are free. */
-import type { Clock } from '../../../base/clock.js'
-import { QuorateError } from '../../../base/errors.js'
-import { type ClusterState, type ControlPlanePorts, reservedPorts } from '../../home/cluster-state.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
-import { isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
-import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
+import type { LocalContext } from '../../context.js'
+import { reservedPorts } from '../../home/cluster-state.js'
+import { type ControlPlanePorts, isPortFree, loadBalancerPort, becomesFree, busy } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
+import type { ProcessCluster } from './process-cluster.js'
+import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
+import type { ClusterState } from './state.js'
 
 /** Starts every process that does not run, all at once: each waits by itself for the others. */
 export async function startMissing(
   context: LocalContext,
-  cluster: LocalCluster,
+  cluster: ProcessCluster,
   onStarted: (process: StartedProcess) => void,
   { except = new Set() }: { except?: ReadonlySet<string> } = {},
 ): Promise<void> {
@@ -22,7 +22,7 @@ export async function startMissing(
   }
 }
 
-export async function startProcess(context: LocalContext, cluster: LocalCluster, name: string): Promise<StartedProcess> {
+export async function startProcess(context: LocalContext, cluster: ProcessCluster, name: string): Promise<StartedProcess> {
   await checkPorts(context, cluster, name)
   prepareProcess(context, cluster, name)
   return cluster.processes.start(processSpec(context, cluster, name))
@@ -64,7 +64,7 @@ export function portsOf(state: ClusterState, name: string): UsedPort[] {
   return used
 }
 
-async function checkPorts(context: LocalContext, { state, processes }: LocalCluster, name: string): Promise<void> {
+async function checkPorts(context: LocalContext, { state, processes }: ProcessCluster, name: string): Promise<void> {
   // If the process died while it was paused, its suspended children still hold ports. They exit as soon as they continue.
   processes.resume(name)
   await Promise.all(
@@ -87,24 +87,4 @@ function busyRemedy({ home }: LocalContext, state: ClusterState, port: number): 
 /** Real etcd stores its members' ports in its data, and a node with containers has the API's port in objects of the cluster. */
 export function canMovePorts({ store, realNode }: ClusterState): boolean {
   return store === 'embedded' && realNode?.runtime !== 'cri'
-}
-
-const freeWithinMs = 1_500
-const freePollMs = 25
-
-/**
- * Repeats an attempt on a port until its result is truthy or the time is up. The ports of a killed process are released a moment after
- * it is gone: its threads do not end all at once.
- */
-export async function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise<T> {
-  const deadline = clock.monotonic() + freeWithinMs
-  for (;;) {
-    const result = await attempt()
-    if (result || clock.monotonic() > deadline) return result
-    await clock.sleep(freePollMs)
-  }
-}
-
-export function busy(port: number, use: string, remedy: string): QuorateError {
-  return new QuorateError('PortBusy', `port ${port} is needed for ${use}, but is already in use`, { remedy })
 }

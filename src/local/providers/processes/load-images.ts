@@ -1,20 +1,22 @@
 /** `quorate load`: images into the containerd of a cluster's real node, without a registry. */
 import { join, resolve } from 'node:path'
-import { messageOf, QuorateError } from '../../../base/errors.js'
+import { QuorateError } from '../../../base/errors.js'
+import { commandOn, type LocalContext } from '../../context.js'
+import { checkedImport } from '../../images/checked-import.js'
 import { socketNames } from '../../linux/container-host/config.js'
 import { importImages } from '../../linux/container-host/ctr.js'
-import { commandOn, type LocalContext, openCluster } from '../../context.js'
 import { checkNotPaused } from './pause.js'
+import { openProcessCluster } from './process-cluster.js'
 
-/** `archive`: of `docker save` or of the OCI layout; "-": standard input. Resolves with the names of the images. */
-export async function loadImages(context: LocalContext, name: string, archive: string): Promise<string[]> {
+/** The returned function takes an archive of `docker save` or in the OCI layout, or "-" for standard input. */
+export function realNodeLoader(context: LocalContext, name: string): (archive: string) => Promise<string[]> {
   const socket = containerdSocket(context, name)
-  return checkedImport(archive, () => importImages(socket, archive === '-' ? '-' : resolve(archive)))
+  return (archive) => checkedImport(archive, () => importImages(socket, archive === '-' ? '-' : resolve(archive)))
 }
 
 /** Throws QuorateError if the cluster has no running containerd. */
-export function containerdSocket(context: LocalContext, name: string): string {
-  const cluster = openCluster(context, name)
+function containerdSocket(context: LocalContext, name: string): string {
+  const cluster = openProcessCluster(context, name)
   const { state, paths, processes } = cluster
   const node = state.realNode
   if (node?.runtime !== 'cri')
@@ -27,18 +29,4 @@ export function containerdSocket(context: LocalContext, name: string): string {
     })
   checkNotPaused(cluster, node.name)
   return join(paths.node(node.name), 'run', socketNames.containerd)
-}
-
-/** Runs an import, and throws QuorateError if it fails or finds no named image. */
-export async function checkedImport(archive: string, runImport: () => Promise<string[]>): Promise<string[]> {
-  const images = await runImport().catch((error: unknown) => {
-    throw new QuorateError('LoadFailed', `cannot load images from ${archive}: ${messageOf(error)}`, {
-      remedy: "Specify an archive created by `docker save`, with images for this machine's architecture.",
-    })
-  })
-  if (images.length === 0)
-    throw new QuorateError('LoadFailed', `cannot load images from ${archive}: the archive contains no named image`, {
-      remedy: 'Save the image by name instead of by ID, as in `docker save app:dev`.',
-    })
-  return images
 }

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { VirtualClock } from '../../../base/virtual-clock.js'
-import type { ClusterState } from '../../home/cluster-state.js'
-import type { LocalCluster } from '../../context.js'
-import { plannedControlPlane } from './create.js'
-import { showLogs } from '../../logs/logs.js'
 import { clusterPaths } from '../../home/paths.js'
+import { plannedControlPlane } from './create.js'
+import { showLogs } from './logs.js'
+import type { ProcessCluster } from './process-cluster.js'
+import type { ClusterState } from './state.js'
 
 let home: string
-let cluster: LocalCluster
+let cluster: ProcessCluster
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'quorate-logs-'))
   const paths = clusterPaths(home, 'dev')

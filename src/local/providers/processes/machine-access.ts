@@ -1,17 +1,23 @@
 /** What a command asks of a node process, over the node's control socket. */
 import type { Pod } from '../../../api/types/core-v1.js'
+import type { LocalContext } from '../../context.js'
 import { askControl } from '../../home/control.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
+import type { ProcessCluster } from './process-cluster.js'
 
 /** The static pods of a node with their status, as its kubelet knows them. */
-export function machinePods({ platform }: LocalContext, { paths }: LocalCluster, node: string, timeoutMs: number): Promise<readonly Pod[]> {
+export function machinePods(
+  { platform }: LocalContext,
+  { paths }: ProcessCluster,
+  node: string,
+  timeoutMs: number,
+): Promise<readonly Pod[]> {
   return askControl(platform.socketAddress(paths.socket(node)), { op: 'pods' }, timeoutMs)
 }
 
 /** Manifest file → what is wrong with it. */
 export function manifestFaults(
   { platform }: LocalContext,
-  { paths }: LocalCluster,
+  { paths }: ProcessCluster,
   node: string,
   timeoutMs: number,
 ): Promise<Readonly<Record<string, string>>> {
@@ -21,7 +27,7 @@ export function manifestFaults(
 /** Drops a component as SIGKILL would. */
 export async function killComponent(
   { platform }: LocalContext,
-  { paths }: LocalCluster,
+  { paths }: ProcessCluster,
   { node, component, timeoutMs }: { node: string; component: string; timeoutMs: number },
 ): Promise<void> {
   await askControl(platform.socketAddress(paths.socket(node)), { op: 'kill', component }, timeoutMs)

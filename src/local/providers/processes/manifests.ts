@@ -4,13 +4,13 @@
  * host-path provisioner, resource metrics and LoadBalancer addresses are enabled.
  */
 import { permissiveSimulation } from '../../../api/simulation.js'
-import { nativeImage } from '../../../manifests/images.js'
 import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } from '../../../manifests/control-plane.js'
+import { nativeImage } from '../../../manifests/images.js'
 import { manifestText } from '../../../manifests/static-pod.js'
-import type { ControlPlane } from '../../home/cluster-state.js'
 import { addOnArgs, componentExtras } from '../../config/layout/components.js'
 import type { ClusterSettings } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
+import type { ControlPlane } from './state.js'
 
 /** The values that differ between control plane nodes. */
 export interface ManifestOptions {
@@ -32,7 +32,6 @@ export function controlPlaneManifests({ controlPlane, etcdServers, loadBalancerC
     ...(settings?.permissive ? [{ name: permissiveSimulation, value: 'true' }] : []),
     ...(settings?.faults ? [{ name: 'enable-fault-injection', value: 'true' }] : []),
   ]
-  const managerArgs = [...own['kube-controller-manager'], { name: 'enable-hostpath-provisioner', value: 'true' }]
   const secure = etcdServers.some((server) => server.startsWith('https:'))
   const etcdClient = `${pki}/apiserver-etcd-client`
   const options: ControlPlaneOptions = {
@@ -50,7 +49,7 @@ export function controlPlaneManifests({ controlPlane, etcdServers, loadBalancerC
     clusterName: 'kubernetes',
     dnsDomain: 'cluster.local',
     image: nativeImage,
-    extras: componentExtras({ 'kube-apiserver': apiServerArgs, 'kube-controller-manager': managerArgs }, settings),
+    extras: componentExtras({ ...own, 'kube-apiserver': apiServerArgs }, settings),
   }
   return Object.fromEntries(controlPlaneComponents.map((name) => [`${name}.yaml`, manifestText(controlPlanePod(name, options))]))
 }

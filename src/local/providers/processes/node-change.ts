@@ -1,45 +1,33 @@
 /** `quorate node add` and `node remove`: a cluster grows and shrinks while it runs. */
 import { QuorateError } from '../../../base/errors.js'
-import { quorumOf, toleratedLosses } from '../../../base/quorum.js'
-import { hasReason } from '../../../api/status.js'
-import type { Node } from '../../../api/types/core-v1.js'
-import type { Client } from '../../../client/client.js'
-import { resources } from '../../../client/resources.js'
-import { connectAsSuperAdmin } from '../../api/api-access.js'
-import { type ClusterState, type ControlPlane, nodeNames, writeState } from '../../home/cluster-state.js'
-import { commandOn, type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
-import { plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
-import { createAdminConfigs, readAuthorities } from './certificates/credentials.js'
 import { remove } from '../../../base/node/files.js'
+import { quorumOf, toleratedLosses } from '../../../base/quorum.js'
+import { deleteNodeObject } from '../../api/api-access.js'
+import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
+import { inZones } from '../../config/layout/zones.js'
+import { maxWorkers } from '../../config/node-addresses.js'
+import type { NodeAddition } from '../../config/options.js'
+import { controlPlanesMax } from '../../config/quorum.js'
+import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
+import { writeState } from '../../home/cluster-state.js'
+import type { StartedProcess } from '../../home/process-table.js'
+import { createAdminConfigs, readAuthorities } from './certificates/credentials.js'
+import { checkCas, dueCertificates } from './certificates/renewal.js'
+import { plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startProcess } from './launch.js'
-import { maxWorkers } from '../../config/node-addresses.js'
 import { checkNotPaused, resumeIfPaused } from './pause.js'
+import { connectAsSuperAdmin, type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
-import type { StartedProcess } from '../../home/process-table.js'
-import { controlPlanesMax } from '../../config/quorum.js'
 import { nodesReady } from './ready.js'
-import { checkCas, dueCertificates } from './certificates/renewal.js'
 import { failure, untilListening } from './started.js'
-import type { Progress } from './up.js'
-import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
-import type { NodeSettings } from '../../config/layout/settings.js'
-import { inZones } from '../../config/layout/zones.js'
-
-export interface NodeAddition {
-  readonly role: 'control-plane' | 'worker'
-  readonly count: number
-  readonly settings?: NodeSettings
-  /** Bounds the wait for Ready; 0: do not wait. */
-  readonly waitMs: number
-  /** Receives the steps of an addition that takes long. */
-  readonly progress: Progress
-}
+import { type ClusterState, type ControlPlane, nodeNames } from './state.js'
+import { nodeUnknown } from './targets.js'
 
 /** The names of the new nodes. */
 export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
   const [cluster, added, started = []] = await withClusterLock(context, name, async () => {
-    const before = openCluster(context, name)
+    const before = openProcessCluster(context, name)
     checkApiNotPaused(before)
     if (addition.role === 'worker') checkNotPaused(before, fleetProcess)
     checkCertificates(before, context.clock.now())
@@ -51,13 +39,13 @@ export async function addNodes(context: LocalContext, name: string, addition: No
 }
 
 /** Any request to the API may hang while a process that serves it is paused. */
-function checkApiNotPaused(cluster: LocalCluster, except?: string): void {
+function checkApiNotPaused(cluster: ProcessCluster, except?: string): void {
   const ignored = [fleetProcess, cluster.state.realNode?.name, except]
   for (const name of processNames(cluster.state)) if (!ignored.includes(name)) checkNotPaused(cluster, name)
 }
 
 /** A new node cannot become Ready in a running cluster whose certificates have expired. A stopped one gets new ones when it starts. */
-function checkCertificates(cluster: LocalCluster, nowMs: number): void {
+function checkCertificates(cluster: ProcessCluster, nowMs: number): void {
   checkCas(cluster, nowMs)
   if (!cluster.processes.running(balancerProcess)) return
   const expired = dueCertificates(cluster, nowMs).find(({ isInvalid }) => isInvalid)
@@ -67,9 +55,9 @@ function checkCertificates(cluster: LocalCluster, nowMs: number): void {
     })
 }
 
-type Changed = [cluster: LocalCluster, names: string[], started?: StartedProcess[]]
+type Changed = [cluster: ProcessCluster, names: string[], started?: StartedProcess[]]
 
-async function addWorkers(cluster: LocalCluster, { count, settings }: NodeAddition): Promise<Changed> {
+async function addWorkers(cluster: ProcessCluster, { count, settings }: NodeAddition): Promise<Changed> {
   const { state, paths } = cluster
   if (state.workers.length + count > maxWorkers)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
@@ -82,7 +70,7 @@ async function addWorkers(cluster: LocalCluster, { count, settings }: NodeAdditi
   return [after, added.map((worker) => worker.name)]
 }
 
-async function addControlPlanes(context: LocalContext, cluster: LocalCluster, { count, settings }: NodeAddition): Promise<Changed> {
+async function addControlPlanes(context: LocalContext, cluster: ProcessCluster, { count, settings }: NodeAddition): Promise<Changed> {
   const { state, paths } = cluster
   await checkKubeletSettings(settings)
   if (state.store === 'stacked')
@@ -115,14 +103,14 @@ function freeNumbers(nodes: readonly { readonly name: string }[], prefix: string
 }
 
 /** It has its backends from its flags. Connections through it break once, as when it dies. */
-async function restartBalancer(context: LocalContext, cluster: LocalCluster): Promise<void> {
+async function restartBalancer(context: LocalContext, cluster: ProcessCluster): Promise<void> {
   await cluster.processes.kill(balancerProcess)
   await untilListening(context, cluster, await startProcess(context, cluster, balancerProcess), Number.POSITIVE_INFINITY)
 }
 
 async function waitFor(
   context: LocalContext,
-  cluster: LocalCluster,
+  cluster: ProcessCluster,
   { added, started, waitMs }: { added: readonly string[]; started: readonly StartedProcess[]; waitMs: number },
 ): Promise<void> {
   const isNew = ({ name }: { name: string }) => added.includes(name)
@@ -147,12 +135,9 @@ async function waitFor(
 /** Removes the node from the cluster, its Node object with it. */
 export async function removeNode(context: LocalContext, name: string, node: string): Promise<void> {
   await withClusterLock(context, name, async () => {
-    const cluster = openCluster(context, name)
+    const cluster = openProcessCluster(context, name)
     const { state, paths, processes } = cluster
-    if (!nodeNames(state).includes(node))
-      throw new QuorateError('TargetUnknown', `cluster "${name}" has no node ${JSON.stringify(node)}`, {
-        remedy: `Specify one of its nodes: ${nodeNames(state).slice(0, 12).join(', ')}${nodeNames(state).length > 12 ? ` and ${nodeNames(state).length - 12} more` : ''}.`,
-      })
+    if (!nodeNames(state).includes(node)) throw nodeUnknown(state, node)
     if (node === state.realNode?.name)
       throw new QuorateError('NotSupported', `cannot remove ${node}: cluster "${name}" needs it for --runtime ${state.realNode.runtime}`, {
         remedy: `Stop the node with \`${commandOn(name, `stop ${node}`)}\`, or delete the cluster with \`quorate delete ${name}\`.`,
@@ -187,18 +172,4 @@ function checkRemoval({ name: cluster, store, controlPlanes }: ClusterState, { n
         `and etcd's failure tolerance would drop to ${toleratedLosses(controlPlanes.length) - 1}`,
       { remedy: `To simulate the failure of a member, run \`${commandOn(cluster, `kill ${name}`)}\`.` },
     )
-}
-
-/** Closes the client. */
-export async function deleteNodeObject(client: Client, node: string): Promise<void> {
-  try {
-    await client
-      .resource<Node>(resources.nodes)
-      .delete('', node)
-      .catch((error: unknown) => {
-        if (!hasReason(error, 'NotFound')) throw error
-      })
-  } finally {
-    await client.close()
-  }
 }

@@ -3,21 +3,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { realClock } from '../../../base/real-clock.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
+import type { LocalContext } from '../../context.js'
+import { thisPlatform } from '../../home/platform.js'
+import { listClusters } from '../../list.js'
 import { createCluster } from './create.js'
 import { deleteCluster } from './delete.js'
 import { down } from './down.js'
 import { fleetFiles } from './fleet-nodes.js'
-import { listClusters } from '../../list.js'
 import { addNodes, removeNode } from './node-change.js'
 import { pauseTarget, resumeTarget } from './pause.js'
-import { thisPlatform } from '../../home/platform.js'
 import { killTarget, startTarget } from './power.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'
 
 describe.skipIf(process.platform === 'win32')('pausing', () => {
   let context: LocalContext
-  let cluster: LocalCluster
+  let cluster: ProcessCluster
   /** Starts a placeholder for each process. */
   const run = (...names: string[]): void => {
     for (const name of names) cluster.processes.start({ name, command: 'sleep', args: ['600'] })

@@ -1,7 +1,8 @@
 /** `quorate pause` and `resume`. A paused node or process keeps its state and its sockets but does nothing, like a frozen VM. */
 import { QuorateError } from '../../../base/errors.js'
-import { commandOn, type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
+import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { pausedWorkers, setPausedWorkers } from './fleet-nodes.js'
+import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { fleetProcess, processNames } from './process-specs.js'
 import { parseTarget, type Target } from './targets.js'
 
@@ -10,7 +11,7 @@ type Pausable = Exclude<Target, { kind: 'component' }>
 /** Pauses a node or process, and returns a sentence that says what happened. */
 export async function pauseTarget(context: LocalContext, name: string, target: string): Promise<string> {
   return withClusterLock(context, name, async () => {
-    const cluster = openCluster(context, name)
+    const cluster = openProcessCluster(context, name)
     const found = runningTarget(context, cluster, target)
     if (isPaused(cluster, found)) return `${found.name} is already paused.`
     if (found.kind === 'worker') setPausedWorkers(cluster, [...pausedWorkers(cluster.paths), found.name])
@@ -22,7 +23,7 @@ export async function pauseTarget(context: LocalContext, name: string, target: s
 /** Resumes a paused node or process, and returns a sentence that says what happened. */
 export async function resumeTarget(context: LocalContext, name: string, target: string): Promise<string> {
   return withClusterLock(context, name, async () => {
-    const cluster = openCluster(context, name)
+    const cluster = openProcessCluster(context, name)
     const found = runningTarget(context, cluster, target)
     if (found.kind === 'worker') checkNotPaused(cluster, fleetProcess)
     return resumeIfPaused(cluster, found) ? `Resumed ${found.name}.` : `${found.name} is not paused.`
@@ -30,7 +31,7 @@ export async function resumeTarget(context: LocalContext, name: string, target: 
 }
 
 /** Resumes a target, and returns whether it was paused. */
-export function resumeIfPaused(cluster: LocalCluster, target: Pausable): boolean {
+export function resumeIfPaused(cluster: ProcessCluster, target: Pausable): boolean {
   if (!isPaused(cluster, target)) return false
   if (target.kind === 'worker')
     setPausedWorkers(
@@ -42,7 +43,7 @@ export function resumeIfPaused(cluster: LocalCluster, target: Pausable): boolean
 }
 
 /** Resumes everything that is paused, and returns the names. */
-export function resumeAll(cluster: LocalCluster): string[] {
+export function resumeAll(cluster: ProcessCluster): string[] {
   const processes = processNames(cluster.state).filter((name) => resumeIfPaused(cluster, { kind: 'process', name }))
   const workers = pausedWorkers(cluster.paths)
   if (workers.length > 0) setPausedWorkers(cluster, [])
@@ -50,16 +51,16 @@ export function resumeAll(cluster: LocalCluster): string[] {
 }
 
 /** Throws if a process is paused. Call it before a request that would otherwise wait for the process. */
-export function checkNotPaused({ state, processes }: LocalCluster, name: string): void {
+export function checkNotPaused({ state, processes }: ProcessCluster, name: string): void {
   if (processes.isPaused(name))
     throw new QuorateError('NotRunning', `${name} is paused`, { remedy: `Resume it with \`${commandOn(state.name, `resume ${name}`)}\`.` })
 }
 
-function isPaused({ paths, processes }: LocalCluster, { kind, name }: Pausable): boolean {
+function isPaused({ paths, processes }: ProcessCluster, { kind, name }: Pausable): boolean {
   return kind === 'worker' ? pausedWorkers(paths).includes(name) : processes.isPaused(name)
 }
 
-function runningTarget({ platform }: LocalContext, { state, processes }: LocalCluster, target: string): Pausable {
+function runningTarget({ platform }: LocalContext, { state, processes }: ProcessCluster, target: string): Pausable {
   const found = parseTarget(state, target)
   if (found.kind === 'component')
     throw new QuorateError('BadUsage', `cannot pause or resume ${target}: a component can only be paused with its node`, {

@@ -2,18 +2,27 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
-import { certificateFiles } from './certificates/certificate-files.js'
-import { type ClusterState, reservedBlocks, writeState } from '../../home/cluster-state.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
-import { apiUrl } from './certificates/credentials.js'
-import { becomesFree, canMovePorts, portsOf } from './launch.js'
-import { refreshMergedContexts } from './certificates/merged-contexts.js'
-import { type BlockClaim, blockSize, claimBlock, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
-import { processNames } from './process-specs.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import type { LocalContext } from '../../context.js'
+import { reservedBlocks, writeState, apiUrl } from '../../home/cluster-state.js'
+import {
+  becomesFree,
+  type BlockClaim,
+  blockSize,
+  claimBlock,
+  claimFreeBlock,
+  isPortFree,
+  loadBalancerPort,
+} from '../../home/port-allotment.js'
+import { certificateFiles } from './certificates/certificate-files.js'
+import { refreshMergedContexts } from './certificates/merged-contexts.js'
+import { canMovePorts, portsOf } from './launch.js'
+import type { ProcessCluster } from './process-cluster.js'
+import { processNames } from './process-specs.js'
+import type { ClusterState } from './state.js'
 
 export interface SecuredPorts {
-  readonly cluster: LocalCluster
+  readonly cluster: ProcessCluster
   /** To be released once the cluster's processes listen. */
   readonly claim: BlockClaim | undefined
 }
@@ -22,7 +31,7 @@ export interface SecuredPorts {
  * Claims the ports of a stopped cluster. If one is in use, it records a move to another block, which `finishMove` carries out.
  * `keepApiPort`: the command asks for the current API port, so the cluster must not leave it.
  */
-export async function securePorts(context: LocalContext, cluster: LocalCluster, keepApiPort: boolean): Promise<SecuredPorts> {
+export async function securePorts(context: LocalContext, cluster: ProcessCluster, keepApiPort: boolean): Promise<SecuredPorts> {
   const { state, paths, processes } = cluster
   const names = processNames(state)
   if (names.some((name) => processes.running(name))) return { cluster, claim: undefined }
@@ -66,7 +75,7 @@ function movedState(state: ClusterState, block: number, hasOwnApiPort: boolean):
 }
 
 export interface FinishedMove {
-  readonly cluster: LocalCluster
+  readonly cluster: ProcessCluster
   /** Sentences for the user; empty if no move was pending. */
   readonly messages: readonly string[]
 }
@@ -75,7 +84,7 @@ export interface FinishedMove {
  * Rewrites the ports in the files of a cluster whose state records a move. It changes only the numbers, which keeps the user's edits,
  * and it can run again after an interruption.
  */
-export async function finishMove(context: LocalContext, cluster: LocalCluster): Promise<FinishedMove> {
+export async function finishMove(context: LocalContext, cluster: ProcessCluster): Promise<FinishedMove> {
   const { movedFrom, ...state } = cluster.state
   if (movedFrom === undefined) return { cluster, messages: [] }
   const shift = state.portBlock - movedFrom
@@ -98,7 +107,7 @@ export async function finishMove(context: LocalContext, cluster: LocalCluster): 
   return { cluster: { ...cluster, state }, messages: [message, ...warnings] }
 }
 
-function filesWithPorts(cluster: LocalCluster): string[] {
+function filesWithPorts(cluster: ProcessCluster): string[] {
   const kubeconfigs = certificateFiles(cluster).flatMap(({ path, user }) => (user ? [path] : []))
   const ofNodes = cluster.state.controlPlanes.flatMap(({ name }) => {
     const root = cluster.paths.node(name)

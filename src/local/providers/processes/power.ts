@@ -1,16 +1,18 @@
 /** `quorate kill`, `stop` and `start`: machines, components and processes of a cluster, one at a time. */
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
-import { type ClusterState, writeState } from '../../home/cluster-state.js'
-import { commandOn, type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../context.js'
+import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
+import { writeState } from '../../home/cluster-state.js'
+import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './certificates/renewal.js'
 import { writeFleetNodes } from './fleet-nodes.js'
-import { killComponent } from './machine-access.js'
 import { startProcess } from './launch.js'
+import { killComponent } from './machine-access.js'
 import { checkNotPaused, resumeIfPaused } from './pause.js'
 import { finishMove } from './port-move.js'
+import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { storeProcess } from './process-specs.js'
-import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './certificates/renewal.js'
 import { untilListening } from './started.js'
+import type { ClusterState } from './state.js'
 import { parseTarget } from './targets.js'
 
 const graceMs = 10_000
@@ -20,7 +22,7 @@ const listenWaitMs = 30_000
 /** What happened, as a sentence. */
 export async function killTarget(context: LocalContext, name: string, target: string): Promise<string> {
   return withClusterLock(context, name, async () => {
-    const cluster = openCluster(context, name)
+    const cluster = openProcessCluster(context, name)
     const found = parseTarget(cluster.state, target)
     switch (found.kind) {
       case 'component': {
@@ -40,7 +42,7 @@ export async function killTarget(context: LocalContext, name: string, target: st
 
 export async function stopTarget(context: LocalContext, name: string, target: string): Promise<string> {
   return withClusterLock(context, name, async () => {
-    const cluster = openCluster(context, name)
+    const cluster = openProcessCluster(context, name)
     const found = parseTarget(cluster.state, target)
     if (found.kind === 'component') throw componentHasNoPower(cluster, found)
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: false })
@@ -50,7 +52,7 @@ export async function stopTarget(context: LocalContext, name: string, target: st
 
 export async function startTarget(context: LocalContext, name: string, target: string): Promise<string> {
   const outcome = await withClusterLock(context, name, async () => {
-    const { cluster } = await finishMove(context, openCluster(context, name))
+    const { cluster } = await finishMove(context, openProcessCluster(context, name))
     const found = parseTarget(cluster.state, target)
     if (found.kind === 'component') throw componentHasNoPower(cluster, found)
     if (resumeIfPaused(cluster, found)) return `Resumed ${found.name}, which was paused.`
@@ -71,7 +73,7 @@ export async function startTarget(context: LocalContext, name: string, target: s
  * Renews the aged certificates of one stopped process and returns sentences for the user. The others need the restarts that `up` does.
  * A certificate that a user has replaced stays, because it may be a fault to practice on.
  */
-async function renewForStart(cluster: LocalCluster, process: string, nowMs: number): Promise<string[]> {
+async function renewForStart(cluster: ProcessCluster, process: string, nowMs: number): Promise<string[]> {
   // The embedded store uses no certificate, so it can be backed up after the CA has expired.
   if (process === storeProcess) return []
   const warnings = checkCas(cluster, nowMs)
@@ -94,7 +96,7 @@ function off(cluster: string, name: string): QuorateError {
   return new QuorateError('NotRunning', `${name} is not running`, { remedy: `Start it with \`${commandOn(cluster, `start ${name}`)}\`.` })
 }
 
-function componentHasNoPower({ state, paths }: LocalCluster, { component, node }: { component: string; node: string }): QuorateError {
+function componentHasNoPower({ state, paths }: ProcessCluster, { component, node }: { component: string; node: string }): QuorateError {
   const manifests = join(paths.node(node), 'etc/kubernetes/manifests')
   return new QuorateError('BadUsage', `cannot stop or start ${component}/${node}: it is a static pod, which the kubelet manages`, {
     remedy:
@@ -103,7 +105,7 @@ function componentHasNoPower({ state, paths }: LocalCluster, { component, node }
   })
 }
 
-async function setWorkerPower(cluster: LocalCluster, { name, on }: { name: string; on: boolean }): Promise<string> {
+async function setWorkerPower(cluster: ProcessCluster, { name, on }: { name: string; on: boolean }): Promise<string> {
   const state: ClusterState = {
     ...cluster.state,
     workers: cluster.state.workers.map((worker) => {

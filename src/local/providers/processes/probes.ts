@@ -5,15 +5,16 @@ import { basename, join } from 'node:path'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { socketUrl } from '../../../base/local-socket.js'
 import { type ReadyzCheck, readyzCheck } from '../../../lb/readyz.js'
-import type { ControlPlane } from '../../home/cluster-state.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
-import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
-import { pausedWorkers } from './fleet-nodes.js'
 import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
 import { zoneOf } from '../../config/layout/zones.js'
-import { machinePods, manifestFaults } from './machine-access.js'
+import type { LocalContext } from '../../context.js'
+import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
 import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
+import { pausedWorkers } from './fleet-nodes.js'
+import { machinePods, manifestFaults } from './machine-access.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { fleetProcess, processNames, storeProcess } from './process-specs.js'
+import type { ControlPlane } from './state.js'
 import { componentNames } from './targets.js'
 
 const timeoutMs = 2_000
@@ -35,7 +36,7 @@ export class KeptConnections {
   }
 }
 
-export function processProbes(context: LocalContext, cluster: LocalCluster, kept?: KeptConnections): ClusterProbes {
+export function processProbes(context: LocalContext, cluster: ProcessCluster, kept?: KeptConnections): ClusterProbes {
   const { state } = cluster
   const processes = processNames(state).map((name): ProcessStatus => {
     const record = cluster.processes.running(name)
@@ -62,7 +63,7 @@ function isActive({ pid, paused }: ProcessStatus): boolean {
 }
 
 /** Returns whether an API server is ready, as it reports on its own port. */
-export async function serves({ paths }: LocalCluster, { name, ports }: ControlPlane, kept?: KeptConnections): Promise<boolean> {
+export async function serves({ paths }: ProcessCluster, { name, ports }: ControlPlane, kept?: KeptConnections): Promise<boolean> {
   try {
     const ca = readFileSync(join(paths.pki, 'ca.crt'), 'utf8')
     const check = kept?.readyz(ca) ?? readyzCheck(ca)
@@ -74,7 +75,7 @@ export async function serves({ paths }: LocalCluster, { name, ports }: ControlPl
 
 async function storeMember(
   { platform }: LocalContext,
-  { state, paths }: LocalCluster,
+  { state, paths }: ProcessCluster,
   process: ProcessStatus,
   kept: KeptConnections | undefined,
 ): Promise<MemberHealth> {
@@ -95,7 +96,7 @@ async function storeMember(
 
 type PlannedNode = WithSettings<NodeSettings> & Pick<NodeStatus, 'name' | 'address'>
 
-function nodeStatuses({ state, paths }: LocalCluster, processNamed: (name: string) => ProcessStatus): NodeStatus[] {
+function nodeStatuses({ state, paths }: ProcessCluster, processNamed: (name: string) => ProcessStatus): NodeStatus[] {
   const statusOf = (node: PlannedNode, role: NodeStatus['role'], isOn: boolean, isPaused: boolean | undefined): NodeStatus => {
     const zone = zoneOf(node)
     return {
@@ -125,7 +126,7 @@ function nodeStatuses({ state, paths }: LocalCluster, processNamed: (name: strin
 /** Asks the node's kubelet about its static pods, which works while no API server does. */
 async function componentsOf(
   context: LocalContext,
-  cluster: LocalCluster,
+  cluster: ProcessCluster,
   { name: node, pid, paused }: ProcessStatus,
 ): Promise<HostedComponent[]> {
   const names = componentNames(cluster.state)

@@ -3,22 +3,23 @@
  * load balancer, the fleet and the optional real node. This file provides their command lines and configuration files. launch.ts starts them.
  */
 import { join } from 'node:path'
-import smallHeap from './small-heap.json' with { type: 'json' }
-import type { MachineConfig } from './node-process/machine.js'
-import { fewArenas } from '../../../component-base/small-memory.js'
-import type { ClusterState, ControlPlane, EtcdMember, RealNode } from '../../home/cluster-state.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
-import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
-import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { permissiveSimulation } from '../../../api/simulation.js'
 import { socketUrl } from '../../../base/local-socket.js'
-import { fleetFiles, writeFleetNodes } from './fleet-nodes.js'
+import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { fewArenas } from '../../../component-base/small-memory.js'
+import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
+import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
 import { simulatedNetworks } from '../../config/node-addresses.js'
+import type { LocalContext } from '../../context.js'
 import type { ProcessSpec } from '../../home/process-table.js'
 import { programPath } from '../../linux/container-needs.js'
+import { fleetFiles, writeFleetNodes } from './fleet-nodes.js'
+import type { MachineConfig } from './node-process/machine.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { tunnelOf, writeRealNode } from './real-node.js'
+import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './state.js'
 import { maintenanceUrl } from './store/store-access.js'
-import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
-import { permissiveSimulation } from '../../../api/simulation.js'
+import smallHeap from './small-heap.json' with { type: 'json' }
 
 /** The name of the embedded store's process. */
 export const storeProcess = 'store'
@@ -45,7 +46,7 @@ export function processNames({ store, controlPlanes, etcdMembers, realNode }: Cl
 }
 
 /** Returns the command, arguments and environment of a process. `name` must be one of `processNames`. */
-export function processSpec(context: LocalContext, cluster: LocalCluster, name: string): ProcessSpec {
+export function processSpec(context: LocalContext, cluster: ProcessCluster, name: string): ProcessSpec {
   if (name === storeProcess) return withinCluster(storeSpec(context, cluster))
   if (name === balancerProcess) return withinCluster(balancerSpec(context, cluster))
   if (name === fleetProcess) return withinCluster(fleetSpec(context, cluster))
@@ -73,7 +74,7 @@ function withinCluster(spec: ProcessSpec): ProcessSpec {
   return { ...spec, env: { ...spec.env, NODE_EXTRA_CA_CERTS: '' } }
 }
 
-function storeSpec(context: LocalContext, { paths }: LocalCluster): ProcessSpec {
+function storeSpec(context: LocalContext, { paths }: ProcessCluster): ProcessSpec {
   const socket = context.platform.socketAddress(paths.socket(storeProcess))
   return nodeCommand(context, storeProcess, smallHeap, [
     'etcd',
@@ -85,7 +86,7 @@ function storeSpec(context: LocalContext, { paths }: LocalCluster): ProcessSpec 
   ])
 }
 
-function etcdMemberSpec(context: LocalContext, { state, paths }: LocalCluster, { name, ...ports }: EtcdMember): ProcessSpec {
+function etcdMemberSpec(context: LocalContext, { state, paths }: ProcessCluster, { name, ...ports }: EtcdMember): ProcessSpec {
   const url = (port: number) => `https://127.0.0.1:${port}`
   const flags = etcdFlags({
     name,
@@ -100,7 +101,7 @@ function etcdMemberSpec(context: LocalContext, { state, paths }: LocalCluster, {
   return nodeCommand(context, name, [], ['etcd-host', ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)])
 }
 
-function balancerSpec(context: LocalContext, { state, paths }: LocalCluster): ProcessSpec {
+function balancerSpec(context: LocalContext, { state, paths }: ProcessCluster): ProcessSpec {
   const backends = state.controlPlanes.map(({ name, ports }) => `${name}=127.0.0.1:${ports.apiServer}`)
   return nodeCommand(context, balancerProcess, smallHeap, [
     'lb',
@@ -111,7 +112,7 @@ function balancerSpec(context: LocalContext, { state, paths }: LocalCluster): Pr
   ])
 }
 
-function fleetSpec(context: LocalContext, { state, paths }: LocalCluster): ProcessSpec {
+function fleetSpec(context: LocalContext, { state, paths }: ProcessCluster): ProcessSpec {
   const files = fleetFiles(paths)
   return nodeCommand(context, fleetProcess, elasticHeap, [
     'fleet',
@@ -131,11 +132,11 @@ function simulationFlags({ settings }: ClusterState): string[] {
   return settings?.permissive ? [`--${permissiveSimulation}`] : []
 }
 
-function machineSpec(context: LocalContext, { paths }: LocalCluster, name: string): ProcessSpec {
+function machineSpec(context: LocalContext, { paths }: ProcessCluster, name: string): ProcessSpec {
   return nodeCommand(context, name, elasticHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
 }
 
-function realNodeSpec(context: LocalContext, { paths }: LocalCluster, { name }: RealNode): ProcessSpec {
+function realNodeSpec(context: LocalContext, { paths }: ProcessCluster, { name }: RealNode): ProcessSpec {
   const spec = nodeCommand(context, name, smallHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
   return { ...spec, env: { ...spec.env, PATH: programPath(process.env.PATH) } }
 }
@@ -145,7 +146,7 @@ function machineConfigFile(nodeDirectory: string): string {
 }
 
 /** Writes the files that a process reads at startup. Call it before every start, because QUORATE_HOME may have moved. */
-export function prepareProcess(context: LocalContext, cluster: LocalCluster, name: string): void {
+export function prepareProcess(context: LocalContext, cluster: ProcessCluster, name: string): void {
   const controlPlane = cluster.state.controlPlanes.find((each) => each.name === name)
   if (name === fleetProcess) writeFleetNodes(cluster)
   if (name === cluster.state.realNode?.name)
@@ -154,7 +155,7 @@ export function prepareProcess(context: LocalContext, cluster: LocalCluster, nam
   if (cluster.state.etcdMembers.some((member) => member.name === name)) makeDirectory(join(cluster.paths.store, name))
 }
 
-function writeMachineConfig(context: LocalContext, cluster: LocalCluster, { name, address, settings }: ControlPlane): void {
+function writeMachineConfig(context: LocalContext, cluster: ProcessCluster, { name, address, settings }: ControlPlane): void {
   const { platform } = context
   const { state, paths } = cluster
   const config: MachineConfig = {

@@ -2,15 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
+import type { Node } from '../../../api/types/core-v1.js'
 import { silentLogger } from '../../../base/logger.js'
 import { seededRandom } from '../../../base/random.js'
 import { realClock } from '../../../base/real-clock.js'
-import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
-import type { Node } from '../../../api/types/core-v1.js'
 import { type Client, ConnectionError } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { testApiServer } from '../../../client/testdata/api-server.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
+import type { LocalContext } from '../../context.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { makeUsable, nodesReady } from './ready.js'
 
 type Verb = 'create' | 'patch'
@@ -41,7 +42,7 @@ describe('the objects of a new cluster', () => {
     const pki = mkdtempSync(join(tmpdir(), 'quorate-ready-'))
     writeFileSync(join(pki, 'ca.crt'), 'a certificate')
     const state = { name: 'test', apiPort: 6443, realNode: { runtime: 'cri', name: 'node-1' } }
-    const cluster = { state, paths: { pki } } as unknown as LocalCluster
+    const cluster = { state, paths: { pki } } as unknown as ProcessCluster
     await makeUsable(context, cluster, losesFirst(client, resources.services, 'create', 'back'), AbortSignal.timeout(10_000))
     expect((await client.resource(resources.services).get('kube-system', 'kube-dns')).metadata.name).toBe('kube-dns')
     rmSync(pki, { recursive: true })
@@ -54,7 +55,7 @@ describe('waiting for the nodes of a new cluster', () => {
     const { client, stop } = await testApiServer()
     const conditions = [{ type: 'Ready', status: 'False', message: 'the runtime is down' }]
     await client.resource<Node>(resources.nodes).create({ metadata: { name: 'a' }, status: { conditions } } as Node)
-    const cluster = { state: { name: 'test', controlPlanes: [], workers: [{ name: 'a' }, { name: 'b' }] } } as unknown as LocalCluster
+    const cluster = { state: { name: 'test', controlPlanes: [], workers: [{ name: 'a' }, { name: 'b' }] } } as unknown as ProcessCluster
     const late = new AbortController()
     const waiting = nodesReady(context, cluster, client, { signal: late.signal, forReady: true, onProgress: () => late.abort() })
     await expect(waiting).rejects.toThrow('a: the runtime is down\n  b: its kubelet has not registered it')
@@ -65,7 +66,7 @@ describe('waiting for the nodes of a new cluster', () => {
     const { client, stop } = await testApiServer()
     const nodes = client.resource<Node>(resources.nodes)
     await nodes.create({ metadata: { name: 'cp-1' } } as Node)
-    const cluster = { state: { name: 'test', controlPlanes: [{ name: 'cp-1' }], workers: [] } } as unknown as LocalCluster
+    const cluster = { state: { name: 'test', controlPlanes: [{ name: 'cp-1' }], workers: [] } } as unknown as ProcessCluster
     await nodesReady(context, cluster, losesFirst(client, resources.nodes, 'patch', 'there'), {
       signal: AbortSignal.timeout(10_000),
       forReady: false,

@@ -5,29 +5,28 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isReady } from '../../../api/conditions.js'
-import { messageOf, QuorateError } from '../../../base/errors.js'
-import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
-import { hasReason, StatusError } from '../../../api/status.js'
+import type { KubeObject } from '../../../api/object.js'
 import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
-import type { Client, ResourceClient } from '../../../client/client.js'
+import { QuorateError } from '../../../base/errors.js'
+import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
 import { bootstrapObjects } from '../../../manifests/bootstrap-objects.js'
-import { type ClusterState, nodeNames } from '../../home/cluster-state.js'
-import { commandOn, type LocalCluster, type LocalContext } from '../../context.js'
-import { apiUrl } from './certificates/credentials.js'
-import { kubeletConfigText } from './kubelet-config.js'
+import { addOnObjects, createObjects, insist } from '../../api/objects.js'
+import { commandOn, type LocalContext } from '../../context.js'
+import { apiUrl } from '../../home/cluster-state.js'
 import { quotedLines } from '../../logs/log-excerpt.js'
+import { whyNotReady } from '../../status/status.js'
+import { kubeletConfigText } from './kubelet-config.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { realNodeObjects } from './real-node.js'
-import { metricsReaderRole } from '../../../metrics-server/manifests.js'
-import { registryObjects } from '../../config/layout/registries.js'
-import type { ClusterSettings } from '../../config/layout/settings.js'
+import { type ClusterState, nodeNames } from './state.js'
 
 const pollMs = 50
 
 /** Resolves once the API answers through the load balancer and the objects of kubeadm are there. */
-export async function makeUsable(context: LocalContext, cluster: LocalCluster, client: Client, signal: AbortSignal): Promise<void> {
+export async function makeUsable(context: LocalContext, cluster: ProcessCluster, client: Client, signal: AbortSignal): Promise<void> {
   const caPem = readFileSync(join(cluster.paths.pki, 'ca.crt'), 'utf8')
   const objects: KubeObject[] = [
     ...bootstrapObjects({ serverUrl: apiUrl(cluster.state), caPem, kubeletConfig: kubeletConfigText(cluster.state.settings) }),
@@ -38,80 +37,14 @@ export async function makeUsable(context: LocalContext, cluster: LocalCluster, c
   await createObjects(context, client, objects, signal)
 }
 
-/** Returns the objects that a cluster of any runtime gets in addition to kubeadm's. */
-export function addOnObjects(settings: ClusterSettings | undefined): KubeObject[] {
-  return [metricsReaderRole('quorate:metrics-reader'), ...registryObjects(settings)]
-}
-
-/** Creates the objects that do not exist yet, and retries until the signal is aborted. */
-export async function createObjects(
-  context: LocalContext,
-  client: Client,
-  objects: readonly KubeObject[],
-  signal: AbortSignal,
-): Promise<void> {
-  await Promise.all(objects.map((object) => insist(context, signal, () => createOnce(client, object))))
-}
-
 /** Updates the API's address in the cluster-info ConfigMap after the cluster has moved to other ports. */
-export async function republishAddress(context: LocalContext, cluster: LocalCluster, client: Client, signal: AbortSignal): Promise<void> {
+export async function republishAddress(context: LocalContext, cluster: ProcessCluster, client: Client, signal: AbortSignal): Promise<void> {
   const configMaps = client.resource<ConfigMap>(resources.configMaps)
   await insist(context, signal, async () => {
     const { data } = await configMaps.get('kube-public', 'cluster-info')
     const kubeconfig = data?.kubeconfig?.replace(/https:\/\/127\.0\.0\.1:\d+/, apiUrl(cluster.state))
     await configMaps.patch('kube-public', 'cluster-info', { type: 'merge', body: { data: { kubeconfig } } })
   })
-}
-
-const plurals: Readonly<Record<string, GroupVersionResource>> = {
-  ConfigMap: resources.configMaps,
-  ClusterRole: resources.clusterRoles,
-  ClusterRoleBinding: resources.clusterRoleBindings,
-  Role: resources.roles,
-  RoleBinding: resources.roleBindings,
-  ServiceAccount: resources.serviceAccounts,
-  Service: resources.services,
-  Deployment: resources.deployments,
-  DaemonSet: resources.daemonSets,
-  StorageClass: resources.storageClasses,
-}
-
-/** What is there already is the user's: it is left as it is. */
-async function createOnce(client: Client, object: KubeObject): Promise<void> {
-  const of = client.resource(plurals[object.kind ?? ''] as GroupVersionResource)
-  try {
-    await of.create(object)
-  } catch (error) {
-    if (hasReason(error, 'AlreadyExists')) return
-    // A Service that is there already is refused for its address, which it has itself, before its name is looked at.
-    const { namespace = '', name = '' } = object.metadata
-    if (!hasReason(error, 'Invalid') || !(await isThere(of, namespace, name))) throw error
-  }
-}
-
-async function isThere(of: ResourceClient<KubeObject>, namespace: string, name: string): Promise<boolean> {
-  try {
-    await of.get(namespace, name)
-    return true
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return false
-    throw error
-  }
-}
-
-/** Tries until it succeeds, the signal says otherwise, or the server refuses for good. */
-async function insist<T>({ clock }: LocalContext, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await act()
-    } catch (error) {
-      // While a cluster starts, namespaces and roles are still being made: only a refusal of the request itself is final.
-      if (error instanceof StatusError && (error.reason === 'Invalid' || error.reason === 'BadRequest')) throw error
-      await clock.sleep(pollMs, signal).catch(() => {
-        throw new QuorateError('NotReady', `timed out waiting for the API: ${messageOf(error)}`)
-      })
-    }
-  }
 }
 
 /** Resolves once pods can be created in the namespace default: the controller-manager has made its service account. */
@@ -141,7 +74,7 @@ export interface NodesWait {
 /** Marks control planes as such when they appear (a kubelet may not give itself these labels), and resolves once all nodes are Ready. */
 export async function nodesReady(
   { clock }: LocalContext,
-  { state }: LocalCluster,
+  { state }: ProcessCluster,
   client: Client,
   { signal, forReady, onProgress }: NodesWait,
 ): Promise<void> {
@@ -195,11 +128,4 @@ function notReady({ name, workers }: ClusterState, waiting: ReadonlySet<string>,
       remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs ${kubelet}`)}\`.`,
     },
   )
-}
-
-/** Explains why a node is still being waited for. */
-export function whyNotReady(node: Node | undefined): string {
-  if (!node) return 'its kubelet has not registered it'
-  const condition = node.status?.conditions?.find(({ type, status }) => type === 'Ready' && status !== 'True')
-  return condition?.message || 'its kubelet has not reported a current status'
 }

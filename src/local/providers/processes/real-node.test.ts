@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { PodSpec } from '../../../api/types/core-v1.js'
-import type { ClusterState } from '../../home/cluster-state.js'
 import { plannedRealNode, realNodeObjects } from './real-node.js'
+import type { ClusterState } from './state.js'
 
 it("runs the node's system pods without a /lib/modules volume, and keeps their other volumes", () => {
   const state = { apiPort: 6443, realNode: plannedRealNode(20_100, 'cri') } as ClusterState

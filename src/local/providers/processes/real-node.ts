@@ -3,29 +3,30 @@ import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KubeObject } from '../../../api/object.js'
 import type { PodSpec } from '../../../api/types/core-v1.js'
+import { kubernetesVersion } from '../../../api/version.js'
 import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
 import { dnsManifests } from '../../../dns/manifests.js'
-import { networkManifests } from '../../../network/manifests.js'
-import { type ContainerHostConfig, meetingPlace, socketNames } from '../../linux/container-host/config.js'
-import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/remains.js'
-import type { MachineConfig } from './node-process/machine.js'
 import { nativeImage } from '../../../manifests/images.js'
-import { kubernetesVersion } from '../../../api/version.js'
+import { networkManifests } from '../../../network/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
-import type { ClusterState, RealNode } from '../../home/cluster-state.js'
-import { cniDirectory } from '../../linux/container-needs.js'
-import type { LocalCluster, LocalContext } from '../../context.js'
-import { apiUrl } from './certificates/credentials.js'
-import { type RealNodeKubelet, realNodeConfigText } from './kubelet-config.js'
-import { controlPlaneAddress, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
-import { controlPlanePorts, realNodePort } from '../../home/port-allotment.js'
-import { controlPlanesMax } from '../../config/quorum.js'
 import { hostsFiles, registryRelays } from '../../config/layout/registries.js'
 import { kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
-import type { TunnelConfig } from './node-process/network.js'
+import { controlPlaneAddress, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
+import { controlPlanesMax } from '../../config/quorum.js'
+import type { LocalContext } from '../../context.js'
+import { apiUrl } from '../../home/cluster-state.js'
 import { servicesSocket, tunnelSocket } from '../../home/paths.js'
+import { controlPlanePorts, realNodePort } from '../../home/port-allotment.js'
+import { type ContainerHostConfig, meetingPlace, socketNames } from '../../linux/container-host/config.js'
+import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/remains.js'
+import { cniDirectory } from '../../linux/container-needs.js'
 import { mappingForwards } from '../../services/forwards.js'
 import type { ServiceAccessConfig } from '../../services/service-access.js'
+import { type RealNodeKubelet, realNodeConfigText } from './kubelet-config.js'
+import type { MachineConfig } from './node-process/machine.js'
+import type { TunnelConfig } from './node-process/network.js'
+import type { ProcessCluster } from './process-cluster.js'
+import type { ClusterState, RealNode } from './state.js'
 
 const name = 'node-1'
 /** Of Ethernet: its uplink is a device without a bound of its own. */
@@ -36,14 +37,14 @@ export function plannedRealNode(block: number, runtime: RealNode['runtime'], set
 }
 
 /** Returns the tunnel through which API servers reach the node's pods, if they have a network of their own. */
-export function tunnelOf({ platform }: LocalContext, { state, paths }: LocalCluster): TunnelConfig | undefined {
+export function tunnelOf({ platform }: LocalContext, { state, paths }: ProcessCluster): TunnelConfig | undefined {
   if (state.realNode?.runtime !== 'cri') return undefined
   const networks = [`${state.realNode.address}/32`, subnetsOf(state.settings).podSubnet]
   return { socket: platform.socketAddress(paths.socket(tunnelSocket)), networks }
 }
 
 /** The node's own credentials are enough to watch Services. */
-function serviceAccess(context: LocalContext, cluster: LocalCluster, node: RealNode): ServiceAccessConfig {
+function serviceAccess(context: LocalContext, cluster: ProcessCluster, node: RealNode): ServiceAccessConfig {
   const { paths } = cluster
   const tunnel = tunnelOf(context, cluster)?.socket
   return {
@@ -62,7 +63,7 @@ interface RealNodeFiles {
 }
 
 /** Writes what its process reads as it starts. */
-export function writeRealNode(context: LocalContext, cluster: LocalCluster, { node, file }: RealNodeFiles): void {
+export function writeRealNode(context: LocalContext, cluster: ProcessCluster, { node, file }: RealNodeFiles): void {
   const config = node.runtime === 'cri' ? containerHost(context, cluster, node) : processMachine(context, cluster, node)
   makeDirectory(join(cluster.paths.node(node.name), 'var/log'))
   writeFileWhole(file, `${JSON.stringify(config, null, 2)}\n`)
@@ -79,7 +80,7 @@ function kubeletFlags({ name: node, address, settings }: RealNode): string[] {
 }
 
 function writeKubeletConfig(
-  { state, paths }: LocalCluster,
+  { state, paths }: ProcessCluster,
   { name: node, kubeletPort: port }: RealNode,
   more: Omit<RealNodeKubelet, 'port'>,
 ): void {
@@ -87,7 +88,7 @@ function writeKubeletConfig(
 }
 
 /** Its pods are processes of this machine: the kubelet sees what they see, and only the node's own directories are elsewhere. */
-function processMachine(context: LocalContext, cluster: LocalCluster, node: RealNode): MachineConfig {
+function processMachine(context: LocalContext, cluster: ProcessCluster, node: RealNode): MachineConfig {
   const { state, paths } = cluster
   writeKubeletConfig(cluster, node, { endpoint: 'process:', address: '127.0.0.1', cgroupRoot: undefined })
   return {
@@ -101,7 +102,7 @@ function processMachine(context: LocalContext, cluster: LocalCluster, node: Real
   }
 }
 
-function containerHost(context: LocalContext, cluster: LocalCluster, node: RealNode): ContainerHostConfig {
+function containerHost(context: LocalContext, cluster: ProcessCluster, node: RealNode): ContainerHostConfig {
   const { launcher } = context
   const { state, paths } = cluster
   const root = paths.node(node.name)
@@ -174,7 +175,7 @@ function onNode(object: KubeObject, node: string): KubeObject {
 }
 
 /** What of a node that does not run any more the removal of the cluster's directory would not remove. */
-export async function removeRealNode({ clock }: LocalContext, { state, paths }: LocalCluster): Promise<void> {
+export async function removeRealNode({ clock }: LocalContext, { state, paths }: ProcessCluster): Promise<void> {
   if (state.realNode?.runtime !== 'cri') return
   const cgroupRoot = cgroupRootOf(state.name, state.portBlock)
   if (cgroupRoot !== undefined) await removeCgroups(cgroupRoot, clock)

@@ -1,12 +1,13 @@
 /** Watches the processes that a command has started, so that the command fails with their own error as soon as one fails. */
-import { QuorateError } from '../../../base/errors.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import { commandOn, type LocalCluster, type LocalContext } from '../../context.js'
+import { QuorateError } from '../../../base/errors.js'
+import { commandOn, type LocalContext } from '../../context.js'
+import { isListening } from '../../home/port-allotment.js'
+import type { StartedProcess } from '../../home/process-table.js'
 import { quotedLines } from '../../logs/log-excerpt.js'
 import { machinePods } from './machine-access.js'
-import { isListening } from '../../home/port-allotment.js'
+import type { ProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, storeProcess } from './process-specs.js'
-import type { StartedProcess } from '../../home/process-table.js'
 
 const listenPollMs = 25
 const podPollMs = 1_000
@@ -28,7 +29,7 @@ export function withLoggedProblems({ code, message, remedy }: QuorateError, star
 /** Rejects when etcd or the API server of a started node keeps crashing. Resolves when the signal is aborted. */
 export async function watchStaticPods(
   context: LocalContext,
-  cluster: LocalCluster,
+  cluster: ProcessCluster,
   started: readonly StartedProcess[],
   signal: AbortSignal,
 ): Promise<void> {
@@ -54,7 +55,7 @@ export async function watchStaticPods(
 /** Resolves with true once the process listens, or with false after `withinMs`. Rejects if the process exits before that. */
 export async function untilListening(
   context: LocalContext,
-  cluster: LocalCluster,
+  cluster: ProcessCluster,
   started: StartedProcess,
   withinMs: number,
 ): Promise<boolean> {
@@ -70,7 +71,7 @@ export async function untilListening(
 }
 
 /** Returns the ports or the socket that a process opens last, after it has read its files. */
-function addressesOf({ platform }: LocalContext, { state, paths }: LocalCluster, name: string): (number | string)[] {
+function addressesOf({ platform }: LocalContext, { state, paths }: ProcessCluster, name: string): (number | string)[] {
   if (name === storeProcess) return [platform.socketAddress(paths.socket(name))]
   if (name === balancerProcess) return [state.apiPort]
   if (name === fleetProcess) return [state.fleetPort]

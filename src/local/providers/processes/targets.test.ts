@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { ClusterState } from '../../home/cluster-state.js'
 import { plannedControlPlane } from './create.js'
+import type { ClusterState } from './state.js'
 import { parseTarget } from './targets.js'
 
 const state: ClusterState = {

@@ -1,7 +1,7 @@
 /** What a command is pointed at: a node, a component of a node, or one of the cluster's own processes. */
 import { QuorateError } from '../../../base/errors.js'
-import type { ClusterState } from '../../home/cluster-state.js'
 import { processNames } from './process-specs.js'
+import { type ClusterState, nodeNames } from './state.js'
 
 export type Target =
   /** A control plane, whose machine is a process. */
@@ -46,5 +46,12 @@ function unknown(state: ClusterState, text: string): QuorateError {
       `Specify one of these targets:\n  Nodes: ${[...nodes, ...workers].join(', ')}\n` +
       `  Components: ${componentNames(state).join(', ')} (with a node, as in ${componentNames(state)[0]}/${nodes[0]})\n` +
       `  Processes: ${own.join(', ')}`,
+  })
+}
+
+export function nodeUnknown(state: ClusterState, node: string): QuorateError {
+  const names = nodeNames(state)
+  return new QuorateError('TargetUnknown', `cluster "${state.name}" has no node ${JSON.stringify(node)}`, {
+    remedy: `Specify one of its nodes: ${names.slice(0, 12).join(', ')}${names.length > 12 ? ` and ${names.length - 12} more` : ''}.`,
   })
 }

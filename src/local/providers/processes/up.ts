@@ -1,57 +1,31 @@
 /** `quorate up`: makes a cluster, or starts what is missing of one, and waits until it is usable. */
 import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../../base/errors.js'
-import { connectAsSuperAdmin } from '../../api/api-access.js'
-import { type ControlPlane, nodeNames, reservedBlocks, type RuntimeKind, type StoreKind } from '../../home/cluster-state.js'
-import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
-import { findCluster, type LocalCluster, type LocalContext, withClusterLock } from '../../context.js'
-import { checkWorkers, createCluster } from './create.js'
-import { apiUrl } from './certificates/credentials.js'
-import { deleteFiles } from './delete.js'
-import { busy, startMissing } from './launch.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
-import { clusterPaths } from '../../home/paths.js'
-import { resumeAll } from './pause.js'
-import { type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
-import { finishMove, securePorts } from './port-move.js'
-import type { StartedProcess } from '../../home/process-table.js'
-import { checkControlPlanes } from '../../config/quorum.js'
-import { makeUsable, nodesReady, podsWelcome, republishAddress } from './ready.js'
-import { renewalMessage, renewCertificates } from './certificates/renewal.js'
-import { failure, watchStaticPods, withLoggedProblems } from './started.js'
-import { serves } from './probes.js'
 import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
-import { layoutDifferences } from '../../config/layout/differences.js'
+import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
-import type { Layout } from '../../config/layout/settings.js'
-
-export interface UpOptions {
-  readonly name: string
-  /** undefined: not given, so what the cluster has, or the default. */
-  readonly controlPlanes: number | undefined
-  readonly workers: number | undefined
-  readonly store: StoreKind | undefined
-  readonly runtime: RuntimeKind | undefined
-  readonly apiPort: number | undefined
-  readonly kubeconfig: string | undefined
-  readonly layout?: Layout | undefined
-  /** Bounds the wait for the nodes to be Ready; 0: only the API is waited for. */
-  readonly waitMs: number
-  readonly progress: Progress
-  /** Aborted: what this call has started is ended again. */
-  readonly signal: AbortSignal
-}
-
-/** Told as things happen, for whoever watches. */
-export interface Progress {
-  /** What is being done or waited for now. */
-  working(text: string): void
-  /** What has been reached. */
-  done(text: string): void
-}
+import { type UpOptions, type Progress, checkControlPlaneCount } from '../../config/options.js'
+import { type LocalContext, withClusterLock } from '../../context.js'
+import { reservedBlocks, apiUrl, runtimeKinds } from '../../home/cluster-state.js'
+import { clusterPaths } from '../../home/paths.js'
+import { busy, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
+import type { StartedProcess } from '../../home/process-table.js'
+import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
+import { renewalMessage, renewCertificates } from './certificates/renewal.js'
+import { checkWorkers, createCluster } from './create.js'
+import { deleteFiles } from './delete.js'
+import { startMissing } from './launch.js'
+import { resumeAll } from './pause.js'
+import { finishMove, securePorts } from './port-move.js'
+import { serves } from './probes.js'
+import { connectAsSuperAdmin, findProcessCluster, type ProcessCluster } from './process-cluster.js'
+import { makeUsable, nodesReady, podsWelcome, republishAddress } from './ready.js'
+import { failure, watchStaticPods, withLoggedProblems } from './started.js'
+import { type ControlPlane, nodeNames } from './state.js'
 
 export interface UpReport {
-  readonly cluster: LocalCluster
+  readonly cluster: ProcessCluster
   readonly created: boolean
   readonly started: readonly string[]
   /** The files whose certificates were renewed. */
@@ -76,14 +50,9 @@ export async function up(context: LocalContext, options: UpOptions): Promise<UpR
   }
 }
 
-/** A file that lists the nodes may have an even number of control plane nodes, because kind accepts it. */
-export function checkControlPlaneCount({ controlPlanes, layout }: Pick<UpOptions, 'controlPlanes' | 'layout'>): void {
-  if (controlPlanes !== undefined && !layout?.controlPlanes) checkControlPlanes(controlPlanes)
-}
-
 /** A cluster whose files are ready for its processes to start. */
 interface Prepared {
-  readonly cluster: LocalCluster
+  readonly cluster: ProcessCluster
   readonly created: boolean
   /** Whether this command created the cluster's directory. One that only lacked its cluster.json may hold data. */
   readonly ownsDirectory: boolean
@@ -99,7 +68,7 @@ interface Launched extends Prepared {
 
 async function prepare(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<Prepared> {
   const { progress } = options
-  const existing = findCluster(context, options.name)
+  const existing = findProcessCluster(context, options.name)
   if (existing) checkUnchanged(existing, options)
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
@@ -189,7 +158,12 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
 }
 
 /** The Ready condition of a node that died with the whole cluster is as old as its death: its API server tells that it is back. */
-async function untilServing(context: LocalContext, cluster: LocalCluster, controlPlane: ControlPlane, signal: AbortSignal): Promise<void> {
+async function untilServing(
+  context: LocalContext,
+  cluster: ProcessCluster,
+  controlPlane: ControlPlane,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted && !(await serves(cluster, controlPlane))) await context.clock.sleep(servingPollMs, signal).catch(() => undefined)
 }
 
@@ -201,12 +175,12 @@ async function startDying(context: LocalContext, { cluster, started }: Launched,
   await startMissing(context, cluster, ({ name }) => own.add(name), { except: own })
 }
 
-async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<LocalCluster> {
+async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<ProcessCluster> {
   const apiPort = options.apiPort ?? defaults.apiPort
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
     throw busy(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   await checkPortMappings(options.layout)
-  const runtime = options.runtime ?? defaults.runtime
+  const runtime = runtimeKinds.find((kind) => kind === options.runtime) ?? defaults.runtime
   const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
   claims.push(claim)
   const cluster = await createCluster(context, {
@@ -226,26 +200,16 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
 }
 
 /** A flag that contradicts what the cluster is must not be ignored. */
-function checkUnchanged({ state }: LocalCluster, options: UpOptions): void {
-  const differences: string[] = []
-  const compare = (flag: string, given: unknown, is: unknown) => {
-    if (given !== undefined && given !== is) differences.push(`--${flag} is ${String(is)}, not ${String(given)}`)
-  }
-  compare('control-planes', options.controlPlanes, state.controlPlanes.length)
-  compare('workers', options.workers, state.workers.length)
-  compare('etcd', options.store, state.store)
-  compare('runtime', options.runtime, state.realNode?.runtime ?? 'sim')
-  if (options.apiPort) compare('api-port', options.apiPort, state.apiPort)
+function checkUnchanged({ state }: ProcessCluster, options: UpOptions): void {
+  const differences = flagDifferences({
+    'control-planes': [options.controlPlanes, state.controlPlanes.length],
+    workers: [options.workers, state.workers.length],
+    etcd: [options.store, state.store],
+    runtime: [options.runtime, state.realNode?.runtime ?? 'sim'],
+    'api-port': [options.apiPort || undefined, state.apiPort],
+  })
   differences.push(...layoutDifferences(options.layout, state))
   if (differences.length > 0) throw clusterDiffers(state.name, differences)
-}
-
-export function clusterDiffers(name: string, differences: readonly string[]): QuorateError {
-  return new QuorateError('ClusterDiffers', `cluster "${name}" already exists with different settings: ${differences.join('; ')}`, {
-    remedy:
-      'To start it unchanged, omit these flags. To resize it, use `quorate node add` or `quorate node remove`.\n' +
-      `For other settings, create a second cluster with \`quorate up NAME\`, or run \`quorate delete ${name}\` first.`,
-  })
 }
 
 /** Never rejects, because its own failure would hide the reason for which `up` failed. */

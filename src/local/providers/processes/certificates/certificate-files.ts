@@ -2,8 +2,8 @@
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { pemCertificates } from '../../../../base/pem.js'
-import type { LocalCluster } from '../../../context.js'
 import { fleetFiles } from '../fleet-nodes.js'
+import type { ProcessCluster } from '../process-cluster.js'
 import { fleetProcess } from '../process-specs.js'
 
 export interface CertificateFile {
@@ -26,7 +26,7 @@ const etcdMemberPairs = ['etcd/server', 'etcd/peer']
 const controlPlanePairs = ['apiserver', 'apiserver-kubelet-client', 'front-proxy-client', 'apiserver-etcd-client', ...etcdMemberPairs]
 
 /** Returns every file that can hold one of the cluster's certificates. Which of them exist depends on the store. */
-export function certificateFiles({ state, paths }: Pick<LocalCluster, 'state' | 'paths'>): CertificateFile[] {
+export function certificateFiles({ state, paths }: Pick<ProcessCluster, 'state' | 'paths'>): CertificateFile[] {
   const onNode = (node: string, file: string): string => join(paths.node(node), 'etc/kubernetes', file)
   const pairs = (node: string, names: readonly string[]): CertificateFile[] =>
     names.map((name) => ({ path: onNode(node, `pki/${name}.crt`), process: node }))

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
+import { makeDirectory, writeFileWhole } from '../../../../base/node/files.js'
 import { createLeaf } from '../../../../pki/certificates.js'
 import {
   apiServerFiles,
@@ -13,11 +14,12 @@ import {
   sharedFiles,
 } from '../../../../pki/cluster-pki.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../../../pki/kubeconfig.js'
-import type { ClusterState, CommonState, ControlPlane, EtcdMember, RealNode } from '../../../home/cluster-state.js'
-import { makeDirectory, writeFileWhole } from '../../../../base/node/files.js'
-import { fleetFiles } from '../fleet-nodes.js'
+import { renamed } from '../../../api/kubeconfig-merge.js'
 import { serviceIpOf } from '../../../config/node-addresses.js'
+import { apiUrl, contextName } from '../../../home/cluster-state.js'
 import type { ClusterPaths } from '../../../home/paths.js'
+import { fleetFiles } from '../fleet-nodes.js'
+import type { ClusterState, ControlPlane, EtcdMember, RealNode } from '../state.js'
 
 export interface Credentials {
   readonly state: ClusterState
@@ -45,11 +47,6 @@ export function readAuthorities({ pki: dir }: ClusterPaths): ClusterPki {
   }
 }
 
-/** Where people and the fleet reach the API: the load balancer. */
-export function apiUrl({ apiPort }: CommonState): string {
-  return `https://127.0.0.1:${apiPort}`
-}
-
 export interface AdminConfigs {
   /** As merged into the kubeconfig of the user: named after the cluster. */
   readonly user: Kubeconfig
@@ -64,21 +61,6 @@ export async function createAdminConfigs({ state, pki, nowMs }: Credentials): Pr
     createKubeconfig({ ...common, user: 'kubernetes-super-admin', groups: ['system:masters'] }),
   ])
   return { admin, superAdmin, user: renamed(admin, contextName(state.name)) }
-}
-
-export function contextName(cluster: string): string {
-  return `quorate-${cluster}`
-}
-
-/** The same credentials with cluster, user and context of one name, so that kubeconfigs of many clusters can be one file. */
-export function renamed(config: Kubeconfig, name: string): Kubeconfig {
-  return {
-    ...config,
-    clusters: config.clusters.map((entry) => ({ ...entry, name })),
-    users: config.users.map((entry) => ({ ...entry, name })),
-    contexts: [{ name, context: { cluster: name, user: name } }],
-    'current-context': name,
-  }
 }
 
 /** Certificates and kubeconfigs of one control plane, below its etc/kubernetes. */

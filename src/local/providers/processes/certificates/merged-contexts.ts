@@ -1,10 +1,11 @@
 /** Keeps the copies of a cluster's context in users' kubeconfigs up to date. */
 import { messageOf } from '../../../../base/errors.js'
-import type { LocalCluster, LocalContext } from '../../../context.js'
-import { contextName } from './credentials.js'
-import { selectContext } from '../../../api/kubeconfig-merge.js'
 import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
+import { selectContext } from '../../../api/kubeconfig-merge.js'
 import { writeContext } from '../../../api/user-kubeconfig.js'
+import type { LocalContext } from '../../../context.js'
+import { contextName } from '../../../home/cluster-state.js'
+import type { ProcessCluster } from '../process-cluster.js'
 
 export interface RefreshedContexts {
   readonly refreshed: string[]
@@ -18,7 +19,7 @@ export interface RefreshedContexts {
  */
 export async function refreshMergedContexts(
   context: LocalContext,
-  cluster: LocalCluster,
+  cluster: ProcessCluster,
   isStale: (text: string) => boolean,
 ): Promise<RefreshedContexts> {
   const { name, mergedInto } = cluster.state

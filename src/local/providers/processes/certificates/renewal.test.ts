@@ -6,16 +6,17 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { VirtualClock } from '../../../../base/virtual-clock.js'
 import { createAuthority, createLeaf } from '../../../../pki/certificates.js'
 import { keyPairFault } from '../../../../pki/key-pair.js'
-import type { LocalCluster, LocalContext } from '../../../context.js'
-import { createCluster } from '../create.js'
-import { thisPlatform } from '../../../home/platform.js'
-import { dueCertificates, renewCertificates } from './renewal.js'
 import { writeContext } from '../../../api/user-kubeconfig.js'
+import type { LocalContext } from '../../../context.js'
+import { thisPlatform } from '../../../home/platform.js'
+import { createCluster } from '../create.js'
+import type { ProcessCluster } from '../process-cluster.js'
+import { dueCertificates, renewCertificates } from './renewal.js'
 
 const dayMs = 24 * 3600_000
 let clock: VirtualClock
 let context: LocalContext
-let cluster: LocalCluster
+let cluster: ProcessCluster
 beforeEach(async () => {
   const home = mkdtempSync(join(tmpdir(), 'quorate-renewal-'))
   clock = new VirtualClock()

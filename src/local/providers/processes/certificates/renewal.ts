@@ -6,20 +6,21 @@ import type { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { QuorateError } from '../../../../base/errors.js'
 import { readIfPresent, writeFileWhole } from '../../../../base/node/files.js'
-import { keyPairFault } from '../../../../pki/key-pair.js'
-import { adminUser, type CertificateFile, certificateFiles, certificatesIn, parseCertificate } from './certificate-files.js'
-import { commandOn, type LocalCluster, type LocalContext } from '../../../context.js'
-import { stopProcesses } from '../down.js'
-import { refreshMergedContexts } from './merged-contexts.js'
-import { lifetimeMs, reissue } from '../../../../pki/reissue.js'
 import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
+import { keyPairFault } from '../../../../pki/key-pair.js'
+import { lifetimeMs, reissue } from '../../../../pki/reissue.js'
+import { commandOn, type LocalContext } from '../../../context.js'
+import { stopProcesses } from '../down.js'
+import type { ProcessCluster } from '../process-cluster.js'
+import { adminUser, type CertificateFile, certificateFiles, certificatesIn, parseCertificate } from './certificate-files.js'
+import { refreshMergedContexts } from './merged-contexts.js'
 
 const dayMs = 24 * 3600_000
 const renewWithinDays = 30
 const warnOfCaWithinDays = 90
 const caNames = ['ca', 'front-proxy-ca', 'etcd/ca']
 
-type ClusterFiles = Pick<LocalCluster, 'state' | 'paths'>
+type ClusterFiles = Pick<ProcessCluster, 'state' | 'paths'>
 
 interface Ca {
   /** The path of its files without the extension. */
@@ -45,7 +46,7 @@ export interface Renewal {
 }
 
 /** Renews everything that is due, in the merged kubeconfigs too. The caller holds the cluster's lock and starts the stopped processes. */
-export async function renewCertificates(context: LocalContext, cluster: LocalCluster): Promise<Renewal> {
+export async function renewCertificates(context: LocalContext, cluster: ProcessCluster): Promise<Renewal> {
   const nowMs = context.clock.now()
   const caWarnings = checkCas(cluster, nowMs)
   const due = dueCertificates(cluster, nowMs)
@@ -61,7 +62,7 @@ export async function renewCertificates(context: LocalContext, cluster: LocalClu
  * Stops the processes that use the certificates, then replaces the files, and returns the names of the stopped processes. In this
  * order an interruption never leaves a process running with a certificate that the next command takes for renewed.
  */
-export async function replaceCertificates(cluster: LocalCluster, due: readonly DueCertificate[]): Promise<string[]> {
+export async function replaceCertificates(cluster: ProcessCluster, due: readonly DueCertificate[]): Promise<string[]> {
   const files = due.map((each) => ({ path: each.path, text: each.renewedText() }))
   const stopped = await stopProcesses(cluster, (name) => due.some(({ process }) => process === name))
   for (const { path, text } of files) writeFileWhole(path, text, { durable: true })

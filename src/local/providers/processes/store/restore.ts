@@ -10,8 +10,9 @@ import { restoreDirectory, verifySnapshot } from '../../../../storage/embedded/r
 import { copyWithRevision } from '../../../../storage/etcd/snapshot/raise-revision.js'
 import { lastLine, restoreTool } from '../../../../storage/etcd/snapshot/restore-tool.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
-import { type LocalCluster, type LocalContext, openCluster, withClusterLock } from '../../../context.js'
+import { type LocalContext, withClusterLock } from '../../../context.js'
 import { down } from '../down.js'
+import { type ProcessCluster, openProcessCluster } from '../process-cluster.js'
 import { processNames } from '../process-specs.js'
 
 export interface SnapshotToRestore {
@@ -30,7 +31,7 @@ export interface RestoreReport {
 }
 
 /** Stops the cluster and restores its store. The cluster stays stopped. */
-export async function restoreStore(context: LocalContext, cluster: LocalCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
+export async function restoreStore(context: LocalContext, cluster: ProcessCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
   if (cluster.state.store !== 'embedded') return restoreMembers(context, cluster, snapshot)
   return whileStopped(context, cluster, async () => {
     // The file may be the store's own data.mdb, which changed as the store stopped.
@@ -40,10 +41,10 @@ export async function restoreStore(context: LocalContext, cluster: LocalCluster,
   })
 }
 
-async function whileStopped<T>(context: LocalContext, { state: { name } }: LocalCluster, work: () => Promise<T>): Promise<T> {
+async function whileStopped<T>(context: LocalContext, { state: { name } }: ProcessCluster, work: () => Promise<T>): Promise<T> {
   await down(context, name)
   return withClusterLock(context, name, () => {
-    const { state, processes } = openCluster(context, name)
+    const { state, processes } = openProcessCluster(context, name)
     if (processNames(state).some((each) => processes.running(each)))
       throw new QuorateError('ClusterBusy', `another command started cluster "${name}" during the restore`, {
         remedy: 'No data was changed. Run the restore again.',
@@ -58,7 +59,7 @@ interface Member {
   readonly dataDir: string
 }
 
-function membersOf({ state, paths }: LocalCluster): Member[] {
+function membersOf({ state, paths }: ProcessCluster): Member[] {
   const member = (name: string, port: number, dataDir: string) => ({ name, peerUrl: `https://127.0.0.1:${port}`, dataDir })
   return state.store === 'external'
     ? state.etcdMembers.map(({ name, peerPort }) => member(name, peerPort, join(paths.store, name)))
@@ -66,7 +67,7 @@ function membersOf({ state, paths }: LocalCluster): Member[] {
 }
 
 /** Builds the new data of every member before it stops anything. */
-async function restoreMembers(context: LocalContext, cluster: LocalCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
+async function restoreMembers(context: LocalContext, cluster: ProcessCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
   const { program } = restoreTool()
   const members = membersOf(cluster)
   const nowMs = context.clock.now()

@@ -1,0 +1,68 @@
+/** Creates the objects of a new cluster while its API is still starting. */
+import type { GroupVersionResource, KubeObject } from '../../api/object.js'
+import { hasReason, StatusError, ignoreNotFound } from '../../api/status.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
+import { metricsReaderRole } from '../../metrics-server/manifests.js'
+import { registryObjects } from '../config/layout/registries.js'
+import type { ClusterSettings } from '../config/layout/settings.js'
+import type { LocalContext } from '../context.js'
+
+const pollMs = 50
+
+/** Returns the objects that a cluster of any runtime gets in addition to kubeadm's. */
+export function addOnObjects(settings: ClusterSettings | undefined): KubeObject[] {
+  return [metricsReaderRole('quorate:metrics-reader'), ...registryObjects(settings)]
+}
+
+/** Creates the objects that do not exist yet, and retries until the signal is aborted. */
+export async function createObjects(
+  context: LocalContext,
+  client: Client,
+  objects: readonly KubeObject[],
+  signal: AbortSignal,
+): Promise<void> {
+  await Promise.all(objects.map((object) => insist(context, signal, () => createOnce(client, object))))
+}
+
+const plurals: Readonly<Record<string, GroupVersionResource>> = {
+  ConfigMap: resources.configMaps,
+  ClusterRole: resources.clusterRoles,
+  ClusterRoleBinding: resources.clusterRoleBindings,
+  Role: resources.roles,
+  RoleBinding: resources.roleBindings,
+  ServiceAccount: resources.serviceAccounts,
+  Service: resources.services,
+  Deployment: resources.deployments,
+  DaemonSet: resources.daemonSets,
+  StorageClass: resources.storageClasses,
+}
+
+/** What is there already is the user's: it is left as it is. */
+async function createOnce(client: Client, object: KubeObject): Promise<void> {
+  const of = client.resource(plurals[object.kind ?? ''] as GroupVersionResource)
+  try {
+    await of.create(object)
+  } catch (error) {
+    if (hasReason(error, 'AlreadyExists')) return
+    // A Service that is there already is refused for its address, which it has itself, before its name is looked at.
+    const { namespace = '', name = '' } = object.metadata
+    if (!hasReason(error, 'Invalid') || !(await ignoreNotFound(of.get(namespace, name)))) throw error
+  }
+}
+
+/** Tries until it succeeds, the signal says otherwise, or the server refuses for good. */
+export async function insist<T>({ clock }: LocalContext, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await act()
+    } catch (error) {
+      // While a cluster starts, namespaces and roles are still being made: only a refusal of the request itself is final.
+      if (error instanceof StatusError && (error.reason === 'Invalid' || error.reason === 'BadRequest')) throw error
+      await clock.sleep(pollMs, signal).catch(() => {
+        throw new QuorateError('NotReady', `timed out waiting for the API: ${messageOf(error)}`)
+      })
+    }
+  }
+}

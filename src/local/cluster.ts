@@ -1,0 +1,119 @@
+/** The model of a cluster that `quorate up` created. Each folder in providers/ implements it, and clusters.ts opens one by name. */
+import type { SavedSnapshot } from '../adm/etcd/operations.js'
+import type { RestoreOptions } from '../adm/etcd/restore.js'
+import type { SurveyOptions } from '../adm/etcd/survey.js'
+import type { Client } from '../client/client.js'
+import type { ClusterFiles } from './api/user-kubeconfig.js'
+import type { Capabilities, Runtime } from './capabilities.js'
+import type { NodeSettings } from './config/layout/settings.js'
+import type { NodeAddition, Progress } from './config/options.js'
+import type { StoreKind } from './home/cluster-state.js'
+import type { RunOptions, RunResult } from './linux/namespaces/run.js'
+import type { LogsOptions } from './logs/logs.js'
+import type { ClusterProbes } from './status/probes.js'
+import type { ClusterStatus } from './status/status.js'
+
+export type PowerVerb = 'kill' | 'stop' | 'start' | 'pause' | 'resume'
+
+/** Each operation takes a node, a process or COMPONENT/NODE, and returns a sentence that reports its outcome. */
+type PowerControls = Readonly<Record<PowerVerb, (target: string) => Promise<string>>>
+
+/**
+ * The properties describe the cluster at the time when it was opened. A method that needs a missing capability throws QuorateError,
+ * which names a runtime that has it.
+ */
+export interface LocalCluster extends ClusterFiles, PowerControls {
+  readonly name: string
+  readonly runtime: Runtime
+  readonly capabilities: Capabilities
+  /** Whether the user runs `init` and `join`, so that the nodes may not form a cluster yet. */
+  readonly isNoInit: boolean
+  readonly nodes: readonly LocalNode[]
+  readonly controlPlanes: readonly string[]
+  /** The workers of `--workers` and `node add`. The node that `--runtime cri` or `process` adds is only in `nodes`. */
+  readonly workers: readonly string[]
+  /** The processes other than control plane nodes, such as "store" and "lb". */
+  readonly processes: readonly string[]
+  /** The process through which this machine reaches the API. */
+  readonly apiProcess: string
+  /** The process through which this machine reaches Services, with the `realPods` capability. */
+  readonly serviceProcess: string | undefined
+  readonly store: LocalStore
+  /** Throws QuorateError if the cluster has no such node. */
+  node(name: string): LocalNode
+  /** Returns whether a node or process is running and not paused. */
+  isOn(target: string): boolean
+  status(): Promise<ClusterStatus>
+  monitor(): ClusterMonitor
+  logs(options: LogsOptions): Promise<void>
+  /** Brings the administrator's kubeconfig up to date. Throws QuorateError KubeconfigMissing if there is none yet. */
+  files(): Promise<ClusterFiles>
+  /** Connects as an administrator. The caller closes the client. */
+  connect(): AdminConnection
+  /** Returns a function that loads an archive and returns the names of its images. It needs the `containers` capability. */
+  imageLoader(): (archive: string) => Promise<string[]>
+  /** Returns the names of the new nodes. */
+  addNodes(addition: NodeAddition): Promise<string[]>
+  removeNode(node: string): Promise<void>
+  /** Isolates the nodes from all others. It needs the `partitions` capability, as `heal` does. */
+  partition(nodes: readonly string[]): Promise<void>
+  /** Returns the names of the nodes that were isolated. */
+  heal(): Promise<string[]>
+  /** Stops the cluster, and returns the names of the processes and hosts that were running. */
+  down(): Promise<string[]>
+}
+
+/** The methods that run a program need the `hosts` capability and a node that is on. They run it as root. */
+export interface LocalNode {
+  readonly name: string
+  readonly settings: NodeSettings | undefined
+  /** Returns the directory of this machine that is "/" on the node. A simulated worker has no files there. */
+  root(): string
+  /** Returns the directory of this machine that has the logs of the node's pods, also while the node is off. */
+  podLogs(): string
+  exec(argv: readonly string[], options?: RunOptions): Promise<RunResult>
+  /** Runs a script with `sh -e` and returns its output. Throws if the script fails. */
+  shell(script: string, stdin?: string): Promise<string>
+  /** Returns the command with which this machine runs a program on the node, for a caller that attaches a terminal. */
+  command(argv: readonly string[]): string[]
+}
+
+export interface AdminConnection {
+  readonly client: Client
+  /** Reads the credentials from the nodes again. It is set if a user can replace the cluster's CA by running `init`. */
+  reloadCredentials?(): Promise<void>
+}
+
+/** Probes a cluster repeatedly, and keeps connections and files open between the rounds. */
+export interface ClusterMonitor {
+  /** The shortest time between two rounds of requests that keeps their cost low. */
+  readonly intervalMs: number
+  /** It is set if a load balancer is in front of the API servers. `dropped` returns the nodes that get no new connections. */
+  readonly balancer?: { readonly checkInterval: string; dropped(): readonly string[] }
+  /** Throws QuorateError if the cluster's state cannot be read, as after `quorate delete`. */
+  probes(): ClusterProbes
+  close(): void
+}
+
+export interface LocalStore {
+  readonly kind: StoreKind
+  /** The members' addresses. It is absent if only the nodes can reach them. */
+  readonly endpoints?: readonly StoreEndpoint[]
+  /** Returns the access for maintenance from this machine. Throws QuorateError if there is none. */
+  access(): SurveyOptions
+  save(file: string): Promise<SavedSnapshot>
+  /** Verifies a snapshot, replaces the cluster's data with it, and starts the cluster again. */
+  restore(options: RestoreOptions, progress: Progress): Promise<void>
+}
+
+export interface StoreEndpoint {
+  /** The node or process that runs the member. */
+  readonly node: string
+  /** The member's URL in the API servers' flags. */
+  readonly url: string
+  /** The URL at which this machine reaches the member. */
+  readonly localUrl: string
+  /** The directory with ca.crt and the healthcheck-client key pair. The embedded store needs none. */
+  readonly pki?: string
+  isPaused(): boolean
+}

@@ -1,0 +1,42 @@
+/** Opens, creates and deletes local clusters through their providers. */
+import type { LocalCluster } from './cluster.js'
+import type { ProviderOptions } from './config/options.js'
+import { type LocalContext, clusterUnknown } from './context.js'
+import { checkClusterName } from './home/cluster-state.js'
+import { clusterPaths } from './home/paths.js'
+import { hostsProvider } from './providers/hosts/provider.js'
+import { processesProvider } from './providers/processes/provider.js'
+import type { UpOutcome, Provider } from './providers/provider.js'
+
+/** The provider of processes is last, because it claims every state file in order to report a damaged or newer one. */
+const providers: readonly Provider[] = [hostsProvider, processesProvider]
+
+/** Returns the provider that owns the cluster, or undefined if the cluster does not exist. */
+export function providerOf({ home }: LocalContext, name: string): Provider | undefined {
+  return providers.find((provider) => provider.owns(clusterPaths(home, name)))
+}
+
+export function findCluster(context: LocalContext, name: string): LocalCluster | undefined {
+  checkClusterName(name)
+  return providerOf(context, name)?.open(context, name)
+}
+
+/** Throws QuorateError if the cluster does not exist. */
+export function openCluster(context: LocalContext, name: string): LocalCluster {
+  const cluster = findCluster(context, name)
+  if (!cluster) throw clusterUnknown(context, name)
+  return cluster
+}
+
+/** The provider of an existing cluster rejects options that do not match it, including another runtime. */
+export function upCluster(context: LocalContext, options: ProviderOptions): Promise<UpOutcome> {
+  checkClusterName(options.name)
+  const requested = providers.find((provider) => options.runtime && provider.runtimes.includes(options.runtime))
+  return (providerOf(context, options.name) ?? requested ?? processesProvider).up(context, options)
+}
+
+/** Returns false if the cluster does not exist. Even then a provider takes the lock, because `up` may be creating the cluster. */
+export function removeCluster(context: LocalContext, name: string): Promise<boolean> {
+  checkClusterName(name)
+  return (providerOf(context, name) ?? processesProvider).delete(context, name)
+}

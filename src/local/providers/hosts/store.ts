@@ -1,0 +1,160 @@
+/** Implements `LocalStore` for a lab. This machine cannot reach its etcd, so the hosts run `quorate etcd` and the snapshot is copied. */
+import { spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createReadStream, renameSync } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import type { SavedSnapshot } from '../../../adm/etcd/operations.js'
+import type { RestoreOptions } from '../../../adm/etcd/restore.js'
+import { QuorateError, messageOf } from '../../../base/errors.js'
+import { remove, syncDirectory } from '../../../base/node/files.js'
+import { type SnapshotInfo, assertSnapshotOf, readSnapshot } from '../../../storage/etcd/snapshot/snapshot-file.js'
+import { onlyOnHosts } from '../../capabilities.js'
+import type { LocalStore } from '../../cluster.js'
+import { type Progress, restartOptions } from '../../config/options.js'
+import { withClusterLock } from '../../context.js'
+import { Host } from '../../linux/namespaces/host.js'
+import { clusterAlive } from '../provider.js'
+import { bootHosts } from './boot.js'
+import { Lab, isActive, openLab } from './lab.js'
+import { startNetwork } from './network.js'
+import { partitionOf } from './partition.js'
+import { hostMemberHealth } from './probes.js'
+import { downLab } from './teardown.js'
+import { upLab } from './up.js'
+
+const commandTimeoutMs = 600_000
+const readyWaitMs = 300_000
+
+export function labStore(lab: Lab): LocalStore {
+  return {
+    kind: lab.state.store,
+    access() {
+      throw onlyOnHosts(lab.state.name)
+    },
+    save: (file) => save(lab, file),
+    restore: (options, progress) => restore(lab, options, progress),
+  }
+}
+
+async function save(lab: Lab, file: string): Promise<SavedSnapshot> {
+  const host = (await healthyMember(lab)) ?? (await runningMembers(lab))[0]
+  try {
+    return await withTemporaryFile(host, async (path) => {
+      const { member, hasQuorum } = JSON.parse(await runEtcd(host, 'snapshot', 'save', path, '--output=json')) as SavedSnapshot
+      return { ...(await download(host, path, file)), member, hasQuorum }
+    })
+  } catch (error) {
+    if (error instanceof QuorateError && error.code === 'FileUnwritable') throw error
+    throw new QuorateError('SnapshotFailed', `cannot save a snapshot of cluster "${lab.state.name}": ${messageOf(error)}`, {
+      remedy: `Run \`${lab.command('doctor')}\` to check the etcd members.`,
+      cause: error,
+    })
+  }
+}
+
+/** Replaces `file` only with a copy whose checksum is right. */
+async function download(host: Host, path: string, file: string): Promise<SnapshotInfo> {
+  const partial = `${file}.${randomBytes(4).toString('hex')}.part`
+  const output = await open(partial, 'wx', 0o600).catch((cause: unknown) => {
+    throw new QuorateError('FileUnwritable', `cannot write ${file}: ${messageOf(cause)}`, {
+      remedy: 'Specify a file in a writable directory.',
+      cause,
+    })
+  })
+  try {
+    // The host resolves the path, so a symbolic link there cannot lead to a file of this machine.
+    const [program = '', ...args] = host.command(['cat', '--', path])
+    await once(spawn(program, args, { stdio: ['ignore', output.fd, 'ignore'], timeout: commandTimeoutMs }), 'close')
+    await output.sync()
+    const info = readSnapshot(partial)
+    renameSync(partial, file)
+    syncDirectory(dirname(file))
+    return info
+  } finally {
+    await output.close()
+    remove(partial)
+  }
+}
+
+async function restore(lab: Lab, options: RestoreOptions, progress: Progress): Promise<void> {
+  const { context, state } = lab
+  const info = readSnapshot(options.file, options)
+  assertSnapshotOf('etcd', info, options.file)
+  await withClusterLock(context, state.name, async () => {
+    const current = openLab(context, state.name)
+    if (!options.force && (await healthyMember(current))) throw clusterAlive(state.name, info.revision)
+    await restoreMembers(current, options, progress)
+  })
+  progress.done(`Restored revision ${info.revision}`)
+  // The kubelets and other clients still cache objects from after the snapshot.
+  progress.working('Restarting the hosts')
+  await downLab(context, state.name)
+  await upLab(context, restartOptions(state, readyWaitMs, progress))
+}
+
+/** Restores the first member and lets the others rejoin it, as an administrator does on real hosts. */
+async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, progress: Progress): Promise<void> {
+  const isolated = memberHosts(lab).find((host) => partitionOf(host) !== undefined)
+  if (isolated)
+    throw new QuorateError('EtcdUnreachable', `cannot restore etcd while a partition isolates ${isolated.name}`, {
+      remedy: `Run \`${lab.command('heal')}\` first.`,
+    })
+  progress.working('Restoring the etcd members')
+  if (lab.fabric.pid === undefined) await startNetwork(lab)
+  await bootHosts(
+    lab,
+    lab.hosts('control-plane', 'etcd').filter((host) => !isActive(host)),
+  )
+  const [first, ...others] = await runningMembers(lab)
+  try {
+    await withTemporaryFile(first, async (path) => {
+      await first.must(['dd', `of=${path}`, 'bs=1M'], { stdin: createReadStream(file), timeoutMs: commandTimeoutMs })
+      await runEtcd(first, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
+    })
+    for (const host of others) await runEtcd(host, 'rejoin', `--endpoints=https://${first.ip}:2379`)
+  } catch (error) {
+    throw new QuorateError('RestoreFailed', `cannot restore cluster "${lab.state.name}": ${messageOf(error)}`, {
+      remedy: `Run \`${lab.command('doctor')}\` to find the cause. After you fix it, run the restore again with --force.`,
+      cause: error,
+    })
+  }
+}
+
+function memberHosts(lab: Lab): Host[] {
+  return lab.hosts(lab.state.store === 'external' ? 'etcd' : 'control-plane')
+}
+
+/** Returns a host whose member has a leader. */
+async function healthyMember(lab: Lab): Promise<Host | undefined> {
+  const hosts = memberHosts(lab)
+  const reports = await Promise.all(hosts.map(hostMemberHealth))
+  return hosts.find((_, at) => reports[at]?.healthy)
+}
+
+/** Returns the running hosts that have a member. In a `--no-init` lab, the user may have set up only some. */
+async function runningMembers(lab: Lab): Promise<[Host, ...Host[]]> {
+  const members: Host[] = []
+  for (const host of memberHosts(lab).filter(isActive))
+    if (lab.state.init || (await host.exec(['test', '-f', '/etc/kubernetes/pki/etcd/peer.crt'])).code === 0) members.push(host)
+  const [first, ...others] = members
+  if (first) return [first, ...others]
+  throw new QuorateError('EtcdUnreachable', `no running host of cluster "${lab.state.name}" has an etcd member`, {
+    remedy: `Run \`quorate up ${lab.state.name}\` first${lab.state.init ? '' : ', and create the cluster with `quorate init`'}.`,
+  })
+}
+
+function runEtcd(host: Host, ...args: readonly string[]): Promise<string> {
+  return host.must(['quorate', 'etcd', ...args], { timeoutMs: commandTimeoutMs })
+}
+
+/** The file is in root's home directory, because a snapshot contains Secrets and /tmp is in memory. */
+async function withTemporaryFile<T>(host: Host, use: (path: string) => Promise<T>): Promise<T> {
+  const path = (await host.must(['mktemp', '/root/.snapshot-XXXXXX'])).trim()
+  try {
+    return await use(path)
+  } finally {
+    await host.exec(['rm', '-f', '--', path])
+  }
+}

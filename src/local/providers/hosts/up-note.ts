@@ -1,0 +1,35 @@
+import { table } from '../../../base/table.js'
+import { demoImage } from '../../../manifests/images.js'
+import { labSubnets } from './kubeadm-config.js'
+import { virtualIp } from './lab-state.js'
+import { Lab } from './lab.js'
+
+/** Returns the line with which `quorate up --runtime hosts` ends. */
+export function labNote(lab: Lab): string {
+  const shell = `Run \`${lab.command('ssh cp-1')}\` for a root shell on a node.`
+  return lab.isStock ? shell : `${shell} The image ${demoImage} runs without a pull.`
+}
+
+/** Returns the next step for a lab in which the user has yet to install a pod network. */
+export function podNetworkNote(lab: Lab): string {
+  return `
+
+The nodes stay NotReady until you install a pod network. Configure it for the pod CIDR ${labSubnets(lab.state.settings).podSubnet},
+and apply its manifest with kubectl. To copy an image to the nodes, run \`${lab.command('load IMAGE')}\`.`
+}
+
+/** Returns the addresses and the next steps for a lab in which the user has yet to run `init`. */
+export function emptyLabNote(lab: Lab): string {
+  const hosts = table([['HOST', 'ADDRESS'], ...lab.hosts().map(({ name, ip }) => [name, ip])])
+  const prepare = lab.isStock ? 'Prepare each host as the deployment guide describes.\n' : ''
+  return `
+The hosts of cluster "${lab.state.name}" are running, and have no cluster yet.
+
+${hosts}
+
+${prepare}Run \`${lab.command('ssh cp-1')}\`, and create the cluster there:
+
+  quorate init --virtual-ip ${virtualIp} --upload-certs --pod-network-cidr 10.244.0.0/16
+
+Then run \`quorate kubeconfig ${lab.state.name} --merge\` on this machine to use it with kubectl.`
+}

@@ -1,0 +1,74 @@
+/** The cluster.json of a cluster whose nodes are local processes. */
+import { QuorateError } from '../../../base/errors.js'
+import type { EtcdVersion } from '../../../manifests/etcd.js'
+import { onlyOnHosts } from '../../capabilities.js'
+import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
+import { damaged, type CommonState, type RuntimeKind, hasLabFormat, parseState } from '../../home/cluster-state.js'
+import type { ClusterPaths } from '../../home/paths.js'
+import type { ControlPlanePorts, EtcdMemberPorts } from '../../home/port-allotment.js'
+
+export interface ClusterState extends CommonState {
+  readonly version: 1
+  /** The previous block, until every file of the cluster has the new ports; see port-move.ts. */
+  readonly movedFrom?: number
+  readonly controlPlanes: readonly ControlPlane[]
+  readonly workers: readonly Worker[]
+  /** The one node whose containers are real, where one was asked for. */
+  readonly realNode?: RealNode
+  /** Members of an external etcd. */
+  readonly etcdMembers: readonly EtcdMember[]
+  /** Of the real etcd that the cluster was made with. */
+  readonly etcdVersion?: EtcdVersion
+  readonly fleetPort: number
+}
+
+export interface ControlPlane extends WithSettings<NodeSettings> {
+  readonly name: string
+  readonly address: string
+  readonly ports: ControlPlanePorts
+}
+
+export interface Worker extends WithSettings<NodeSettings> {
+  readonly name: string
+  readonly address: string
+  /** Killed or stopped: its simulated machine is off. */
+  readonly stopped?: boolean
+}
+
+export interface RealNode extends WithSettings<NodeSettings> {
+  readonly name: string
+  readonly address: string
+  readonly runtime: Exclude<RuntimeKind, 'sim'>
+  readonly kubeletPort: number
+}
+
+export interface EtcdMember extends EtcdMemberPorts {
+  readonly name: string
+}
+
+const stateVersion = 1
+
+/**
+ * Returns undefined if the cluster does not exist. Throws QuorateError: StateDamaged, StateTooNew for a later format, or NotSupported for
+ * a cluster of `--runtime hosts`.
+ */
+export function readState(paths: ClusterPaths): ClusterState | undefined {
+  const state = parseState(paths) as ClusterState | null | undefined
+  if (state === undefined) return undefined
+  if (hasLabFormat(state)) throw onlyOnHosts(state?.name ?? '')
+  const version: unknown = state?.version
+  if (typeof version === 'number' && version > stateVersion)
+    throw new QuorateError(
+      'StateTooNew',
+      `${paths.state} has format version ${version}, which this release cannot read: upgrade Quorate to use the cluster`,
+      { remedy: 'A newer release of Quorate wrote the file. The cluster has not been changed.' },
+    )
+  if (!state || version !== stateVersion) throw damaged(paths, `its version is ${JSON.stringify(version)}, but must be ${stateVersion}`)
+  if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged(paths, 'its node lists are missing')
+  return state
+}
+
+/** Its control planes, its real node and its workers. */
+export function nodeNames({ controlPlanes, workers, realNode }: ClusterState): string[] {
+  return [...controlPlanes, ...(realNode ? [realNode] : []), ...workers].map(({ name }) => name)
+}

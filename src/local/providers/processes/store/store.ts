@@ -1,0 +1,83 @@
+/** Implements `LocalStore` for a cluster of local processes, whose members all listen on this machine. */
+import { join } from 'node:path'
+import { etcdAccess } from '../../../../adm/etcd/access.js'
+import { type MemberAnswer, clusterStateOf } from '../../../../adm/etcd/cluster-state.js'
+import { saveSnapshot } from '../../../../adm/etcd/operations.js'
+import { ownDiskFault } from '../../../../adm/etcd/own-disk.js'
+import type { RestoreOptions } from '../../../../adm/etcd/restore.js'
+import { type SurveyOptions, surveyMembers } from '../../../../adm/etcd/survey.js'
+import { nodeFiles } from '../../../../adm/machine/node-files.js'
+import { QuorateError } from '../../../../base/errors.js'
+import { assertSnapshotOf, readSnapshot } from '../../../../storage/etcd/snapshot/snapshot-file.js'
+import type { LocalStore, StoreEndpoint } from '../../../cluster.js'
+import { type Progress, restartOptions } from '../../../config/options.js'
+import { type LocalContext, commandOn } from '../../../context.js'
+import { clusterAlive } from '../../provider.js'
+import type { ProcessCluster } from '../process-cluster.js'
+import { storeProcess, storeSocketOnNodes } from '../process-specs.js'
+import { up } from '../up.js'
+import { restoreStore } from './restore.js'
+import { maintenanceUrl } from './store-access.js'
+
+const readyWaitMs = 120_000
+
+export function processStore(context: LocalContext, cluster: ProcessCluster): LocalStore {
+  return {
+    kind: cluster.state.store,
+    get endpoints() {
+      return endpointsOf(context, cluster)
+    },
+    access: () => accessTo(context, cluster),
+    save: async (file) => saveSnapshot(file, accessTo(context, cluster)),
+    restore: (options, progress) => restore(context, cluster, options, progress),
+  }
+}
+
+function endpointsOf(context: LocalContext, { state, paths, processes }: ProcessCluster): StoreEndpoint[] {
+  const endpoint = (node: string, url: string): StoreEndpoint => ({ node, url, localUrl: url, isPaused: () => processes.isPaused(node) })
+  if (state.store === 'embedded')
+    return [{ ...endpoint(storeProcess, `unix://${storeSocketOnNodes}`), localUrl: maintenanceUrl(context, paths) }]
+  const member = (node: string, port: number, client: string): StoreEndpoint => ({
+    ...endpoint(node, `https://127.0.0.1:${port}`),
+    pki: join(paths.node(client), 'etc/kubernetes/pki/etcd'),
+  })
+  if (state.store === 'stacked') return state.controlPlanes.map(({ name, ports }) => member(name, ports.etcdClient, name))
+  // An external member has no client certificate of its own.
+  return state.etcdMembers.map(({ name, clientPort }) => member(name, clientPort, state.controlPlanes[0]?.name ?? ''))
+}
+
+function accessTo(context: LocalContext, { state, paths, processes }: ProcessCluster): SurveyOptions {
+  const { clock } = context
+  const { name } = state
+  if (state.store !== 'embedded') {
+    const files = nodeFiles(paths.node(state.controlPlanes[0]?.name ?? ''))
+    return { access: etcdAccess({}, files), clock, ownFault: () => ownDiskFault(files) }
+  }
+  if (!processes.running(storeProcess))
+    throw new QuorateError('EtcdUnreachable', `the store of cluster ${name} is not running`, {
+      remedy: `Start it with \`${commandOn(name, 'start store')}\`.`,
+    })
+  const ownFault = () =>
+    `If an older release started the store, restart it: \`${commandOn(name, 'stop store')}\`, then \`${commandOn(name, 'start store')}\`.`
+  return { access: { endpoints: [maintenanceUrl(context, paths)] }, clock, ownFault }
+}
+
+async function restore(
+  context: LocalContext,
+  cluster: ProcessCluster,
+  { file, force, checkDigest }: RestoreOptions,
+  progress: Progress,
+): Promise<void> {
+  const isEmbedded = cluster.state.store === 'embedded'
+  const info = readSnapshot(file, { checkDigest })
+  assertSnapshotOf(isEmbedded ? 'embedded' : 'etcd', info, file)
+  const answers = isEmbedded ? [] : await surveyMembers(accessTo(context, cluster)).catch((): MemberAnswer[] => [])
+  const isServing = isEmbedded ? cluster.processes.running(storeProcess) : answers.length > 0 && clusterStateOf(answers).quorum.margin >= 0
+  if (isServing && !force) throw clusterAlive(cluster.state.name, info.revision)
+  progress.working('Stopping the cluster and restoring its store')
+  const lastRevision = Math.max(info.revision, ...answers.map(({ status }) => status?.revision ?? 0))
+  const { revision, replaced } = await restoreStore(context, cluster, { file, checkDigest, lastRevision })
+  progress.done(`Restored revision ${info.revision}; the store continues from revision ${revision}`)
+  for (const path of replaced) progress.done(`The replaced data is in ${path}`)
+  await up(context, restartOptions(cluster.state, readyWaitMs, progress))
+}
