@@ -2,6 +2,7 @@
 import { ignoreNotFound } from '../api/status.js'
 import type { Pod } from '../api/types/core-v1.js'
 import { QuorateError } from '../base/errors.js'
+import { pollUntil } from '../base/poll.js'
 import { resources } from '../client/resources.js'
 import type { Bench } from './drill.js'
 
@@ -37,13 +38,8 @@ export async function until(
   holds: () => Promise<boolean>,
   waitMs = waitDefaultMs,
 ): Promise<void> {
-  const deadline = clock.monotonic() + waitMs
-  while (!(await holds())) {
-    if (clock.monotonic() > deadline)
-      throw new QuorateError('ClusterSlow', `the cluster did not ${what} within ${waitMs / 1000} s`, {
-        remedy:
-          'Run `quorate doctor` or `quorate status` to find out why. Run `quorate drill end` to undo the changes that the drill made.',
-      })
-    await clock.sleep(pollMs)
-  }
+  if (!(await pollUntil({ clock, timeoutMs: waitMs, intervalMs: pollMs }, holds)))
+    throw new QuorateError('ClusterSlow', `the cluster did not ${what} within ${waitMs / 1000} s`, {
+      remedy: 'Run `quorate doctor` or `quorate status` to find out why. Run `quorate drill end` to undo the changes that the drill made.',
+    })
 }

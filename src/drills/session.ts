@@ -1,6 +1,7 @@
 /** A drill from its start to its end. What a command did not finish, for lack of an API server or of patience, the next `end` does. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
+import { poll } from '../base/poll.js'
 import { ConnectionError } from '../client/client.js'
 import type { LocalCluster, AdminConnection } from '../local/cluster.js'
 import type { Bench, Drill } from './drill.js'
@@ -129,15 +130,13 @@ export async function gradeDrill(place: Place): Promise<ExamResult> {
   return { credit: credit ?? 0, tookMs, faults }
 }
 
-async function settledFaults(place: Place, drill: Drill): Promise<readonly string[]> {
+function settledFaults(place: Place, drill: Drill): Promise<readonly string[]> {
   const { clock } = place
-  const deadline = clock.monotonic() + settleMs
-  for (;;) {
+  const read = async (): Promise<readonly string[]> => {
     const isUp = await (drill.needsEmptyHosts ? answersAfterInit(place) : answers(place))
-    const faults = isUp ? await drill.faults(benchOf(place, drill)) : ['the API server is not responding']
-    if (faults.length === 0 || clock.monotonic() >= deadline) return faults
-    await clock.sleep(pollMs)
+    return isUp ? await drill.faults(benchOf(place, drill)) : ['the API server is not responding']
   }
+  return poll({ clock, timeoutMs: settleMs, intervalMs: pollMs }, read, (faults) => faults.length === 0)
 }
 
 export async function endDrill(place: Place): Promise<Drill> {

@@ -5,6 +5,7 @@
 import { connect, createServer } from 'node:net'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
+import { poll } from '../../base/poll.js'
 
 export const blockSize = 100
 export const firstBlock = 20_000
@@ -156,13 +157,8 @@ const freePollMs = 25
  * Repeats an attempt on a port until its result is truthy or the time is up. The ports of a killed process are released a moment after
  * it is gone: its threads do not end all at once.
  */
-export async function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise<T> {
-  const deadline = clock.monotonic() + freeWithinMs
-  for (;;) {
-    const result = await attempt()
-    if (result || clock.monotonic() > deadline) return result
-    await clock.sleep(freePollMs)
-  }
+export function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise<T> {
+  return poll({ clock, timeoutMs: freeWithinMs, intervalMs: freePollMs }, attempt, Boolean)
 }
 
 export function busy(port: number, use: string, remedy: string): QuorateError {

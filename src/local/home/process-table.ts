@@ -6,13 +6,14 @@ import { spawn } from 'node:child_process'
 import { fstatSync } from 'node:fs'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
-import { parseRunRecord, type RunRecord, recordVariable } from './run-record.js'
 import { makeDirectory, readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../../base/node/process-log.js'
+import { pollUntil } from '../../base/poll.js'
 import { exitCause, problemLines, readLogEnd } from '../logs/log-excerpt.js'
 import type { ClusterPaths } from './paths.js'
 import { PausedProcesses } from './paused-processes.js'
 import type { Platform } from './platform.js'
+import { parseRunRecord, type RunRecord, recordVariable } from './run-record.js'
 
 export interface ProcessSpec {
   readonly name: string
@@ -122,13 +123,8 @@ export class ProcessTable {
     await this.#gone(record, killWaitMs)
   }
 
-  async #gone({ pid, start }: RunRecord, withinMs: number): Promise<boolean> {
-    const deadline = this.#clock.monotonic() + withinMs
-    while (this.#platform.startOf(pid) === start) {
-      if (this.#clock.monotonic() >= deadline) return false
-      await this.#clock.sleep(pollMs)
-    }
-    return true
+  #gone({ pid, start }: RunRecord, withinMs: number): Promise<boolean> {
+    return pollUntil({ clock: this.#clock, timeoutMs: withinMs, intervalMs: pollMs }, () => this.#platform.startOf(pid) !== start)
   }
 }
 

@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
-import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
 import type { Platform } from '../home/platform.js'
+import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
+import { type Need, bridgeFilterNeeds } from './need.js'
 
 /** The parts of a machine that are asked; a test gives its own. */
 export interface ContainerMachine {
@@ -21,12 +22,6 @@ export interface ContainerMachine {
   canMakeNamespaces(): boolean
   /** Whether this user can open /dev/net/tun, which slirp4netns needs. */
   canOpenTun(): boolean
-}
-
-export interface Need {
-  readonly cause: string
-  /** The command that mends it. */
-  readonly remedy: string
 }
 
 /** program → the Debian package that has it. */
@@ -73,12 +68,7 @@ function rootlessNeeds(machine: ContainerMachine): Need[] {
   if (!machine.canMakeNamespaces())
     needs.push({ cause: 'unprivileged users cannot create user namespaces', remedy: namespaceRemedy(machine) })
   // The pod network loads this module itself, but only root can.
-  if (machine.read('/proc/sys/net/bridge/bridge-nf-call-iptables') === undefined)
-    needs.push({
-      cause: 'the br_netfilter kernel module is not loaded, so Services, DNS and NetworkPolicies would not work between pods',
-      remedy: 'sudo modprobe br_netfilter',
-    })
-  return needs
+  return [...needs, ...bridgeFilterNeeds((path) => machine.read(path) !== undefined)]
 }
 
 /** The settings that forbid them, in the order in which distributions use them. */

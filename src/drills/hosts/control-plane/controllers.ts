@@ -1,4 +1,5 @@
 /** Drills in which the API works, but the scheduler or a controller does not act. Each check creates a new object and watches for a reaction. */
+import { pollUntil } from '../../../base/poll.js'
 import { resources } from '../../../client/resources.js'
 import type { Bench, Drill } from '../../drill.js'
 import { until } from '../../judge.js'
@@ -10,13 +11,8 @@ const pollMs = 250
 /** No node matches, so the pod never starts. */
 const podSpec = { nodeSelector: { 'drill.quorate.dev/none': 'true' }, containers: [{ name: 'main', image: 'localhost/quorate-demo:1' }] }
 
-async function happensSoon({ clock }: Bench, hasHappened: () => Promise<boolean>): Promise<boolean> {
-  const deadline = clock.monotonic() + reactionMs
-  while (clock.monotonic() < deadline) {
-    if (await hasHappened()) return true
-    await clock.sleep(pollMs)
-  }
-  return false
+function happensSoon({ clock }: Bench, hasHappened: () => Promise<boolean>): Promise<boolean> {
+  return pollUntil({ clock, timeoutMs: reactionMs, intervalMs: pollMs }, hasHappened)
 }
 
 export const sorting: Drill = {

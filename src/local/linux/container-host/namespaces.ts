@@ -3,6 +3,7 @@ import { readFileSync, readlinkSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { pollUntil } from '../../../base/poll.js'
 import { subordinateRange, writeIdMaps } from './id-maps.js'
 
 const pollMs = 10
@@ -39,9 +40,5 @@ function isApart(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
 }
 
 async function until(fault: string, clock: Clock, done: () => boolean): Promise<void> {
-  const endMs = clock.monotonic() + patienceMs
-  while (!done()) {
-    if (clock.monotonic() > endMs) throw new QuorateError('HostNotMade', fault)
-    await clock.sleep(pollMs)
-  }
+  if (!(await pollUntil({ clock, timeoutMs: patienceMs, intervalMs: pollMs }, done))) throw new QuorateError('HostNotMade', fault)
 }

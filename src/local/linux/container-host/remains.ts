@@ -1,11 +1,13 @@
 /** What of a container host outlives its processes: groups of the kernel, and files whose owners only its user namespace knows. */
 import { spawn } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, rmdirSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { remove } from '../../../base/node/files.js'
+import { pollUntil } from '../../../base/poll.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
+import { removeSubtree } from '../cgroup-tree.js'
 import { giveIds } from './namespaces.js'
 
 const pollMs = 20
@@ -19,26 +21,9 @@ export function cgroupRootOf(cluster: string, portBlock: number): string | undef
 /** Removes a host's groups from every hierarchy; the last processes may take a moment to leave them. */
 export async function removeCgroups(root: string, clock: Clock): Promise<void> {
   const hierarchies = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8')).filter(({ type }) => /^cgroup2?$/.test(type))
-  const endMs = clock.monotonic() + patienceMs
   for (const { path } of hierarchies)
-    while (!removeGroup(join(path, root))) {
-      if (clock.monotonic() > endMs)
-        throw new QuorateError('CgroupBusy', `cannot remove cgroup ${join(path, root)}: it still contains processes`)
-      await clock.sleep(pollMs)
-    }
-}
-
-/** Deepest first. False: something is in one of them. */
-function removeGroup(path: string): boolean {
-  if (!existsSync(path)) return true
-  for (const entry of readdirSync(path, { withFileTypes: true }))
-    if (entry.isDirectory() && !removeGroup(join(path, entry.name))) return false
-  try {
-    rmdirSync(path)
-    return true
-  } catch {
-    return false
-  }
+    if (!(await pollUntil({ clock, timeoutMs: patienceMs, intervalMs: pollMs }, () => removeSubtree(join(path, root)))))
+      throw new QuorateError('CgroupBusy', `cannot remove cgroup ${join(path, root)}: it still contains processes`)
 }
 
 /** Removes the directory of a node, files of other users of its containers too. */

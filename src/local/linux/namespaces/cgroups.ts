@@ -4,12 +4,14 @@
  * They are at the top of the tree, like those of a runtime with the cgroupfs driver, because the machine may not run systemd at all.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { pollUntil } from '../../../base/poll.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
-import { kill, poll } from './run.js'
+import { removeGroup, subtree, removeSubtree } from '../cgroup-tree.js'
+import { kill, intervalMs } from './run.js'
 
 const cgroupRoot = '/sys/fs/cgroup'
 const parentName = 'quorate-hosts'
@@ -95,12 +97,11 @@ export class Cgroups {
 
   /** Kills every process and removes the groups. */
   async remove(clock: Clock): Promise<void> {
-    const removed = await poll(clock, emptyTimeoutMs, () => {
+    const removed = await pollUntil({ clock, timeoutMs: emptyTimeoutMs, intervalMs }, () => {
       for (const pid of this.processes()) kill(pid)
-      const groups = this.paths.flatMap(subtree)
       // In cgroup v1, a frozen process does not act on SIGKILL.
-      for (const group of groups) thawGroup(group)
-      return groups.map(removeGroup).every(Boolean)
+      for (const group of this.paths.flatMap(subtree)) thawGroup(group)
+      return this.paths.map(removeSubtree).every(Boolean)
     })
     if (!removed)
       throw new QuorateError('CgroupBusy', `cannot remove cgroup ${this.paths[0]}: it contains processes ${this.processes().join(', ')}`, {
@@ -156,26 +157,6 @@ function enableControllers(group: string): void {
 function thawGroup(group: string): void {
   if (readControl(join(group, 'freezer.self_freezing')) === '1') writeFileSync(join(group, 'freezer.state'), 'THAWED')
   if (readControl(join(group, 'cgroup.freeze')) === '1') writeFileSync(join(group, 'cgroup.freeze'), '0')
-}
-
-/** Returns whether the group is gone. */
-function removeGroup(group: string): boolean {
-  try {
-    rmdirSync(group)
-    return true
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ENOENT'
-  }
-}
-
-/** Lists a group and its descendants, deepest first. Groups can disappear during the walk. */
-function subtree(group: string): string[] {
-  try {
-    const children = readdirSync(group, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-    return [...children.flatMap(({ name }) => subtree(join(group, name))), group]
-  } catch {
-    return []
-  }
 }
 
 /** Returns an empty string if the group is gone or its hierarchy lacks the file. */

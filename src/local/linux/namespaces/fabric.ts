@@ -8,10 +8,11 @@ import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { readIfPresent } from '../../../base/node/files.js'
 import { processStart } from '../../../base/node/process-start.js'
+import { pollUntil } from '../../../base/poll.js'
 import { Cgroups, inCgroups } from './cgroups.js'
 import { programFile } from './needs.js'
 import { recordedProcess, recordProcess } from './process-record.js'
-import { endsWithParent, outputOf, poll, run, startDaemon } from './run.js'
+import { endsWithParent, outputOf, run, startDaemon, intervalMs } from './run.js'
 
 export interface FabricOptions {
   /** Holds the fabric's records. Hosts can have their directories below it. */
@@ -105,7 +106,10 @@ export class Fabric {
     const log = join(this.dir, 'fabric.log')
     const holder = [...inCgroups(this.#cgroups.paths), 'unshare', '--net', 'sleep', 'infinity']
     const pid = startDaemon(this.bound ? [...endsWithParent, ...holder] : holder, log)
-    await poll(this.clock, startTimeoutMs, () => hasOwnNetwork(pid) || processStart(pid) === undefined)
+    await pollUntil(
+      { clock: this.clock, timeoutMs: startTimeoutMs, intervalMs },
+      () => hasOwnNetwork(pid) || processStart(pid) === undefined,
+    )
     if (hasOwnNetwork(pid)) return pid
     throw new QuorateError('HostNotMade', `cannot create a network namespace: ${readIfPresent(log)?.trim() || 'timed out'}`, {
       remedy: 'Run this command as root. If Quorate runs in a container, make that container privileged.',

@@ -7,6 +7,7 @@ import { isIP } from 'node:net'
 import { isAbsolute, join, resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { readIfPresent } from '../../../base/node/files.js'
+import { pollUntil } from '../../../base/poll.js'
 import { shellWord } from '../../../base/shell-word.js'
 import { bootScript, peersMark, peersScript, supervisorScript } from './boot-script.js'
 import { Cgroups, inCgroups } from './cgroups.js'
@@ -14,7 +15,7 @@ import { type Addresses, addressesOn, type Fabric } from './fabric.js'
 import { programFile, withoutMachineCapabilities } from './needs.js'
 import { hidePrivateData } from './private-data.js'
 import { recordedProcess, recordProcess } from './process-record.js'
-import { endsWithParent, kill, outputOf, poll, run, type RunOptions, type RunResult, startDaemon, systemPath } from './run.js'
+import { endsWithParent, kill, outputOf, run, type RunOptions, type RunResult, startDaemon, systemPath, intervalMs } from './run.js'
 
 export interface Bind {
   /** A file or directory of the machine. */
@@ -115,13 +116,13 @@ export class Host {
     const isUpOrOff = () => this.running || this.#supervisor === undefined
     this.cgroups.thaw()
     // The host may be in the middle of a reboot.
-    await poll(clock, bootTimeoutMs, isUpOrOff)
+    await pollUntil({ clock, timeoutMs: bootTimeoutMs, intervalMs }, isUpOrOff)
     if (this.running && this.#supervisor !== undefined) return this.#waitForInit()
     await this.powerCut()
     try {
       await this.#prepareDisk()
       this.#powerOn()
-      await poll(clock, bootTimeoutMs, isUpOrOff)
+      await pollUntil({ clock, timeoutMs: bootTimeoutMs, intervalMs }, isUpOrOff)
       await this.#waitForInit()
     } catch (error) {
       await this.powerCut()
@@ -136,7 +137,7 @@ export class Host {
       rmSync(this.#file('on'), { force: true })
       this.cgroups.thaw()
       kill(pid, powerOffSignal)
-      await poll(this.#fabric.clock, shutDownTimeoutMs, () => !this.running)
+      await pollUntil({ clock: this.#fabric.clock, timeoutMs: shutDownTimeoutMs, intervalMs }, () => !this.running)
     }
     await this.powerCut()
   }
@@ -150,18 +151,18 @@ export class Host {
       kill(pid)
       this.cgroups.thaw()
       // If the supervisor died first, nothing might reap the host's first process.
-      await poll(clock, reapTimeoutMs, () => this.#supervisor === undefined)
+      await pollUntil({ clock, timeoutMs: reapTimeoutMs, intervalMs }, () => this.#supervisor === undefined)
     }
     const supervisor = this.#supervisor
     if (supervisor !== undefined) kill(supervisor)
     await this.cgroups.remove(clock)
-    await poll(clock, reapTimeoutMs, () => !this.running && this.#supervisor === undefined)
+    await pollUntil({ clock, timeoutMs: reapTimeoutMs, intervalMs }, () => !this.running && this.#supervisor === undefined)
   }
 
   /** Freezes every process. The kernel still answers pings and accepts connections for the host. */
   async pause(): Promise<void> {
     this.#runningPid()
-    if (await poll(this.#fabric.clock, pauseTimeoutMs, () => this.cgroups.freeze())) return
+    if (await pollUntil({ clock: this.#fabric.clock, timeoutMs: pauseTimeoutMs, intervalMs }, () => this.cgroups.freeze())) return
     this.cgroups.thaw()
     throw new QuorateError('CgroupBusy', `cannot pause host ${this.name}: some of its processes did not stop`, { remedy: 'Try again.' })
   }
@@ -347,7 +348,7 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
       await clock.sleep(80)
       return stdout.trim() === 'starting' && clock.monotonic() - startMs > unitsTimeoutMs
     }
-    if ((await poll(clock, bootTimeoutMs, isSettled)) && this.running) return
+    if ((await pollUntil({ clock, timeoutMs: bootTimeoutMs, intervalMs }, isSettled)) && this.running) return
     const output = ['boot.log', 'console.log'].map((name) => readIfPresent(this.#file(name)) ?? '').join('')
     throw new QuorateError('HostNotMade', `host ${this.name} did not boot: ${output.trim().slice(-2000) || 'it printed no error'}`, {
       remedy: `Check that ${this.#dir} is on a local file system that supports overlays, such as ext4, XFS or Btrfs, and has free space.`,

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readIfPresent } from '../../../base/node/files.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
-import type { Need } from '../container-needs.js'
+import { type Need, bridgeFilterNeeds } from '../need.js'
 import { systemPath } from './run.js'
 
 /** The facts that the checks use. Tests pass their own. */
@@ -58,8 +58,7 @@ export function missingForHosts({ stock = false }: { stock?: boolean } = {}, mac
   // A host cannot load kernel modules, because they would stay loaded on the machine.
   if (!/\soverlay$/m.test(machine.read('/proc/filesystems') ?? ''))
     needs.push({ cause: 'the overlay kernel module is not loaded', remedy: 'sudo modprobe overlay' })
-  if (!machine.exists('/proc/sys/net/bridge/bridge-nf-call-iptables'))
-    needs.push({ cause: 'the br_netfilter kernel module is not loaded', remedy: 'sudo modprobe br_netfilter' })
+  needs.push(...bridgeFilterNeeds(machine.exists))
   const mounts = parseMountInfo(machine.read('/proc/self/mountinfo') ?? '')
   if (!mounts.some(({ path, type }) => /^cgroup2?$/.test(type) && path.startsWith('/sys/fs/cgroup')))
     needs.push({ cause: 'no cgroup file system is mounted', remedy: 'sudo mount -t cgroup2 cgroup2 /sys/fs/cgroup' })

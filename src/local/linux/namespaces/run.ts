@@ -24,7 +24,8 @@ export interface RunResult {
 }
 
 export const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
-const pollMs = 20
+/** The time between two checks of a process or a cgroup. */
+export const intervalMs = 20
 
 export function run(argv: readonly string[], clock: Clock, options: RunOptions = {}): Promise<RunResult> {
   const { stdin, timeoutMs = 120_000, signal, env } = options
@@ -89,16 +90,6 @@ export function startDaemon(argv: readonly string[], log: string): number {
   } finally {
     closeSync(output)
   }
-}
-
-/** Returns whether the condition became true in time. */
-export async function poll(clock: Clock, timeoutMs: number, isDone: () => boolean | Promise<boolean>): Promise<boolean> {
-  const endMs = clock.monotonic() + timeoutMs
-  while (!(await isDone())) {
-    if (clock.monotonic() > endMs) return false
-    await clock.sleep(pollMs)
-  }
-  return true
 }
 
 export function kill(pid: number, signal: NodeJS.Signals | number = 'SIGKILL'): void {

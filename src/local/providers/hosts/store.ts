@@ -108,12 +108,16 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
     lab.hosts('control-plane', 'etcd').filter((host) => !isActive(host)),
   )
   const [first, ...others] = await runningMembers(lab)
+  const runStep = async (host: Host, ...args: readonly string[]): Promise<void> => {
+    // The tagged lines say where the old data is. The others give next steps that this function takes itself.
+    for (const line of (await runEtcd(host, ...args)).split('\n')) if (line.startsWith('[')) progress.done(`${host.name}: ${line}`)
+  }
   try {
     await withTemporaryFile(first, async (path) => {
       await first.must(['dd', `of=${path}`, 'bs=1M'], { stdin: createReadStream(file), timeoutMs: commandTimeoutMs })
-      await runEtcd(first, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
+      await runStep(first, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
     })
-    for (const host of others) await runEtcd(host, 'rejoin', `--endpoints=https://${first.ip}:2379`)
+    for (const host of others) await runStep(host, 'rejoin', `--endpoints=https://${first.ip}:2379`)
   } catch (error) {
     throw new QuorateError('RestoreFailed', `cannot restore cluster "${lab.state.name}": ${messageOf(error)}`, {
       remedy: `Run \`${lab.command('doctor')}\` to find the cause. After you fix it, run the restore again with --force.`,

@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import { fieldValues, replaceField } from '../../api/kubeconfig-fields.js'
 import type { LocalContext } from '../../context.js'
 import { reservedBlocks, writeState, apiUrl } from '../../home/cluster-state.js'
 import {
@@ -89,22 +90,28 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
   if (movedFrom === undefined) return { cluster, messages: [] }
   const shift = state.portBlock - movedFrom
   const ports = new Set(processNames(state).flatMap((name) => portsOf(state, name).map(({ port }) => port)))
-  const withNewPorts = (text: string): string =>
-    text.replace(/(?<=\d:|localhost:|port=|[pP]ort"?: *"?)\d{5}\b/g, (old) => {
-      const port = Number(old) + shift
-      const isInBlock = port >= state.portBlock && port < state.portBlock + blockSize
-      return isInBlock && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
-    })
+  const newPort = (old: string): string => {
+    const port = Number(old) + shift
+    const isInBlock = port >= state.portBlock && port < state.portBlock + blockSize
+    return isInBlock && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
+  }
   for (const file of filesWithPorts(cluster)) {
-    const text = readTextFileIfPresent(file)
-    if (text !== undefined && withNewPorts(text) !== text) writeFileWhole(file, withNewPorts(text), { durable: true })
+    const text = readTextFileIfPresent(file) ?? ''
+    const moved = withNewPorts(text, newPort)
+    if (moved !== text) writeFileWhole(file, moved, { durable: true })
   }
   // A cluster of the same name in another home may have replaced the context: only this cluster's has this CA.
   const ca = Buffer.from(readIfPresent(join(cluster.paths.pki, 'ca.crt')) ?? '').toString('base64')
-  const { warnings } = await refreshMergedContexts(context, cluster, (text) => text.includes(ca))
+  const { warnings } = await refreshMergedContexts(context, cluster, (text) => fieldValues(text, 'certificate-authority-data').includes(ca))
   writeState(cluster.paths, state)
   const message = `Ports ${movedFrom}-${movedFrom + blockSize - 1} are not all free, so the cluster moved to other ports. The API is now at ${apiUrl(state)}`
   return { cluster: { ...cluster, state }, messages: [message, ...warnings] }
+}
+
+/** A manifest has ports inside of flags, and a file that the user has broken must work once it is fixed, so both are edited as text. */
+function withNewPorts(text: string, newPort: (old: string) => string): string {
+  const inText = (part: string): string => part.replace(/(?<=\d:|localhost:|port=|[pP]ort"?: *"?)\d{5}\b/g, newPort)
+  return fieldValues(text, 'server').length > 0 ? replaceField(text, 'server', inText) : inText(text)
 }
 
 function filesWithPorts(cluster: ProcessCluster): string[] {

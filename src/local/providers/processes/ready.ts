@@ -13,6 +13,7 @@ import { resources } from '../../../client/resources.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
 import { bootstrapObjects } from '../../../manifests/bootstrap-objects.js'
+import { replaceField } from '../../api/kubeconfig-fields.js'
 import { addOnObjects, createObjects, insist } from '../../api/objects.js'
 import { commandOn, type LocalContext } from '../../context.js'
 import { apiUrl } from '../../home/cluster-state.js'
@@ -42,7 +43,9 @@ export async function republishAddress(context: LocalContext, cluster: ProcessCl
   const configMaps = client.resource<ConfigMap>(resources.configMaps)
   await insist(context, signal, async () => {
     const { data } = await configMaps.get('kube-public', 'cluster-info')
-    const kubeconfig = data?.kubeconfig?.replace(/https:\/\/127\.0\.0\.1:\d+/, apiUrl(cluster.state))
+    const kubeconfig =
+      data?.kubeconfig &&
+      replaceField(data.kubeconfig, 'server', (old) => (old.startsWith('https://127.0.0.1:') ? apiUrl(cluster.state) : old))
     await configMaps.patch('kube-public', 'cluster-info', { type: 'merge', body: { data: { kubeconfig } } })
   })
 }

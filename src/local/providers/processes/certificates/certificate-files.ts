@@ -2,6 +2,8 @@
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { pemCertificates } from '../../../../base/pem.js'
+import { readCertificateNames } from '../../../../pki/certificate-names.js'
+import { fieldValues, replaceField } from '../../../api/kubeconfig-fields.js'
 import { fleetFiles } from '../fleet-nodes.js'
 import type { ProcessCluster } from '../process-cluster.js'
 import { fleetProcess } from '../process-specs.js'
@@ -57,11 +59,13 @@ export function certificatesIn(text: string, user: string | undefined): StoredCe
     const certificate = parseCertificate(block)
     return certificate ? [{ certificate, replacedBy: (pem) => text.replace(block, pem.trimEnd()) }] : []
   }
-  // Replacing the value in the text keeps every other edit of the file.
-  return [...text.matchAll(/client-certificate-data"?:\s*["']?([A-Za-z0-9+/=]+)/g)].flatMap(([, data = '']): StoredCertificate[] => {
+  const field = 'client-certificate-data'
+  return fieldValues(text, field).flatMap((data): StoredCertificate[] => {
     const certificate = parseCertificate(Buffer.from(data, 'base64'))
-    if (!certificate?.subject?.split('\n').includes(`CN=${user}`)) return []
-    return [{ certificate, replacedBy: (pem) => text.replaceAll(data, Buffer.from(pem).toString('base64')) }]
+    if (!certificate || readCertificateNames(certificate).commonName !== user) return []
+    return [
+      { certificate, replacedBy: (pem) => replaceField(text, field, (old) => (old === data ? Buffer.from(pem).toString('base64') : old)) },
+    ]
   })
 }
 

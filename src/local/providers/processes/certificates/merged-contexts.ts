@@ -1,6 +1,7 @@
 /** Keeps the copies of a cluster's context in users' kubeconfigs up to date. */
 import { messageOf } from '../../../../base/errors.js'
 import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
+import { entryNamed, parseKubeconfig } from '../../../../client/kubeconfig/config.js'
 import { selectContext } from '../../../api/kubeconfig-merge.js'
 import { writeContext } from '../../../api/user-kubeconfig.js'
 import type { LocalContext } from '../../../context.js'
@@ -24,11 +25,12 @@ export async function refreshMergedContexts(
 ): Promise<RefreshedContexts> {
   const { name, mergedInto } = cluster.state
   const result: RefreshedContexts = { refreshed: [], warnings: [] }
-  const hasContext = new RegExp(`name"?: *["']?${contextName(name)}(?![\\w-])`)
   for (const file of mergedInto) {
     try {
       const text = readTextFileIfPresent(file) ?? ''
-      if (!hasContext.test(text) || !isStale(text)) continue
+      // A file that does not parse is worth a warning only if it mentions this cluster.
+      if (!text.includes(contextName(name))) continue
+      if (!entryNamed(parseKubeconfig(text, file).contexts, contextName(name)) || !isStale(text)) continue
       const { before } = await writeContext(context, cluster, file)
       await selectContext(file, before, context.clock)
       result.refreshed.push(file)
