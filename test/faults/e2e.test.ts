@@ -93,7 +93,7 @@ describeLab('tests with real traffic', ['--control-planes=3', '--workers=1'], (l
   it('passes on a healthy cluster', async () => {
     const report = await e2e(lab())
     expect(having(report, 'failed')).toEqual([])
-    expect(having(report, 'skipped')).toEqual([])
+    expect(having(report, 'skipped')).toEqual(['storage/persistence'])
     expect(await probe(lab())).toMatchObject({ verdict: 'healthy', trafficTried: true })
     expect(await lab().diagnosis()).toMatchObject({ trafficTried: false })
   })

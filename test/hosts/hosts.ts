@@ -1,5 +1,5 @@
 /**
- * Hosts for system tests: the namespace hosts of src/local/namespaces, with what tests add to them. Each has its own containerd, services
+ * Hosts for system tests: the namespace hosts of src/local/linux/namespaces, extended for tests. Each has its own containerd, services
  * that need no systemd, and synchronous access to its files. The hosts end with the test's process, and the machine does not change.
  *
  *     const why = missingForHosts()                       // why it cannot be done here; undefined: it can

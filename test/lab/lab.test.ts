@@ -121,6 +121,18 @@ describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
     await vi.waitFor(async () => expect((await fetchWeb()).trim()).toBe('web'), soon)
   })
 
+  it('restores all etcd members from a snapshot on this machine', { timeout: 600_000 }, async () => {
+    const file = join(lab.home, 'lab.db')
+    await lab.quorate('etcd', 'snapshot', 'save', file, '-c', 'lab')
+    await kubectl('delete', 'configmap', 'before')
+    await lab.quorate('etcd', 'snapshot', 'restore', file, '-c', 'lab', '--force')
+    await vi.waitFor(async () => expect((await status()).survives.losses).toBe(1), soon)
+    for (const node of ['cp-1', 'cp-2', 'cp-3'])
+      expect(await ssh(node, 'kubectl', `--server=https://${node}:6443`, 'get', 'configmap', 'before', '-o', 'name')).toBe(
+        'configmap/before\n',
+      )
+  })
+
   it('removes a control plane node with its etcd member, and adds a worker that runs a loaded image', async () => {
     await lab.quorate('node', 'remove', 'cp-3')
     expect(await ssh('cp-1', 'quorate', 'etcd', 'status')).not.toContain('cp-3')

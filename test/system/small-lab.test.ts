@@ -1,14 +1,15 @@
 /** `quorate up --runtime hosts` with two hosts. `make test-lab` covers failures and the rest of a lab's life. */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { demoImage } from '../../src/local/providers/hosts/software/demo-image.js'
-import { upCluster } from '../cluster.js'
+import { type TestCluster, upCluster } from '../cluster.js'
 import { missingForHosts } from '../hosts/hosts.js'
 
 const why = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
+const soon = { timeout: 90_000, interval: 500 }
 
-it.skipIf(why !== undefined)(`builds, uses and deletes a lab (skipped: ${why ?? 'no'})`, { timeout: 300_000 }, async () => {
+it.skipIf(why !== undefined)(`builds, uses and deletes a lab (skipped: ${why ?? 'no'})`, { timeout: 600_000 }, async () => {
   const lab = await upCluster('small', '--runtime=hosts', '--offline', '--control-planes=1', '--workers=1', '--zones=east')
   onTestFinished(() => lab.remove())
   const status = async () => JSON.parse(await lab.quorate('status', '-o', 'json'))
@@ -16,7 +17,7 @@ it.skipIf(why !== undefined)(`builds, uses and deletes a lab (skipped: ${why ?? 
 
   await lab.kubectl('run', 'web', `--image=${demoImage}`, '--port=80', '--expose')
   const fetchWeb = () => lab.kubectl('exec', 'web', '--', 'timeout', '10', 'wget', '-qO-', 'http://web')
-  expect((await vi.waitFor(fetchWeb, { timeout: 90_000, interval: 500 })).trim()).toBe('web')
+  expect((await vi.waitFor(fetchWeb, soon)).trim()).toBe('web')
 
   await lab.kubectl('expose', 'pod/web', '--name=public', '--type=LoadBalancer')
   const url = (await lab.quorate('service', 'public')).trim()
@@ -29,6 +30,44 @@ it.skipIf(why !== undefined)(`builds, uses and deletes a lab (skipped: ${why ?? 
   await lab.quorate('heal')
   await vi.waitFor(async () => expect(await reachApi()).toBe(0), { timeout: 30_000, interval: 500 })
 
+  await writeToVolume(lab)
+  await restoreSnapshot(lab)
+  // The restore has restarted the hosts, so this also shows that the volume is on a disk.
+  expect(await vi.waitFor(() => lab.kubectl('exec', 'notes', '--', 'cat', '/data/note'), soon)).toContain('kept')
+
   await lab.quorate('delete', 'small')
   expect(existsSync(join(lab.home, 'clusters/small'))).toBe(false)
 })
+
+/** Writes a file to a claim that names no StorageClass. */
+async function writeToVolume(lab: TestCluster): Promise<void> {
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+  const pod = {
+    containers: [{ name: 'notes', image: demoImage, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'notes' } }],
+  }
+  const items = Object.entries({ PersistentVolumeClaim: claim, Pod: pod }).map(([kind, spec]) => ({
+    apiVersion: 'v1',
+    kind,
+    metadata: { name: 'notes' },
+    spec,
+  }))
+  await lab.kubectlWith(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), 'create', '-f', '-')
+  await vi.waitFor(() => lab.kubectl('exec', 'notes', '--', 'sh', '-c', 'echo kept > /data/note'), soon)
+}
+
+async function restoreSnapshot(lab: TestCluster): Promise<void> {
+  const file = join(lab.home, 'small.db')
+  const snapshot = (...args: string[]): string[] => ['etcd', 'snapshot', ...args, '-c', 'small']
+  await lab.kubectl('create', 'secret', 'generic', 'before')
+  const saved = JSON.parse(await lab.quorate(...snapshot('save', file, '-o', 'json')))
+  expect(saved).toMatchObject({ file, member: 'cp-1', hasQuorum: true })
+  expect(statSync(file).mode & 0o777).toBe(0o600)
+  expect(JSON.parse(await lab.quorate(...snapshot('status', file, '-o', 'json')))).toMatchObject({ revision: saved.revision })
+
+  await lab.kubectl('delete', 'secret', 'before')
+  await lab.kubectl('create', 'secret', 'generic', 'after')
+  expect((await lab.tryQuorate(...snapshot('restore', file))).stderr).toContain('Pass --force')
+  await lab.quorate(...snapshot('restore', file, '--force'))
+  expect((await lab.kubectl('get', 'secrets', '-o', 'name')).trim()).toBe('secret/before')
+}
