@@ -84,8 +84,8 @@ const pod = (spec: object = {}, metadata: object = {}) => ({
 })
 const podOf = (object: UnknownObject) => object as unknown as Pod
 
-describe('the chain', () => {
-  it('keeps upstream order and refuses names it cannot serve', () => {
+describe('the admission chain', () => {
+  it('keeps the upstream order and rejects unknown plugin names', () => {
     const { deps } = setUp()
     const names = buildAdmission(deps, { enable: ['NodeRestriction'], disable: ['PodSecurity'] }).map((plugin) => plugin.name)
     expect(names.slice(0, 4)).toEqual(['NamespaceLifecycle', 'LimitRanger', 'ServiceAccount', 'NodeRestriction'])
@@ -96,7 +96,7 @@ describe('the chain', () => {
   })
 })
 
-describe('a pod that has a node', () => {
+describe('a scheduled pod', () => {
   const node = (status: NodeStatus): Node => ({
     metadata: { name: 'n' },
     status: { allocatable: { cpu: '2', memory: '1Gi' }, ...status },
@@ -106,7 +106,7 @@ describe('a pod that has a node', () => {
   const resized = (to: object) =>
     ({ operation: 'UPDATE', subresource: 'resize', object: running(to, 2), old: running(asking('1'), 1) }) as const
 
-  it('grows within what its node has', async () => {
+  it("can be resized only within the node's allocatable resources", async () => {
     const { admit, access } = setUp()
     expect(await refusal(admit(resized(asking('2'))))).toMatch(/node "n" not found/)
     access.add(resources.nodes, node({}))
@@ -115,7 +115,7 @@ describe('a pod that has a node', () => {
     expect(error).toMatchObject({ code: 403, status: { details: { causes: [{ reason: 'NodeCapacity' }] } } })
   })
 
-  it('changes as a whole only where the kubelet says that it can do that', async () => {
+  it('can resize pod-level resources only if the node declares the feature', async () => {
     const { admit, access } = setUp()
     const whole = resized({ ...asking('1'), resources: { requests: { cpu: '2' } } })
     access.add(resources.nodes, node({}))
@@ -126,7 +126,7 @@ describe('a pod that has a node', () => {
 })
 
 describe('a new pod', () => {
-  it('gets account, token, tolerations and priority', async () => {
+  it('gets a ServiceAccount, a token, tolerations and a priority', async () => {
     const { admit } = setUp()
     const { spec } = podOf(await admit({ object: pod() }))
     expect(spec).toMatchObject({
@@ -147,14 +147,14 @@ describe('a new pod', () => {
     ])
   })
 
-  it('is refused without its account, class or namespace', async () => {
+  it('is rejected if its ServiceAccount, PriorityClass, RuntimeClass or namespace is missing', async () => {
     const { admit, access } = setUp()
     expect(await refusal(admit({ object: pod({ serviceAccountName: 'none' }) }))).toBe(
       '403 pods "p" is forbidden: error looking up service account ns/none: serviceaccount "none" not found',
     )
     expect(await refusal(admit({ object: pod({ priorityClassName: 'none' }) }))).toMatch(/no PriorityClass with name none was found/)
     expect(await refusal(admit({ object: pod({ runtimeClassName: 'none' }) }))).toMatch(/RuntimeClass "none" not found/)
-    // Before it has a name of its own.
+    // The error uses generateName if the pod has no name yet.
     const unnamed = { ...pod({ serviceAccountName: 'none' }), metadata: { generateName: 'p-' } }
     expect(await refusal(admit({ object: unnamed }))).toMatch(/^403 pods "p-" is forbidden/)
     await access.client.resource(resources.namespaces).delete('', 'ns')
@@ -163,7 +163,7 @@ describe('a new pod', () => {
     expect(await refusal(admit({ object: pod() }))).toMatch(/^403 .*because it is being terminated$/)
   })
 
-  it('mounts no token when pod or account says so, and keeps a mount of its own', async () => {
+  it('gets no token volume if it disables automounting or has its own mount', async () => {
     const { admit } = setUp()
     expect(podOf(await admit({ object: pod({ automountServiceAccountToken: false }) })).spec?.volumes).toBeUndefined()
     const own = { name: 'mine', mountPath: '/var/run/secrets/kubernetes.io/serviceaccount' }
@@ -171,7 +171,7 @@ describe('a new pod', () => {
     expect(kept.spec?.volumes).toBeUndefined()
   })
 
-  it('uses the secrets that its account lists, where the account says so', async () => {
+  it("can use only its ServiceAccount's Secrets if mountable secrets are enforced", async () => {
     const { admit, access } = setUp()
     access.add(resources.serviceAccounts, {
       metadata: { name: 'strict', namespace: 'ns', annotations: { 'kubernetes.io/enforce-mountable-secrets': 'true' } },
@@ -205,7 +205,7 @@ describe('a new pod', () => {
 
 describe('LimitRanger', () => {
   const range = (...limits: object[]) => ({ metadata: { name: 'lr', namespace: 'ns' }, spec: { limits } }) as KubeObject
-  it('fills defaults and says so', async () => {
+  it('sets defaults and records them in an annotation', async () => {
     const { admit, access } = setUp()
     access.add(
       resources.limitRanges,
@@ -235,7 +235,7 @@ describe('LimitRanger', () => {
       { requests: { cpu: '100m' }, limits: { cpu: '300m' } },
       'ratio is 3.000000',
     ],
-  ])('refuses %j for %j', async (limit, of, text) => {
+  ])('enforces %j against %j', async (limit, of, text) => {
     const { admit, access } = setUp()
     access.add(resources.limitRanges, range(limit))
     expect(await refusal(admit({ object: pod({ containers: [{ name: 'c', image: 'i', resources: of }] }) }))).toContain(text)
@@ -256,7 +256,7 @@ describe('ResourceQuota', () => {
   const usedOf = (access: FakeAccess) =>
     (access.lister(resources.resourceQuotas).get('ns/q') as unknown as { status: { used: object } }).status.used
 
-  it('charges what is created and refuses what goes over, also when requests come at once', async () => {
+  it('charges new objects and rejects those that exceed the quota, even for concurrent requests', async () => {
     const { admit, access } = setUp()
     access.add(resources.resourceQuotas, quota({ pods: '3', 'requests.cpu': '2' }))
     const ask = () => admit({ object: pod({ containers: [{ name: 'c', image: 'i', resources: { requests: { cpu: '500m' } } }] }) })
@@ -266,7 +266,7 @@ describe('ResourceQuota', () => {
     expect(await refusal(ask())).toBe('403 pods "p" is forbidden: exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3')
   })
 
-  it('charges none when one refuses, and devices by their class', async () => {
+  it('charges no quota if one is exceeded, and charges devices by class', async () => {
     const { admit, access } = setUp()
     const devices = 'gpu.deviceclass.resource.k8s.io/devices'
     const name = 'count/resourceclaims.resource.k8s.io'
@@ -290,7 +290,7 @@ describe('ResourceQuota', () => {
     expect(usedOf(access)).toEqual({ pods: '0' })
   })
 
-  it('refuses while the usage is not known, and pods that do not say what they take', async () => {
+  it('rejects requests while usage is unknown, and pods that omit a constrained resource', async () => {
     const { admit, access } = setUp()
     access.add(resources.resourceQuotas, quota({ pods: '5' }, undefined))
     const unknown = { ...quota({ pods: '5' }), status: { hard: { pods: '5' } } } as KubeObject
@@ -299,12 +299,12 @@ describe('ResourceQuota', () => {
     access.add(resources.resourceQuotas, quota({ 'limits.cpu': '1' }))
     expect(await refusal(admit({ object: pod() }))).toMatch(/failed quota: q: must specify limits.cpu for: c$/)
     await admit({ object: pod({ resources: { requests: { memory: '1Mi' } } }) })
-    // Also of a Service that would use none of it.
+    // This also applies to a Service that uses no node ports.
     access.add(resources.resourceQuotas, { ...quota({}), status: { hard: { 'services.nodeports': '1' } } } as KubeObject)
     expect(await refusal(admit({ resource: resources.services, object: { metadata: { name: 's' }, spec: {} } }))).toMatch(/status unknown/)
   })
 
-  it('counts only pods of its scopes, and only what an update adds', async () => {
+  it('counts only pods in its scopes, and only the increase in an update', async () => {
     const { admit, access } = setUp()
     access.add(resources.resourceQuotas, quota({ pods: '0' }, { pods: '0' }, { scopes: ['NotBestEffort'] }))
     await admit({ object: pod() })
@@ -331,7 +331,7 @@ describe('PodSecurity', () => {
     access.add(resources.namespaces, { metadata: { name: 'ns', labels } })
   const privileged = { containers: [{ name: 'c', image: 'i', securityContext: { privileged: true } }] }
 
-  it('refuses by the enforced level and warns by the other', async () => {
+  it('rejects at the enforce level and warns at the warn level', async () => {
     const { admit, access, warnings } = setUp()
     labelled(access, { 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/warn': 'restricted' })
     expect(await refusal(admit({ object: pod(privileged) }))).toBe(
@@ -346,7 +346,7 @@ describe('PodSecurity', () => {
     expect(warnings).toHaveLength(2)
   })
 
-  it('warns authors of templates of what their pods will be refused for, unless told otherwise', async () => {
+  it('warns about pod templates at the enforce level unless a warn level is set', async () => {
     const { admit, access, warnings } = setUp()
     const make = () => admit({ resource: resources.deployments, object: { metadata: { name: 'd' }, spec: { template: pod(privileged) } } })
     labelled(access, { 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/enforce-version': 'v1.30' })
@@ -372,13 +372,13 @@ describe('PodSecurity', () => {
     )
   })
 
-  it('lets labels of a running pod change whatever the level', async () => {
+  it('allows label changes on a running pod at any level', async () => {
     const { admit, access } = setUp()
     labelled(access, { 'pod-security.kubernetes.io/enforce': 'baseline' })
     await admit({ operation: 'UPDATE', object: pod(privileged, { labels: { x: 'y' } }), old: pod(privileged) })
   })
 
-  it('refuses labels that mean nothing', async () => {
+  it('rejects invalid namespace labels', async () => {
     const { admit } = setUp()
     const labels = { 'pod-security.kubernetes.io/enforce': 'strict', 'pod-security.kubernetes.io/warn-version': 'v0.x' }
     expect(await refusal(admit({ resource: resources.namespaces, object: { metadata: { name: 'n', labels } } }))).toMatch(
@@ -402,7 +402,7 @@ describe('NodeRestriction', () => {
     )
   })
 
-  it('lets it create mirror pods of its own alone', async () => {
+  it('lets a kubelet create only its own mirror pods', async () => {
     const { admit, access } = setUp({ enable: ['NodeRestriction'] })
     access.add(resources.nodes, { metadata: { name: 'n1', uid: 'u1' } })
     const owner = { apiVersion: 'v1', kind: 'Node', name: 'n1', uid: 'u1', controller: true }
@@ -418,7 +418,7 @@ describe('NodeRestriction', () => {
     expect(await refusal(admit({ user: kubelet, object: pod({ nodeName: 'n1' }) }))).toMatch(/can only create mirror pods/)
   })
 
-  it('lets it ask for certificates of its own name, where the signer speaks for nodes', async () => {
+  it("requires a kubelet's own name in CSRs for the kubelet signers", async () => {
     const { admit } = setUp({ enable: ['NodeRestriction'] })
     const ask = async (commonName: string, signerName: string) =>
       admit({
@@ -431,7 +431,7 @@ describe('NodeRestriction', () => {
     expect(await refusal(ask('system:node:n2', 'kubernetes.io/kube-apiserver-client-kubelet'))).toMatch(/CN=system:node:n1/)
   })
 
-  it('gives it tokens of its own pods for audiences they ask for, or roles allow', async () => {
+  it("issues tokens only for a kubelet's own pods, and for audiences that the pod or RBAC allows", async () => {
     const authorizer: Authorizer = {
       name: 'role',
       authorize: ({ verb, resource }) => ({
@@ -459,8 +459,8 @@ describe('NodeRestriction', () => {
   })
 })
 
-describe('defaults of other kinds', () => {
-  it('mark volumes, claims, nodes, ingresses', async () => {
+describe('plugins for other kinds', () => {
+  it('set defaults on PVCs and Nodes', async () => {
     const { admit, access } = setUp()
     const mark = (name: string) => ({ metadata: { name, annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } } })
     access.add(resources.storageClasses, mark('b'), mark('a'))
@@ -475,7 +475,7 @@ describe('defaults of other kinds', () => {
     expect(node).toMatchObject({ spec: { taints: [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }] } })
   })
 
-  it('let a claim grow only where its class allows it', async () => {
+  it('let a PVC expand only if its StorageClass allows it', async () => {
     const { admit, access } = setUp()
     const claim = (size: string, phase = 'Bound') => ({
       metadata: { name: 'c' },
@@ -489,7 +489,7 @@ describe('defaults of other kinds', () => {
     await grow(claim('1Gi'))
   })
 
-  it('keep the cluster own namespaces', async () => {
+  it('protect the system namespaces from deletion', async () => {
     const { admit } = setUp()
     expect(await refusal(admit({ operation: 'DELETE', resource: resources.namespaces, name: 'kube-system' }))).toBe(
       '403 namespaces "kube-system" is forbidden: this namespace may not be deleted',
@@ -506,8 +506,8 @@ describe('defaults of other kinds', () => {
   })
 })
 
-describe('parameters of policies', () => {
-  it('are shown by those who may read them', async () => {
+describe('policy parameters', () => {
+  it('can be referenced only by users with permission to read them', async () => {
     const { access, deps } = setUp()
     const rbac = rbacAuthorizer(access)
     const chain = defaultAdmission({ ...deps, authorizer: rbac, resources: new Resources() }, rbac)
@@ -541,7 +541,7 @@ describe('parameters of policies', () => {
 })
 
 describe('RBAC escalation', () => {
-  it('lets nobody give what he has not', async () => {
+  it('prevents users from granting permissions that they do not hold', async () => {
     const { access, deps } = setUp()
     const rbac = rbacAuthorizer(access)
     const chain = defaultAdmission({ ...deps, authorizer: rbac, resources: new Resources() }, rbac)

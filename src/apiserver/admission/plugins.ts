@@ -33,16 +33,16 @@ import { taintNodesByCondition } from './taint-nodes-by-condition/taint-nodes-by
 import type { StaticManifests } from './static-manifests/static-manifests.js'
 
 interface PluginEntry {
-  /** On unless --disable-admission-plugins names it. */
+  /** Whether the plugin runs unless --disable-admission-plugins names it. */
   readonly byDefault: boolean
-  /** Left out: this server gets the plugin from elsewhere (`extra`), or has it not yet. */
+  /** Creates the plugin. It is undefined if the plugin comes from `extra` or is not implemented. */
   readonly make?: (deps: AdmissionDeps) => AdmissionPlugin | undefined
 }
 
 const on = (make?: PluginEntry['make']): PluginEntry => ({ byDefault: true, ...(make ? { make } : {}) })
 const off = (make?: PluginEntry['make']): PluginEntry => ({ byDefault: false, ...(make ? { make } : {}) })
 
-/** Every plugin by upstream's name, in upstream's order: flags cannot change it. */
+/** All plugins, with upstream's names and in upstream's order. Flags cannot change the order. */
 export const admissionPlugins: ReadonlyMap<string, PluginEntry> = new Map([
   ['AlwaysAdmit', off(() => alwaysAdmit)],
   ['NamespaceLifecycle', on(({ access }) => namespaceLifecycle(access))],
@@ -80,13 +80,13 @@ export interface AdmissionChoice {
   /** --enable-admission-plugins and --disable-admission-plugins. */
   readonly enable?: readonly string[]
   readonly disable?: readonly string[]
-  /** Plugins made elsewhere (webhooks, policies) by name; they take their name's place in the order. */
+  /** Plugins that the caller supplies, by name. Each runs at the position of its name in `admissionPlugins`. */
   readonly extra?: ReadonlyMap<string, AdmissionPlugin>
   readonly podSecurity?: PodSecurityConfiguration
   readonly staticManifests?: StaticManifests
 }
 
-/** The chain that the flags ask for. A name that does not exist, or that is not built, is an error and never passed over. */
+/** Builds the admission chain that the flags select. Throws for an unknown plugin name. */
 export function buildAdmission(
   deps: AdmissionDeps,
   { enable = [], disable = [], extra = new Map(), ...configuration }: AdmissionChoice,

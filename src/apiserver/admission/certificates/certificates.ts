@@ -9,7 +9,7 @@ import { type AdmissionDeps, on, refused } from '../plugin.js'
 const resource = 'certificatesigningrequests.certificates.k8s.io'
 const sub = (name: string) => `certificatesigningrequests/${name}.certificates.k8s.io`
 
-/** Approving needs the right to approve for the request's signer, not only the right to write /approval. */
+/** Requires the `approve` permission for the CSR's signer, in addition to write access to /approval. */
 export function certificateApproval({ authorizer }: AdmissionDeps): AdmissionPlugin {
   return {
     name: 'CertificateApproval',
@@ -50,7 +50,7 @@ export function clusterTrustBundleAttest({ authorizer }: AdmissionDeps): Admissi
   }
 }
 
-/** Nobody becomes a member of system:masters through a client certificate of the API server's signer. */
+/** Rejects CSRs that ask the kube-apiserver-client signer for the group system:masters. */
 export function certificateSubjectRestriction(): AdmissionPlugin {
   const signer = 'kubernetes.io/kube-apiserver-client'
   return {
@@ -59,7 +59,7 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
     validate(request) {
       const { spec } = request.object as unknown as CertificateSigningRequest
       if (spec.signerName !== signer) return
-      // The registry has read it before: it is a request.
+      // Validation has already parsed the CSR, so parsing cannot fail here.
       if (readRequest(atob(spec.request)).organizations.includes('system:masters'))
         throw refused(request, `use of ${signer} signer with system:masters group is not allowed`)
     },
@@ -73,7 +73,7 @@ function requireSigner(authorizer: Authorizer, verb: string, request: AdmissionR
   const ask = (name: string) => authorizer.authorize(aboutSigner(request.user, verb, name))
   const after = (decision: Decision | Promise<Decision>, then: () => void | Promise<void>): void | Promise<void> =>
     decision instanceof Promise ? decision.then((settled) => check(settled, then)) : check(decision, then)
-  // By the signer's own name, or for its whole domain.
+  // The permission can name the signer or its whole domain.
   const domain = `${signer.slice(0, signer.indexOf('/'))}/*`
   return after(ask(signer), () =>
     after(ask(domain), () => {

@@ -13,7 +13,7 @@ const driver = (node: string): UserInfo => ({
   extra: { 'authentication.kubernetes.io/node-name': [node] },
 })
 
-/** The paths that are forbidden; `granted`: "verb subresource name". */
+/** Returns the forbidden field paths. Each entry of `granted` has the form "verb subresource name". */
 async function forbidden(granted: string[], [before, now]: [object, object], more: Partial<AdmissionRequest> = {}): Promise<string[]> {
   const plugin = claimStatusRights({
     name: 'some',

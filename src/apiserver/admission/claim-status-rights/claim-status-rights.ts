@@ -11,8 +11,8 @@ import { nameOf, on } from '../plugin.js'
 const group = 'resource.k8s.io'
 
 /**
- * The status of a claim is written by several: who binds it to devices needs a right to that, and who speaks for a driver a right to
- * this driver, on the node of the claim or on any (KEP-4817). No flag turns it off.
+ * Authorizes changes to a ResourceClaim's status (KEP-4817). Changing the allocation or reservations needs the `binding` permission.
+ * Changing a device's status needs a permission for its driver, on the claim's node or on any node. This plugin cannot be disabled.
  */
 export function claimStatusRights(authorizer: Authorizer): AdmissionPlugin {
   return {
@@ -47,7 +47,7 @@ export function claimStatusRights(authorizer: Authorizer): AdmissionPlugin {
   }
 }
 
-/** Drivers of whose devices something else is said than before. */
+/** Returns the drivers whose device statuses changed. */
 function changedDrivers(now: readonly AllocatedDeviceStatus[] = [], before: readonly AllocatedDeviceStatus[] = []): Set<string> {
   const without = (all: readonly AllocatedDeviceStatus[], others: readonly AllocatedDeviceStatus[]) => {
     const known = new Set(others.map(jsonKey))
@@ -56,7 +56,7 @@ function changedDrivers(now: readonly AllocatedDeviceStatus[] = [], before: read
   return new Set([...without(now, before), ...without(before, now)].map(({ driver }) => driver).sort())
 }
 
-/** The one node that an allocation is for; undefined when it is for several. */
+/** Returns the allocation's node, or undefined unless it selects exactly one node by name. */
 function nodeOf({ allocation }: ResourceClaimStatus): string | undefined {
   const terms = allocation?.nodeSelector?.nodeSelectorTerms ?? []
   const { matchExpressions = [], matchFields = [] } = terms[0] ?? {}
@@ -65,7 +65,7 @@ function nodeOf({ allocation }: ResourceClaimStatus): string | undefined {
   return isOne && key === 'metadata.name' && operator === 'In' ? values[0] : undefined
 }
 
-/** Tokens of pods say on which node they are. */
+/** Returns true if the user is a ServiceAccount whose token names this node. */
 function isOnNode({ name, extra }: UserInfo, node: string | undefined): boolean {
   return node !== undefined && name.startsWith('system:serviceaccount:') && boundNode(extra) === node
 }

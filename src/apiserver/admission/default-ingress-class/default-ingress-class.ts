@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from '../admission.js'
 import { newestDefault } from '../../../api/newest.js'
 import { type AdmissionDeps, on } from '../plugin.js'
 
-/** An Ingress that names no class, in neither of the two ways, gets the default one. */
+/** Sets the default IngressClass on an Ingress that has neither spec.ingressClassName nor the legacy annotation. */
 export function defaultIngressClass({ access }: AdmissionDeps): AdmissionPlugin {
   const classes = access.lister<IngressClass>(resources.ingressClasses)
   return {

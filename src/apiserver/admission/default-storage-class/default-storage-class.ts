@@ -6,7 +6,7 @@ import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { type AdmissionDeps, on } from '../plugin.js'
 
-/** A claim that names no storage class gets the default one; '' means none on purpose. */
+/** Sets the default StorageClass on a PVC that has none. An empty string explicitly requests no class. */
 export function defaultStorageClass({ access }: AdmissionDeps): AdmissionPlugin {
   const classes = access.lister<StorageClass>(resources.storageClasses)
   return {

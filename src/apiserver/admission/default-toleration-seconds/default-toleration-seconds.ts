@@ -4,7 +4,7 @@ import { on } from '../plugin.js'
 
 const defaultSeconds = 300
 
-/** A pod outlives five minutes of its node being not ready or unreachable, unless it says otherwise. */
+/** Adds tolerations for the not-ready and unreachable taints to pods that lack them. They last five minutes by default. */
 export function defaultTolerationSeconds(options: { notReadySeconds?: number; unreachableSeconds?: number } = {}): AdmissionPlugin {
   const wanted = [
     { key: 'node.kubernetes.io/not-ready', tolerationSeconds: options.notReadySeconds ?? defaultSeconds },

@@ -8,7 +8,7 @@ import { nameOf, on } from '../plugin.js'
 
 const label = 'resource.kubernetes.io/admin-access'
 
-/** Devices that others use are seen by administrators alone, who are known by their namespace (KEP-5018). No flag turns it off. */
+/** Allows admin access to devices only in namespaces that have the admin-access label (KEP-5018). This plugin cannot be disabled. */
 export function deviceAdminAccess(access: ServerAccess): AdmissionPlugin {
   const namespaces = access.client.resource<Namespace>(resources.namespaces)
   return {
@@ -22,7 +22,7 @@ export function deviceAdminAccess(access: ServerAccess): AdmissionPlugin {
     async validate(request) {
       const field = fieldOf(request)
       if (field === undefined) return
-      // From the store: the label may have come a moment ago.
+      // Bypass the cache, because the label may have just been added.
       const { metadata } = await namespaces.get('', request.namespace)
       if (metadata.labels?.[label] === 'true') return
       const detail = `admin access to devices requires the \`${label}: true\` label on the containing namespace`
@@ -32,7 +32,7 @@ export function deviceAdminAccess(access: ServerAccess): AdmissionPlugin {
   }
 }
 
-/** The first member that asks for it; what has been stored is not asked again. */
+/** Returns the path of the first field that requests admin access. The spec is checked only on creation. */
 function fieldOf({ object, subresource, operation, resource }: AdmissionRequest): string | undefined {
   if (subresource === 'status') {
     const results = (object as unknown as ResourceClaim).status?.allocation?.devices?.results ?? []

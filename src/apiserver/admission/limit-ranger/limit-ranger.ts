@@ -6,12 +6,12 @@ import { type Amounts, amountsOf, limitFaults, podAmounts } from './limits.js'
 
 const annotation = 'kubernetes.io/limit-ranger'
 
-/** LimitRanges: defaults for containers that ask for nothing, and bounds for containers, pods and claims. */
+/** Applies LimitRanges: sets default container resources and enforces the constraints on containers, pods and PVCs. */
 export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
   const ranges = access.lister<LimitRange>(resources.limitRanges)
   const items = (request: AdmissionRequest): LimitRangeItem[] => ranges.list(request.namespace).flatMap((range) => range.spec?.limits ?? [])
   const creates = on(['CREATE'], 'pods', 'persistentvolumeclaims')
-  // Only these updates change what a pod or claim asks for.
+  // Only these updates can change the requests of a pod or PVC.
   const updates = on(['UPDATE'], 'pods/resize', 'persistentvolumeclaims')
   return {
     name: 'LimitRanger',
@@ -22,7 +22,7 @@ export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
     },
     validate(request) {
       const limits = items(request)
-      // What is being deleted must be able to lose its finalizers.
+      // Skip terminating objects, so that their finalizers can be removed.
       if (limits.length === 0 || request.oldObject?.metadata.deletionTimestamp) return
       const faults =
         resourceText(request.resource) === 'pods'
@@ -33,7 +33,7 @@ export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
   }
 }
 
-/** Fills what a container leaves open, of several ranges by the first that says something, and notes it in an annotation. */
+/** Sets missing requests and limits, and records them in an annotation. If several LimitRanges have a default, the first one wins. */
 function setDefaults(pod: Pod, limits: readonly LimitRangeItem[]): void {
   const ofContainers = limits.filter(({ type }) => type === 'Container')
   if (ofContainers.length === 0) return

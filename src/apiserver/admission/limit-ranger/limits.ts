@@ -2,7 +2,7 @@ import { type Amount, amountOf, compareAmounts, formatAmount } from '../../../ap
 import { podUsage } from '../../../api/resource-usage/pod.js'
 import type { LimitRangeItem, Pod } from '../../../api/types/core-v1.js'
 
-/** The bounds of a LimitRange, checked. Pure; the texts are upstream's, which people know. */
+/** Checks the constraints of a LimitRange. The messages match upstream's. */
 
 export type Amounts = ReadonlyMap<string, Amount>
 
@@ -10,13 +10,13 @@ export function amountsOf(values: Readonly<Record<string, string>> | undefined):
   return new Map(Object.entries(values ?? {}).map(([name, text]) => [name, amountOf(text)]))
 }
 
-/** Requests and limits of a whole pod: its containers together, or an init container when that is more; not its runtime's overhead. */
+/** Returns a pod's effective requests and limits, without the RuntimeClass overhead. */
 export function podAmounts(pod: Pod): { requests: Amounts; limits: Amounts } {
   const own = { ...pod, spec: { containers: [], ...pod.spec, overhead: undefined } }
   return { requests: podUsage(own, 'requests'), limits: podUsage(own, 'limits') }
 }
 
-/** `requestsOnly`: claims have no limits, so a maximum bounds what they request. */
+/** Returns the violated constraints. `requestsOnly` is for PVCs, where the maximum applies to the request. */
 export function limitFaults(item: LimitRangeItem, what: string, requests: Amounts, limits: Amounts, requestsOnly = false): string[] {
   const faults: string[] = []
   for (const [name, bound] of amountsOf(item.min)) {
@@ -47,7 +47,7 @@ function ratioFaults(name: string, ratio: Amount, what: string, requests: Amount
   const title = `${name} max limit to request ratio per ${what} is ${formatAmount(ratio)}`
   if (!request || request.nanos === 0n) return [`${title}, but no request is specified or request is 0`]
   if (!limit || limit.nanos === 0n) return [`${title}, but no limit is specified or limit is 0`]
-  // limit / request > ratio, in whole numbers.
+  // Compare limit / request with the ratio in integer arithmetic.
   const unit = 10n ** 9n
   if (limit.nanos * unit <= ratio.nanos * request.nanos) return []
   return [`${title}, but provided ratio is ${(Number(limit.nanos) / Number(request.nanos)).toFixed(6)}`]

@@ -6,13 +6,13 @@ import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { refused } from '../plugin.js'
 
-/** Namespaces that cannot be deleted. kube-node-lease is not among upstream's, and holds nothing but heartbeats. */
+/** Namespaces that cannot be deleted. As upstream, kube-node-lease is not protected, because it holds only heartbeats. */
 const immortal = new Set(['default', 'kube-system', 'kube-public'])
 
 /** Access reviews ask about a namespace that may not exist. */
 const unaffected = new Set(['localsubjectaccessreviews.authorization.k8s.io'])
 
-/** Nothing is created in a namespace that is missing or going away, and the cluster's own namespaces stay. */
+/** Rejects new objects in missing or terminating namespaces, and protects the system namespaces from deletion. */
 export function namespaceLifecycle(access: ServerAccess): AdmissionPlugin {
   const find = liveObject<Namespace>(access, resources.namespaces)
   return {
@@ -37,7 +37,7 @@ function check(namespace: Namespace | undefined, request: AdmissionRequest): voi
   if (!namespace) throw notFound({ group: '', resource: 'namespaces' }, request.namespace)
   if (!namespace.metadata.deletionTimestamp && namespace.status?.phase !== 'Terminating') return
   const refusal = refused(request, `unable to create new content in namespace ${request.namespace} because it is being terminated`)
-  // The cause lets controllers tell this from a lack of rights, and stop trying.
+  // The cause lets controllers distinguish this error from missing permissions and stop retrying.
   throw new StatusError({
     ...refusal.status,
     details: {

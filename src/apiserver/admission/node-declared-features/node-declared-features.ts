@@ -4,7 +4,7 @@ import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { type AdmissionDeps, on, refused } from '../plugin.js'
 
-/** What a pod that has a node is changed to is something that its kubelet says it can do (KEP-5328). */
+/** Rejects an update to a scheduled pod if it needs a feature that the node does not declare (KEP-5328). */
 export function nodeDeclaredFeatureValidator({ access }: AdmissionDeps): AdmissionPlugin {
   const nodes = access.lister<Node>(resources.nodes)
   return {

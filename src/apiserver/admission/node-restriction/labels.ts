@@ -1,4 +1,4 @@
-/** Labels of a Node that its own kubelet may set (KEP-279): those it reports, and any outside kubernetes.io and k8s.io. Pure. */
+/** A kubelet may set these labels on its Node, and any label outside kubernetes.io and k8s.io (KEP-279). */
 const reported = new Set([
   'kubernetes.io/hostname',
   'kubernetes.io/os',
@@ -14,7 +14,7 @@ const reported = new Set([
 ])
 const kubeletDomains = ['kubelet.kubernetes.io', 'node.kubernetes.io']
 
-/** Keys that were changed and may not be, sorted. */
+/** Returns the sorted keys of the changed labels that a kubelet may not modify. */
 export function forbiddenLabels(
   now: Readonly<Record<string, string>> | undefined,
   old: Readonly<Record<string, string>> | undefined,
@@ -27,7 +27,7 @@ function mayChange(key: string): boolean {
   const slash = key.indexOf('/')
   const domain = slash < 0 ? '' : key.slice(0, slash)
   const below = (parent: string) => domain === parent || domain.endsWith(`.${parent}`)
-  // This domain is kept for workloads that must not trust a node's word.
+  // This domain is reserved for workload isolation, so a node must not be able to set its labels.
   if (below('node-restriction.kubernetes.io')) return false
   if (!below('kubernetes.io') && !below('k8s.io')) return true
   return reported.has(key) || kubeletDomains.some(below)

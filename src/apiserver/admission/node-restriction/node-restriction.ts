@@ -13,12 +13,12 @@ import { refuseForeignToken } from './token.js'
 import { forbiddenLabels } from './labels.js'
 import { checkPodCertificateRequest } from './pod-certificate.js'
 
-/** What the rule is about is in the object that is made, and cannot change. */
+/** Resources that are checked only on creation, because the relevant fields are immutable. */
 const createdOnly = new Set(['certificatesigningrequests.certificates.k8s.io'])
 
 type Rule = (node: string, request: AdmissionRequest) => void | Promise<void>
 
-/** What a kubelet may write, beyond what its name alone allows: its own Node, mirror pods, and the status of its pods. */
+/** Limits a kubelet's writes to its own Node, its mirror pods, the status of its pods and related objects. */
 export function nodeRestriction({ access, authorizer }: AdmissionDeps): AdmissionPlugin {
   const pods = access.lister<Pod>(resources.pods)
   const nodes = access.lister<Node>(resources.nodes)
@@ -47,7 +47,7 @@ export function nodeRestriction({ access, authorizer }: AdmissionDeps): Admissio
       const text = resourceText(resource, subresource)
       return rules.has(text) && (operation === 'CREATE' || !createdOnly.has(text))
     },
-    // Before the object is judged, as upstream: a node that may not write learns that, not what its object lacks.
+    // As upstream, this runs before validation, so a forbidden write gets 403 instead of a validation error.
     mutate(request) {
       const node = nodeNameOf(request.user)
       if (node === undefined) return undefined
@@ -76,7 +76,7 @@ function onPod(node: string, request: AdmissionRequest, nodes: { get(key: string
   refuseReferences(node, request, pod)
 }
 
-/** A mirror pod is owned by its Node, which says who made it and takes it along when it goes. */
+/** Requires that a mirror pod is owned by its Node, so that it is garbage collected with the Node. */
 function refuseForeignOwner(node: string, request: AdmissionRequest, pod: Pod, nodes: { get(key: string): Node | undefined }): void {
   const refuse = (why: string) => refused(request, `node "${node}" can only create pods with ${why}`)
   const [owner, ...more] = pod.metadata.ownerReferences ?? []
@@ -121,7 +121,7 @@ function onPodStatus(node: string, request: AdmissionRequest): void {
 function onEviction(node: string, request: AdmissionRequest, pods: { get(key: string): Pod | undefined }): void {
   const name = nameOf(request)
   const pod = pods.get(`${request.namespace}/${name}`)
-  // Upstream's caches speak of one pod, not of "pods".
+  // Upstream's listers use the singular "pod" in this error.
   if (!pod) throw notFound({ group: '', resource: 'pod' }, name)
   if (pod.spec?.nodeName !== node) throw refused(request, `node ${node} can only evict pods with spec.nodeName set to itself`)
 }
@@ -135,7 +135,7 @@ function onNode(node: string, request: AdmissionRequest): void {
   if (request.operation === 'UPDATE') {
     if (now?.spec?.configSource && !sameJson(now.spec.configSource, old?.spec?.configSource))
       throw refused(request, `node "${node}" is not allowed to update configSource to a new non-nil configSource`)
-    // Taints keep pods away; a node that could lift its own would draw them in.
+    // A node that could remove its own taints could attract pods that are not meant for it.
     if (!sameJson(now?.spec?.taints ?? [], old?.spec?.taints ?? []))
       throw refused(request, `node "${node}" is not allowed to modify taints`)
     if (!sameJson(now?.metadata.ownerReferences ?? [], old?.metadata.ownerReferences ?? []))
@@ -148,7 +148,7 @@ function onNode(node: string, request: AdmissionRequest): void {
 
 const kubeletSigners = new Set(['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet'])
 
-/** A node asks for certificates of its own name alone: those of these signers speak for a node. */
+/** Requires the node's own name in a CSR for a kubelet signer, because those certificates identify a node. */
 function onCertificateRequest(node: string, request: AdmissionRequest): void {
   const { spec } = request.object as unknown as CertificateSigningRequest
   if (!kubeletSigners.has(spec?.signerName ?? '')) return

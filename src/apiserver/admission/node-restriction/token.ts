@@ -32,7 +32,7 @@ export async function refuseForeignToken(
     throw refused(request, `${request.user.name} is not authorized to request tokens for audience ${JSON.stringify(audience)}`)
 }
 
-/** Roles may give nodes further audiences: by the audience as resource, the ServiceAccount as its name. */
+/** Returns the attributes that authorize an additional audience. The resource is the audience, and the name is the ServiceAccount. */
 function aboutAudience({ user, resource, namespace, name }: AdmissionRequest, audience: string): Attributes {
   const { group, version } = resource
   return {
@@ -42,7 +42,7 @@ function aboutAudience({ user, resource, namespace, name }: AdmissionRequest, au
   }
 }
 
-/** '' stands for the API server's own audience. */
+/** Returns the token audiences that the pod's volumes request. An empty string means the API server's audience. */
 function audiencesOf(access: ServerAccess, pod: Pod): ReadonlySet<string> {
   const drivers = access.lister<CSIDriver>(resources.csiDrivers)
   const found = new Set<string>()
@@ -55,7 +55,7 @@ function audiencesOf(access: ServerAccess, pod: Pod): ReadonlySet<string> {
   return found
 }
 
-/** The CSI driver behind a volume: inline, or through claim and volume. */
+/** Returns the CSI driver of an inline volume, or of the PV that is bound to the volume's PVC. */
 function driverOf(access: ServerAccess, pod: Pod, volume: Volume): string | undefined {
   if (volume.csi) return volume.csi.driver
   const claimName = volume.persistentVolumeClaim?.claimName ?? (volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : undefined)

@@ -5,7 +5,7 @@ import { resources } from '../../../client/resources.js'
 import { restClient } from '../../../client/rest-client.js'
 import { makeApiServer } from '../../../client/testdata/api-server.js'
 
-it('who changes an owner may delete the object, and who blocks the deletion of the owner may set its finalizers', async () => {
+it("changing owners needs the delete permission, and blockOwnerDeletion needs access to the owner's finalizers", async () => {
   const server = makeApiServer({ admission: { enable: ['OwnerReferencesPermissionEnforcement'] } })
   await server.start()
   const admin = restClient(server.transport({ name: 'admin', groups: ['system:masters'] }))

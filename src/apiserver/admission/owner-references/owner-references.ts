@@ -8,8 +8,8 @@ import { type AdmissionDeps, refused, resourceText } from '../plugin.js'
 type Asked = NonNullable<Attributes['resource']>
 
 /**
- * An owner decides when an object goes and may wait for it to go first. So who changes the owners of one that is there needs the right to
- * delete it, and who lets one block the owner's deletion the right to the owner's finalizers. Off by default; some distributions have it on.
+ * Protects ownerReferences, which control garbage collection. Changing an object's owners needs permission to delete it. Setting
+ * blockOwnerDeletion needs permission to update the owner's finalizers. The plugin is off by default, but some distributions enable it.
  */
 export function ownerReferencesPermissionEnforcement({ authorizer, resources }: AdmissionDeps): AdmissionPlugin {
   const require = async (request: AdmissionRequest, verb: string, resource: Asked, why: string) => {
@@ -25,7 +25,7 @@ export function ownerReferencesPermissionEnforcement({ authorizer, resources }: 
       const [now, before] = [ownersOf(request.object), ownersOf(request.oldObject)]
       if (sameJson(now, before)) return
       const itself = { ...request.resource, subresource, namespace, name }
-      // Who makes an object gives nothing of others away.
+      // Owners on a new object cannot cause another user's object to be deleted.
       if (request.oldObject) await require(request, 'delete', itself, "cannot set an ownerRef on a resource you can't delete")
       for (const { apiVersion, kind, name: owner } of newlyBlocking(now, before)) {
         const served = [...resources.all()].filter(({ info }) => info.kind === kind && apiVersionOf(info) === apiVersion)

@@ -5,7 +5,7 @@ import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { type AdmissionDeps, on, refused } from '../plugin.js'
 
-/** A claim grows only when it is bound and its class lets volumes grow. */
+/** Allows a PVC to expand only if it is bound and its StorageClass allows volume expansion. */
 export function persistentVolumeClaimResize({ access }: AdmissionDeps): AdmissionPlugin {
   const classes = access.lister<StorageClass>(resources.storageClasses)
   const sizeOf = (claim: PersistentVolumeClaim) => amountOf(claim.spec?.resources?.requests?.['storage'])

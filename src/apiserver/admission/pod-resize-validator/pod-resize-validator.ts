@@ -7,7 +7,7 @@ import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, refused } from '../plugin.js'
 
-/** A pod that has a node is not given more than that node ever has (KEP-1287): its kubelet could only put it off for ever. */
+/** Rejects a resize beyond the node's allocatable resources, which the kubelet could never apply (KEP-1287). */
 export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
   const nodes = access.lister<Node>(resources.nodes)
   return {
@@ -32,7 +32,7 @@ export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
   }
 }
 
-/** Autoscalers tell by the cause that asking again is no use. */
+/** Returns a Forbidden error with a cause, which shows autoscalers that a retry will not help. */
 function refusedFor(request: AdmissionRequest, reason: string, why: string): StatusError {
   const { status } = refused(request, why)
   return new StatusError({ ...status, details: { ...status.details, causes: [{ reason }] } })

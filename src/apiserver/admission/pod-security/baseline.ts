@@ -1,4 +1,4 @@
-/** The baseline standard: nothing that is known to lead out of a container. In the order in which faults are told. */
+/** The checks of the baseline level, which prevent known container escapes. Violations are reported in this order. */
 import type { Container, SecurityContext } from '../../../api/types/core-v1.js'
 import {
   type Check,
@@ -18,7 +18,7 @@ import {
 const defaultCapabilities = new Set(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT'.split(' '),
 )
-/** With the version that found each to be safe. */
+/** Maps each safe sysctl to the minor version that first allowed it. */
 const safeSysctls: ReadonlyMap<string, number> = new Map([
   ['kernel.shm_rmid_forced', 0],
   ['net.ipv4.ip_local_port_range', 0],
@@ -35,7 +35,7 @@ const safeSysctls: ReadonlyMap<string, number> = new Map([
   ['net.ipv4.tcp_slow_start_after_idle', 37],
   ['net.ipv4.tcp_notsent_lowat', 37],
 ])
-/** With the version that let each in. */
+/** Maps each allowed SELinux type to the minor version that first allowed it. */
 const seLinuxTypes: ReadonlyMap<string, number> = new Map([
   ['', 0],
   ['container_t', 0],
@@ -70,7 +70,7 @@ function appArmorFault(pod: PodView): string | undefined {
   )
 }
 
-/** Where a container's probes and hooks go when not to the container itself. */
+/** Returns the `host` values of a container's probes and lifecycle hooks. */
 function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): string[] {
   const handlers = [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop]
   return handlers.flatMap((handler) => [handler?.httpGet?.host ?? '', handler?.tcpSocket?.host ?? '']).filter((host) => host !== '')
@@ -104,7 +104,7 @@ export function procMountFault(pod: PodView): string | undefined {
   return fault('procMount', must(found, `not set securityContext.procMount to ${quoted(distinct(mounts))}`))
 }
 
-/** Of containers and pods that say so themselves. */
+/** Checks the seccomp profiles that the pod and its containers set explicitly. */
 export function seccompFault(pod: PodView): string | undefined {
   const isBad = (profile: { type?: string } | undefined) => profile !== undefined && !isGoodProfile(profile.type)
   const setters = settersOf(pod, ({ seccompProfile }) => isBad(seccompProfile))
@@ -112,7 +112,7 @@ export function seccompFault(pod: PodView): string | undefined {
   return setters && `${setters} must not set securityContext.seccompProfile.type to ${quoted(distinct(types))}`
 }
 
-/** Before there was a field for it. */
+/** Checks the seccomp annotations, which predate the seccompProfile field. */
 function oldSeccompFault(pod: PodView): string | undefined {
   const isGood = (value: string) => value === 'runtime/default' || value === 'docker/default' || value.startsWith('localhost/')
   const keys = new Set([seccompPod, ...pod.containers.map(({ name }) => seccompPrefix + name)])

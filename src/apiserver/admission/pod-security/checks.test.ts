@@ -14,7 +14,7 @@ const titles = (level: Level, spec: Partial<PodSpec>, own = restricted, minor?: 
   )
 
 describe('Pod Security Standards', () => {
-  it('are those of the version that the namespace names', () => {
+  it('follow the version that the namespace specifies', () => {
     const sysctls = { securityContext: { sysctls: [{ name: 'net.ipv4.tcp_rmem', value: '1' }] } }
     expect(titles('baseline', sysctls)).toEqual([])
     expect(titles('baseline', sysctls, restricted, 31)).toEqual(['forbidden sysctls'])
@@ -23,7 +23,7 @@ describe('Pod Security Standards', () => {
     expect(titles('restricted', {}, open, 21)).toEqual([])
   })
 
-  it('let root be root in a user namespace of its own (KEP-127)', () => {
+  it('allow root in a user namespace (KEP-127)', () => {
     const root = { ...restricted, runAsNonRoot: false, runAsUser: 0 }
     expect(titles('restricted', {}, root)).toEqual(['runAsNonRoot != true', 'runAsUser=0'])
     expect(titles('restricted', { securityContext: { runAsNonRoot: false } })).toEqual(['runAsNonRoot != true'])
@@ -31,7 +31,7 @@ describe('Pod Security Standards', () => {
     expect(titles('baseline', { hostUsers: false }, { procMount: 'Unmasked' })).toEqual([])
   })
 
-  it('say who is to blame and for what, of several checks of one matter the strictest alone', () => {
+  it('name the violating containers, and report only the strictest of overlapping checks', () => {
     const containers = ['a', 'b'].map((name) => ({
       name,
       image: 'i',

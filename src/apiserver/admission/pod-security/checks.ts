@@ -1,4 +1,4 @@
-/** The Pod Security Standards (KEP-2579), as checks on a pod. Pure. */
+/** Checks a pod against the Pod Security Standards (KEP-2579). */
 import { allContainers } from '../../../api/pods/containers.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { baselineChecks } from './baseline.js'
@@ -10,7 +10,7 @@ export type Level = 'privileged' | 'baseline' | 'restricted'
 
 const latestMinor = kubernetesMinor
 
-/** Each broken check as `title (details)`, by the standards as they were in v1.MINOR. */
+/** Returns each violation as `title (details)`. `wanted` is the minor version of the standards, and defaults to the latest. */
 export function violations(level: Level, pod: Pick<Pod, 'metadata' | 'spec'>, wanted?: number): string[] {
   if (level === 'privileged' || !pod.spec) return []
   const { spec } = pod

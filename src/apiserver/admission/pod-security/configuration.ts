@@ -1,4 +1,4 @@
-/** pod-security.admission.config.k8s.io/v1 PodSecurityConfiguration: what holds in namespaces that say nothing, and for whom nothing holds. */
+/** Parses a PodSecurityConfiguration, which holds the exemptions and the defaults for unlabeled namespaces. */
 import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import type { ConfigKind } from '../../config-file/config-file.js'
 import { list, object, optional, text, type ValueOf } from '../../config-file/shape.js'

@@ -14,12 +14,12 @@ const levels: readonly Level[] = ['privileged', 'baseline', 'restricted']
 const modes = ['enforce', 'audit', 'warn'] as const
 const levelLabels = { enforce: `${prefix}enforce`, audit: `${prefix}audit`, warn: `${prefix}warn` }
 const versionPattern = /^(latest|v1\.(0|[1-9]\d*))$/
-/** Of a namespace whose level is raised. */
+/** The maximum number of existing pods to check when a namespace's enforce level is raised. */
 const judgedPodsMax = 3000
 
 type Labels = Readonly<Record<string, string>>
 
-/** Kinds with a pod template: they are only warned about, since it is their pods that count. */
+/** The resources that have a pod template. They get only warnings, because the level is enforced on their pods. */
 const templates: Readonly<Record<string, (object: unknown) => PodTemplateSpec | undefined>> = {
   podtemplates: (object) => (object as { template?: PodTemplateSpec }).template,
   replicationcontrollers: templateOfSpec,
@@ -32,7 +32,7 @@ const templates: Readonly<Record<string, (object: unknown) => PodTemplateSpec | 
     (object as { spec?: { jobTemplate?: { spec?: { template?: PodTemplateSpec } } } }).spec?.jobTemplate?.spec?.template,
 }
 
-/** The Pod Security Standards by namespace label: `enforce` refuses pods, `warn` warns their authors. */
+/** Applies the Pod Security Standards that a namespace's enforce, audit and warn labels select. */
 export function podSecurity({ access, podSecurity: configuration }: AdmissionDeps): AdmissionPlugin {
   const namespaces = access.lister<Namespace>(resources.namespaces)
   const pods = access.lister<Pod>(resources.pods)
@@ -63,7 +63,7 @@ export function podSecurity({ access, podSecurity: configuration }: AdmissionDep
       }
       const pod = request.object as unknown as Pod
       const enforced = levelOf(labels, 'enforce')
-      // Nothing to judge: the comparison below is dear.
+      // There is nothing to check, so skip the expensive comparison below.
       if (modes.every((mode) => levelOf(labels, mode) === 'privileged'))
         return request.annotate?.(`${prefix}enforce-policy`, 'privileged:latest')
       if (request.operation === 'UPDATE' && !isSignificant(pod, request.oldObject as unknown as Pod)) return undefined
@@ -77,7 +77,7 @@ export function podSecurity({ access, podSecurity: configuration }: AdmissionDep
   }
 }
 
-/** A namespace that says what it refuses and not what it warns of warns of the same, which tells authors of templates. */
+/** Defaults the warn level to the namespace's enforce level, so that violations in pod templates produce warnings. */
 function warnedAsEnforced(labels: Labels, own: Labels): Labels {
   const level = own[levelLabels.enforce]
   if (level === undefined || own[levelLabels.warn] !== undefined) return labels
@@ -87,14 +87,14 @@ function warnedAsEnforced(labels: Labels, own: Labels): Labels {
   return { ...others, [levelLabels.warn]: level, ...(version === undefined ? {} : { [`${prefix}warn-version`]: version }) }
 }
 
-/** What namespaces have where they have no label of their own. */
+/** Returns the configured defaults as namespace labels. */
 function defaultLabels({ defaults }: PodSecurityConfiguration): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(defaults).flatMap(([name, value]) => (value === undefined ? [] : [[prefix + name, value]])))
 }
 
 const podSpecOf = ({ object }: AdmissionRequest) => (object as unknown as Pod).spec
 
-/** Why the standards do not hold for a request; undefined: they do. */
+/** Returns the reason why a request is exempt, or undefined if it is not. */
 function exemptionOf(
   { exemptions }: PodSecurityConfiguration,
   { namespace, user }: AdmissionRequest,
@@ -116,14 +116,14 @@ function templateOfSpec(object: unknown): PodTemplateSpec | undefined {
   return (object as { spec?: { template?: PodTemplateSpec } }).spec?.template
 }
 
-/** Pods that run may be labelled and finish whatever the level has become since; what they run is another matter. */
+/** Returns true if an update changes images. Other updates to existing pods are allowed even if the level has been raised. */
 function isSignificant(pod: Pod, old: Pod): boolean {
   const images = ({ spec }: Pod) =>
     [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].map((list) => (list ?? []).map(({ image }) => image ?? ''))
   return !sameJson(images(pod), images(old))
 }
 
-/** Who raises the level of a namespace is told which of its pods could not come again. */
+/** Warns about existing pods that violate a namespace's new enforce level. */
 function warnOfPods(request: AdmissionRequest, labels: Labels, old: Labels, podsOf: () => readonly Pod[]): void {
   const [level, before] = [levelOf(labels, 'enforce'), levelOf(old, 'enforce')]
   const [minor, minorBefore] = [minorOf(labels, 'enforce'), minorOf(old, 'enforce')]
@@ -142,7 +142,7 @@ function warnOfPods(request: AdmissionRequest, labels: Labels, old: Labels, pods
   for (const line of lines.sort()) request.warn(line)
 }
 
-/** "a (and 2 other pods)" */
+/** Formats pod names as "a (and 2 other pods)". */
 function somePods(names: readonly string[]): string {
   const [first = ''] = [...names].sort()
   const others = names.length - 1
@@ -159,7 +159,7 @@ function audit(annotate: Annotate, labels: Labels, pod: Pick<Pod, 'metadata' | '
     )
 }
 
-/** Tells the author what `warn` would refuse. `passed`: a policy that the pod is known to keep. */
+/** Warns about violations of the warn level. `passed` is a policy that the pod is known to satisfy. */
 function warn(request: AdmissionRequest, labels: Labels, pod: Pick<Pod, 'metadata' | 'spec'>, passed?: string): void {
   const level = levelOf(labels, 'warn')
   const policy = policyOf(labels, 'warn', level)
@@ -168,20 +168,20 @@ function warn(request: AdmissionRequest, labels: Labels, pod: Pick<Pod, 'metadat
   if (broken.length > 0) request.warn(`would violate PodSecurity ${JSON.stringify(policy)}: ${broken.join(', ')}`)
 }
 
-/** A label that cannot be read enforces the strictest level (fail closed) where it enforces, and nothing elsewhere. */
+/** Returns the level of a mode. An invalid label means restricted for enforce (fail closed), and privileged for the other modes. */
 function levelOf(labels: Labels, mode: (typeof modes)[number]): Level {
   const value = labels[levelLabels[mode]]
   if (value === undefined) return 'privileged'
   return levels.find((level) => level === value) ?? (mode === 'enforce' ? 'restricted' : 'privileged')
 }
 
-/** Of the standards' version; undefined: the latest. */
+/** Returns the minor version that a mode is pinned to, or undefined for the latest. */
 function minorOf(labels: Labels, mode: (typeof modes)[number]): number | undefined {
   const minor = versionPattern.exec(labels[`${prefix}${mode}-version`] ?? '')?.[2]
   return minor === undefined ? undefined : Number(minor)
 }
 
-/** "baseline:latest" */
+/** Formats a level and version, such as "baseline:latest". */
 function policyOf(labels: Labels, mode: (typeof modes)[number], level: Level): string {
   return `${level}:${labels[`${prefix}${mode}-version`] ?? 'latest'}`
 }
@@ -190,7 +190,7 @@ function checkLabels(request: AdmissionRequest): void {
   const { metadata } = request.object as unknown as Namespace
   const old = (request.oldObject as unknown as Namespace | undefined)?.metadata.labels ?? {}
   const faults = modes.flatMap((mode) => labelFaults(metadata.labels ?? {}, mode))
-  // A bad label that is already there must not keep a namespace from being updated or deleted.
+  // An existing invalid label must not block the update or deletion of a namespace.
   const added = faults.filter((fault) => {
     const key = fault.path.slice('metadata.labels['.length, -1)
     return old[key] !== metadata.labels?.[key]

@@ -1,33 +1,32 @@
-/** What the checks of the Pod Security Standards have in common: a pod as they see it, and who in it does what. */
+/** Types and message helpers that the Pod Security Standards checks share. */
 import type { Container, PodSpec, SecurityContext } from '../../../api/types/core-v1.js'
 
 export interface PodView {
   readonly spec: PodSpec
   readonly annotations: Readonly<Record<string, string>>
   readonly containers: readonly Container[]
-  /** Of Windows, where Linux' own fields mean nothing (since v1.25). */
+  /** Whether this is a Windows pod, which is exempt from Linux-only checks since v1.25. */
   readonly windows: boolean
-  /** Root in a user namespace of its own is nobody on the host (KEP-127, since v1.35). */
+  /** Whether the pod has a user namespace, whose root is unprivileged on the host (KEP-127, since v1.35). */
   readonly inUserNamespace: boolean
   readonly minor: number
 }
 
 export interface Check {
-  /** The standard of v1.N has it from there on. */
+  /** The minor version that introduced the check. */
   readonly since?: number
-  /** From v1.N on the restricted standard has a stricter one in its place. */
+  /** The minor version from which the restricted level replaces this check with a stricter one. */
   readonly stricterSince?: number
-  /** What is wrong: "hostPort (container "a" uses hostPort 80)"; undefined when nothing is. */
+  /** Returns the violation, such as `hostPort (container "a" uses hostPort 80)`, or undefined. */
   run(pod: PodView): string | undefined
 }
 
-/** Of either a pod or a container. */
+/** The fields that pod and container security contexts share. */
 type Context = Omit<SecurityContext, 'capabilities' | 'privileged' | 'procMount' | 'readOnlyRootFilesystem' | 'allowPrivilegeEscalation'>
 
 export const fault = (title: string, detail: string | undefined) => (detail === undefined ? undefined : `${title} (${detail})`)
 
 export const quoted = (words: readonly string[]) => words.map((word) => `"${word}"`).join(', ')
-/** Each once, in the order of their letters. */
 export const distinct = (words: readonly string[]) => [...new Set(words)].sort()
 export const several = (noun: string, list: readonly unknown[]) => (list.length === 1 ? noun : `${noun}s`)
 
@@ -43,14 +42,14 @@ export function must(containers: readonly string[], what: string): string | unde
   return containers.length > 0 ? `${named(containers)} must ${what}` : undefined
 }
 
-/** Who has set something in a security context: `pod and containers "a", "b"`; undefined: nobody. */
+/** Names the owners of the security contexts that match, such as `pod and containers "a", "b"`. Returns undefined if none match. */
 export function settersOf(pod: PodView, test: (context: Context) => boolean): string | undefined {
   const containers = containersWith(pod, test)
   const setters = [...(test(pod.spec.securityContext ?? {}) ? ['pod'] : []), ...(containers.length > 0 ? [named(containers)] : [])]
   return setters.length > 0 ? setters.join(' and ') : undefined
 }
 
-/** What the pod and its containers have in their security contexts. */
+/** Collects one field from the security contexts of the pod and its containers. */
 export function valuesOf(pod: PodView, read: (context: Context) => string | undefined): string[] {
   const contexts = [pod.spec.securityContext, ...pod.containers.map(({ securityContext }) => securityContext)]
   return contexts.flatMap((context) => (context && read(context)) ?? [])

@@ -1,4 +1,4 @@
-/** The restricted standard: what a pod does to be hardened. In the order in which faults are told. */
+/** The checks of the restricted level, which enforce pod hardening. Violations are reported in this order. */
 import type { SecurityContext, Volume } from '../../../api/types/core-v1.js'
 import { procMountFault, seccompFault } from './baseline.js'
 import { type Check, containersWith, distinct, fault, must, named, type PodView, quoted, settersOf, several, uses } from './pod-view.js'
@@ -28,7 +28,7 @@ function volumesFault({ spec }: PodView): string | undefined {
     : undefined
 }
 
-/** Whoever says it wrong is told of; else whoever does not say it, where the pod does not say it for all. */
+/** Returns `wrong` if it is set. Otherwise, reports the containers that omit a required field, unless the pod sets that field. */
 function unlessSaid(
   pod: PodView,
   wrong: string | undefined,

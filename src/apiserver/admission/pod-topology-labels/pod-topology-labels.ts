@@ -5,7 +5,7 @@ import { type AdmissionDeps, on } from '../plugin.js'
 
 const copied = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'] as const
 
-/** A pod learns zone and region of its node as labels of its own (KEP-4742), when it is bound or made on a node. */
+/** Copies a node's zone and region labels to a pod that is bound to it or created on it (KEP-4742). */
 export function podTopologyLabels({ access }: AdmissionDeps): AdmissionPlugin {
   const nodes = access.lister<Node>(resources.nodes)
   return {

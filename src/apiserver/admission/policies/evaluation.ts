@@ -1,6 +1,6 @@
 /**
- * Expressions of admission on one request: what they see, what they may cost together, and questions to the authorizer, of which
- * those that take time are waited for and the evaluation begun again.
+ * Evaluates CEL admission expressions for one request, with shared variables and a shared cost budget. CEL is synchronous, so an
+ * asynchronous authorizer check interrupts the evaluation, which restarts when the decision arrives.
  */
 import type { Program } from '../../../api/cel/environment.js'
 import { namespaceSchema, requestSchema } from '../../../api/cel/kubernetes/admission.js'
@@ -30,12 +30,12 @@ export interface Seen extends ViewedObjects {
   readonly authorizer: Authorizer
 }
 
-/** What all expressions about a request share. */
+/** The state that all expressions share for one request. */
 export class AdmissionEvaluation {
   readonly #seen: Seen
   readonly #decisions = new Map<string, CheckedDecision>()
   readonly #values: Readonly<Record<string, CelValue>>
-  /** The cost that is left; below zero nothing more is evaluated. */
+  /** The remaining cost budget. Evaluation stops when it is negative. */
   budget: number
 
   constructor(seen: Seen, budget: number) {
@@ -60,7 +60,7 @@ export class AdmissionEvaluation {
     }
   }
 
-  /** With one parameter, or none. */
+  /** Returns the CEL variables, including `params`. */
   values(params: UnknownObject | undefined): Readonly<Record<string, CelValue>> {
     return { ...this.#values, params: dynamicValue(params) }
   }
@@ -75,7 +75,7 @@ export class AdmissionEvaluation {
       : value
   }
 
-  /** `work` may ask the authorizer; it is begun anew after each answer that had to be waited for. */
+  /** Runs `work`, and restarts it after each asynchronous authorization decision. */
   async whole<T>(work: () => T): Promise<T> {
     for (;;) {
       const { budget } = this

@@ -1,4 +1,4 @@
-/** matchConditions (KEP-3716): all must hold; one that does not decides at once, an error only where none is false. */
+/** Evaluates matchConditions (KEP-3716). All must be true, and a false condition takes precedence over an error. */
 import type { Program } from '../../../api/cel/environment.js'
 import { compileExpression } from '../../../api/cel/kubernetes/admission.js'
 import type { Environment } from '../../../api/cel/environment.js'
@@ -7,7 +7,7 @@ import { CelError, type CelValue } from '../../../api/cel/values.js'
 import type { MatchCondition } from '../../../api/types/admissionregistration-v1.js'
 import type { AdmissionEvaluation } from './evaluation.js'
 
-/** All conditions of a policy or webhook together may cost this much. */
+/** The total cost budget for the conditions of one policy or webhook. */
 export const matchConditionsBudget = 2_500_000
 
 export interface CompiledCondition {

@@ -1,4 +1,4 @@
-/** Which requests a policy, a binding or a webhook is about (admissionregistration.k8s.io MatchResources). */
+/** Matches requests against the MatchResources of a policy, binding or webhook. */
 import { labelSelectorOf, type Selector } from '../../../api/selectors/label.js'
 import type { MatchResources, NamedRuleWithOperations } from '../../../api/types/admissionregistration-v1.js'
 import type { KubeObject } from '../../../api/object.js'
@@ -8,9 +8,9 @@ import { directView, otherViews, type RequestView, type ResourceCatalog } from '
 type Labels = Readonly<Record<string, string>>
 
 export interface Matcher {
-  /** By the rules alone; undefined: it is not about such requests. */
+  /** Returns the view that the resource rules match, or undefined if none does. */
   view(request: AdmissionRequest): RequestView | undefined
-  /** By labels of the object and of its namespace. `namespaceLabels` is asked only when they count. */
+  /** Evaluates the object and namespace selectors. `namespaceLabels` is called only if needed. */
   selects(request: AdmissionRequest, namespaceLabels: () => Labels | undefined | Promise<Labels | undefined>): boolean | Promise<boolean>
 }
 
@@ -21,7 +21,7 @@ export function compileMatch(match: MatchResources, catalog: ResourceCatalog): M
   return {
     view(request) {
       if (findView(excludeResourceRules, request, catalog, matchPolicy)) return undefined
-      // A binding without rules is about all that its policy is.
+      // A binding without rules matches every request that its policy matches.
       return resourceRules.length === 0 ? directView(request, catalog) : findView(resourceRules, request, catalog, matchPolicy)
     },
     selects(request, namespaceLabels) {
@@ -43,7 +43,7 @@ function selectsObject(selector: Selector, { object, oldObject }: AdmissionReque
   return has(object) || has(oldObject)
 }
 
-/** A rule that names the version that was asked goes before those that name another. */
+/** Returns the first view that a rule matches. The requested version takes precedence over equivalent versions. */
 export function findView(
   rules: readonly NamedRuleWithOperations[],
   request: AdmissionRequest,

@@ -1,6 +1,6 @@
 /**
- * MutatingAdmissionPolicy (KEP-3962): policies change the object one after the other, in the order of their names; one that wants
- * to see what later ones did is asked once more. What a policy makes is decoded and defaulted as if it had been sent.
+ * Implements MutatingAdmissionPolicy (KEP-3962). Policies run in name order, and those with `reinvocationPolicy: IfNeeded` can run a second
+ * time. Each result is decoded and defaulted like a request body.
  */
 import type { Program } from '../../../api/cel/environment.js'
 import { admissionEnvironment, compileExpression, PolicyVariables } from '../../../api/cel/kubernetes/admission.js'
@@ -41,11 +41,11 @@ interface CompiledPolicy {
   readonly mutations: readonly { readonly mutation: Mutation; readonly program: Program | string }[]
 }
 
-/** What a policy could not do; whether the request fails with it is the policy's choice. */
+/** An error in applying a policy. The failurePolicy decides whether the request fails. */
 class MutationFailure extends Error {
   constructor(
     message: string,
-    /** The code is that of a refusal by admission, whatever the reason says. */
+    /** The Status reason. The code is always 403. */
     readonly reason: 'Invalid' | 'Forbidden' = 'Invalid',
   ) {
     super(message)
@@ -97,7 +97,7 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
   }
 }
 
-/** False: the request is not what the policy is about. */
+/** Applies a policy through each matching binding. Returns false if the policy does not apply to the request. */
 async function applyPolicy(
   request: AdmissionRequest,
   candidate: Candidate<Policy, Binding, CompiledPolicy>,
@@ -139,7 +139,7 @@ async function applyPolicy(
   return isBound
 }
 
-/** The message stands alone, without what it is that is forbidden. */
+/** Returns a 403 error whose message lacks the usual "... is forbidden" prefix. */
 const refusal = (request: AdmissionRequest, message: string, reason: MutationFailure['reason']) =>
   new StatusError({ ...denied(request, message, reason, 403).status, message })
 
@@ -147,7 +147,7 @@ interface Application {
   readonly run: PolicyRun
   readonly deps: AdmissionDeps
   readonly objects: VersionedObjects
-  /** What fails in it is forgiven where the policy's failures are ignored: all else is done nevertheless. */
+  /** Runs one step. With `failurePolicy: Ignore`, it swallows a MutationFailure so that the other steps still run. */
   readonly attempt: (work: () => Promise<void>) => Promise<void>
 }
 
@@ -169,7 +169,7 @@ async function applyBinding(
     if (!matched.matches) return
     const change = async ({ mutation, program }: CompiledPolicy['mutations'][number]) => {
       if (typeof program === 'string') throw new MutationFailure(program)
-      // Each sees what the one before has made.
+      // Each mutation sees the result of the previous one.
       evaluation = new AdmissionEvaluation(await seen(), evaluation.budget)
       const value = await evaluation.whole(() => {
         const values: Record<string, CelValue> = { ...evaluation.values(param) }
@@ -192,7 +192,7 @@ async function changeObject(objects: VersionedObjects, view: RequestView, mutati
     if (sameJson(next, shown)) return
     await objects.replace(view, next)
   } catch (error) {
-    // A patch may say of which objects it is (KEP-3962).
+    // A failed `test` operation means that the patch does not apply to this object (KEP-3962).
     if (error instanceof FailedTestError) return
     if (error instanceof ConvertBackError) throw internalError(`failed to convert object: ${error.message}`)
     throw error instanceof MutationFailure ? error : new MutationFailure(messageOf(error))
@@ -200,7 +200,7 @@ async function changeObject(objects: VersionedObjects, view: RequestView, mutati
 }
 
 function configured({ kind, resource, versions }: RequestView, live: JsonValue, configuration: JsonValue): JsonValue {
-  // Types are looked for among those of the kind's own group: what is served with another's resource (a Scale) has none there.
+  // Types are looked up in the resource's group and version, so a kind from another group, such as Scale, is not found.
   const tracking = versions ? trackingOf(versions.matched) : kindTracking(kind)
   if (!tracking || kind.group !== resource.group || kind.version !== resource.version)
     throw new MutationFailure(`error applying patch: no corresponding type for ${apiVersionOf(kind)}, Kind=${kind.kind}`)
@@ -220,7 +220,7 @@ function configured({ kind, resource, versions }: RequestView, live: JsonValue, 
 
 const hasNull = (value: unknown): boolean => value === null || (typeof value === 'object' && Object.values(value as Members).some(hasNull))
 
-/** What is of one piece cannot be merged: a configuration would take away what it does not name. */
+/** Returns the path of the first atomic field in `value`. Merging such a field would drop the entries that the configuration omits. */
 function atomicMember(type: MergeType, value: unknown, path: string): string | undefined {
   if (Array.isArray(value)) {
     if (!type.list) return undefined

@@ -10,8 +10,8 @@ import { resourceOfKind } from './params.js'
 const group = 'admissionregistration.k8s.io'
 
 /**
- * A policy shows its parameters to whoever it judges: who writes one, or binds it, must be able to read them himself (KEP-3488).
- * No flag turns it off.
+ * Requires that the author of a policy or binding can read its parameters, because a policy can reveal them (KEP-3488). This plugin cannot
+ * be disabled.
  */
 export function parameterAccess({ access, authorizer, resources }: AdmissionDeps): AdmissionPlugin {
   const policies = Object.fromEntries(
@@ -69,7 +69,7 @@ function refusal(request: AdmissionRequest, path: string, detail: string) {
   return invalid(request.kind, nameOf(request), [{ reason: 'FieldValueForbidden', path, detail }])
 }
 
-/** As Go prints one. */
+/** Formats a user as Go's %v does. */
 function userText({ name, uid = '', groups, extra = {} }: UserInfo): string {
   const notes = Object.keys(extra)
     .sort()

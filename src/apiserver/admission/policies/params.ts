@@ -1,4 +1,4 @@
-/** The parameters of a binding: one object by name, or all that a selector finds (KEP-3488). */
+/** Resolves a binding's parameters by name or by selector (KEP-3488). */
 import { cloneJson } from '../../../api/clone-json.js'
 import { parseApiVersion, type UnknownObject, versionKind } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
@@ -27,7 +27,7 @@ export class ParamSource {
     this.#catalog = catalog
   }
 
-  /** Why a policy with parameters of this kind cannot judge anything, whatever its bindings say. */
+  /** Returns an error message if the paramKind is not served. */
   misconfiguration(kind: ParamKind | undefined): string | undefined {
     if (!kind || resourceOfKind(this.#catalog, kind)) return undefined
     const { apiVersion = '', kind: name = '' } = kind
@@ -35,8 +35,8 @@ export class ParamSource {
   }
 
   /**
-   * None where the policy has no parameters or the binding gives it none; without any that are wanted the list is empty, or it is an
-   * error.
+   * Finds a binding's parameters. The list is `[undefined]` if there is no paramKind or paramRef. If no object matches,
+   * parameterNotFoundAction chooses between an empty list and an error.
    */
   async find(kind: ParamKind | undefined, ref: ParamRef | undefined, namespace: string): Promise<Params> {
     if (!kind) return { found: [undefined] }

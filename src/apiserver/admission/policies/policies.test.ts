@@ -26,7 +26,7 @@ describe('admission policies', () => {
   const configMaps = () => api.client.resource<ConfigMap>({ group: '', version: 'v1', resource: 'configmaps' })
   const make = (name: string, data: Record<string, string> = {}, labels: Record<string, string> = {}) =>
     configMaps().create({ metadata: { name, namespace: 'default', labels }, data })
-  /** What is written is seen by the server's own watch, which is a moment behind. */
+  /** Waits for the watch cache to catch up with earlier writes. */
   const settled = async (resource: string) => {
     const cacher = api.server.resources.get(group.group, group.version, resource)?.stored.cacher
     await cacher?.fresh()
@@ -58,7 +58,7 @@ describe('admission policies', () => {
     await settled('mutatingadmissionpolicybindings')
   }
 
-  it('refuse with the reason and the message of the first validation that fails', async () => {
+  it('deny with the reason and message of the first failed validation', async () => {
     await validate({
       variables: [{ name: 'size', expression: 'has(object.data) ? object.data.size() : 0' }],
       validations: [
@@ -75,7 +75,7 @@ describe('admission policies', () => {
     })
   })
 
-  it('judge only what their conditions and selectors choose, and let pass when a policy that fails is to be ignored', async () => {
+  it('validate only matching requests, and honor failurePolicy: Ignore', async () => {
     await validate({
       failurePolicy: 'Ignore',
       matchConstraints: { resourceRules, objectSelector: { matchLabels: { guarded: 'yes' } } },
@@ -88,14 +88,14 @@ describe('admission policies', () => {
     await expect(make('held', { mode: 'off' }, { guarded: 'yes' })).rejects.toMatchObject({ code: 422 })
   })
 
-  it('may ask what the one who asks may do', async () => {
+  it('can check the permissions of the requesting user', async () => {
     await validate({
       validations: [{ expression: "authorizer.group('').resource('secrets').namespace('default').check('get').allowed()" }],
     })
     await make('a')
   })
 
-  it('warn instead of refusing when the binding says so', async () => {
+  it("warn instead of denying if the binding's action is Warn", async () => {
     await validate({ validations: [{ expression: 'false', message: 'never' }] }, { validationActions: ['Warn'] })
     const answer = await api.client.raw({
       method: 'POST',
@@ -107,20 +107,20 @@ describe('admission policies', () => {
     expect(JSON.stringify([...Object.entries(answer.headers)])).toContain('never')
   })
 
-  it('refuse where they cannot do their work, even when they should only warn', async () => {
+  it('deny on a configuration error even if the action is Warn', async () => {
     const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' }
     const binding = { validationActions: ['Warn' as const], paramRef: { name: 'none', parameterNotFoundAction: 'Deny' } }
     await validate({ paramKind, validations: [{ expression: 'true' }] }, binding)
     await expect(make('a')).rejects.toMatchObject({ code: 422 })
   })
 
-  it('refuse all that they are about while nobody serves the kind of their parameters, wherever they are bound', async () => {
+  it('deny all matching requests while their paramKind is not served, regardless of bindings', async () => {
     const elsewhere = { matchResources: { namespaceSelector: { matchLabels: { elsewhere: 'yes' } } } }
     await validate({ paramKind: { apiVersion: 'example.com/v1', kind: 'Limit' }, validations: [{ expression: 'true' }] }, elsewhere)
     await expect(make('a')).rejects.toMatchObject({ code: 422, message: expect.stringMatching(/failed to configure policy/) as string })
   })
 
-  it('see no parameters where their binding gives them none', async () => {
+  it('see null params if the binding has no paramRef', async () => {
     await validate({
       paramKind: { apiVersion: 'v1', kind: 'ConfigMap' },
       validations: [{ expression: "params == null && object.metadata.name != 'b'" }],
@@ -129,7 +129,7 @@ describe('admission policies', () => {
     await expect(make('b')).rejects.toMatchObject({ code: 422 })
   })
 
-  it('take parameters by name and refuse when they are wanted and missing', async () => {
+  it('resolve parameters by name and deny if required ones are missing', async () => {
     const params = { paramKind: { apiVersion: 'v1', kind: 'ConfigMap' } }
     await make('limits', { max: 'b' })
     await validate(
@@ -143,7 +143,7 @@ describe('admission policies', () => {
     await expect(make('aa')).rejects.toMatchObject({ code: 422 })
   })
 
-  it('change objects by configurations and patches, and are asked again when they want to see what came after', async () => {
+  it('mutate with apply configurations and JSON patches, and are reinvoked if needed', async () => {
     await mutate('a', {
       reinvocationPolicy: 'IfNeeded',
       mutations: [
@@ -171,18 +171,18 @@ describe('admission policies', () => {
     await mutate('a', { mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression: patch } }] })
     expect((await make('x', { k: '1' })).data).toEqual({ k: '1', seen: 'yes' })
     expect((await make('y', { k: '2' })).data).toEqual({ k: '2' })
-    // Where nothing is that could have the member, there is nothing to test.
+    // A `test` operation whose parent path is missing is an error.
     await expect(make('z')).rejects.toMatchObject({ code: 403 })
   })
 
-  it('whose mutation cannot be done fail the request', async () => {
+  it('fail the request if a mutation fails', async () => {
     await mutate('a', {
       mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: "Object{spec: Object.spec{x: 'y'}}" } }],
     })
     await expect(make('x')).rejects.toMatchObject({ code: 403, status: { reason: 'Invalid' } })
   })
 
-  it('whose failures are ignored do what they can', async () => {
+  it('apply the remaining mutations if failures are ignored', async () => {
     const label = {
       patchType: 'ApplyConfiguration' as const,
       applyConfiguration: { expression: "Object{metadata: Object.metadata{labels: {'l': 'x'}}}" },
@@ -192,7 +192,7 @@ describe('admission policies', () => {
     expect((await make('x')).metadata.labels).toEqual({ l: 'x' })
   })
 
-  it('have no configurations for what is of another group than its resource, and none with a null', async () => {
+  it('reject apply configurations for a kind from another group, or with a null', async () => {
     const scale = [{ apiGroups: ['apps'], apiVersions: ['v1'], operations: ['UPDATE' as const], resources: ['deployments/scale'] }]
     const replicas = (value: string) => [
       { patchType: 'ApplyConfiguration' as const, applyConfiguration: { expression: `Object{spec: Object.spec{replicas: ${value}}}` } },
@@ -212,7 +212,7 @@ describe('admission policies', () => {
     await expect(make('x')).rejects.toMatchObject({ code: 403, status: { reason: 'Invalid' } })
   })
 
-  it('are refused when their expressions are wrong, at the expression', async () => {
+  it('are rejected with the field path of each invalid expression', async () => {
     await expect(
       validate({
         validations: [{ expression: 'params.x' }, { expression: 'object.' }],

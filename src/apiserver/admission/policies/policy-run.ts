@@ -1,4 +1,4 @@
-/** What a validating and a mutating policy do alike with a request: is it about it, with which parameters, what does it see. */
+/** The selector matching and lookups that validating and mutating policies share. */
 import { forbidden, StatusError } from '../../../api/status.js'
 import type { ParamKind, ParamRef } from '../../../api/types/admissionregistration-v1.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
@@ -18,7 +18,7 @@ export class PolicyRun {
     this.#params = new ParamSource(access, catalog)
   }
 
-  /** undefined: the request is about nothing in a namespace. */
+  /** Returns the request's Namespace, or undefined for a cluster-scoped resource. */
   namespace({ namespace, resource }: AdmissionRequest): Namespace | undefined | Promise<Namespace | undefined> {
     const isNamespace = resource.group === '' && resource.resource === 'namespaces'
     return namespace === '' || isNamespace ? undefined : this.#namespaceOf('', namespace)
@@ -39,7 +39,7 @@ export class PolicyRun {
 
 const codes: Readonly<Record<string, number>> = { Forbidden: 403, Unauthorized: 401, RequestEntityTooLarge: 413, Invalid: 422 }
 
-/** A refusal with a reason of the policy's choice, of which `message` is the one cause. */
+/** Returns a denial with the policy's reason, and with `message` as its only cause. */
 export function denied(request: AdmissionRequest, message: string, reason: string, code = codes[reason] ?? 422): StatusError {
   const { status } = forbidden(request.resource, nameIn(request), message)
   return new StatusError({ ...status, reason, code, details: { ...status.details, causes: [{ message }] } })

@@ -1,4 +1,4 @@
-/** Policies with their bindings, compiled when they first come and until they change; those of static manifests first, and then in the order of their names. */
+/** Tracks policies and their bindings, and caches the compiled policies. Static manifests come first, and each set is sorted by name. */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import type { MatchResources } from '../../../api/types/admissionregistration-v1.js'
 import type { ServerAccess } from '../../access.js'
@@ -16,7 +16,7 @@ interface BindingObject extends KubeObject {
 
 export interface ActiveBinding<B> {
   readonly binding: B
-  /** undefined: all that the policy is about. */
+  /** Is undefined if the binding matches every request that the policy matches. */
   readonly matcher: Matcher | undefined
 }
 
@@ -47,7 +47,7 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
   readonly #options: PolicySourceOptions<P, C>
   readonly #list: () => readonly P[]
   readonly #bindings: () => readonly B[]
-  /** By the policy object, which is another one after each change. */
+  /** The key is the policy object, so an update invalidates the entry. */
   readonly #compiled = new WeakMap<P, C>()
   #active: readonly ActivePolicy<P, B, C>[] | undefined
   readonly #candidates = new Map<string, readonly Candidate<P, B, C>[]>()
@@ -62,13 +62,13 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
       policies.onChange(() => this.#forget())
       bindings.onChange(() => this.#forget())
       options.staticManifests?.onChange(() => this.#forget())
-      // Views are of the versions that are served.
+      // The cached views depend on which versions are served.
       options.catalog.onChange(() => this.#candidates.clear())
       this.#watch = undefined
     }
   }
 
-  /** Begun with the first request, when the resources are there. */
+  /** Subscribes to changes. It runs on the first request, after the resources are registered. */
   #watch: (() => void) | undefined
 
   #forget(): void {
@@ -76,13 +76,13 @@ export class PolicySource<P extends PolicyObject, B extends BindingObject, C> {
     this.#candidates.clear()
   }
 
-  /** Those whose rules name such requests; found once for each kind of request. */
+  /** Returns the policies whose rules match the request. The result is cached by operation and resource. */
   candidates(request: AdmissionRequest): readonly Candidate<P, B, C>[] {
     this.#watch?.()
     const active = (this.#active ??= this.#build())
     if (active.length === 0) return active as readonly never[]
     const { operation, resource, subresource, namespace } = request
-    // Rules that name objects are looked at again each time.
+    // The result cannot be cached if a rule has resourceNames.
     const byName = active.some(({ policy }) => namesObjects(policy.spec?.matchConstraints))
     const key = byName
       ? undefined

@@ -1,16 +1,16 @@
-/** A request in the versions that its object can be shown in: a rule for one version matches what was sent in another. */
+/** Lists the equivalent versions of a request, so that a rule for one version can match a request in another. */
 import type { GroupVersionKind, GroupVersionResource } from '../../../api/object.js'
 import type { ServedResource } from '../../registry/resource.js'
 import type { AdmissionRequest } from '../admission.js'
 
-/** Where resources are looked up; custom ones come and go. */
+/** Looks up served resources, which change as CRDs are added and removed. */
 export interface ResourceCatalog {
   find(of: GroupVersionResource): ServedResource | undefined
   all(): Iterable<ServedResource>
   onChange(fn: () => void): void
 }
 
-/** What a rule is about: the resource and kind that its versions name. */
+/** The resource and kind of a request in the version that a rule matched. */
 export interface RequestView {
   readonly resource: GroupVersionResource
   readonly kind: GroupVersionKind

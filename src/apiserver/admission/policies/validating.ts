@@ -1,6 +1,6 @@
 /**
- * ValidatingAdmissionPolicy (KEP-3488): every policy that is bound to a request judges it, with each of its parameters; what it
- * finds is denied, warned of or noted, as its binding says. The first denial is the answer.
+ * Implements ValidatingAdmissionPolicy (KEP-3488). Each matching policy runs once per binding and parameter. The binding's
+ * validationActions decide whether a failure denies, warns or is audited. The client receives the first denial.
  */
 import type { Program } from '../../../api/cel/environment.js'
 import { admissionEnvironment, compileExpression, PolicyVariables } from '../../../api/cel/kubernetes/admission.js'
@@ -44,13 +44,13 @@ interface CompiledPolicy {
 interface Finding {
   readonly message: string
   readonly reason: string
-  /** Of the validation that found it. */
+  /** The index of the failed validation. */
   readonly expressionIndex?: number
-  /** The policy itself cannot do its work: the request is denied, whatever the binding does with what is found. */
+  /** Is set for an error in the policy itself, which denies the request regardless of validationActions. */
   readonly isBroken?: true
 }
 
-/** What policies want to have noted of a request, by key; of several parameters and bindings each value once. */
+/** The audit annotations by key, with the distinct values from all parameters and bindings. */
 type Notes = Map<string, Set<string>>
 
 export function validatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin {
@@ -68,7 +68,7 @@ export function validatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin 
     handles: (_, resource) => !isExempt(resource),
     validate(request) {
       const candidates = source.candidates(request)
-      // Most clusters have no policy for most kinds, and no write waits for them.
+      // Stay synchronous in the common case that no policy matches.
       return candidates.length === 0 ? undefined : judge(request, candidates, run, deps)
     },
   }
@@ -142,7 +142,7 @@ function failureNote({ message, expressionIndex = 0 }: Finding, policy: Policy, 
   return { message, ...names, expressionIndex, validationActions: spec.validationActions }
 }
 
-/** What a policy finds with each parameter of a binding. */
+/** Evaluates a policy with each parameter of a binding, and returns the failures. */
 async function findings(
   request: AdmissionRequest,
   { active, view }: Candidate<Policy, Binding, CompiledPolicy>,

@@ -7,14 +7,14 @@ import { type AdmissionDeps, on, refused, resourceText } from '../plugin.js'
 
 type PreemptionPolicy = 'Never' | 'PreemptLowerPriority'
 
-/** Turns priorityClassName into the number that the scheduler reads; only one class may be the default. */
+/** Resolves a pod's priorityClassName to its priority, and allows only one default PriorityClass. */
 export function priorityPlugin({ access }: AdmissionDeps): AdmissionPlugin {
   const classes = access.lister<PriorityClass>(resources.priorityClasses)
   const find = liveObject<PriorityClass>(access, resources.priorityClasses)
   const ofPods = on(['CREATE', 'UPDATE'], 'pods')
   const ofClasses = on(['CREATE', 'UPDATE'], 'priorityclasses.scheduling.k8s.io')
 
-  /** Of several defaults (two servers may each have let one pass) the lowest counts. */
+  /** Concurrent writes can create several defaults. The one with the lowest value wins. */
   const defaultClass = () =>
     classes
       .list()
@@ -51,7 +51,7 @@ export function priorityPlugin({ access }: AdmissionDeps): AdmissionPlugin {
       if (resourceText(request.resource) !== 'pods') return undefined
       const pod = request.object as unknown as Pod
       if (request.operation === 'UPDATE') {
-        // A client that leaves them out of a PUT does not mean to change them.
+        // Keep the stored priority and preemptionPolicy if an update omits them.
         const old = (request.oldObject as unknown as Pod).spec
         if (pod.spec && old?.priority !== undefined) pod.spec.priority ??= old.priority
         if (pod.spec && old?.preemptionPolicy !== undefined) pod.spec.preemptionPolicy ??= old.preemptionPolicy

@@ -14,9 +14,8 @@ const group = 'rbac.authorization.k8s.io'
 const kinds = ['roles', 'clusterroles', 'rolebindings', 'clusterrolebindings'] as const
 
 /**
- * Nobody gives rights away that he has not (RBAC's own rule, on whenever RBAC is; no flag turns it off). Those who hold
- * `escalate` on roles or `bind` on the role in question are exempt. Runs when plugins have changed what they will, and before
- * the object is judged.
+ * Prevents privilege escalation: users cannot grant permissions that they do not hold, unless they have the `escalate` or `bind` verb on
+ * the role. The check is always on with RBAC. It runs after the mutating plugins and before validation.
  */
 export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): AdmissionPlugin {
   const allowed = (request: AdmissionRequest, verb: string, resource: string, name: string): boolean | Promise<boolean> => {
@@ -38,10 +37,10 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
       if (isRole) {
         const role = object as unknown as ClusterRole
         const old = oldObject as unknown as ClusterRole | undefined
-        // What is created is asked for without a name.
+        // A create request is authorized without a name.
         if (await allowed(request, 'escalate', resource.resource, old?.metadata.name ?? '')) return
         requireRules(request, rbac, role.rules ?? [])
-        // Whoever chooses what is aggregated could choose anything.
+        // An aggregationRule can select any ClusterRole, so it requires all permissions.
         const aggregates = [role, old].some((one) => one?.aggregationRule?.clusterRoleSelectors?.length)
         if (aggregates && missingRules(request, rbac, everything).missing.length > 0)
           throw refused(request, 'must have cluster-admin privileges to use the aggregationRule')
@@ -52,14 +51,14 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
       if (await allowed(request, 'bind', roleResource, roleRef.name)) return
       assertRoleName(roleRef.name)
       const rules = rbac.rulesOfRole(roleRef, namespace)
-      // The answer is about what was asked for, as upstream rewrites it.
+      // As upstream, the error names the requested resource instead of the role's resource.
       if (!rules) throw notFound(resource, roleRef.name)
       requireRules(request, rbac, rules)
     },
   }
 }
 
-/** The role is looked up before anybody has judged its name. */
+/** Checks the role's name, because the lookup happens before validation. */
 function assertRoleName(name: string | undefined): void {
   if (!name) throw badRequest('Name parameter required.')
   const [fault] = pathSegmentErrors(name)
@@ -71,7 +70,10 @@ const everything: readonly PolicyRule[] = [
   { nonResourceURLs: ['*'], verbs: ['*'] },
 ]
 
-/** The garbage collector writes owners and finalizers of roles whose rules it has not. Labels give rights: they select what is aggregated. */
+/**
+ * Returns true if only ownerReferences or finalizers change, as in the garbage collector's updates. Label changes are not exempt, because
+ * labels select roles for aggregation.
+ */
 function changesOwnersAlone({ object, oldObject, isWrittenAnew }: AdmissionRequest): boolean {
   return !isWrittenAnew && object !== undefined && oldObject !== undefined && sameJson(withoutOwners(object), withoutOwners(oldObject))
 }

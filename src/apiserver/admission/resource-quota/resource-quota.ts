@@ -12,9 +12,9 @@ import { type AdmissionDeps, refused, resourceText } from '../plugin.js'
 
 const triesMax = 10
 /**
- * ResourceQuotas: a create or update that would go over one is refused; else it is charged to status.used before the
- * object is written, by compare-and-swap, so that requests on several servers cannot share the last place. What a failed
- * write leaves charged, and what deletes give back, is the quota controller's to count.
+ * Rejects a create or update that would exceed a ResourceQuota. Otherwise, it adds the usage to status.used before the write. That is a
+ * compare-and-swap, so concurrent API servers cannot exceed the quota. The quota controller corrects the usage after failed writes and
+ * deletions.
  */
 export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin {
   const lister = access.lister<ResourceQuota>(resources.resourceQuotas)
@@ -28,10 +28,10 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
     claims: (namespace) => claims.list(namespace),
   }
   const usageOf = (resource: GroupVersionResource, object: KubeObject) => objectUsage(resource, object, clock.now(), around)
-  /** Requests of one namespace go one after another: they would only make each other try again. */
+  /** Serializes the charges in each namespace, which would otherwise conflict with each other. */
   const queues = new Map<string, Promise<void>>()
 
-  /** Those before in the queue have changed it since. */
+  /** Returns the latest cached quota, because earlier requests in the queue may have changed it. */
   const current = (quota: ResourceQuota) => lister.get(`${quota.metadata.namespace}/${quota.metadata.name}`) ?? quota
 
   const charge = async (request: AdmissionRequest, first: ResourceQuota, delta: Usage): Promise<void> => {
@@ -84,12 +84,12 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
         requireKnownUsage(request, quota, usage)
       }
       const charges = concerned
-        // What comes into the scopes of a quota by an update is new to it as a whole.
+        // If an update moves an object into a quota's scope, its full usage is charged.
         .map((quota) => ({ quota, delta: wasCovered(request, quota) ? grown : usage }))
         .filter(({ quota, delta }) => Object.keys(quota.status?.hard ?? {}).some((name) => delta.has(name)))
       if (charges.length === 0) return undefined
       return inTurn(request.namespace, async () => {
-        // All of them first: what one refuses is charged to none.
+        // Check all quotas first, so that none is charged if one is exceeded.
         for (const { quota, delta } of charges) chargeQuota(request, current(quota), delta)
         for (const { quota, delta } of charges) await charge(request, current(quota), delta)
       })
@@ -97,10 +97,10 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
   }
 }
 
-/** Updates that may take more; others add nothing. */
+/** The resources whose updates can increase usage. */
 const charged = new Set(['pods', 'pods/resize', 'services', 'persistentvolumeclaims', 'resourceclaims.resource.k8s.io'])
 
-/** What a pod takes changes by resizing it alone; by other updates it may come to the quotas of pods that end. */
+/** Returns true for a pod update that cannot affect quota. Apart from a resize, only a move into the Terminating scope can. */
 function keepsScope({ operation, resource, subresource, object, oldObject }: AdmissionRequest): boolean {
   if (operation !== 'UPDATE' || resourceText(resource, subresource) !== 'pods') return false
   const ends = (pod: Pod) => pod.spec?.activeDeadlineSeconds !== undefined
@@ -110,7 +110,7 @@ function keepsScope({ operation, resource, subresource, object, oldObject }: Adm
 const wasCovered = ({ oldObject, resource }: AdmissionRequest, quota: ResourceQuota): boolean =>
   oldObject !== undefined && quotaCovers(quota, resource, oldObject)
 
-/** What an update adds to what was there: only what grows. */
+/** Returns the usage that an update adds. Decreases are ignored. */
 function growth(now: Usage, before: Usage): Usage {
   const delta = new Map<string, Amount>()
   for (const [name, amount] of now) {
@@ -121,7 +121,9 @@ function growth(now: Usage, before: Usage): Usage {
   return delta
 }
 
-/** Until its controller has counted, a quota lets nothing pass that it is about, also what would use none of it. */
+/**
+ * Rejects the request until the quota controller has computed the usage of every relevant resource, even one that the object does not use.
+ */
 function requireKnownUsage(request: AdmissionRequest, { metadata, status }: ResourceQuota, usage: Usage): void {
   const { group, resource } = request.resource
   const names = Object.keys(status?.hard ?? {}).filter((name) => {
@@ -132,7 +134,7 @@ function requireKnownUsage(request: AdmissionRequest, { metadata, status }: Reso
     throw refused(request, `status unknown for quota: ${metadata.name}, resources: ${names.sort().join(',')}`)
 }
 
-/** The new status.used, undefined when nothing changes. Throws when it goes over. */
+/** Returns the new status.used, or undefined if it is unchanged. Throws if the quota would be exceeded. */
 function chargeQuota(request: AdmissionRequest, quota: ResourceQuota, delta: Usage): Record<string, string> | undefined {
   const hard = quota.status?.hard ?? {}
   const used = quota.status?.used ?? {}
@@ -153,7 +155,7 @@ function chargeQuota(request: AdmissionRequest, quota: ResourceQuota, delta: Usa
   return { ...used, ...Object.fromEntries([...next].map(([name, amount]) => [name, formatAmount(amount)])) }
 }
 
-/** A quota on cpu or memory means that every container must say what it takes, unless the pod does as a whole (KEP-2837). */
+/** Requires every container to specify the CPU or memory that a quota constrains, unless the pod has pod-level resources (KEP-2837). */
 function requireRequests(request: AdmissionRequest, quota: ResourceQuota): void {
   if (resourceText(request.resource) !== 'pods') return
   const pod = request.object as unknown as Pod

@@ -7,7 +7,7 @@ import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, refused } from '../plugin.js'
 import { mergeTolerations } from './tolerations.js'
 
-/** A pod's runtime class brings its overhead, node selector and tolerations (KEP-585, KEP-688). */
+/** Applies the overhead, node selector and tolerations of a pod's RuntimeClass (KEP-585, KEP-688). */
 export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
   const find = liveObject<RuntimeClass>(access, resources.runtimeClasses)
   return {

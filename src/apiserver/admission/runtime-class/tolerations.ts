@@ -5,7 +5,7 @@ import type { Toleration } from '../../../api/types/core-v1.js'
 /** Comparing all pairs is quadratic. A longer list keeps its redundant tolerations, which do not change what the pod tolerates. */
 const comparedMax = 1000
 
-/** Without those that another one covers; of equal ones the first stays. Pure. */
+/** Removes the tolerations that another one covers, and keeps the first of any duplicates. */
 export function mergeTolerations(all: readonly Toleration[]): Toleration[] {
   const repeated = repeatedIndexes(all.map(jsonKey))
   const unique = all.filter((_, i) => !repeated.has(i))
@@ -18,7 +18,7 @@ export function mergeTolerations(all: readonly Toleration[]): Toleration[] {
   return merged
 }
 
-/** Whether `wide` tolerates all that `narrow` does. No key (with Exists) means every key, no effect every effect. */
+/** Returns true if `wide` tolerates every taint that `narrow` does. An empty effect is a wildcard, as is an empty key with Exists. */
 function covers(wide: Toleration, narrow: Toleration): boolean {
   const exists = wide.operator === 'Exists'
   if ((wide.key ?? '') !== (narrow.key ?? '') && (wide.key || !exists)) return false

@@ -14,7 +14,7 @@ const volumePrefix = 'kube-api-access-'
 const mirror = 'kubernetes.io/config.mirror'
 const enforceSecrets = 'kubernetes.io/enforce-mountable-secrets'
 
-/** Every pod runs as a ServiceAccount that exists, and its containers find that account's token mounted. */
+/** Requires that a pod's ServiceAccount exists, and mounts its token into the containers. */
 export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): AdmissionPlugin {
   const find = liveObject<ServiceAccount>(access, resources.serviceAccounts)
   const accounts = access.lister<ServiceAccount>(resources.serviceAccounts)
@@ -43,9 +43,9 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
       if (isMirror(pod)) return refuseMirrorWithRights(request, pod)
       const spec = (pod.spec ??= { containers: [] })
       spec.serviceAccountName ||= 'default'
-      // The older name of the same field, for clients that read it.
+      // Some clients still read this deprecated alias.
       spec.serviceAccount = spec.serviceAccountName
-      // What can be no name is the name of none.
+      // Treat an invalid name as a missing ServiceAccount.
       const isName = pathSegmentErrors(spec.serviceAccountName).length === 0
       const account = isName ? findOrWait(request.namespace, spec.serviceAccountName) : undefined
       return account instanceof Promise ? account.then((found) => apply(request, pod, found)) : apply(request, pod, account)
@@ -61,7 +61,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
 
 const isMirror = (pod: Pod) => pod.metadata.annotations?.[mirror] !== undefined
 
-/** A mirror pod is a node's word, so it must not be a way to things of the API. */
+/** A node creates mirror pods, so they must not give it access to ServiceAccounts or Secrets. */
 function refuseMirrorWithRights(request: AdmissionRequest, pod: Pod): void {
   if (pod.spec?.serviceAccountName) throw refused(request, 'a mirror pod may not reference service accounts')
   const references = podReferences(pod)
@@ -100,7 +100,7 @@ function tokenVolume(name: string): Volume {
   }
 }
 
-/** An account may say that its pods use no secrets but those it lists; of a running pod its new ephemeral containers alone are looked at. */
+/** Applies the enforce-mountable-secrets annotation of a ServiceAccount. An update checks only the ephemeral containers. */
 function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined): void {
   if (!parseBool(account?.metadata.annotations?.[enforceSecrets] ?? '')) return
   const { spec } = pod

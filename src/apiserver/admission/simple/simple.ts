@@ -3,7 +3,7 @@ import type { Pod, Service } from '../../../api/types/core-v1.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { on, refused } from '../plugin.js'
 
-/** Plugins of upstream that are off by default and have one rule each. */
+/** Small upstream plugins that are disabled by default. */
 
 export const alwaysAdmit: AdmissionPlugin = { name: 'AlwaysAdmit', handles: () => false }
 
@@ -15,7 +15,7 @@ export const alwaysDenyAll: AdmissionPlugin = {
   },
 }
 
-/** Private images stay private on a shared node: each start asks the image's registry whether the pod may have it. */
+/** Protects private images on a shared node by making the registry check each pod's credentials. */
 export const alwaysPullImages: AdmissionPlugin = {
   name: 'AlwaysPullImages',
   handles: on(['CREATE', 'UPDATE'], 'pods'),
@@ -25,7 +25,7 @@ export const alwaysPullImages: AdmissionPlugin = {
     for (const container of allContainers(spec)) container.imagePullPolicy = 'Always'
     for (const { image } of spec?.volumes ?? []) if (image) image.pullPolicy = 'Always'
   },
-  // A mutating policy or webhook has the last word in the second round of mutation.
+  // Check again, because a policy or webhook can change the pull policy after this plugin's last mutation.
   validate(request) {
     const { spec } = request.object as unknown as Pod
     if (!hasNewImages(request)) return
@@ -46,7 +46,7 @@ function hasNewImages({ object, oldObject }: AdmissionRequest): boolean {
   return imagesOf(object).some((image) => !known.has(image))
 }
 
-/** CVE-2020-8554: external addresses let a Service take traffic that is not its own. */
+/** Rejects new externalIPs, which would let a Service intercept other traffic (CVE-2020-8554). */
 export const denyServiceExternalIps: AdmissionPlugin = {
   name: 'DenyServiceExternalIPs',
   handles: on(['CREATE', 'UPDATE'], 'services'),

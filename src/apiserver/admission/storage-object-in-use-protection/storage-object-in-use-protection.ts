@@ -7,7 +7,7 @@ const finalizers: Readonly<Record<string, string>> = {
   'volumeattributesclasses.storage.k8s.io': 'kubernetes.io/vac-protection',
 }
 
-/** Volumes and claims in use are kept by a finalizer that their controllers take off. */
+/** Adds the protection finalizer to new storage objects. Their controllers remove it when a deleted object is no longer in use. */
 export function storageObjectInUseProtection(): AdmissionPlugin {
   return {
     name: 'StorageObjectInUseProtection',

@@ -4,7 +4,7 @@ import { on } from '../plugin.js'
 
 const key = 'node.kubernetes.io/not-ready'
 
-/** A new node gets no pods before its first Ready: the node lifecycle controller takes this taint off. */
+/** Taints a new Node as not ready. The node lifecycle controller removes the taint when the node becomes Ready. */
 export function taintNodesByCondition(): AdmissionPlugin {
   return {
     name: 'TaintNodesByCondition',

@@ -1,27 +1,27 @@
-/** How webhooks are reached; what does it is the shell's (apiserver/webhooks). */
+/** The interface for calling webhooks. apiserver/webhooks implements it. */
 export interface WebhookCall {
   readonly host: string
   readonly port: number
   readonly path: string
-  /** In the certificate; the host itself when left out. */
+  /** The name to verify in the server certificate. Defaults to `host`. */
   readonly serverName?: string
-  /** PEM of who vouches for the server; the machine's own authorities when left out. */
+  /** The CA bundle in PEM format. Defaults to the system's trust roots. */
   readonly authority?: string
-  /** JSON. */
+  /** The request body as JSON. */
   readonly body: string
-  /** POST when left out. */
+  /** Defaults to POST. */
   readonly method?: 'GET'
-  /** PEM, for servers that want to know who calls. */
+  /** The client certificate and key in PEM format. */
   readonly client?: { readonly cert: string; readonly key: string }
   readonly headers?: Readonly<Record<string, string>>
-  /** Whoever answers is believed (insecure-skip-tls-verify). */
+  /** Skips verification of the server certificate (insecure-skip-tls-verify). */
   readonly insecure?: boolean
 }
 
-/** The webhook was reached, and has answered with another status than 200. */
+/** The webhook responded with a status other than 2xx. */
 export class WebhookRefusal extends Error {
   override readonly name = 'WebhookRefusal'
 }
 
-/** The text of an answer of 200. Rejects with what went wrong; `signal` ends the call. */
+/** Calls a webhook and resolves to the body of a successful response. `signal` cancels the call. */
 export type WebhookCaller = (call: WebhookCall, signal: AbortSignal) => Promise<string>

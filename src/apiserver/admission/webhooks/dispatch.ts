@@ -1,4 +1,4 @@
-/** One webhook and one request: whether it is asked, the question, the answer, and what a failure means (KEP-3716, failurePolicy). */
+/** Matches one webhook against a request (KEP-3716), calls it, and applies its failurePolicy. */
 import { badRequest, internalError } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import { callWebhook, SkippedWebhook } from '../../webhooks/call-webhook.js'
@@ -27,7 +27,7 @@ function objectsIn(view: RequestView, objects: VersionedObjects): Promise<Viewed
   })
 }
 
-/** Whether the webhook is asked about the request, by selectors and conditions. Throws what a failing condition comes to. */
+/** Returns true if the selectors and matchConditions match. A condition error throws unless the failurePolicy is Ignore. */
 export async function isAsked(
   { hook, view }: MatchedHook,
   request: AdmissionRequest,
@@ -49,14 +49,14 @@ export async function isAsked(
 
 const timeoutSecondsDefault = 10
 
-/** Which call of a request it is, for the keys of audit annotations. */
+/** Identifies a webhook call in the keys of audit annotations. */
 export interface Call {
   readonly phase: 'mutation' | 'validating'
   readonly round: number
   readonly index: number
 }
 
-/** undefined: it failed, and that is to be ignored. Throws its refusal, or what its failure comes to. */
+/** Calls the webhook. Returns undefined for an ignored failure, and throws for a denial or any other failure. */
 export async function ask(
   { hook, view }: MatchedHook,
   request: AdmissionRequest,
@@ -89,7 +89,7 @@ export async function ask(
     const why = error instanceof InvalidAnswer ? error.message : `failed to call webhook: ${messageOf(error)}`
     throw internalError(`failed calling webhook ${JSON.stringify(webhook.name)}: ${why}`)
   }
-  // What has control characters is no text for a header.
+  // A header cannot contain control characters.
   for (const warning of answer.warnings) if (!/\p{Cc}/u.test(warning)) request.warn(warning)
   for (const [key, value] of Object.entries(answer.auditAnnotations)) request.annotate?.(`${webhook.name}/${key}`, String(value))
   if (!answer.allowed) throw refusalOf(webhook.name, answer.status)

@@ -1,4 +1,4 @@
-/** admission.k8s.io/v1 AdmissionReview: what a webhook is told, and what it may answer. */
+/** Builds AdmissionReview requests and parses their responses. */
 import { stringifyJson } from '../../../api/codec/exact-json.js'
 import { jsonFault } from '../../../api/codec/json-fault.js'
 import { StatusError } from '../../../api/status.js'
@@ -12,20 +12,20 @@ export interface ReviewAnswer {
   readonly allowed: boolean
   readonly status?: Status
   readonly warnings: readonly string[]
-  /** Notes for the audit event, by keys of the webhook's own. */
+  /** Audit annotations, whose keys do not yet have the webhook's name as a prefix. */
   readonly auditAnnotations: Readonly<Record<string, string>>
-  /** JSON patch, as text. */
+  /** The serialized JSON patch. */
   readonly patch?: string
 }
 
-/** Versions of the review that are spoken, the best first. */
+/** The supported AdmissionReview versions. */
 const versions = ['v1', 'v1beta1'] as const
 type Version = (typeof versions)[number]
 
 export interface Question {
   readonly version: Version
   readonly uid: string
-  /** It may answer with a patch. */
+  /** Whether the response may contain a patch. */
   readonly mutates: boolean
 }
 
@@ -65,14 +65,14 @@ export function reviewOf(version: Version, uid: string, request: AdmissionReques
   })
 }
 
-/** The webhook has answered, and what it says is no answer. */
+/** The webhook responded with an invalid AdmissionReview. */
 export class InvalidAnswer extends Error {
   override readonly name = 'InvalidAnswer'
 }
 
 const invalid = (why: string) => new InvalidAnswer(`received invalid webhook response: ${why}`)
 
-/** Throws an Error of what cannot be read, InvalidAnswer when it is none to this question. `mutates`: it may bring a patch. */
+/** Parses a response. Throws a plain Error if it cannot be decoded, and InvalidReviewResponse if its content is invalid. */
 export function readAnswer({ version, uid, mutates }: Question, text: string): ReviewAnswer {
   const review = parsed(text, (why) => new Error(`couldn't get version/kind; json parse error: ${why}`))
   const { response, kind, apiVersion } = (review ?? {}) as { kind?: unknown; apiVersion?: unknown; response?: Record<string, unknown> }
@@ -106,7 +106,7 @@ function parsed(text: string, refusal: (why: string) => Error): unknown {
   }
 }
 
-/** A patch of nothing is none. */
+/** Decodes a base64 patch, and omits an empty one. */
 function patchOf(encoded: string, type: unknown): Pick<ReviewAnswer, 'patch'> {
   const patch = new TextDecoder().decode(Uint8Array.from(atob(encoded), (c) => c.charCodeAt(0)))
   const operations = parsed(patch, (why) => new InvalidAnswer(`received undecodable patch in webhook response: ${why}`))
@@ -115,11 +115,11 @@ function patchOf(encoded: string, type: unknown): Pick<ReviewAnswer, 'patch'> {
   return { patch }
 }
 
-/** What a client is told of a webhook's no. */
+/** Returns the error that a client receives when a webhook denies its request. */
 export function refusalOf(webhook: string, status: Status | undefined): StatusError {
   const by = `admission webhook ${JSON.stringify(webhook)} denied the request`
   const message = status?.message ? `${by}: ${status.message}` : status?.reason ? `${by}: ${status.reason}` : `${by} without explanation`
-  // No refusal looks like a success.
+  // A denial must never have a success code.
   const code = status?.code !== undefined && status.code >= 400 ? status.code : 400
   return new StatusError({ kind: 'Status', apiVersion: 'v1', metadata: {}, ...status, status: 'Failure', message, code })
 }

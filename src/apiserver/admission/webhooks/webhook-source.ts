@@ -1,4 +1,4 @@
-/** The webhooks of static manifests and then of the API, each in the order of the configurations' names; compiled until one changes. */
+/** Caches the compiled webhooks until a configuration changes. Static manifests come first, and each set is sorted by name. */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import { admissionEnvironment } from '../../../api/cel/kubernetes/admission.js'
 import type { MutatingWebhook, ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
@@ -52,7 +52,7 @@ export class WebhookSource {
     }
   }
 
-  /** By their rules alone; found once for each kind of request. */
+  /** Returns the webhooks whose rules match the request. The result is cached by operation and resource. */
   matching(request: AdmissionRequest): readonly MatchedHook[] {
     this.#watch?.()
     const hooks = (this.#hooks ??= [

@@ -1,6 +1,6 @@
 /**
- * ValidatingAdmissionWebhook and MutatingAdmissionWebhook. Mutating webhooks are asked one after the other, and one that wants to
- * see what later ones did once more; validating ones all at once.
+ * Implements ValidatingAdmissionWebhook and MutatingAdmissionWebhook. Validating webhooks run concurrently. Mutating webhooks run in order,
+ * and those with `reinvocationPolicy: IfNeeded` can run a second time.
  */
 import { parseJson } from '../../../api/codec/exact-json.js'
 import type { JsonValue } from '../../../api/object.js'
