@@ -1,4 +1,4 @@
-/** What those who judge a request note in its audit event, under upstream's keys. */
+/** Tests the audit annotations that admission plugins add under upstream's keys. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
@@ -20,7 +20,7 @@ describe('annotations of audit events', () => {
   const annotationsOf = (name: string) =>
     events.findLast(({ objectRef, stage }) => stage === 'ResponseComplete' && objectRef?.name === name)?.annotations
 
-  it('tell what a policy found, and what it wants to have noted', async () => {
+  it("record a policy's failures and auditAnnotations", async () => {
     const make = (resource: string, object: object) => api.client.resource({ ...admission, resource }).create(object as never)
     const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'] }
     await make('validatingadmissionpolicies', {
@@ -45,7 +45,7 @@ describe('annotations of audit events', () => {
     ])
   })
 
-  it('tell the Pod Security Standard of a pod and what another one would refuse', async () => {
+  it('record the enforced Pod Security level and violations of the audit level', async () => {
     const labels = { 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/audit': 'restricted' }
     await api.client.resource(resources.namespaces).create({ metadata: { name: 'strict', labels } })
     await api.client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'strict' } })

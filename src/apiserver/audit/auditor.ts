@@ -7,16 +7,16 @@ import type { AuditSink } from './event.js'
 import type { AuditPolicy } from './policy.js'
 import { RequestAudit, type RequestAuditDeps } from './request-audit.js'
 
-/** --audit-policy-file with where its events go. */
+/** The policy from --audit-policy-file and the backends that receive its events. */
 export interface AuditOptions {
   readonly policy: AuditPolicy
   readonly sinks: readonly AuditSink[]
 }
 
-/** Ids of clients are taken over, but not kept at any length. */
+/** A client's Audit-ID header is truncated to this length. */
 const idLengthMax = 128
 
-/** Begins the audit of each request; a server without a policy has none of these. */
+/** Starts the audit of each request. A server without an audit policy has no Auditor. */
 export class Auditor {
   readonly #deps: RequestAuditDeps
   readonly #random: Random

@@ -24,7 +24,7 @@ function batched(more: Partial<BatchOptions> = {}) {
 }
 
 describe('batches of audit events', () => {
-  it('go when they are full or have waited', async () => {
+  it('are sent when full or after the maximum wait', async () => {
     const { clock, sent, write } = batched()
     write('a')
     await clock.advance(999)
@@ -35,7 +35,7 @@ describe('batches of audit events', () => {
     expect(sent).toEqual([['a'], ['b', 'c']])
   })
 
-  it('go no faster than they may', async () => {
+  it('are throttled', async () => {
     const { clock, sent, write } = batched({ maxBatchSize: 1, throttle: { qps: 1, burst: 2 } })
     write('a', 'b', 'c', 'd')
     await clock.advance(0)
@@ -46,7 +46,7 @@ describe('batches of audit events', () => {
     expect(sent).toHaveLength(4)
   })
 
-  it('lose what the buffer does not hold and what nobody takes, and say so', async () => {
+  it('report events dropped by a full buffer or a failed backend', async () => {
     const { clock, dropped, write } = batched({
       maxBatchSize: 10,
       send: async () => {
@@ -58,7 +58,7 @@ describe('batches of audit events', () => {
     expect(dropped).toEqual(['1 audit buffer queue blocked', '5 nobody is there'])
   })
 
-  it('are sent before the end', async () => {
+  it('are flushed on close', async () => {
     const { sent, sink, write } = batched()
     write('a')
     await sink.close()
@@ -67,7 +67,7 @@ describe('batches of audit events', () => {
 })
 
 describe('events that are too large', () => {
-  it('go without their objects, or not at all', () => {
+  it('lose their objects, and are dropped if still too large', () => {
     const { clock, sink, sent, dropped } = batched({ maxBatchSize: 1 })
     const small = truncated(sink, 200, (count, why) => dropped.push(`${count} ${why}`))
     void small.write([event('a', { requestObject: 'x'.repeat(300) }), event('b', { requestURI: 'x'.repeat(300) }), event('c')])

@@ -1,6 +1,6 @@
 /**
- * --audit-*-mode=batch: events wait in a bounded buffer and go out many at once, no faster than they may. What does not fit is
- * dropped and counted: an audit that is slow must not become a server that is slow.
+ * Implements --audit-*-mode=batch. Events wait in a bounded buffer and are sent in throttled batches. Overflow is dropped and counted, so
+ * that a slow backend cannot slow down the API server.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import type { AuditEvent, AuditSink } from './event.js'
@@ -9,12 +9,12 @@ export interface BatchOptions {
   readonly bufferSize: number
   readonly maxBatchSize: number
   readonly maxWaitMs: number
-  /** Batches a second, and how many more may go at once; absent: as fast as they are taken. */
+  /** Limits the batches per second. If it is undefined, batches are not throttled. */
   readonly throttle?: { readonly qps: number; readonly burst: number }
   readonly clock: Clock
-  /** Events that were lost, and why. */
+  /** Called with the number of dropped events and the reason. */
   dropped(count: number, why: string): void
-  /** Resolves when the events are kept; rejects when they are not. */
+  /** Resolves when the backend has accepted the events. */
   send(events: readonly AuditEvent[]): Promise<void>
 }
 
@@ -27,7 +27,7 @@ class BatchSink implements AuditSink {
   #waiting: AuditEvent[] = []
   #cancelWait: Cancel | undefined
   #sending: Promise<void> | undefined
-  /** Batches that may go now, as of `#tokensAtMs`. */
+  /** The balance of the token bucket at `#tokensAtMs`. */
   #tokens: number
   #tokensAtMs: number
 

@@ -1,4 +1,4 @@
-/** audit.k8s.io/v1 Event: one stage of one request. */
+/** Defines the audit.k8s.io/v1 Event, which records one stage of a request. */
 import type { UserInfo as WireUser } from '../../api/types/authentication-v1.js'
 
 export const auditLevels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const
@@ -7,7 +7,7 @@ export type AuditLevel = (typeof auditLevels)[number]
 export const auditStages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const
 export type AuditStage = (typeof auditStages)[number]
 
-/** Adds a note to a request's events; with a level, only from that one on. */
+/** Adds an audit annotation. `from` is the minimum audit level at which it is recorded. */
 export type Annotate = (key: string, value: string, from?: 'Request') => void
 
 export interface ObjectReference {
@@ -21,7 +21,7 @@ export interface ObjectReference {
   readonly subresource?: string | undefined
 }
 
-/** Members that are undefined are not there: all events are made alike, which is quick. */
+/** Absent fields are set to undefined, because objects with the same shape are faster to build. */
 export interface AuditEvent {
   readonly kind: 'Event'
   readonly apiVersion: 'audit.k8s.io/v1'
@@ -43,18 +43,18 @@ export interface AuditEvent {
   readonly annotations?: Readonly<Record<string, string>> | undefined
 }
 
-/** Where events go. */
+/** A destination for audit events. */
 export interface AuditSink {
   /**
-   * A promise is waited for before the request is served (modes blocking and blocking-strict). False: an event that had to be kept
-   * was not, and its request is to fail.
+   * Writes events. In the blocking modes, the request waits for the result. Returns false if a required event was lost and the request must
+   * fail.
    */
   write(events: readonly AuditEvent[]): boolean | Promise<boolean>
-  /** Writes what is still waiting. */
+  /** Flushes the pending events. */
   close(): Promise<void>
 }
 
-/** The one line of an event in the format "legacy". */
+/** Formats an event as one line in the "legacy" format. */
 export function legacyLine(event: AuditEvent): string {
   const quoted = (value: string | undefined, absent: string) => JSON.stringify(value || absent)
   const groups = (user: WireUser | undefined, absent: string) =>

@@ -12,7 +12,7 @@ const of = (verb: string, resource: string, more: Partial<NonNullable<Attributes
 })
 
 describe('an audit policy', () => {
-  it('decides by its first rule that fits, and keeps nothing where none does', () => {
+  it('uses the first matching rule, and the level None if no rule matches', () => {
     const policy = policyOf(`
 rules:
 - level: None
@@ -41,7 +41,7 @@ rules:
     expect(level({ verb: 'get', path: '/version' })).toBe('None')
   })
 
-  it('leaves out the stages of the policy and of the rule; managed fields as the rule says, else the policy', () => {
+  it('combines omitStages, and lets a rule override omitManagedFields', () => {
     const policy = policyOf(`
 omitStages: [RequestReceived]
 omitManagedFields: true
@@ -67,11 +67,11 @@ rules:
     ['rules: [{level: None, resources: [{group: apps/v1}]}]', /rules\[0\]\.resources\[0\]\.group/],
     ['rules: []', /rules: Required value/],
     ['rules: [', /policy\.yaml: /],
-  ])('is refused with the path of its fault (%s)', (rules, message) => {
+  ])('is rejected with the path of the invalid field (%s)', (rules, message) => {
     expect(() => policyOf(rules)).toThrow(message)
   })
 
-  it('is refused when it is of another kind', () => {
+  it('is rejected if it has the wrong kind', () => {
     expect(() => readAuditPolicy('apiVersion: v1\nkind: Pod', 'f')).toThrow(/no kind "Pod" is registered for version "v1"/)
   })
 })

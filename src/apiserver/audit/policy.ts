@@ -1,4 +1,4 @@
-/** audit.k8s.io/v1 Policy: how much is kept of which request. The first rule that fits decides; without one nothing is kept. */
+/** Evaluates an audit.k8s.io/v1 Policy. The first matching rule sets the audit level, which is None if no rule matches. */
 import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import type { Attributes } from '../authz/authorizer.js'
@@ -36,7 +36,7 @@ export interface AuditDecision {
   readonly omitManagedFields: boolean
 }
 
-/** Who is asked about is absent for a request that did not say who it comes from. */
+/** Decides how to audit a request. `user` is absent if authentication failed. */
 export type AuditPolicy = (attributes: Omit<Attributes, 'user'> & Partial<Pick<Attributes, 'user'>>) => AuditDecision
 
 const policyKind: ConfigKind<Policy> = {
@@ -50,7 +50,7 @@ const policyKind: ConfigKind<Policy> = {
   },
 }
 
-/** Throws QuorateError for a file that is no policy. */
+/** Parses a policy file. Throws a QuorateError if it is invalid. */
 export function readAuditPolicy(textOfFile: string, source: string): AuditPolicy {
   return auditPolicyOf(readConfigFile(textOfFile, source, policyKind))
 }

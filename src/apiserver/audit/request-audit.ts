@@ -1,6 +1,6 @@
 /**
- * What is kept of one request: an event when it comes, one when a long answer begins, and one when the answer is complete
- * (audit.k8s.io/v1). Bodies are looked at as they pass, and only where the policy wants them.
+ * Emits the audit events of one request: RequestReceived, ResponseStarted for long-running requests, and ResponseComplete. Bodies are
+ * captured only if an event needs them.
  */
 import { parseJsonBody } from '../../api/codec/exact-json.js'
 import { decodeProtobuf, protobufType } from '../../api/codec/protobuf.js'
@@ -21,7 +21,7 @@ import type { AuditDecision, AuditPolicy } from './policy.js'
 export interface RequestAuditDeps {
   readonly policy: AuditPolicy
   readonly clock: Clock
-  /** False: the event had to be kept and was not. */
+  /** Returns false if a required event could not be written. */
   write(event: AuditEvent): boolean | Promise<boolean>
   observeLevel(level: AuditDecision['level']): void
 }
@@ -29,7 +29,7 @@ export interface RequestAuditDeps {
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 type Body = { readonly bytes: Uint8Array; readonly type: string }
 
-/** Values of annotations are notes, not documents. */
+/** Longer annotation values are truncated. */
 const annotationLengthMax = 10 * 1024
 
 export class RequestAudit {
@@ -56,28 +56,28 @@ export class RequestAudit {
     this.id = id
   }
 
-  /** Who asks is known: from here on the request is kept as the policy says. False: it cannot be, and must not be served. */
+  /** Starts auditing after authentication. Returns false if the request cannot be audited and must not be served. */
   received(user: UserInfo, attributes: Omit<Attributes, 'user'>): boolean | Promise<boolean> {
     this.#user = user
     this.#decide(attributes, user)
     if (!this.#keeps) return true
-    // The name of what is created is in its body alone.
+    // A create request has the object's name only in its body.
     if (this.#wants('Request') || (this.#info.isResource && this.#info.verb === 'create')) this.#watchBody()
     return this.#write('RequestReceived')
   }
 
-  /** The user as whom the request acts, when it is another one. */
+  /** Records the impersonated user. */
   impersonated(user: UserInfo): void {
     this.#actingUser = user
   }
 
-  /** A note of whoever judges the request. The first one of a key stays. */
+  /** Adds an audit annotation. The first value for a key wins. */
   readonly annotate: Annotate = (key, value, from) => {
     if (!this.#keeps || this.#annotations.has(key) || (from && this.#decision?.level === 'Metadata')) return
     this.#annotations.set(key, value.length > annotationLengthMax ? value.slice(0, annotationLengthMax) : value)
   }
 
-  /** The responder, looked at. */
+  /** Wraps the responder to record the response. */
   watched(responder: Responder): Responder {
     const { takeOver } = responder
     return {
@@ -139,7 +139,7 @@ export class RequestAudit {
     if (!this.#decision) return this.#unrecognized(status)
     if (!this.#keeps) return
     this.#status = { metadata: {}, code: status }
-    // What went wrong is part of every level; other answers are of the highest alone.
+    // Errors are recorded at every level. Other responses are recorded only at RequestResponse.
     if (status < 400 && !this.#wants('RequestResponse')) return
     const answer = valueOf({ bytes: concat(chunks), type: String(headers['content-type'] ?? '') })
     if (isStatus(answer)) {
@@ -149,7 +149,7 @@ export class RequestAudit {
     if (this.#wants('RequestResponse')) this.#answer = answer
   }
 
-  /** An answer before anybody was recognized: one event, without a user, tells of the try. */
+  /** Records a failed authentication as a single event without a user. */
   #unrecognized(status: number): void {
     this.#isComplete = true
     const { credentials } = this.#request
@@ -203,7 +203,7 @@ export class RequestAudit {
   }
 }
 
-/** What all events of a request have in common. */
+/** Returns the fields that all events of a request share. */
 function originOf(request: ApiRequest, user: UserInfo | undefined, receivedMs: number) {
   const { credentials, uri, path, query } = request
   const search = uri === undefined ? query.toString() : ''
@@ -235,7 +235,7 @@ function referenceOf(info: RequestInfo, sent: unknown): ObjectReference {
   }
 }
 
-/** All but the last can be made up by the client. */
+/** Returns the source IPs. The client can forge all but the last. */
 function sourcesOf({ credentials, remoteAddress }: ApiRequest): string[] {
   const forwarded = (credentials.header('x-forwarded-for') ?? '')
     .split(',')
@@ -247,7 +247,7 @@ function sourcesOf({ credentials, remoteAddress }: ApiRequest): string[] {
   return remote && all.at(-1) !== remote ? [...all, remote] : all
 }
 
-/** A body as JSON has it; undefined when it cannot be read. */
+/** Decodes a body into a JSON value. Returns undefined if it is malformed. */
 function valueOf({ bytes, type }: Body): unknown {
   try {
     if (type.startsWith(protobufType)) return decodeProtobuf(bytes)
@@ -258,7 +258,7 @@ function valueOf({ bytes, type }: Body): unknown {
   }
 }
 
-/** An object as the server has read it, with its defaults; of one that it cannot read nothing is kept. */
+/** Decodes and defaults an object as the handler does. Returns undefined if decoding fails. */
 function asDecoded(value: unknown): unknown {
   const { apiVersion, kind } = (value ?? {}) as { apiVersion?: unknown; kind?: unknown }
   const codec = typeof apiVersion === 'string' && typeof kind === 'string' && kindCodec({ ...parseApiVersion(apiVersion), kind })

@@ -1,4 +1,4 @@
-/** What audit events keep of a request's body (audit.k8s.io/v1, requestObject). */
+/** Tests the requestObject field of audit events. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
@@ -28,11 +28,11 @@ it('is an object with its defaults, and a patch as it was sent', async () => {
   expect(await sent('PATCH', `${path}/s`, { spec: { type: 'NodePort' } })).toEqual({ spec: { type: 'NodePort' } })
 })
 
-it('is nothing where the object cannot be read', async () => {
+it('is omitted if the object cannot be decoded', async () => {
   expect(await sent('POST', path, { ...service, spec: 5 })).toBeUndefined()
 })
 
-it('may have no metadata: the server goes on', async () => {
+it('tolerates null metadata', async () => {
   expect(await sent('PATCH', `${path}/s`, { metadata: null })).toEqual({ metadata: null })
   expect(await sent('POST', path, { ...service, metadata: null })).toMatchObject({ kind: 'Service' })
 })

@@ -3,7 +3,7 @@ import type { AuditEvent, AuditSink } from './event.js'
 
 const sizeOf = (event: AuditEvent): number => new TextEncoder().encode(stringifyJson(event)).length
 
-/** --audit-*-truncate-enabled: an event beyond the size goes without its objects, and one that is still too large not at all. */
+/** Implements --audit-*-truncate-enabled. An oversized event loses its objects, and is dropped if it is still too large. */
 export function truncated(sink: AuditSink, maxEventBytes: number, dropped: (count: number, why: string) => void): AuditSink {
   const fit = (event: AuditEvent): AuditEvent[] => {
     if (sizeOf(event) <= maxEventBytes) return [event]

@@ -64,7 +64,7 @@ describe('union', () => {
       anonymous,
     })
 
-  it('answers synchronously with the same user object for a static token', () => {
+  it('returns the same user object synchronously for a static token', () => {
     const authenticator = union(true)
     const first = authenticator.authenticate(withHeaders({ authorization: 'Bearer t' }))
     expect(first).toEqual({ name: 'u', uid: '1', groups: ['system:authenticated'] })
@@ -76,13 +76,13 @@ describe('union', () => {
     expect(union(true).authenticate(withHeaders({}, { certificate }))).toMatchObject({ groups: ['system:masters', 'system:authenticated'] })
   })
 
-  it('refuses an unknown token, and lets no token pass as anonymous', () => {
+  it('rejects an unknown token, and treats a missing token as anonymous', () => {
     expect(() => union(true).authenticate(withHeaders({ authorization: 'Bearer nobody' }))).toThrow(StatusError)
     expect(union(true).authenticate(withHeaders({}))).toMatchObject({ name: 'system:anonymous', groups: ['system:unauthenticated'] })
     expect(union(false).authenticate(withHeaders({}))).toBeUndefined()
   })
 
-  it('lets a valid certificate pass beside a wrong token', () => {
+  it('accepts a valid certificate despite an invalid token', () => {
     const certificate = { commonName: 'c', organizations: [] }
     expect(union(true).authenticate(withHeaders({ authorization: 'Bearer nobody' }, { certificate }))).toMatchObject({ name: 'c' })
   })
@@ -107,7 +107,7 @@ describe('bootstrap tokens', () => {
     return tokens.authenticateToken('abcdef.0123456789abcdef', audiences)
   }
 
-  it('stands for system:bootstrap:<id> with its extra groups', () => {
+  it('authenticates as system:bootstrap:<id> with the extra groups', () => {
     expect(ask(good)).toMatchObject({
       user: { name: 'system:bootstrap:abcdef', groups: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'] },
     })
@@ -119,7 +119,7 @@ describe('bootstrap tokens', () => {
     ['not meant for authentication', { 'usage-bootstrap-authentication': 'false' }],
     ['with another secret', { 'token-secret': '0123456789abcdee' }],
     ['that grants system:masters', { 'auth-extra-groups': 'system:masters' }],
-  ])('does not know a token %s', (_, change) => {
+  ])('does not accept a token %s', (_, change) => {
     expect(ask({ ...good, ...change })).toBeUndefined()
   })
 })
@@ -148,14 +148,14 @@ describe('service-account tokens', () => {
     })
   })
 
-  it('answer synchronously once the signature has been verified', async () => {
+  it('are checked synchronously once the signature is verified', async () => {
     const { tokens, issue, spec } = serviceAccounts()
     const { token } = await issue.issue(spec)
     await tokens.authenticateToken(token, audiences)
     expect(tokens.authenticateToken(token, audiences)).not.toBeInstanceOf(Promise)
   })
 
-  it('are refused when expired, for another audience, forged, or their objects are gone', async () => {
+  it('are rejected if expired, for another audience, forged, or bound to deleted objects', async () => {
     const { access, clock, tokens, issue, spec } = serviceAccounts()
     const { token } = await issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
     await tokens.authenticateToken(token, audiences)
@@ -171,7 +171,7 @@ describe('service-account tokens', () => {
     expect(() => tokens.authenticateToken(token, audiences)).toThrow(StatusError)
   })
 
-  it('are refused with a reason for who reviews them', async () => {
+  it('are rejected with a reason for TokenReview', async () => {
     const { access, clock, tokens, issue, spec } = serviceAccounts()
     const { token } = await issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
     const why = async (text: string, asked = audiences) => {
@@ -194,7 +194,7 @@ describe('service-account tokens', () => {
     expect(await why(tokenSigner(rsaPem)({ ...early, 'kubernetes.io': account }))).toBe('service account token is issued in the future')
   })
 
-  it('are known although the cacher lags behind the store', async () => {
+  it('are accepted even if the watch cache lags behind the store', async () => {
     const { access, tokens, issue, spec } = serviceAccounts()
     access.lag(resources.serviceAccounts)
     const created = await access.client.resource(resources.serviceAccounts).create({ metadata: { name: 'new', namespace: 'ns' } })
@@ -202,7 +202,7 @@ describe('service-account tokens', () => {
     expect(await tokens.authenticateToken(token, audiences)).toMatchObject({ user: { name: 'system:serviceaccount:ns:new' } })
   })
 
-  it('live a year when a pod asked for 3607 s, while the answer says 3607 s', async () => {
+  it('are extended to a year if a pod requests 3607 s, while the response reports 3607 s', async () => {
     const { clock, tokens, issue, spec, uses } = serviceAccounts()
     const { token, expirationTimestamp } = await issue.issue({ ...spec, expirationSeconds: 3607, pod: { name: 'p', uid: 'pod-1' } })
     expect(expirationTimestamp).toBe('2026-01-01T01:00:07Z')
@@ -212,7 +212,7 @@ describe('service-account tokens', () => {
     expect(uses).toEqual(['valid', 'stale'])
   })
 
-  it('out of Secrets note the day of their use there, and count no more once they are marked invalid', async () => {
+  it('from Secrets record their last use, and are rejected once marked invalid', async () => {
     const { access, tokens } = serviceAccounts()
     const token = tokenSigner(rsaPem)({
       iss: 'kubernetes/serviceaccount',
@@ -234,7 +234,7 @@ describe('service-account tokens', () => {
     expect(() => tokens.authenticateToken(token, audiences)).toThrow(StatusError)
   })
 
-  it('of other issuers are not known', async () => {
+  it('from other issuers are ignored', async () => {
     const { tokens, spec, clock } = serviceAccounts()
     const foreign = tokenIssuer({
       issuer: 'https://elsewhere',
@@ -248,7 +248,7 @@ describe('service-account tokens', () => {
     expect(tokens.authenticateToken(token, audiences)).toBeUndefined()
   })
 
-  it('can be verified by others, who find key and issuer in the OpenID documents', async () => {
+  it('can be verified with the OpenID discovery documents', async () => {
     const { issue, spec } = serviceAccounts()
     const documents = openIdDocuments(issuer, `${issuer}/openid/v1/jwks`, parseVerificationKeys(rsaPem))
     const read = async (path: string) => JSON.parse((await documents.get(path)?.())?.body ?? '') as Record<string, unknown>
@@ -285,7 +285,7 @@ describe('front proxy', () => {
       }),
     ) as UserInfo | undefined
 
-  it('is believed only with a certificate of an allowed name', () => {
+  it('is trusted only with a certificate that has an allowed name', () => {
     expect(ask('front-proxy-client')).toMatchObject({ name: 'jane', groups: ['a', 'b,c'], extra: { 'acme.com/project': ['x'] } })
     expect(ask('someone')).toBeUndefined()
     expect(ask(undefined)).toBeUndefined()

@@ -9,8 +9,8 @@ const tokenPattern = /^([a-z0-9]{6})\.([a-z0-9]{16})$/
 const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/
 
 /**
- * Bootstrap tokens ("id.secret"), kept as Secrets bootstrap-token-<id> in kube-system, for nodes that join.
- * A token that is expired, not meant for authentication or malformed is simply not known: it says nothing about why.
+ * Authenticates the bootstrap tokens ("id.secret") of joining nodes against the bootstrap-token-<id> Secrets in kube-system. A token that
+ * is expired, malformed or not enabled for authentication is treated as unknown, without a reason.
  */
 export function bootstrapTokens(options: {
   readonly secrets: Lister<Secret>
@@ -28,7 +28,7 @@ export function bootstrapTokens(options: {
       if (field('token-id') !== id || !sameText(field('token-secret'), secret)) return undefined
       if (field('usage-bootstrap-authentication') !== 'true') return undefined
       const expiration = field('expiration')
-      // A date that cannot be read counts as past (KEP: bootstrap tokens fail closed).
+      // Fail closed by treating an invalid date as expired.
       if (expiration !== '' && !(Date.parse(expiration) > options.clock.now())) return undefined
       const groups = extraGroups(field('auth-extra-groups'))
       const audiences = agnosticAudiences(asked, options.audiences)
@@ -38,7 +38,7 @@ export function bootstrapTokens(options: {
   }
 }
 
-/** undefined when a group is not below system:bootstrappers: such a Secret could otherwise grant any group. */
+/** Returns undefined if a group lacks the prefix system:bootstrappers, so that the Secret cannot grant arbitrary groups. */
 function extraGroups(text: string): string[] | undefined {
   if (text === '') return []
   const groups = text.split(',').map((group) => group.trim())

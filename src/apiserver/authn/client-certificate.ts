@@ -2,8 +2,9 @@ import { unauthorized } from '../../api/status.js'
 import type { Authenticator } from './authenticator.js'
 
 /**
- * Client certificates: common name is the user, organizations are its groups. TLS has checked chain and dates before: one that failed
- * is a wrong credential, not none. */
+ * Authenticates client certificates, which the TLS layer has verified. The common name is the user, and the organizations are the groups.
+ * An untrusted certificate is rejected instead of being treated as anonymous.
+ */
 export function clientCertificate(): Authenticator {
   return {
     name: 'client certificate',

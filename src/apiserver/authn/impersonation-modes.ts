@@ -1,6 +1,6 @@
 /**
- * The ways to be allowed to act as somebody (KEP-5284, constrained impersonation; on by default since v1.36): one by kind of user, each
- * of which also asks whether this very request may be made so, and the old one, whose right holds for all requests.
+ * Authorizes impersonation. Constrained impersonation (KEP-5284, on by default since v1.36) has a mode for each type of user and also
+ * authorizes the specific request. The legacy `impersonate` verb applies to all requests.
  */
 import type { Attributes, Authorizer } from '../authz/authorizer.js'
 import { forbiddenRequest } from '../authz/forbidden.js'
@@ -10,7 +10,7 @@ import { isDomainPrefixedPath, isSubdomain } from '../../api/validation/names.js
 import type { UserInfo } from './authenticator.js'
 import { boundNode, groupsOf, parseUserName } from './service-account/claims.js'
 
-/** The user as the headers say, nothing added. */
+/** The user exactly as the Impersonate-* headers specify it. */
 export interface Wanted {
   readonly name: string
   readonly uid: string
@@ -21,7 +21,7 @@ export interface Wanted {
 export interface Impersonation {
   readonly real: UserInfo
   readonly wanted: Wanted
-  /** What is asked of the server. */
+  /** The attributes of the request to perform as the impersonated user. */
   readonly request: Attributes
   readonly authorizer: Authorizer
 }
@@ -30,7 +30,7 @@ type Resource = NonNullable<Attributes['resource']>
 
 interface Mode {
   readonly name: string
-  /** Whether it is about this user at all. */
+  /** Returns true if the mode applies to the requested user. */
   applies(wanted: Wanted, real: UserInfo): boolean
 }
 
@@ -45,7 +45,7 @@ const isNameAlone = ({ uid, groups, extra }: Wanted) => uid === '' && groups.len
 const associatedNode = 'associated-node'
 const modes: readonly Mode[] = [
   {
-    // An agent as the node that it runs on.
+    // A node agent impersonates the node that it runs on.
     name: associatedNode,
     applies(wanted, real) {
       const node = nodeOf(wanted.name)
@@ -58,9 +58,9 @@ const modes: readonly Mode[] = [
 ]
 
 /**
- * The groups that the user has besides those that are asked for. Throws Forbidden: the refusal of the first new way that is about the
- * user. The old way comes first: upstream begins with the one that the same person used last, so that its answers to whoever has both
- * rights depend on what was asked before; ours do not.
+ * Authorizes the impersonation and returns the impersonated user's groups. On denial, it throws the Forbidden error of the first applicable
+ * constrained mode. The legacy verb is always tried first. Upstream starts with the user's last successful mode, which makes its result
+ * depend on earlier requests.
  */
 export async function allowedGroups(impersonation: Impersonation): Promise<readonly string[]> {
   const { real, wanted } = impersonation
@@ -102,7 +102,7 @@ async function constrained(impersonation: Impersonation, mode: string): Promise<
   return node ? ['system:nodes'] : account ? groupsOf(account.namespace) : wanted.groups
 }
 
-/** What nobody can be allowed in the new ways. */
+/** Returns the first group or extra that constrained impersonation never allows. */
 function unfitPart({ groups, extra }: Wanted): { resource: Resource; why: string } | undefined {
   const group = of(authenticationGroup, 'groups', '')
   if (groups.includes('')) return { resource: group, why: 'impersonating the empty string group is not allowed' }
@@ -126,7 +126,7 @@ function partsOf({ uid, groups, extra }: Wanted, groupsGroup: string): Resource[
   ]
 }
 
-/** An agent's right to act as its node does not depend on which node that is: only the names of what is known of it count. */
+/** Replaces the user's extras with a list of their keys, because the associated-node permission does not depend on the specific node. */
 function withoutValues(user: UserInfo): UserInfo {
   return { ...user, extra: { 'authentication.kubernetes.io/associated-node-keys': Object.keys(user.extra ?? {}).sort() } }
 }

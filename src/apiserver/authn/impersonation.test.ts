@@ -14,7 +14,7 @@ const pods = { group: '', version: 'v1', resource: 'pods', subresource: '', name
 const as = (values: Record<string, string[]>, authorizer: Authorizer = alwaysAllow, real = admin) =>
   impersonate(real, headersOf(values), { authorizer, request: { user: real, verb: 'list', resource: pods } })
 
-/** Allows what is listed, as "verb resource/subresource name", and notes what it was asked. */
+/** Returns an authorizer that allows the listed "verb resource/subresource name" entries and records each check. */
 function allowing(rights: readonly string[], asked: string[] = []): Authorizer {
   return {
     name: 'spy',
@@ -52,7 +52,7 @@ describe('impersonation', () => {
     expect((await as({ 'impersonate-user': ['system:anonymous'] })).groups).toEqual(['system:unauthenticated'])
   })
 
-  it('asks for the right to each part, for all requests or for this one', async () => {
+  it('authorizes each attribute, in the legacy or a constrained mode', async () => {
     const jane = { 'impersonate-user': ['jane'], 'impersonate-extra-k': ['v'] }
     const old = ['impersonate users/ jane', 'impersonate userextras/k v']
     const asked: string[] = []
@@ -69,7 +69,7 @@ describe('impersonation', () => {
     ).rejects.toThrow('impersonating the system:masters group is not allowed')
   })
 
-  it('lets an agent be the node that it runs on, and no other', async () => {
+  it('lets an agent impersonate only its own node', async () => {
     const real: UserInfo = {
       name: 'system:serviceaccount:ns:agent',
       groups: [],
@@ -80,7 +80,7 @@ describe('impersonation', () => {
     await expect(as({ 'impersonate-user': ['system:node:n2'] }, rights, real)).rejects.toThrow(/impersonate-on:arbitrary-node:list/)
   })
 
-  it('is refused without a user, and not asked for without headers', async () => {
+  it('is rejected without a user, and skipped without headers', async () => {
     await expect(as({ 'impersonate-group': ['devs'] })).rejects.toThrow(StatusError)
     expect(asksToImpersonate(headersOf({ accept: ['x'] }))).toBe(false)
     expect(asksToImpersonate(headersOf({ 'impersonate-user': ['x'] }))).toBe(true)

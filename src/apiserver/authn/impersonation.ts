@@ -3,7 +3,7 @@ import type { UserInfo } from './authenticator.js'
 import { headerText } from './header-text.js'
 import { allowedGroups, type Impersonation, type Wanted } from './impersonation-modes.js'
 
-/** The Impersonate-* headers of a request; each value apart, since group names may hold commas. */
+/** The Impersonate-* headers of a request. Values stay separate, because group names can contain commas. */
 export interface ImpersonationHeaders {
   /** Every value of a header by lower-case name; empty when it is absent. */
   values(name: string): readonly string[]
@@ -13,13 +13,13 @@ export interface ImpersonationHeaders {
 
 const extraPrefix = 'impersonate-extra-'
 
-/** True when the request asks to act as somebody else (the cheap check of every request). */
+/** Returns true if the request has an Impersonate-* header. This runs for every request, so it must be cheap. */
 export function asksToImpersonate(headers: ImpersonationHeaders): boolean {
   for (const name of headers.names()) if (name.startsWith('impersonate-')) return true
   return false
 }
 
-/** The user that the request is to act as, once the real one has been found to have the right to. Throws BadRequest or Forbidden. */
+/** Authorizes the impersonation and returns the impersonated user. Throws BadRequest or Forbidden. */
 export async function impersonate(
   real: UserInfo,
   headers: ImpersonationHeaders,
@@ -43,7 +43,7 @@ export async function impersonate(
   }
 }
 
-/** As upstream's message has it. */
+/** Formats the requested user as upstream's error message does. */
 function describe({ uid, groups, extra }: Wanted): string {
   const list = (values: readonly string[]) => `[]string{${values.map((value) => JSON.stringify(value)).join(', ')}}`
   const keys = Object.keys(extra).sort()

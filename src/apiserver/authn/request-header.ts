@@ -1,18 +1,18 @@
 import type { Authenticator, Credentials } from './authenticator.js'
 import { headerText } from './header-text.js'
 
-/** What --requestheader-* flags say: whom to believe, and in which headers. */
+/** The values of the --requestheader-* flags. */
 export interface RequestHeaderOptions {
   /** --requestheader-username-headers, lower case. */
   readonly usernameHeaders: readonly string[]
   readonly uidHeaders: readonly string[]
   readonly groupHeaders: readonly string[]
   readonly extraHeaderPrefixes: readonly string[]
-  /** --requestheader-allowed-names: common names of trusted proxies; empty: any certificate of the front-proxy CA. */
+  /** The common names of trusted proxies (--requestheader-allowed-names). An empty list allows any certificate from the front proxy CA. */
   readonly allowedNames: readonly string[]
 }
 
-/** Requests that come through a trusted front proxy (API aggregation), which says in headers who asked it. */
+/** Authenticates requests from a trusted front proxy, which passes the user's identity in headers. */
 export function requestHeader(options: RequestHeaderOptions): Authenticator {
   return {
     name: 'request header',

@@ -3,8 +3,8 @@ import type { UserInfo } from './authenticator.js'
 import { agnosticAudiences, type TokenAuthenticator } from './token-authenticator.js'
 
 /**
- * The file of --token-auth-file: lines of `token,user,uid,"group1,group2"` (the groups may be left out).
- * Throws with the line's number, never with its text: it holds a secret. `warn` receives a message for each part that is ignored.
+ * Parses --token-auth-file, whose lines have the form `token,user,uid,"group1,group2"`. The groups are optional. Errors name only the line
+ * number, because the line holds a secret. `warn` receives a message for each part that is ignored.
  */
 export function parseTokenFile(text: string, warn: (message: string) => void = () => undefined): Map<string, UserInfo> {
   const users = new Map<string, UserInfo>()
@@ -32,7 +32,7 @@ function fault(index: number, what: string): QuorateError {
   })
 }
 
-/** One CSV record (RFC 4180 without line breaks inside quotes); undefined when a quote is not closed. */
+/** Splits a single-line CSV record (RFC 4180). Returns undefined for an unclosed quote. */
 function csvFields(line: string): string[] | undefined {
   const fields: string[] = []
   let field = ''
@@ -56,7 +56,7 @@ function csvFields(line: string): string[] | undefined {
   return fields
 }
 
-/** Tokens that are known when the server starts. */
+/** Authenticates the tokens from --token-auth-file. */
 export function staticTokens(users: ReadonlyMap<string, UserInfo>, ownAudiences: readonly string[]): TokenAuthenticator {
   return {
     name: 'static tokens',

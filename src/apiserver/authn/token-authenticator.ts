@@ -1,13 +1,13 @@
 import { hasReason, StatusError, unauthorized } from '../../api/status.js'
 import type { Authenticator, Credentials, UserInfo } from './authenticator.js'
 
-/** Who a bearer token stands for, and for which of the asked audiences it is meant. */
+/** A token's user, and the requested audiences for which the token is valid. */
 export interface TokenAnswer {
   readonly user: UserInfo
   readonly audiences: readonly string[]
 }
 
-/** A token that is wrong. Who sent it is told that he is not authorized; who reviews it (TokenReview) is also told why. */
+/** The error for an invalid token. The client sees only 401 Unauthorized, while a TokenReview also reports `why`. */
 export class TokenRefusal extends StatusError {
   readonly why: string
 
@@ -18,18 +18,18 @@ export class TokenRefusal extends StatusError {
 }
 
 /**
- * Turns a bearer token into a user. undefined: not a token of my kind. Throws StatusError Unauthorized for a token of
- * my kind that is wrong. `audiences` are those the caller answers to; a token for none of them is not accepted.
+ * Authenticates one type of bearer token. It returns undefined for other types, and throws an Unauthorized StatusError for an invalid
+ * token. The token must be valid for at least one of `audiences`.
  */
 export interface TokenAuthenticator {
   readonly name: string
   authenticateToken(token: string, audiences: readonly string[]): TokenAnswer | undefined | Promise<TokenAnswer | undefined>
 }
 
-/** Longer tokens are refused unread: HTTP headers are bounded anyway, TokenReview bodies are not. */
+/** Longer tokens are rejected without parsing. HTTP headers are already limited, but a TokenReview body can be much larger. */
 const tokenLengthMax = 16 * 1024
 
-/** Asks each in turn; a refusal is kept until nobody else knows the token. */
+/** Tries each authenticator in order. A rejection is thrown only if no other authenticator accepts the token. */
 export function unionTokens(authenticators: readonly TokenAuthenticator[]): TokenAuthenticator {
   const askFrom = (
     first: number,
@@ -72,13 +72,13 @@ export function unionTokens(authenticators: readonly TokenAuthenticator[]): Toke
   }
 }
 
-/** Only a refusal may be passed over: an unavailable store must not turn into "not authenticated". */
+/** Rethrows any error except Unauthorized, so that an unavailable store is not reported as 401. */
 function keepRefusal(error: unknown): unknown {
   if (hasReason(error, 'Unauthorized')) return error
   throw error
 }
 
-/** The audiences of a token that is good for this API server as a whole: what is asked for and is ours. */
+/** For a token without its own audiences, intersects the requested audiences with the API server's. Returns undefined if none match. */
 export function agnosticAudiences(asked: readonly string[], own: readonly string[]): readonly string[] | undefined {
   if (asked === own || own.length === 0) return asked
   const both = asked.filter((audience) => own.includes(audience))
@@ -89,7 +89,7 @@ export function agnosticAudiences(asked: readonly string[], own: readonly string
 export function bearerTokenOf(credentials: Credentials): string | undefined {
   const header = credentials.header('authorization')
   if (header !== undefined) {
-    // What follows a second space is nobody's.
+    // Anything after a second space is ignored.
     const [scheme = '', token] = header.trim().split(' ', 2)
     return scheme.toLowerCase() === 'bearer' ? token || undefined : undefined
   }
@@ -102,7 +102,7 @@ export function bearerTokenOf(credentials: Credentials): string | undefined {
 }
 export const webSocketTokenPrefix = 'base64url.bearer.authorization.k8s.io.'
 
-/** Requests with a bearer token: a token nobody knows is refused, never taken for an anonymous request. */
+/** Authenticates requests by bearer token. An unknown token is rejected instead of being treated as anonymous. */
 export function bearerToken(tokens: TokenAuthenticator, audiences: readonly string[]): Authenticator {
   const need = (answer: TokenAnswer | undefined) => {
     if (!answer) throw unauthorized()

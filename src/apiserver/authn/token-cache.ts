@@ -5,9 +5,9 @@ import type { TokenAnswer, TokenAuthenticator } from './token-authenticator.js'
 
 export interface TokenCacheOptions {
   readonly clock: Clock
-  /** How long an answer holds; 0: it is not kept. */
+  /** The TTL for accepted tokens. Zero disables caching. */
   readonly successMs: number
-  /** The same for tokens that are not known. Refusals are not kept: a server that is away has refused nobody. */
+  /** The TTL for unknown tokens. Errors are never cached, because they can come from a temporary outage. */
   readonly failureMs: number
 }
 
@@ -18,7 +18,7 @@ interface Kept {
   readonly answer: TokenAnswer | undefined
 }
 
-/** Remembers what an authenticator said that takes time. Questions about the same token at the same time are one. */
+/** Caches the results of a slow authenticator. Concurrent lookups of the same token share one call. */
 export function cachedTokens(inner: TokenAuthenticator, { clock, successMs, failureMs }: TokenCacheOptions): TokenAuthenticator {
   const kept = new LRUCache<string, Kept>({ max: answersMax })
   const asking = new Map<string, Promise<TokenAnswer | undefined>>()

@@ -4,11 +4,11 @@ import { type Authenticator, anonymous, type Credentials, type UserInfo } from '
 const authenticatedGroup = 'system:authenticated'
 
 /**
- * Asks each in turn. Whoever is recognized joins system:authenticated. A wrong credential is refused only when no other
- * one proves the user; without any credential the request is anonymous, if that is allowed, or unknown (undefined).
+ * Tries each authenticator in order and adds system:authenticated to the first user found. An invalid credential fails the request only if
+ * no other credential is valid. Without credentials, the result is the anonymous user if that is enabled, or else undefined.
  */
 export function unionAuthenticators(authenticators: readonly Authenticator[], options: { readonly anonymous: boolean }): Authenticator {
-  // The same UserInfo object comes back for a cached credential, so its enlarged form is made once.
+  // A cached credential returns the same UserInfo object each time, so the copy with the added group can be cached too.
   const enlarged = new WeakMap<UserInfo, UserInfo>()
   const finish = (user: UserInfo): UserInfo => {
     if (user.groups.includes(authenticatedGroup) || user.name === anonymous.name) return user

@@ -7,11 +7,11 @@ export interface WebhookTokensOptions {
   /** --authentication-token-webhook-version */
   readonly version: 'v1' | 'v1beta1'
   readonly logger: Logger
-  /** Posts a TokenReview; the text of the one that comes back. */
+  /** Posts a TokenReview and returns the response body. */
   ask(body: string): Promise<string>
 }
 
-/** Tokens that another server knows, asked by TokenReviews. One that does not answer knows nobody. */
+/** Authenticates tokens by sending TokenReviews to a webhook. If the call fails, the token is rejected. */
 export function webhookTokens({ version, logger, ask }: WebhookTokensOptions): TokenAuthenticator {
   const apiVersion = `authentication.k8s.io/${version}`
   return {
@@ -34,7 +34,7 @@ export function webhookTokens({ version, logger, ask }: WebhookTokensOptions): T
       }
       const { username = '', uid, groups = [], extra } = status.user ?? {}
       if (!status.authenticated || username === '') return undefined
-      // A server that does not speak of audiences answers for those that were asked for.
+      // A response without audiences is valid for the requested audiences.
       const own = status.audiences?.length ? status.audiences.filter((audience) => audiences.includes(audience)) : audiences
       if (audiences.length > 0 && own.length === 0) return undefined
       return { audiences: own, user: { name: username, groups, ...(uid ? { uid } : {}), ...(extra ? { extra } : {}) } }

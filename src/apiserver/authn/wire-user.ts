@@ -1,7 +1,7 @@
 import type { UserInfo as WireUser } from '../../api/types/authentication-v1.js'
 import type { UserInfo } from './authenticator.js'
 
-/** A user as authentication.k8s.io writes one. */
+/** Converts a user to the UserInfo type of authentication.k8s.io. */
 export function wireUser({ name, uid, groups, extra }: UserInfo): WireUser {
   return {
     username: name,

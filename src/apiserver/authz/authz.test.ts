@@ -103,7 +103,7 @@ describe('RBAC', () => {
 })
 
 describe('refusals', () => {
-  it('say who may not do what where', () => {
+  it('name the user, verb, resource and namespace', () => {
     expect(forbiddenRequest(ask(jane, 'get', 'pods', 'default', { name: 'p' }), '').message).toBe(
       'pods "p" is forbidden: User "jane" cannot get resource "pods" in API group "" in the namespace "default"',
     )
@@ -137,7 +137,7 @@ describe('Node authorizer', () => {
     return { access, verdict }
   }
 
-  it('opens the secrets of a node its own pods, until they are gone', async () => {
+  it('lets a node read the Secrets of its pods until they are deleted', async () => {
     const { access, verdict } = setUp()
     access.add(
       resources.pods,
@@ -160,7 +160,7 @@ describe('Node authorizer', () => {
     expect(secret('s')).toBe('no opinion')
   })
 
-  it('follows claim and volume to the pod', () => {
+  it('follows references from a pod through its PVC to the PV', () => {
     const { access, verdict } = setUp()
     access.add(resources.persistentVolumes, {
       metadata: { name: 'pv' },
@@ -176,7 +176,7 @@ describe('Node authorizer', () => {
     expect(verdict(ask(node, 'get', 'secrets', 'x', { name: 'stage' }))).toBe('allow')
   })
 
-  it('narrows pods and nodes to its own, and its lease to its name', () => {
+  it('limits a node to its own pods, Node and Lease', () => {
     const { access, verdict } = setUp()
     access.add(resources.pods, pod('p', { nodeName: 'n1' }), pod('q', { nodeName: 'n2' }))
     expect(verdict(ask(node, 'get', 'pods', 'ns', { name: 'p' }))).toBe('allow')
@@ -192,7 +192,7 @@ describe('Node authorizer', () => {
     access.add(resources.resourceSlices, { metadata: { name: 'theirs' }, spec: { nodeName: 'n2' } } as never)
     const slice = (verb: string, name: string) => verdict(ask(node, verb, 'resourceslices.resource.k8s.io', '', { name }))
     expect([slice('update', 'mine'), slice('delete', 'theirs'), slice('create', 'theirs')]).toEqual(['allow', 'no opinion', 'allow'])
-    // A demand is one however it is written; a value that only looks like it is none.
+    // Any spelling of the requirement counts, but an escaped value that only resembles it does not.
     const pods = (fieldSelector: string) => verdict(ask(node, 'list', 'pods', '', { fieldSelector }))
     expect([pods('a=b,spec.nodeName==n1'), pods('a=b\\,spec.nodeName=n1'), pods('spec.nodeName!=n1')]).toEqual([
       'allow',

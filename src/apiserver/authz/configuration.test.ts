@@ -49,7 +49,7 @@ describe('an authorization configuration', () => {
       [{ type: 'Webhook', name: 'a', webhook: { ...webhook, connectionInfo: { type: 'InClusterConfig' } } }],
       /connectionInfo\.type: Unsupported value: "InClusterConfig"/,
     ],
-  ])('is refused with the path of its fault (%#)', (authorizers, message) => {
+  ])('is rejected with the path of the invalid field (%#)', (authorizers, message) => {
     expect(() => read(...authorizers)).toThrow(message)
   })
 })

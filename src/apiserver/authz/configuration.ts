@@ -1,4 +1,4 @@
-/** apiserver.config.k8s.io/v1 AuthorizationConfiguration (KEP-3221): the chain of authorizers, with any number of webhooks in it. */
+/** Parses an AuthorizationConfiguration (KEP-3221), which defines a chain of authorizers with any number of webhooks. */
 import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
@@ -58,7 +58,7 @@ const kind: ConfigKind<AuthorizationConfiguration> = {
   },
 }
 
-/** Throws QuorateError for a file that is none. */
+/** Throws a QuorateError if the file is invalid. */
 export function readAuthorizationConfiguration(textOfFile: string, source: string): AuthorizationConfiguration {
   return readConfigFile(textOfFile, source, kind)
 }
@@ -80,7 +80,7 @@ function webhookFaults(faults: FieldErrors, path: string, given: WebhookConfigur
   if (version !== '' || matchConditions.length > 0)
     faults.word(`${path}.matchConditionSubjectAccessReviewVersion`, version, new Set(['v1']))
   faults.word(`${path}.failurePolicy`, given.failurePolicy, new Set(['NoOpinion', 'Deny']))
-  // InClusterConfig would ask this very server.
+  // InClusterConfig is not supported, because the API server would call itself.
   faults.word(`${path}.connectionInfo.type`, connectionInfo.type, new Set(['KubeConfigFile']))
   const file = connectionInfo.kubeConfigFile ?? ''
   if (file === '') faults.required(`${path}.connectionInfo.kubeConfigFile`)
@@ -97,7 +97,7 @@ function webhookFaults(faults: FieldErrors, path: string, given: WebhookConfigur
   }
 }
 
-/** Of a configuration that has been judged. */
+/** Compiles the match conditions of a validated configuration. */
 export function conditionsOf({ matchConditions }: WebhookConfiguration): Condition[] {
   return matchConditions.flatMap(({ expression }) => {
     const compiled = compileCondition(expression)

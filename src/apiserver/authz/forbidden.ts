@@ -1,7 +1,7 @@
 import { AccessError, forbidden } from '../../api/status.js'
 import type { Attributes } from './authorizer.js'
 
-/** The refusal of a request that no authorizer allowed, in upstream's words: tools and people search for them. */
+/** Returns the Forbidden error for an unauthorized request. The message matches upstream's, because tools and users search for it. */
 export function forbiddenRequest(asked: Attributes, reason: string): AccessError {
   const why = `${describe(asked)}${reason ? `: ${reason}` : ''}`
   if (asked.resource) return new AccessError(forbidden(asked.resource, asked.resource.name, why).status)

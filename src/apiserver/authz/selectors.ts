@@ -1,10 +1,10 @@
-/** Selectors of what is asked (KEP-4601): texts in Attributes, requirements in SubjectAccessReviews. */
+/** Converts authorization selectors (KEP-4601) between strings in Attributes and requirements in SubjectAccessReviews. */
 import type { FieldSelectorAttributes, LabelSelectorAttributes } from '../../api/types/authorization-v1.js'
 import type { FieldSelectorRequirement, LabelSelectorRequirement } from '../../api/types/meta-v1.js'
 import { type FieldRequirement, parseFieldSelector } from '../../api/selectors/field.js'
 import { labelSelectorOf, parseLabelSelector, type Requirement } from '../../api/selectors/label.js'
 
-/** As text; `isWhole` is false when parts could not be read. Those are left out, which only makes the question broader. */
+/** A selector as a string. `isWhole` is false if invalid requirements were dropped, which can only broaden the request. */
 export interface SelectorText {
   readonly text: string
   readonly isWhole: boolean
@@ -28,12 +28,12 @@ export function labelSelectorText({ rawSelector, requirements = [] }: LabelSelec
   return { text: parts.join(','), isWhole: parts.length === requirements.length }
 }
 
-/** Whether a field selector demands `field` to be `value`; other demands narrow it further. */
+/** Returns true if the selector requires `field` to equal `value`. */
 export function demands(fieldSelector: string | undefined, field: string, value: string): boolean {
   return fieldRequirements(fieldSelector)?.some((one) => one.field === field && one.equal && one.value === value) ?? false
 }
 
-/** For webhooks; undefined where there is no selector that can be read. */
+/** Converts a field selector for a webhook. Returns undefined if it is empty or invalid. */
 export function fieldAttributes(text: string | undefined): FieldSelectorAttributes | undefined {
   const requirements = fieldRequirements(text)?.map(
     ({ field, equal, value }): FieldSelectorRequirement => ({ key: field, operator: equal ? 'In' : 'NotIn', values: [value] }),

@@ -2,7 +2,7 @@ import type { Attributes, Authorizer, Decision } from './authorizer.js'
 
 const noOpinion: Decision = { verdict: 'no opinion', reason: '' }
 
-/** The first that allows or denies decides. What the others had to say is joined for the refusal. */
+/** Returns an authorizer that uses the first allow or deny decision. If there is none, it joins all reasons and errors. */
 export function unionAuthorizers(authorizers: readonly Authorizer[]): Authorizer {
   const askFrom = (first: number, asked: Attributes, before: Decision): Decision | Promise<Decision> => {
     let said = before
@@ -58,13 +58,13 @@ export const alwaysDeny: Authorizer = {
   rulesFor: () => ({ resourceRules: [], nonResourceRules: [], incomplete: false }),
 }
 
-/** Members of system:masters may do everything, whatever the other authorizers know: the way back in when RBAC is broken. */
+/** Allows every request from system:masters, so that an administrator can recover from broken RBAC. */
 export const privilegedGroup: Authorizer = {
   name: 'system:masters',
   authorize: ({ user }) => (user.groups.includes('system:masters') ? { verdict: 'allow', reason: '' } : noOpinion),
 }
 
-/** Tells of every decision that ended a question. */
+/** Wraps an authorizer to call `decided` for each allow or deny decision. */
 export function observed(authorizer: Authorizer, decided: (decision: Decision) => void): Authorizer {
   const told = (decision: Decision): Decision => {
     if (decision.verdict !== 'no opinion') decided(decision)

@@ -18,7 +18,7 @@ describe('the audit log file', () => {
   const names = () => readdirSync(join(dir, 'log')).sort()
   const read = (name: string) => readFileSync(join(dir, 'log', name))
 
-  it('is put aside when it has its size, under the time of its end; only so many are kept', async () => {
+  it('rotates to a timestamped name at its size limit, and keeps a limited number of backups', async () => {
     const file = open()
     for (const line of ['first\n', 'second\n', 'third\n', 'fourth\n']) {
       file.append(line)
@@ -42,7 +42,7 @@ describe('the audit log file', () => {
     expect(read('audit.log').toString()).toBe('third\n')
   })
 
-  it('goes on where it was, is packed, and goes when it is too old', async () => {
+  it('resumes an existing file, compresses backups and deletes expired ones', async () => {
     const options = { compress: true, maxAgeMs: 60_000 }
     const first = open(options)
     first.append('before\n')

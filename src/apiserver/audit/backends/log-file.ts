@@ -1,6 +1,6 @@
 /**
- * --audit-log-path: a line an event, in a file that only its owner reads. A file that has its size is put aside under the time of
- * its end ("audit-2026-01-31T12-00-00.000.log"), and what is put aside goes by age and number.
+ * Writes the file of --audit-log-path with mode 0600. At its size limit, the file is rotated to a timestamped name such as
+ * "audit-2026-01-31T12-00-00.000.log". Backups are deleted by age and count.
  */
 import { closeSync, createReadStream, createWriteStream, existsSync, fstatSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
@@ -14,16 +14,16 @@ import { LineAppender } from '../../../base/node/log-writer.js'
 export interface LogFileOptions {
   readonly path: string
   readonly maxBytes: number
-  /** 0: any number. */
+  /** Zero means no limit. */
   readonly maxBackups: number
-  /** 0: any age. */
+  /** Zero means no limit. */
   readonly maxAgeMs: number
   readonly compress: boolean
   readonly clock: Clock
 }
 
 export interface LogFile {
-  /** Throws when the disk does not take it. */
+  /** Throws if the write fails. */
   append(lines: string): void
   close(): Promise<void>
 }
@@ -85,7 +85,7 @@ class RotatingFile implements LogFile {
     const ending = extname(path)
     const time = new Date(clock.now()).toISOString().slice(0, 23).replace(/:/g, '-')
     const aside = join(dirname(path), `${basename(path, ending)}-${time}${ending}`)
-    // Somebody may have deleted the file to free the disk.
+    // An administrator may have deleted the file to free disk space.
     if (existsSync(path)) renameSync(path, aside)
     this.#bytes = 0
     this.#packing = this.#packing
@@ -93,11 +93,11 @@ class RotatingFile implements LogFile {
         if (compress) await pack(aside).catch(() => rmSync(`${aside}.gz`, { force: true }))
         this.#removeOld()
       })
-      // The next rotation removes what this one could not.
+      // The next rotation retries the cleanup.
       .catch(() => undefined)
   }
 
-  /** Names hold the time of their end, so that their order is that of their age. */
+  /** Deletes old backups. Their names contain the rotation time, so they sort by age. */
   #removeOld(): void {
     const { path, maxBackups, maxAgeMs, clock } = this.#options
     const ending = extname(path)

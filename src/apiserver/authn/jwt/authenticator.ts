@@ -12,9 +12,9 @@ import { claimsToUser } from './mapping.js'
 export interface JwtDeps {
   readonly clock: Clock
   readonly logger: Logger
-  /** --api-audiences: those of this server, which every user of it may speak for. */
+  /** The API server's own audiences (--api-audiences), for which every authenticated token is valid. */
   readonly audiences: readonly string[]
-  /** Fetches pages from servers that these authorities (PEM) vouch for; '' : the machine's own. */
+  /** Returns a fetch function that trusts a PEM CA bundle. An empty string selects the system's trust roots. */
   fetchFrom(authorities: string): Fetch
 }
 
@@ -22,7 +22,7 @@ export const signingAlgorithms = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', '
 
 const claimIssuersMax = 64
 
-/** Tokens of one issuer (OpenID Connect ID tokens, or any JWT with iss, aud and exp). */
+/** Authenticates one issuer's OpenID Connect ID tokens, or any of its JWTs with iss, aud and exp. */
 export function jwtTokens(
   configuration: JwtConfiguration,
   { clock, logger, audiences: own, fetchFrom }: JwtDeps,
@@ -47,7 +47,7 @@ export function jwtTokens(
   }
   const groupsClaim = configuration.claimMappings.groups.claim
   const userOf = claimsToUser(configuration)
-  // Most issuers are there when the server starts, and the first user need not wait for them.
+  // Prefetch the keys, so that the first request does not have to wait.
   void keys.refresh()
   return {
     name: `tokens issued by ${url}`,
@@ -59,7 +59,7 @@ export function jwtTokens(
         .then((claims) => (groupsClaim ? withDistributedClaim(claims, groupsClaim, { fetch, verify }) : claims))
         .then((claims) => ({ user: userOf(claims), audiences: answered }))
         .catch((error: unknown) => {
-          // The client is told nothing of why.
+          // The client does not see the reason, so log it.
           logger.warn('Unable to authenticate the request', { issuer: url, error: messageOf(error) })
           throw new TokenRefusal(messageOf(error))
         })

@@ -1,6 +1,6 @@
 /**
- * apiserver.config.k8s.io/v1 AuthenticationConfiguration (KEP-3331): which issuers of tokens are believed, and how their claims
- * become users. Expressions are compiled where the file is judged.
+ * Parses an AuthenticationConfiguration (KEP-3331), which lists the trusted JWT issuers and maps their claims to users. Validation also
+ * compiles the CEL expressions.
  */
 import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import { isSubdomain } from '../../../api/validation/names.js'
@@ -40,7 +40,7 @@ type Mapping = JwtConfiguration['claimMappings']['username']
 
 const issuersMax = 64
 
-/** `ownIssuers`: those of service accounts, whose tokens are recognized before. */
+/** `ownIssuers` lists the ServiceAccount issuers, which the file must not use because their authenticator runs first. */
 export function readAuthenticationConfiguration(
   textOfFile: string,
   source: string,
@@ -77,7 +77,7 @@ function validate({ jwt, anonymous }: AuthenticationConfiguration, faults: Field
     faults.invalid('anonymous.conditions', anonymous.conditions, 'enabled should be set to true when conditions are defined')
 }
 
-/** Texts that must not come twice; empty ones may. */
+/** Reports duplicate strings, except empty ones. */
 class Unique {
   readonly #faults: FieldErrors
   readonly #seen = new Set<string>()
@@ -160,7 +160,7 @@ function mappingFaults(faults: FieldErrors, path: string, { claimMappings, claim
     if (valueExpression === '') faults.required(`${at}.valueExpression`)
     else compiled(faults, `${at}.valueExpression`, valueExpression, compileMapping)
   }
-  // An address that nobody has verified is no name: whoever takes it has to look whether it is.
+  // An unverified email address must not become a username, so an expression must check email_verified.
   const others = [username.expression, ...extra.map((one) => one.valueExpression), ...claimValidationRules.map((rule) => rule.expression)]
   if (
     /\bclaims\s*\.\s*\??\s*email\b(?!_)/.test(username.expression) &&

@@ -1,4 +1,4 @@
-/** CEL of authentication: `claims` of a token, and `user`, which was made of them. */
+/** The CEL environments for authentication, with a token's `claims` or the mapped `user`. */
 import { type CompiledExpression, compileExpression } from '../../../api/cel/kubernetes/admission.js'
 import { kubernetesEnvironment } from '../../../api/cel/kubernetes/environment.js'
 import { dynamicValue } from '../../../api/cel/kubernetes/json-values.js'
@@ -13,7 +13,7 @@ import { wireUser } from '../wire-user.js'
 const text = { type: 'string' }
 const texts = { type: 'array', items: text }
 
-/** Made on first use: most servers have no such expressions, and all of them have to start. */
+/** Built lazily to keep startup fast, because most servers have no such expressions. */
 const environments = lazily(() => {
   const properties = { username: text, uid: text, groups: texts, extra: { type: 'object', additionalProperties: texts } }
   const userSchema = schemaType({ type: 'object', properties }, 'kubernetes.UserInfo') as SchemaType
@@ -39,13 +39,13 @@ export const evaluateClaims = (program: Program, claims: Claims): CelValue =>
 export const evaluateUser = (program: Program, user: UserInfo): CelValue =>
   program.evaluate({ user: environments().userSchema.adapt(wireUser(user)) }, costLimit).value
 
-/** Throws an Error for a value that is no text. */
+/** Throws unless the value is a string. */
 export function textOf(value: CelValue, what: string): string {
   if (typeof value === 'string') return value
   throw new Error(`${what} must be a string${value instanceof CelError ? `: ${value.message}` : ''}`)
 }
 
-/** A text or a list of texts; empty ones are left out. Throws an Error for anything else. */
+/** Converts a string or a list of strings to its non-empty strings. Throws for any other value except null. */
 export function textsOf(value: CelValue, what: string): string[] {
   if (value === null) return []
   const all = value instanceof CelList ? value.values() : [value]

@@ -1,22 +1,22 @@
-/** The public keys of a token issuer, found by OpenID Connect Discovery and asked for again when a token names one that is not known. */
+/** Fetches an issuer's public keys through OpenID Connect Discovery, and refreshes them when a token names an unknown key. */
 import { createLocalJWKSet, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 
-/** The text of a page, fetched over HTTPS. */
+/** Fetches a URL over HTTPS and returns the body. */
 export type Fetch = (url: string, bearerToken?: string) => Promise<string>
 
 export interface IssuerKeysOptions {
   readonly url: string
-  /** '' : below the issuer's own URL. */
+  /** An empty string selects the well-known path under the issuer URL. */
   readonly discoveryUrl: string
   readonly fetch: Fetch
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** Nobody can make the server ask the issuer more often, whatever tokens he sends. */
+/** The minimum time between fetches, so that clients cannot flood the issuer by sending unknown keys. */
 const askEveryMs = 10_000
 
 export class IssuerKeys {
@@ -29,7 +29,7 @@ export class IssuerKeys {
     this.#options = options
   }
 
-  /** For jose. Rejects when the issuer cannot be reached or has no such key. */
+  /** The key resolver for jose. It rejects if the issuer is unreachable or lacks the key. */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     if (!this.#keys) await this.refresh()
     if (!this.#keys) throw new Error('authenticator not initialized')
@@ -43,7 +43,7 @@ export class IssuerKeys {
     }
   }
 
-  /** Asks the issuer, unless that was done a moment ago. */
+  /** Fetches the keys, unless the last fetch was too recent. */
   refresh(): Promise<void> {
     const { clock, logger, url } = this.#options
     if (!this.#asking && clock.monotonic() - this.#askedMs >= askEveryMs) {

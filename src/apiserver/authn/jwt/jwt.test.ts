@@ -45,7 +45,7 @@ describe('claims become a user', () => {
     })
   })
 
-  it('only when they keep the rules, and the user does', () => {
+  it('only if the claim and user validation rules pass', () => {
     const more = {
       claimMappings: { username },
       claimValidationRules: [
@@ -61,7 +61,7 @@ describe('claims become a user', () => {
     expect(() => userOf({ ...good, sub: 'system:admin' }, more)).toThrow('username cannot use reserved system: prefix')
   })
 
-  it('not by an address that nobody has verified', () => {
+  it('unless the email address is unverified', () => {
     const claimMappings = { username: { claim: 'email', prefix: '' } }
     expect(userOf({ email: 'a@b', email_verified: true }, { claimMappings }).name).toBe('a@b')
     expect(userOf({ email: 'a@b' }, { claimMappings }).name).toBe('a@b')
@@ -97,11 +97,11 @@ describe('an authentication configuration', () => {
       /userValidationRules\[0\]\.expression/,
     ],
     [{ issuer, claimMapping: {} }, /jwt\[0\]\.claimMapping: .*unknown field/],
-  ])('is refused with the path of its fault (%#)', (jwt, message) => {
+  ])('is rejected with the path of the invalid field (%#)', (jwt, message) => {
     expect(() => read({ jwt: [jwt] })).toThrow(message)
   })
 
-  it('names an issuer once', () => {
+  it('rejects duplicate issuers, and conditions on disabled anonymous access', () => {
     const one = { issuer, claimMappings: { username } }
     expect(() => read({ jwt: [one, one] })).toThrow(/jwt\[1\]\.issuer\.url: Duplicate value/)
     expect(() => read({ anonymous: { enabled: false, conditions: [{ path: '/livez' }] } })).toThrow(/anonymous\.conditions/)

@@ -1,4 +1,4 @@
-/** From the claims of a verified token to the user they stand for. */
+/** Maps the claims of a verified token to a user. */
 import type { Program } from '../../../api/cel/environment.js'
 import { CelError } from '../../../api/cel/values.js'
 import type { UserInfo } from '../authenticator.js'
@@ -54,7 +54,7 @@ function textMapping(what: string, { claim, prefix = '', expression }: { claim: 
   return (claims: Claims) => {
     const value = Object.hasOwn(claims, claim) ? claims[claim] : undefined
     if (typeof value !== 'string') throw new Error(`parse ${what} claims ${JSON.stringify(claim)}: the claim is missing or is not a string`)
-    // OpenID Connect Core 1.0, 5.1: who has not shown that an address is his does not have its name.
+    // An unverified email address must not become a username (OpenID Connect Core 1.0, section 5.1).
     if (what === 'username' && claim === 'email' && Object.hasOwn(claims, 'email_verified') && claims['email_verified'] !== true)
       throw new Error('email not verified')
     return prefix + value
@@ -97,7 +97,7 @@ function judge(value: unknown, expression: string, message: string): void {
   throw new Error(`validation expression '${expression}' failed: ${why}`)
 }
 
-/** Configurations are judged before. */
+/** The configuration is already validated, so compilation cannot have failed. */
 function programOf(compiled: ReturnType<typeof compileMapping>): Program {
   if ('fault' in compiled) throw new Error(`assertion failed: ${compiled.fault}`)
   return compiled.program

@@ -14,24 +14,24 @@ const cachedTokensMax = 10_000
 export interface ServiceAccountTokenOptions {
   readonly access: ServerAccess
   readonly clock: Clock
-  /** --service-account-issuer, first the one that signs; tokens of each are accepted. */
+  /** The accepted issuers (--service-account-issuer). New tokens use the first. */
   readonly issuers: readonly string[]
   readonly keys: readonly VerificationKey[]
-  /** Told of every use of a good token. */
+  /** Called for each successful use of a token. */
   readonly used?: (kind: TokenUse) => void
 }
 
 export type TokenUse = 'valid' | 'stale' | 'legacy'
 
-/** A token whose signature was good, with the user made from it once. */
+/** The cached claims and user of a token with a valid signature. */
 interface Verified {
   readonly claims: TokenClaims
   readonly user: UserInfo
 }
 
 /**
- * Service-account tokens. A signature is verified once and remembered by the token's hash (bounded); dates and the
- * objects the token is bound to are checked on every request from the cachers, so a deleted account is out at once.
+ * Authenticates ServiceAccount tokens. Signature checks are cached in an LRU cache by token hash. Expiration and bound objects are checked
+ * on every request, so deleting a ServiceAccount revokes its tokens immediately.
  */
 export function serviceAccountTokens(options: ServiceAccountTokenOptions): TokenAuthenticator {
   const { clock } = options
@@ -107,7 +107,7 @@ async function verify(token: string, keys: readonly VerificationKey[]): Promise<
       const claims = readClaims(JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>)
       return claims ? { claims, user: userOf(claims) } : new TokenRefusal('the token is missing the ServiceAccount claims')
     } catch {
-      // Another key may fit: kid is a hint, and old tokens have none.
+      // Try the next key. `kid` is only a hint, and old tokens lack it.
     }
   }
   return new TokenRefusal(id && named.length === 0 ? 'invalid signature, no keys found' : 'invalid signature')

@@ -1,4 +1,4 @@
-/** The payload of service-account tokens: bound ones (KEP-1205) and those kept in Secrets (legacy). Pure. */
+/** The claims of bound ServiceAccount tokens (KEP-1205) and of legacy tokens in Secrets. */
 
 export interface ObjectReference {
   readonly name: string
@@ -19,19 +19,19 @@ export interface BoundClaims {
     readonly pod?: ObjectReference
     readonly secret?: ObjectReference
     readonly node?: { readonly name: string; readonly uid?: string }
-    /** After this time use is worth a warning: the token was given a longer life than asked for. */
+    /** The requested expiration of an extended token. Any later use counts as stale. */
     readonly warnafter?: number
   }
 }
 
-/** What a verified token says, in the form that each request checks. */
+/** The normalized claims of a verified token. */
 export interface TokenClaims {
   readonly kind: 'bound' | 'legacy'
   readonly namespace: string
   readonly account: ObjectReference
   readonly audiences: readonly string[]
   readonly expiresAt: number
-  /** From then on the token should have been renewed; it was given a longer life for clients that never do. */
+  /** The time by which an extended token should have been renewed. */
   readonly warnAfter?: number
   readonly notBefore: number
   readonly issuedAt: number
@@ -46,7 +46,7 @@ export const legacyIssuer = 'kubernetes/serviceaccount'
 /** The seconds by which a token's dates are ahead of the API server's virtual clock. Only test clusters set this claim. */
 export const clockOffsetClaim = 'quorate.dev/clock-offset'
 
-/** Reads a verified payload. undefined when it is not a service-account token after all. */
+/** Parses a verified payload. Returns undefined if it is not a ServiceAccount token. */
 export function readClaims(payload: Readonly<Record<string, unknown>>): TokenClaims | undefined {
   return payload['iss'] === legacyIssuer ? readLegacy(payload) : readBound(payload)
 }
@@ -106,13 +106,13 @@ export function userName(namespace: string, account: string): string {
   return `system:serviceaccount:${namespace}:${account}`
 }
 
-/** The namespace and name in a service account's user name; undefined for any other user. */
+/** Parses a ServiceAccount's username. Returns undefined for any other user. */
 export function parseUserName(user: string): { namespace: string; name: string } | undefined {
   const [system, kind, namespace, name, rest] = user.split(':')
   return system === 'system' && kind === 'serviceaccount' && namespace && name && rest === undefined ? { namespace, name } : undefined
 }
 
-/** The node that the user's token is bound to, as its authenticator says in "extra"; undefined when it is not one. */
+/** Returns the node that the user's token is bound to, or undefined unless the extras name exactly one. */
 export function boundNode(extra: Readonly<Record<string, readonly string[]>> = {}): string | undefined {
   const nodes = extra['authentication.kubernetes.io/node-name'] ?? []
   return nodes.length === 1 ? nodes[0] : undefined

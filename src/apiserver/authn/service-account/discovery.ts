@@ -6,8 +6,8 @@ export interface OpenIdDocument {
 }
 
 /**
- * What others need to verify our tokens (OpenID Connect Discovery 1.0), by path. Made once: keys change with a restart.
- * An issuer that is no https URL has no documents, as nobody could find them.
+ * Returns the OpenID Connect Discovery 1.0 documents by path. They are built once, because keys change only on restart. An issuer that is
+ * not an https URL cannot be discovered, so it has no documents.
  */
 export function openIdDocuments(
   issuer: string,

@@ -5,7 +5,7 @@ import type { Random } from '../../../base/random.js'
 import { clockOffsetClaim, type ObjectReference, userName } from './claims.js'
 import type { SigningKey } from './keys.js'
 
-/** What kube-api-access volumes ask for: recognized, so that --service-account-extend-token-expiration applies to them alone. */
+/** The lifetime that kube-api-access volumes request. --service-account-extend-token-expiration applies only to this value. */
 export const podTokenSeconds = 3607
 const extendedSeconds = 365 * 24 * 3600
 
@@ -30,11 +30,11 @@ export interface TokenIssuerOptions {
   /** Dates the standard claims instead of `clock`. The token then also carries the offset between the two clocks. */
   readonly verifierClock?: Clock
   readonly random: Random
-  /** The server's own audiences: only tokens for them are given the longer life. */
+  /** The API server's audiences. Only tokens for these are extended. */
   readonly ownAudiences: readonly string[]
-  /** --service-account-extend-token-expiration (default true): old clients that never reload their token go on working. */
+  /** Keeps clients working that never reload their token (--service-account-extend-token-expiration, true by default). */
   readonly extendExpiration: boolean
-  /** --service-account-max-token-expiration; undefined: no bound. */
+  /** The value of --service-account-max-token-expiration, or undefined for no limit. */
   readonly expirationSecondsMax?: number
 }
 

@@ -5,18 +5,18 @@ import { pemBlocks } from '../../../base/pem.js'
 
 /** A public key that verifies service-account tokens. */
 export interface VerificationKey {
-  /** Base64url SHA-256 of the key's SubjectPublicKeyInfo, as every Kubernetes API server names it in `kid`. */
+  /** The key ID (`kid`). As upstream, it is the base64url SHA-256 hash of the SubjectPublicKeyInfo. */
   readonly id: string
   readonly algorithm: 'RS256' | 'ES256' | 'ES384' | 'ES512'
   readonly publicKey: KeyObject
 }
 
-/** The private key that signs them. */
+/** A private key that signs ServiceAccount tokens. */
 export interface SigningKey extends VerificationKey {
   readonly privateKey: KeyObject
 }
 
-/** Every key in PEM blocks: public keys, certificates, or private keys (whose public half is taken). */
+/** Extracts a public key from each PEM-encoded public key, certificate or private key. */
 export function parseVerificationKeys(pem: string): VerificationKey[] {
   const keys = pemBlocks(pem)
     .filter(({ type }) => type !== 'EC PARAMETERS')
@@ -57,7 +57,7 @@ function keyError(what: string, cause?: unknown): QuorateError {
   })
 }
 
-/** The body of /openid/v1/jwks: what others need to verify our tokens. */
+/** Returns the body of /openid/v1/jwks, which lets other systems verify tokens. */
 export async function jwksOf(keys: readonly VerificationKey[]): Promise<{ keys: JWK[] }> {
   const unique = [...new Map(keys.map((key) => [key.id, key])).values()]
   return {

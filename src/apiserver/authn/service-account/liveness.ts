@@ -7,16 +7,16 @@ import { liveObject } from '../../live-objects.js'
 import type { TokenClaims } from './claims.js'
 import { legacyUse } from './legacy-use.js'
 
-/** Clocks of a cluster's machines may differ by so much (go-jose's default leeway, which upstream takes). */
+/** The allowed clock skew between nodes. It matches go-jose's default, which upstream uses. */
 export const leewaySeconds = 60
 
-/** Why a token is no longer good; undefined: it is. */
+/** The reason why a token is invalid, or undefined if it is valid. */
 type Rejection = string | undefined
 type Check = () => Rejection | Promise<Rejection>
 
 const invalidated = 'service account token has been invalidated'
 
-/** Whether everything that a token is bound to is still there, and is the same object. */
+/** Returns a function that checks that a token's bound objects still exist with the same UIDs. */
 export function tokenLiveness(deps: {
   readonly access: ServerAccess
   readonly clock: Clock
@@ -56,7 +56,7 @@ export function tokenLiveness(deps: {
           claims.kind === 'legacy' ? ofHolder(token, found) : ofBound('secret', ofSecret.uid, found),
         ),
       )
-    // A pod's token dies with the pod; its node is only checked for tokens bound to the node itself.
+    // The node is checked only if the token is bound to it directly instead of to a pod.
     if (ofPod) checks.push(() => when(pod(namespace, ofPod.name), (found) => ofBound('pod', ofPod.uid, found)))
     else if (ofNode) checks.push(() => when(node('', ofNode.name), (found) => ofBound('node', ofNode.uid, found)))
     return firstRejection(checks)
@@ -67,7 +67,7 @@ function when<T>(value: T | Promise<T>, fn: (value: T) => Rejection): Rejection 
   return value instanceof Promise ? value.then(fn) : fn(value)
 }
 
-/** In order, stopping at the first fault; synchronous as long as the checks are. */
+/** Returns the first rejection. It stays synchronous as long as the checks do. */
 function firstRejection(checks: readonly Check[], from = 0): Rejection | Promise<Rejection> {
   for (let at = from; at < checks.length; at++) {
     const fault = checks[at]?.()

@@ -22,7 +22,7 @@ describe('ABAC', () => {
     (authorizer.authorize({ user, verb, ...(resource ? { resource } : {}), ...(path ? { path } : {}) }) as { verdict: string }).verdict ===
     'allow'
 
-  it('allows what a line allows to the user or group that it names', () => {
+  it('allows the actions of a policy line to its user or group', () => {
     expect(may({ name: 'alice', groups: [] }, 'delete', of('deployments', 'other', 'apps'))).toBe(true)
     expect([may(bob, 'list', of('pods')), may(bob, 'create', of('pods')), may(bob, 'list', of('pods', 'other'))]).toEqual([
       true,

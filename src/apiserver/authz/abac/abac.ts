@@ -1,4 +1,7 @@
-/** ABAC (--authorization-policy-file): a policy a line, the first that fits allows. Read once; a change needs a restart, as upstream. */
+/**
+ * Implements ABAC (--authorization-policy-file). Each line is a policy, and any match allows the request. As upstream, changes need a
+ * restart.
+ */
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { FieldErrors } from '../../../api/validation/field-errors.js'
 import { describeFieldError } from '../../../api/status.js'
@@ -67,7 +70,7 @@ function readPolicy(line: string, source: string): Policy {
 
 const isOne = (pattern: string, value: string): boolean => pattern === '*' || pattern === value
 
-/** Whoever is named by user or group, and by both where both are there; a policy for nobody in particular is for nobody. */
+/** Returns true if the user matches both `user` and `group`, where set. A policy with neither matches no user. */
 function isSubject({ user, group }: Policy, { name, groups }: UserInfo): boolean {
   if (user === '' && group === '') return false
   return (user === '' || isOne(user, name)) && (group === '' || group === '*' || groups.includes(group))

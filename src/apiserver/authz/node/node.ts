@@ -23,8 +23,8 @@ const allow: Decision = { verdict: 'allow', reason: '' }
 const refuse = (reason: string): Decision => ({ verdict: 'no opinion', reason })
 
 /**
- * What kubelets may do: read what their own pods use, write what is about themselves (KEP-279, KEP-4601 for selectors).
- * `nodeRules` are those of the ClusterRole system:node; what they allow and no rule here narrows is allowed.
+ * Lets a kubelet read the objects that its pods use and write its own objects (KEP-279, and KEP-4601 for selectors). Other requests fall
+ * back to `nodeRules`, the rules of the ClusterRole system:node.
  */
 export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyRule[]): NodeAuthorizer {
   const references = new NodeReferences()
@@ -70,7 +70,7 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
   }
 }
 
-/** Specs hardly change and status updates are many: claims in status are the only part of it that matters. */
+/** Returns true if an update can change the objects that a pod references. This skips most of the frequent status updates. */
 function changesReferences(pod: Pod, old: Pod): boolean {
   return (
     pod.metadata.uid !== old.metadata.uid ||
@@ -144,7 +144,7 @@ const ownLease: Rule = (node, asked, of) => {
   if (!['get', 'create', 'update', 'patch', 'delete'].includes(asked.verb))
     return refuse('can only get, create, update, patch, or delete a node lease')
   if (of.namespace !== 'kube-node-lease') return refuse(`can only access leases in the "kube-node-lease" system namespace`)
-  // The name of a create is in its body, which NodeRestriction checks.
+  // A create request has the name in its body, which NodeRestriction checks.
   return asked.verb === 'create' || of.name === node
     ? allow
     : refuse('can only access node lease with the same name as the requesting node')
@@ -161,7 +161,7 @@ const ownSlices =
   (slices: RuleDeps['slices']): Rule =>
   (node, asked, of) => {
     if (of.subresource !== '') return refuse('cannot authorize ResourceSlice subresources')
-    // Whose slice a new one is to be is in its body, which NodeRestriction checks.
+    // A create request has the node name in its body, which NodeRestriction checks.
     if (asked.verb === 'create') return allow
     if (['get', 'update', 'patch', 'delete'].includes(asked.verb))
       return slices.get(of.name)?.spec?.nodeName === node ? allow : noRelation(node, '')
@@ -191,7 +191,7 @@ function ownNode(node: string, asked: Attributes, of: Resource, byRules: (asked:
   const own = of.name === node
   if (reading.has(asked.verb) && of.subresource === '' && !own && !demands(of.fieldSelector, 'metadata.name', node))
     return refuse(`node '${node}' cannot read ${of.name === '' ? 'all nodes' : `'${of.name}'`}, only its own Node object`)
-  // A kubelet's own API (stats, metrics, logs ...) is for the node itself.
+  // A node can read its own kubelet API.
   if (own && asked.verb === 'get' && ['configz', 'healthz', 'log', 'metrics', 'pods', 'stats'].includes(of.subresource)) return allow
   return byRules(asked)
 }

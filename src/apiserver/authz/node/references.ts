@@ -5,8 +5,8 @@ import { podReferences } from '../../../api/pods/references.js'
 export type ReferencedResource = 'secrets' | 'configmaps' | 'persistentvolumeclaims' | 'resourceclaims' | 'serviceaccounts'
 
 /**
- * Which nodes use which objects, kept current pod by pod (in place of upstream's general graph: every path has the form
- * object → [volume → claim →] pod → node). Lookups take constant time.
+ * Indexes which nodes use which objects, for constant-time lookups. It replaces upstream's general graph, because every path has the form
+ * object → [PV → PVC →] pod → node.
  */
 export class NodeReferences {
   /** "secrets/ns/name" → node → number of its pods that use it. */
@@ -45,7 +45,7 @@ export class NodeReferences {
     }
   }
 
-  /** True when a pod of the node uses the object, or a volume that it mounts needs it (a secret). */
+  /** Returns true if a pod on the node uses the object. A Secret also counts if one of the pod's PVs needs it. */
   uses(node: string, resource: ReferencedResource, key: string): boolean {
     if (this.#nodes.get(`${resource}/${key}`)?.has(node)) return true
     if (resource !== 'secrets') return false
@@ -68,7 +68,7 @@ export class NodeReferences {
   }
 }
 
-/** A mirror pod gives its node nothing: the node wrote it itself and could name any secret. */
+/** Returns a pod's references. A mirror pod has none, because its node created it and could name any Secret. */
 function referencesOf(pod: Pod): string[] {
   if (pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined) return []
   const namespace = pod.metadata.namespace ?? ''
@@ -83,7 +83,7 @@ function referencesOf(pod: Pod): string[] {
   return references
 }
 
-/** Secrets ("namespace/name") that the kubelet needs to mount a volume; the controllers' own secrets are not among them. */
+/** Returns the Secrets ("namespace/name") that the kubelet needs for a PV. Secrets that only controllers use are excluded. */
 function volumeSecrets(volume: PersistentVolume): string[] {
   const { spec } = volume
   const claimNamespace = spec?.claimRef?.namespace ?? ''

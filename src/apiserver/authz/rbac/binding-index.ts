@@ -9,13 +9,13 @@ export interface Binding extends KubeObject {
   subjects?: Subject[]
 }
 
-/** Bindings by the users and groups they name, so that a request looks at those of its user alone. */
+/** Indexes bindings by subject, so that a request checks only the bindings of its user and groups. */
 export class BindingIndex {
   /** namespace ('' for cluster role bindings) → subject → bindings by key. */
   readonly #byNamespace = new Map<string, Map<string, Map<string, Binding>>>()
   readonly #subjectsOf = new Map<string, { namespace: string; subjects: readonly string[] }>()
 
-  /** Puts a binding in place of what had its key before; undefined takes it out. */
+  /** Adds or replaces a binding. Passing undefined removes it. */
   set(key: string, binding: Binding | undefined): void {
     this.#remove(key)
     if (!binding) return

@@ -5,7 +5,7 @@ type Atom =
   | { readonly verb: string; readonly group: string; readonly resource: string; readonly name: string | undefined }
   | { readonly verb: string; readonly path: string }
 
-/** The permissions among `wanted` that `owned` does not give, as rules: empty when all are covered. Pure. */
+/** Returns the permissions in `wanted` that `owned` does not grant. */
 export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
   return [...missingPermissions(owned, wanted, () => undefined)]
 }
@@ -69,7 +69,7 @@ function ruleOf(atom: Atom): PolicyRule {
   }
 }
 
-/** Rules for people: permissions of one resource on one line, each of a path on its own. */
+/** Formats rules for an error message, with one line per resource and one per non-resource permission. */
 export function describeRules(rules: readonly PolicyRule[]): string {
   const byTarget = new Map<string, { rule: PolicyRule; verbs: string[] }>()
   for (const rule of rules) {

@@ -6,21 +6,21 @@ import type { Attributes, Authorizer, Decision, RuleSet } from '../authorizer.js
 import { type Binding, BindingIndex } from './binding-index.js'
 import { type CompiledRule, compileRule, ruleAllows } from './rule.js'
 
-/** RBAC, plus what escalation checks and rule reviews need of it. */
+/** The RBAC authorizer, with the lookups that escalation checks and rules reviews need. */
 export interface RbacAuthorizer extends Authorizer {
   rulesFor(user: UserInfo, namespace: string): RuleSet
   /** Every rule that the user has in a namespace ('' for cluster-wide ones only). */
   policyRules(user: UserInfo, namespace: string): PolicyRule[]
-  /** The rules of the role a binding refers to; undefined when there is no such role. */
+  /** Returns the rules of the referenced role, or undefined if it does not exist. */
   rulesOfRole(ref: RoleRef, namespace: string): readonly PolicyRule[] | undefined
-  /** Resolves when roles and bindings are in memory; before that, requests are not allowed by RBAC. */
+  /** Resolves when roles and bindings are cached. RBAC allows no request before that. */
   synced(): Promise<void>
   stop(): void
 }
 
 const noOpinion: Decision = { verdict: 'no opinion', reason: '' }
 
-/** Role-based access control from the live roles and bindings. Answers synchronously; rules are compiled once per role object. */
+/** Returns a synchronous authorizer that uses the cached roles and bindings. Rules are compiled once per role object. */
 export function rbacAuthorizer(access: ServerAccess): RbacAuthorizer {
   const roles = access.lister<Role>(resources.roles)
   const clusterRoles = access.lister<ClusterRole>(resources.clusterRoles)
@@ -45,7 +45,7 @@ export function rbacAuthorizer(access: ServerAccess): RbacAuthorizer {
     }
     return rules
   }
-  /** Visits every rule of the user: cluster-wide ones first, as they are most of all traffic. */
+  /** Visits the user's rules until `visit` returns true. Cluster-wide rules come first, because they allow most requests. */
   const someRule = (user: UserInfo, namespace: string, visit: (rule: CompiledRule, binding: Binding) => boolean): boolean => {
     const inScope = (scope: string) =>
       index.some(user, scope, (binding) => rulesOf(binding.roleRef, scope)?.some((rule) => visit(rule, binding)) ?? false)
@@ -86,7 +86,7 @@ function keyOfBinding(binding: Binding): string {
   return namespace ? `${namespace}/${name}` : name
 }
 
-/** For the audit log and access reviews: which binding let the request pass. */
+/** Describes the binding that allowed a request, for the audit log and access reviews. */
 function allowedBy(binding: Binding, { user }: Attributes): string {
   const { namespace, name } = binding.metadata
   const what = namespace ? `RoleBinding "${name}/${namespace}"` : `ClusterRoleBinding "${name}"`

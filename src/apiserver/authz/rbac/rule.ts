@@ -1,13 +1,13 @@
 import type { PolicyRule } from '../../../api/types/rbac-v1.js'
 import type { Attributes } from '../authorizer.js'
 
-/** A PolicyRule compiled for matching: '*' becomes undefined ("any"). Pure. */
+/** A PolicyRule compiled for matching. An undefined set is a wildcard. */
 export interface CompiledRule {
   readonly verbs: ReadonlySet<string> | undefined
   readonly groups: ReadonlySet<string> | undefined
   /** "pods", "pods/log", and "*" + "/scale" for a subresource of any resource. */
   readonly resources: ReadonlySet<string> | undefined
-  /** undefined: every name. */
+  /** Is undefined if the rule applies to all names. */
   readonly names: ReadonlySet<string> | undefined
   readonly exactPaths: ReadonlySet<string>
   readonly pathPrefixes: readonly string[]
@@ -28,7 +28,6 @@ export function compileRule(rule: PolicyRule): CompiledRule {
   }
 }
 
-/** Whether one rule allows what is asked. Works on whole names: compile once, match often. */
 export function ruleAllows(rule: CompiledRule, asked: Attributes): boolean {
   if (rule.verbs && !rule.verbs.has(asked.verb)) return false
   const { resource } = asked

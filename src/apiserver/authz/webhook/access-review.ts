@@ -1,4 +1,4 @@
-/** A question as the spec of a SubjectAccessReview: what webhooks are sent, and what match conditions see as `request`. */
+/** Builds the SubjectAccessReview spec that webhooks receive and that match conditions see as `request`. */
 import { compileExpression } from '../../../api/cel/kubernetes/admission.js'
 import { kubernetesEnvironment } from '../../../api/cel/kubernetes/environment.js'
 import { type SchemaType, schemaType } from '../../../api/cel/kubernetes/schema-type.js'
@@ -31,7 +31,7 @@ const text: JSONSchemaProps = { type: 'string' }
 const texts: JSONSchemaProps = { type: 'array', items: text }
 const object = (properties: Readonly<Record<string, JSONSchemaProps>>): JSONSchemaProps => ({ type: 'object', properties })
 const selector = object({ rawSelector: text, requirements: { type: 'array', items: object({ key: text, operator: text, values: texts }) } })
-/** Made on first use: most servers have no such conditions, and all of them have to start. */
+/** Built lazily to keep startup fast, because most servers have no match conditions. */
 const compiler = lazily(() => {
   const specSchema = schemaType(
     object({
@@ -57,7 +57,7 @@ const compiler = lazily(() => {
   return { specSchema, environment: kubernetesEnvironment().extend({ variables: { request: specSchema.type } }) }
 })
 
-/** A condition that all questions to a webhook must meet, or what is wrong with it. */
+/** A compiled match condition. */
 export type Condition = (spec: SubjectAccessReviewSpec) => boolean | CelError
 
 const costLimit = 1_000_000

@@ -44,7 +44,7 @@ function webhook(answer: () => object | Error, more: Partial<WebhookAuthorizerOp
 }
 
 describe('an authorization webhook', () => {
-  it('is sent who wants what, selectors included, and asked again when its answer has expired', async () => {
+  it('receives the request attributes with selectors, and is called again when the cached decision expires', async () => {
     const { sent, ask, clock } = webhook(() => ({ allowed: true, reason: 'fine' }))
     expect(await Promise.all([ask(), ask()])).toEqual([
       { verdict: 'allow', reason: 'fine' },
@@ -80,7 +80,7 @@ describe('an authorization webhook', () => {
     expect(await webhook(() => ({ allowed: false })).ask()).toEqual({ verdict: 'no opinion', reason: '' })
   })
 
-  it('is asked only when all conditions hold; one that fails is what the policy says', async () => {
+  it('is called only if all conditions match, and applies failurePolicy to a condition error', async () => {
     const conditions = ["has(request.resourceAttributes) && request.resourceAttributes.namespace == 'ns'", "request.user != 'root'"].map(
       (expression) => {
         const compiled = compileCondition(expression)
@@ -99,7 +99,7 @@ describe('an authorization webhook', () => {
     expect((await strict.ask()).verdict).toBe('deny')
   })
 
-  it('that is away is tried again, and then is no refusal unless its policy says so', async () => {
+  it('is retried when unreachable, and then follows its failurePolicy', async () => {
     const outcome = async (failurePolicy: 'NoOpinion' | 'Deny') => {
       const { authorizer, clock, sent } = webhook(() => new Error('away'), { failurePolicy })
       const decision = Promise.resolve(unionAuthorizers([authorizer]).authorize(asked))

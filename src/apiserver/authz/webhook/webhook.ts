@@ -1,4 +1,4 @@
-/** Authorization by another server, asked by SubjectAccessReviews. Answers hold for a while; questions are asked once at a time. */
+/** Authorizes requests by sending SubjectAccessReviews to a webhook. Decisions are cached, and identical concurrent checks share a call. */
 import { LRUCache } from 'lru-cache'
 import { CelError } from '../../../api/cel/values.js'
 import type { SubjectAccessReviewSpec, SubjectAccessReviewStatus } from '../../../api/types/authorization-v1.js'
@@ -10,20 +10,20 @@ import { type Condition, reviewSpec } from './access-review.js'
 export interface WebhookAuthorizerOptions {
   readonly name: string
   readonly version: 'v1' | 'v1beta1'
-  /** 0: such answers are not kept. */
+  /** The cache TTL for allowed requests. Zero disables caching. */
   readonly authorizedMs: number
   readonly unauthorizedMs: number
   readonly failurePolicy: 'NoOpinion' | 'Deny'
   readonly conditions: readonly Condition[]
   readonly clock: Clock
-  /** Posts a SubjectAccessReview; the text of the one that comes back. */
+  /** Posts a SubjectAccessReview and returns the response body. */
   ask(body: string): Promise<string>
-  /** Called with each question's outcome: success, error, timeout ... */
+  /** Called with the result of each webhook evaluation. */
   evaluated(result: 'success' | 'error'): void
 }
 
 const answersMax = 8192
-/** Longer questions are not kept: whoever asks them chooses their length. */
+/** Longer keys are not cached, because the client controls their length. */
 const keyLengthMax = 10_000
 const triesMax = 5
 const firstRetryMs = 500
@@ -73,7 +73,7 @@ export function webhookAuthorizer(options: WebhookAuthorizerOptions): Authorizer
   }
 }
 
-/** One that is false decides, also over one that fails. */
+/** Evaluates the match conditions. A false condition takes precedence over an error. */
 function isAsked(conditions: readonly Condition[], spec: SubjectAccessReviewSpec): boolean | CelError {
   let error: CelError | undefined
   for (const condition of conditions) {
@@ -88,7 +88,7 @@ async function answerOf(
   spec: SubjectAccessReviewSpec,
   { version, ask, clock }: WebhookAuthorizerOptions,
 ): Promise<SubjectAccessReviewStatus> {
-  // What the older version calls its groups.
+  // v1beta1 calls the field `group`.
   const { groups, ...rest } = spec
   const sent = version === 'v1' ? spec : { ...rest, ...(groups ? { group: groups } : {}) }
   const body = JSON.stringify({ kind: 'SubjectAccessReview', apiVersion: `authorization.k8s.io/${version}`, metadata: {}, spec: sent })
