@@ -1,7 +1,4 @@
-/**
- * The status of a CustomResourceDefinition: which of its names it has, and whether it is served (upstream's naming and
- * establishing controllers). Pure.
- */
+/** Computes the accepted names and conditions of a CRD, like upstream's naming and establishing controllers. */
 import { sameJson } from '../../api/same-json.js'
 import type {
   CustomResourceDefinition,
@@ -18,19 +15,19 @@ export function isTrue(definition: CustomResourceDefinition, type: string): bool
   return definition.status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') ?? false
 }
 
-/** The status as it should be; `taken`: the names that other definitions of the same group have. */
+/** Returns the desired status. `taken` holds the accepted names of the other CRDs in the group. */
 export function wantedStatus(definition: CustomResourceDefinition, taken: readonly CustomResourceDefinitionNames[], nowMs: number): Status {
   const approval = approvalCondition(definition)
   const before = definition.status?.conditions ?? []
   let conditions = approval ? withCondition(before, approval, nowMs) : before
-  // Names that it has already are not looked at again, whatever else its conditions say.
+  // Accepted names are not checked again, regardless of the conditions.
   if (sameJson(definition.spec.names, definition.status?.acceptedNames))
     return { ...definition.status, conditions: [...conditions] } as Status
   const { names, conflict } = acceptNames(definition, taken)
   const accepted: Condition = conflict
     ? { type: 'NamesAccepted', status: 'False', reason: conflict.reason, message: conflict.message }
     : { type: 'NamesAccepted', status: 'True', reason: 'NoConflicts', message: 'no conflicts found' }
-  // What has been established once stays so: its objects must remain reachable.
+  // An established CRD stays established, so that its objects remain reachable.
   const established: Condition =
     isTrue(definition, 'Established') || !conflict
       ? { type: 'Established', status: 'True', reason: 'InitialNamesAccepted', message: 'the initial names have been accepted' }

@@ -1,4 +1,4 @@
-/** Custom objects in versions that a webhook converts (CustomResourceDefinition versioning, ConversionReview v1). */
+/** Tests custom resources with a conversion webhook. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { UnknownObject } from '../../api/object.js'
 import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
@@ -26,7 +26,7 @@ const definition: CustomResourceDefinition = {
     group: 'example.com',
     scope: 'Namespaced',
     names: { plural: 'gadgets', kind: 'Gadget' },
-    // What is "host:port" in the first version are two members in the second.
+    // v1's hostPort is split into host and port in v2.
     versions: [
       version('v1', { hostPort: { type: 'string' } }, true),
       version('v2', { host: { type: 'string' }, port: { type: 'string' } }),
@@ -88,14 +88,14 @@ describe('versions that a webhook converts', () => {
       ['a', { host: 'here', port: '1' }],
       ['b', { host: 'there', port: '2' }],
     ])
-    // A list is one question.
+    // A list is converted in a single call.
     expect(reviews.filter(({ request }) => request.desiredAPIVersion === 'example.com/v2').at(-1)?.request.objects).toHaveLength(2)
     const patched = await gadgets(v2).patch('default', 'a', { type: 'merge', body: { spec: { port: '3' } } })
     expect(patched.spec).toEqual({ host: 'here', port: '3' })
     expect((await gadgets(v1).get('default', 'a')).spec).toEqual({ hostPort: 'here:3' })
   })
 
-  it('have the defaults of the version that is stored when they are written in another', async () => {
+  it('get the defaults of the storage version when written in another version', async () => {
     const size = { type: 'integer', default: 3 }
     const versions = [version('v1', { hostPort: { type: 'string' }, size }, true), ...definition.spec.versions.slice(1)]
     await api.client.resource(definitions).patch('', 'gadgets.example.com', { type: 'merge', body: { spec: { versions } } })
@@ -105,7 +105,7 @@ describe('versions that a webhook converts', () => {
     await expect.poll(async () => (await gadgets(v1).get('default', 'a')).spec).toEqual({ hostPort: 'there:2', size: 3 })
   })
 
-  it('are watched each in its own form', async () => {
+  it('are watched in the requested version', async () => {
     const { resourceVersion } = await gadgets(v2).list()
     await gadgets(v1).create(gadget('a', { hostPort: 'here:1' }))
     for await (const { type, object } of gadgets(v2).watch({ resourceVersion })) {
@@ -141,7 +141,7 @@ describe('versions that a webhook converts', () => {
         convertedObjects: objects.map((object) => ({ ...object, apiVersion: desiredAPIVersion, metadata: { name: 'other' } })),
       }),
     ],
-  ])('tell whoever reads or writes why they cannot be had: %s', async (why, wrong) => {
+  ])('report a conversion failure on reads and writes: %s', async (why, wrong) => {
     const right = answer
     await gadgets(v1).create(gadget('a', { hostPort: 'here:1' }))
     answer = wrong
@@ -150,7 +150,7 @@ describe('versions that a webhook converts', () => {
     await expect(gadgets(v2).create(gadget('b', { host: 'there', port: '2' }))).rejects.toMatchObject(wanted)
     // A dry run fails where the write would.
     await expect(gadgets(v2).create(gadget('b', { host: 'there', port: '2' }), { dryRun: true })).rejects.toMatchObject(wanted)
-    // The version that is stored needs no webhook, and the other one is there again with it.
+    // The storage version needs no webhook, and the other version recovers when the webhook does.
     expect((await gadgets(v1).get('default', 'a')).spec).toEqual({ hostPort: 'here:1' })
     answer = right
     expect((await gadgets(v2).get('default', 'a')).spec).toEqual({ host: 'here', port: '1' })

@@ -1,6 +1,5 @@
 /**
- * Asks the webhook of a definition for its objects in another version (ConversionReview, apiextensions.k8s.io/v1 and v1beta1). Of their
- * metadata a webhook may change labels and annotations alone; everything else stays as it was sent.
+ * Calls a CRD's conversion webhook with a v1 or v1beta1 ConversionReview. In metadata, the webhook can change only labels and annotations.
  */
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
@@ -11,7 +10,7 @@ import type { WebhookConversion } from '../../api/types/apiextensions-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { callWebhook, SkippedWebhook, type WebhookDeps } from '../webhooks/call-webhook.js'
 
-/** Objects of one kind in the version that is wanted, in their order. Rejects with status 500 when the webhook does not do so. */
+/** Converts objects to `apiVersion` and preserves their order. Rejects with status 500 if the webhook fails. */
 export type Converter = (objects: readonly UnknownObject[], apiVersion: string) => Promise<UnknownObject[]>
 
 const timeoutSeconds = 30
@@ -31,7 +30,7 @@ export function conversionWebhook({ clientConfig, conversionReviewVersions }: We
       if (converted.length !== objects.length) throw new Error(`returned ${converted.length} objects, expected ${objects.length}`)
       return converted.map((object, index) => checked(object, objects[index] as UnknownObject, apiVersion, index))
     } catch (error) {
-      // This is the conversion strategy None.
+      // A skipped webhook behaves like the conversion strategy None.
       if (error instanceof SkippedWebhook) return objects.map((object) => ({ ...object, apiVersion }))
       throw failure(first, messageOf(error))
     }
@@ -65,7 +64,7 @@ function readReview(version: string, uid: string, text: string): readonly unknow
   return convertedObjects ?? []
 }
 
-/** The answer with the metadata that it may not change. Throws what makes it no answer for this object. */
+/** Validates a converted object and restores the metadata that a webhook cannot change. */
 function checked(answer: unknown, sent: UnknownObject, apiVersion: string, index: number): UnknownObject {
   const refuse = (why: string) => new Error(`returned invalid converted object at index ${index}: ${why}`)
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) throw refuse('it is not an object')

@@ -12,20 +12,20 @@ import { decodeStored, encodeForStore } from '../cacher/cell.js'
 import type { ConversionWebhook } from '../registry/resource.js'
 import type { Converter } from './conversion-webhook.js'
 
-/** Objects that a webhook gets at once. */
+/** The maximum number of objects in one ConversionReview. */
 const objectsMax = 500
 
 export interface ConvertingStoreOptions {
   readonly store: Store
   readonly convert: Converter
-  /** The version that is seen, and the one that is stored. */
+  /** `seen` is the apiVersion that readers get, and `stored` is the storage version. */
   readonly seen: string
   readonly stored: string
-  /** Drops what the schema of a version does not know. */
+  /** Removes the fields that a version's schema does not define. */
   readonly prune: (object: UnknownObject, apiVersion: string) => UnknownObject
-  /** An object of the store as its own version has it now. */
+  /** Prunes and defaults a stored object with the current schema of its version. */
   readonly complete: (object: UnknownObject) => UnknownObject
-  /** Gets the values that are shown in another version than they are stored in. */
+  /** Collects the values that were converted on read. */
   readonly converted: WeakSet<Uint8Array>
 }
 
@@ -54,7 +54,7 @@ export function convertingStore(options: ConvertingStoreOptions): Store {
         yield { ...batch, events }
       }
     },
-    /** So a write that changes nothing brings an object over to the version that is stored now (storage version migration). */
+    /** An object in an old storage version is stale, so that a no-op update migrates it. */
     async isStale(key) {
       if (await store.isStale?.(key)) return true
       const entry = await store.get(key)
@@ -110,7 +110,7 @@ async function convertEach<T extends { readonly value: Uint8Array }>(
 }
 
 const decoder = new TextDecoder()
-/** Objects begin with their kind and apiVersion, each of which is a short name. */
+/** This many bytes are enough for the leading kind and apiVersion. */
 const headBytes = 512
 
 function isOf(value: Uint8Array, apiVersion: string): boolean {

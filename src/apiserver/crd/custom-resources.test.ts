@@ -45,7 +45,7 @@ describe('custom resources', () => {
   afterEach(() => api.stop())
 
   const crds = () => client.resource<CustomResourceDefinition>(definitions)
-  /** Resolves when the definition is as wanted: seen in a watch, as any client would. */
+  /** Watches the CRD until it satisfies `wanted`. */
   const until = async (name: string, wanted: (definition: CustomResourceDefinition | undefined) => boolean) => {
     const { items, resourceVersion } = await crds().list()
     if (wanted(items.find(({ metadata }) => metadata.name === name))) return
@@ -57,12 +57,12 @@ describe('custom resources', () => {
   const define = async (wanted: CustomResourceDefinition) => {
     await crds().create(wanted)
     await until(wanted.metadata.name ?? '', (found) => condition(found, 'Established')?.status === 'True')
-    // Served by the server's own watch, which is as far as this one.
+    // The server learns of the change through its own watch.
     await expect.poll(() => api.server.resources.find(widgets) !== undefined).toBe(true)
   }
   const color = { type: 'string', enum: ['red', 'blue'], default: 'red' }
 
-  it('are not applied in a version with fields that the version of another owner does not have', async () => {
+  it("cannot be applied with fields that another field manager's version lacks", async () => {
     const [color, size] = [{ type: 'string' }, { type: 'integer' }]
     await define(definition([version('v1', { color }), version('v2', { color, size })]))
     const apply = (version: string, spec: object) => {
@@ -74,7 +74,7 @@ describe('custom resources', () => {
     await expect(apply('v2', { color: 'red', size: 1 })).rejects.toMatchObject({ message: expect.stringContaining('size') as string })
   })
 
-  it('count as changed by an apply that names empty metadata, if only in when', async () => {
+  it('get a new managedFields time from an apply with empty metadata fields', async () => {
     await define(definition([version('v1', { size: { type: 'integer' } })]))
     const store = client.resource<Widget>(widgets)
     const apply = (metadata: object) => {
@@ -92,7 +92,7 @@ describe('custom resources', () => {
     expect((await apply({ creationTimestamp: null })).metadata.resourceVersion).toBe(again.resourceVersion)
   })
 
-  it('are served once their definition is established: pruned, defaulted, validated, selected and shown', async () => {
+  it('are pruned, defaulted, validated, selected and printed once their CRD is established', async () => {
     await define(
       definition([
         version(
@@ -135,19 +135,19 @@ describe('custom resources', () => {
     ])
   })
 
-  it('are told of whatever the method, as by one handler', async () => {
+  it('have a discovery endpoint that accepts any method', async () => {
     const ask = async (method: 'GET' | 'POST', path: string) => (await api.transport.request({ method, path })).status
     await define(definition([version('v1', { color })]))
     expect([await ask('POST', '/apis/example.com/v1'), await ask('POST', '/apis/apps/v1')]).toEqual([200, 405])
   })
 
-  it('have a status and a scale of their own where the definition says so', async () => {
+  it('have status and scale subresources if the CRD enables them', async () => {
     const scale = { specReplicasPath: '.spec.replicas', statusReplicasPath: '.status.replicas', labelSelectorPath: '.status.selector' }
     await define(definition([version('v1', { replicas: { type: 'integer' } }, { subresources: { status: {}, scale } })]))
     const resource = client.resource<Widget>(widgets)
     const made = await resource.create({ ...widget('a', { replicas: 1 }), status: { replicas: 7 } })
     expect(made.status).toBeUndefined()
-    // Nobody has judged what is not written: where it does not fit, nobody owns anything either.
+    // A dropped status is not validated. If it violates the schema, the object gets no managedFields.
     const odd = await resource.create({ ...widget('b', { replicas: 1 }), status: 7 as never })
     expect([made.metadata.managedFields?.length, odd.metadata.managedFields]).toEqual([1, undefined])
     const misfit = '.status.replicas accessor error: x is of the type string, expected int64'
@@ -181,7 +181,7 @@ describe('custom resources', () => {
     expect((await client.resource<Widget>(widgets).get('default', 'b')).spec).toEqual({ size: 2, color: 'red' })
   })
 
-  it('are judged as the version that was sent, and have the defaults of the one that is stored', async () => {
+  it('are validated in the request version and get the defaults of the storage version', async () => {
     const mode = { type: 'object', properties: { extra: { type: 'string' } }, required: ['extra'] }
     await define(definition([version('v1', { color, mode: { type: 'object' } }), version('v2', { color: { type: 'string' }, mode })]))
     const second = client.resource<Widget>({ ...widgets, version: 'v2' })
@@ -190,7 +190,7 @@ describe('custom resources', () => {
     await expect(second.create(other('b', { mode: {} }))).rejects.toMatchObject({ reason: 'Invalid' })
   })
 
-  it('have nothing of another version in the rules of the one that is sent', async () => {
+  it('expose no fields of another version to the validation rules of the request version', async () => {
     const second = version('v2', { size: { type: 'integer' } })
     const schema = second.schema?.openAPIV3Schema as NonNullable<NonNullable<typeof second.schema>['openAPIV3Schema']>
     schema['x-kubernetes-validations'] = [{ rule: 'self.spec == oldSelf.spec' }]
@@ -205,7 +205,7 @@ describe('custom resources', () => {
     })
   })
 
-  it('say what they are: the path alone is not enough, as it is for what is built in', async () => {
+  it('require apiVersion and kind in the body, unlike built-in kinds', async () => {
     await define(definition([version('v1', {})]))
     const create = (told: object) => client.resource<Widget>(widgets).create({ metadata: { name: 'a', namespace: 'default' }, ...told })
     await expect(create({})).rejects.toMatchObject({ code: 400 })
@@ -214,7 +214,7 @@ describe('custom resources', () => {
     await expect(create({ ...type, kind: 'Gadget' })).rejects.toMatchObject({ code: 422, status: { details: { causes } } })
   })
 
-  it('follow a definition that changes, and what was stored before has the new defaults', async () => {
+  it('get new defaults on read after the CRD changes', async () => {
     await define(definition([version('v1', { size: { type: 'integer' } })]))
     await client.resource<Widget>(widgets).create(widget('a', { size: 1 }))
     const before = api.server.resources.find(widgets)
@@ -224,7 +224,7 @@ describe('custom resources', () => {
     expect((await client.resource<Widget>(widgets).get('default', 'a')).spec).toEqual({ size: 1, color: 'red' })
   })
 
-  it('can be read when their definition comes to say that there is a resource in them, where there was none', async () => {
+  it('stay readable after an existing field becomes an embedded resource', async () => {
     const free = { 'x-kubernetes-preserve-unknown-fields': true }
     await define(definition([version('v1', { of: free })]))
     const of = { apiVersion: 1, kind: 'Pod', metadata: { name: 5, labels: { a: 'b' } } }
@@ -236,7 +236,7 @@ describe('custom resources', () => {
     await expect.poll(read).toEqual({ of: { kind: 'Pod', metadata: { labels: { a: 'b' } } } })
   })
 
-  it('have the defaults of the version that they are stored in until they are written, which counts as a change', async () => {
+  it('keep the defaults of their stored version until a write, which increases the generation', async () => {
     const old = version('v1', { size: { type: 'integer' } })
     await define(definition([old]))
     await client.resource<Widget>(widgets).create(widget('a', { size: 1 }))
@@ -251,7 +251,7 @@ describe('custom resources', () => {
     expect(metadata.managedFields?.map(({ apiVersion }) => apiVersion)).toEqual(['example.com/v1'])
   })
 
-  it('go with a definition whose status names a version that never was', async () => {
+  it('allow deleting a CRD whose storedVersions names an unknown version', async () => {
     await define(definition([version('v1', {})]))
     const status = { storedVersions: ['v1', 'v0'] }
     await crds().patch('', 'widgets.example.com', { type: 'merge', body: { status } }, { subresource: 'status' })
@@ -259,7 +259,7 @@ describe('custom resources', () => {
     await until('widgets.example.com', (found) => found === undefined)
   })
 
-  it('have an APIService for each version, which comes back when it is deleted and goes when the version does', async () => {
+  it('have an APIService for each version, which is recreated if deleted and removed with the version', async () => {
     const services = client.resource({ group: 'apiregistration.k8s.io', version: 'v1', resource: 'apiservices' })
     const names = async () =>
       (await services.list()).items.map(({ metadata }) => metadata.name).filter((name) => name?.endsWith('example.com'))
@@ -305,7 +305,7 @@ describe('custom resources', () => {
     expect(again.metadata.resourceVersion).toBe(moved.metadata.resourceVersion)
   })
 
-  it('go with their definition, which waits for the finalizers among them', async () => {
+  it('are deleted with their CRD, which waits for their finalizers', async () => {
     await define(definition([version('v1', {})]))
     const resource = client.resource<UnknownObject>(widgets)
     await resource.create({ ...widget('free', {}) } as UnknownObject)
@@ -320,7 +320,7 @@ describe('custom resources', () => {
     await expect(resource.list()).rejects.toMatchObject({ reason: 'NotFound' })
   })
 
-  it('are not served under a name that another definition of the group has', async () => {
+  it('are not served under a name that another CRD in the group uses', async () => {
     await define(definition([version('v1', {})], { shortNames: ['w'] }))
     const other = definition([version('v1', {})], { plural: 'gadgets', kind: 'Gadget', shortNames: ['w'] })
     await crds().create({ ...other, metadata: { name: 'gadgets.example.com' } })
@@ -329,7 +329,7 @@ describe('custom resources', () => {
     await until('gadgets.example.com', (found) => condition(found, 'Established')?.status === 'True')
   })
 
-  it('refuses a definition that is not structural, with every fault', async () => {
+  it('rejects a non-structural schema and reports every error', async () => {
     const bad = definition([
       version('v1', {
         list: { type: 'array' },

@@ -1,7 +1,6 @@
 /**
- * Serves what CustomResourceDefinitions define. Every API server watches them: it accepts names, writes their status, adds and
- * removes what is served, and clears away the objects of a definition that is being deleted. Several servers may do so at once:
- * each step is idempotent, and whoever comes second finds it done.
+ * The CRD controller. It accepts names, writes status, registers and removes served resources, and deletes the objects of a terminating
+ * CRD. Every API server runs it, which is safe because each step is idempotent.
  */
 import { apiVersionOf, type KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -26,7 +25,7 @@ import { servedVersions } from './served-versions.js'
 type Definition = CustomResourceDefinition
 
 const definitions = { group: 'apiextensions.k8s.io', version: 'v1', resource: 'customresourcedefinitions' }
-/** After a step that failed, and between looks at objects whose finalizers hold a definition. */
+/** The retry delay after a failure, and while finalizers on custom resources block a CRD's deletion. */
 const retryMs = 500
 
 export interface CustomResourcesDeps extends WebhookDeps {
@@ -36,12 +35,12 @@ export interface CustomResourcesDeps extends WebhookDeps {
 }
 
 interface Serving {
-  /** Of what of the definition decides what is served. */
+  /** A hash of the CRD fields that affect serving. */
   readonly fingerprint: string
   readonly versions: readonly ServedResource[]
 }
 
-/** What others of its group want to know of a definition: to read them all for each would cost more with every one. */
+/** A CRD's names, cached so that a conflict check does not have to parse every other CRD. */
 interface Named {
   readonly group: string
   readonly names: CustomResourceDefinitionNames | undefined
@@ -65,7 +64,7 @@ export class CustomResources {
     this.#apiServices = new LocalApiServices(deps)
   }
 
-  /** Resolves once everything that is defined now is served. */
+  /** Returns the post-start hook, which completes when all existing CRDs are served. */
   hook(): PostStartHook {
     return {
       name: 'crd-informer-synced',
@@ -75,7 +74,7 @@ export class CustomResources {
         })
         const end = this.#lister.onChange((name, definition) => {
           void this.#enqueue(name)
-          // A name that has become free may be what another waits for.
+          // Another CRD may be waiting for a name that this change released.
           const before = this.#named.get(name)
           const now = this.#remember(name, definition)
           if (now && sameJson(now.names, before?.names)) return
@@ -85,7 +84,7 @@ export class CustomResources {
         await this.#lister.synced()
         const all = this.#lister.list()
         for (const definition of all) this.#remember(definition.metadata.name ?? '', definition)
-        // One that fails is tried again later: it must not keep a server from starting.
+        // A CRD that fails is retried later and does not block startup.
         await Promise.all(all.map(({ metadata }) => this.#enqueue(metadata.name ?? '')))
         await this.#apiServices.start(signal)
       },
@@ -107,7 +106,7 @@ export class CustomResources {
     return [...this.#named].filter(([, { group }]) => group === wanted)
   }
 
-  /** Resolves once it was tried. */
+  /** Queues a CRD and resolves after an attempt to sync it. */
   #enqueue(name: string): Promise<void> {
     this.#dirty.add(name)
     const running = this.#busy.get(name)
@@ -137,7 +136,7 @@ export class CustomResources {
     })
   }
 
-  /** False: there is more to do, later. */
+  /** Syncs one CRD. Returns false if it must be synced again later. */
   async #process(name: string): Promise<boolean> {
     const definition = this.#lister.get(name)
     if (!definition) {
@@ -156,14 +155,14 @@ export class CustomResources {
     const taken = others.flatMap(([, { names }]) => names ?? [])
     const status = wantedStatus(definition, taken, this.#deps.clock.now())
     if (sameJson(status, definition.status)) return
-    // From now on the names are its own: another definition that waits for one of them may be next.
+    // Reserve the names before the write, because a conflicting CRD may be synced next.
     this.#remember(definition.metadata.name ?? '', { ...definition, status })
     await this.#deps.access.client.resource<Definition>(definitions).updateStatus({ ...definition, status })
   }
 
   async #serve(name: string, definition: Definition): Promise<void> {
     const { status, metadata } = definition
-    // The generation stands for the spec.
+    // The generation covers all changes to the spec.
     const deciding = [metadata.uid, metadata.generation, status?.acceptedNames, metadata.deletionTimestamp !== undefined]
     const hash = fingerprint(JSON.stringify(deciding))
     if (this.#serving.get(name)?.fingerprint === hash) return
@@ -184,7 +183,7 @@ export class CustomResources {
     for (const old of before?.versions ?? []) resources.remove(old.info)
     for (const version of versions) {
       const known = resources.find(version.info)
-      // What is built in is nobody's to replace.
+      // A CRD cannot replace a built-in resource.
       if (!known || known.info.typeId === 'custom') resources.add(version)
     }
     for (const { stored } of before?.versions ?? []) stored.cacher.stop()
@@ -202,7 +201,7 @@ export class CustomResources {
     for (const { info } of serving.versions) this.#apiServices.update(info)
   }
 
-  /** False while objects are left. */
+  /** Deletes the objects of a terminating CRD and then removes its finalizer. Returns false while objects remain. */
   async #clearAway(definition: Definition): Promise<boolean> {
     const { metadata } = definition
     if (!metadata.finalizers?.includes(cleanupFinalizer)) return true
@@ -211,7 +210,7 @@ export class CustomResources {
       reason: 'InstanceDeletionInProgress',
       message: 'the custom resources are being deleted',
     })
-    // As they are stored: no webhook is needed to be rid of them.
+    // Prefer the storage version, which needs no conversion webhook.
     const versions = this.#serving.get(metadata.name ?? '')?.versions ?? []
     const storage = definition.spec.versions.find((version) => version.storage)?.name
     const served = versions.find(({ info }) => info.version === storage) ?? versions[0]
@@ -221,7 +220,9 @@ export class CustomResources {
     return true
   }
 
-  /** Through the status, where nobody judges what else the definition says: it must be able to go. */
+  /**
+   * Sets the Terminating condition and removes `finalizer`. It uses the status subresource, so that an invalid spec cannot block deletion.
+   */
   async #tellOfEnd(name: string, told: { status: string; reason: string; message: string }, finalizer?: string): Promise<void> {
     const client = this.#deps.access.client.resource<Definition>(definitions)
     const { metadata, ...current } = await client.get('', name)
@@ -236,7 +237,7 @@ export class CustomResources {
     } as Definition)
   }
 
-  /** How many are left. */
+  /** Deletes all objects and returns the number that remain. */
   async #deleteObjects({ info }: ServedResource): Promise<number> {
     const client = this.#deps.access.client.resource<KubeObject>(info)
     const { items } = await client.list()
@@ -250,17 +251,17 @@ export class CustomResources {
   }
 }
 
-/** Clients that move objects to a new form of storage compare it (KEP-2339). */
+/** Computes the hash that storage version migrators compare (KEP-2339). */
 function storageVersionHash(kind: string): () => string | undefined {
   let found: string | undefined
-  // Nobody waits for it to use the resource.
+  // The digest is asynchronous, and serving does not wait for it.
   void crypto.subtle.digest('SHA-256', new TextEncoder().encode(kind)).then((digest) => {
     found = btoa(String.fromCharCode(...new Uint8Array(digest, 0, 8)))
   })
   return () => found
 }
 
-/** RE2's syntax and its linear time: a pattern comes from whoever may write a definition. Loaded with the first one. */
+/** Loads RE2 on first use. CRD authors supply the patterns, so matching must take linear time. */
 async function loadPatterns(): Promise<PatternCompiler> {
   const { RE2JS } = await import('re2js')
   return (pattern) => {

@@ -1,7 +1,6 @@
 /**
- * Each group-version that custom resources are served in has an APIService that says so: this very server has it. One that is
- * deleted or changed comes back as it was, and goes with the last resource of its group-version (upstream's autoregister controller).
- * What has not the label is somebody's own and left alone.
+ * Maintains a local APIService for each group version that has custom resources, like upstream's autoregister controller. It restores a
+ * deleted or modified APIService and removes an unused one. APIServices without the automanaged label are left alone.
  */
 import type { GroupVersionKind } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -32,7 +31,7 @@ export class LocalApiServices {
     this.#lister = deps.access.lister<APIService>(apiServices)
   }
 
-  /** To be called once everything that is defined is served: what is not is taken for gone. */
+  /** Call this only after all CRDs are served, because it deletes the APIServices of unserved group versions. */
   async start(signal: AbortSignal): Promise<void> {
     await this.#lister.synced()
     const look = (service: APIService | undefined) => {
@@ -45,10 +44,10 @@ export class LocalApiServices {
     for (const service of this.#lister.list()) look(service)
   }
 
-  /** After something of the group-version has come or gone. */
+  /** Syncs the APIService after a resource in the group version was added or removed. */
   update(of: GroupVersion): void {
     this.#sync(of).catch((error: unknown) => {
-      // Somebody else was faster: his change is told too.
+      // Another writer won the race, and its change triggers a new sync.
       if (['AlreadyExists', 'Conflict', 'NotFound'].some((reason) => hasReason(error, reason))) return
       this.#deps.logger.warn('Failed to write the APIService', { name: nameOf(of), error: messageOf(error) })
     })

@@ -7,8 +7,8 @@ const decoder = new TextDecoder()
 export type SchemaSource = () => JSONSchemaProps
 
 /**
- * A definition's schema, kept as text: as an object it takes many times as much, and most definitions of an operator are never
- * used. It is read when somebody asks for it, and again if nobody holds it any more.
+ * Holds a CRD's schema as JSON and parses it on demand, with a weak cache. A parsed schema needs many times more memory, and most CRDs of
+ * an operator are never used.
  */
 export function schemaSource(schema: JSONSchemaProps | undefined): SchemaSource {
   const bytes = encoder.encode(stringifyJson(schema ?? {}))

@@ -1,4 +1,4 @@
-/** A CustomResourceDefinition as served resources: one stored resource, each served version a view of it. Pure. */
+/** Builds a ServedResource for each version of a CRD. */
 import { byPriority } from '../../api/discovery/discovery.js'
 import { parseJsonPath } from '../../api/json-path.js'
 import { cloneJson } from '../../api/clone-json.js'
@@ -18,24 +18,26 @@ import { type SchemaSource, schemaSource } from './schema-source.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Strategy } from '../registry/strategy.js'
 
-/** Defaults that a request may get. A default of a list's items is copied for each item, so a small request could become gigabytes. */
+/**
+ * Limits the size of the defaults added to one request. Item defaults are copied for each item, so a small request could grow to gigabytes.
+ */
 const defaultBytesMax = 3 * 2 ** 20
 
 type Definition = CustomResourceDefinition
 type Version = CustomResourceDefinitionVersion
 
 export interface ServingDeps {
-  /** Of the definition. */
+  /** A hash that identifies the CRD's current state. */
   readonly fingerprint: string
-  /** What discovery tells of how the objects are stored, as soon as it is known. */
+  /** Returns the storageVersionHash for discovery, or undefined until it is computed. */
   readonly storageVersionHash: () => string | undefined
   readonly cacherDeps: CacherDeps
   readonly patterns: PatternCompiler
-  /** Makes what asks a definition's webhook. */
+  /** Creates the converter for a CRD's conversion webhook. */
   readonly converter: (webhook: WebhookConversion) => Converter
 }
 
-/** All served versions. They share one new cacher, which begins when it is first used; where a webhook converts, each has its own. */
+/** Returns the served versions. They share one lazily started watch cache, except with a conversion webhook, where each has its own. */
 export function servedVersions(definition: Definition, deps: ServingDeps): ServedResource[] {
   const { versions, conversion } = definition.spec
   const storage = versions.find((version) => version.storage)
@@ -53,14 +55,14 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
     schemas.get(parseApiVersion(apiVersion).version)?.decodeStored(object) ?? object
   const stored = apiVersionOf(storedInfo)
   const defined = new Map<string, ServedResource>()
-  /** An object that lies in the store in another version has the defaults of that one alone. */
+  /** A stored object gets only the defaults of the version that it is stored in. */
   const complete = (object: UnknownObject) => {
     const own = schemas.get(parseApiVersion(object.apiVersion ?? '').version)
     const read = own?.decodeStored(object) ?? object
     own?.applyDefaults(read)
     return read
   }
-  /** The objects as a version sees them. */
+  /** Creates a StoredResource that presents all objects in one version. */
   const seenAs = (info: ResourceInfo, schema: StructuralSchema): StoredResource => {
     const converted = new WeakSet<Uint8Array>()
     const options = { store: deps.cacherDeps.store, convert, seen: apiVersionOf(info), stored, prune, complete, converted }
@@ -91,10 +93,10 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
   return [...served.values()]
 }
 
-/** Without a webhook versions differ by their name alone. */
+/** The conversion strategy None, which changes only apiVersion. */
 const renamed: Converter = (objects, apiVersion) => Promise.resolve(objects.map((object) => ({ ...object, apiVersion })))
 
-/** It names the newest version to go to, where there is one. */
+/** Returns a version's deprecation warning. The default text recommends the newest served version, if there is one. */
 function deprecationOf({ group, version, kind }: ResourceInfo, { deprecated, deprecationWarning }: Version, all: readonly Version[]) {
   if (!deprecated) return undefined
   const better = all
@@ -137,10 +139,10 @@ function infoOf({ spec, status }: Definition, version: Version, { storageVersion
 
 type ScalePaths = NonNullable<NonNullable<Version['subresources']>['scale']>
 
-/** `isStored`: what is old is in this very version. */
+/** `isStored` is true if the old object of an update is already in this version. */
 function codecOf(schema: StructuralSchema, scale: ScalePaths | undefined, isStored: boolean): ObjectCodec {
   const scaled = scale && scaleRules(scale)
-  // Members that another version alone has are not seen by the rules of this one.
+  // Prune the fields of other versions, so that this version's rules do not see them.
   const seen = (object: UnknownObject) => schema.decodeStored(cloneJson(object))
   return {
     decode: (value, unknown) => schema.decode(value, unknown),
@@ -163,7 +165,7 @@ function codecOf(schema: StructuralSchema, scale: ScalePaths | undefined, isStor
   }
 }
 
-/** What a Scale shows must be what a Scale can be; faults have the path as the definition writes it. A status is judged alone. */
+/** Returns a validator for the fields behind the scale subresource. Errors use the CRD's own paths. A status update skips the spec. */
 function scaleRules({
   specReplicasPath,
   statusReplicasPath,
@@ -186,7 +188,7 @@ function scaleRules({
   }
 }
 
-/** `misfit`: something on the way, or what is there, is not what it should be. */
+/** Reads the value at a path. `misfit` is the error message if the value or one of its parents has the wrong type. */
 function memberAt(object: unknown, path: string, wanted: 'int64' | 'string'): { value?: unknown; misfit?: string } {
   const names = path.replace(/^\./, '').split('.')
   const misfit = (value: unknown, depth: number, expected: string) => ({
@@ -202,7 +204,7 @@ function memberAt(object: unknown, path: string, wanted: 'int64' | 'string'): { 
   return goType(value) === wanted ? { value } : misfit(value, names.length, wanted)
 }
 
-/** Faults that leave a value which rules are not made for. */
+/** Schema errors after which the CEL rules cannot be evaluated safely. */
 const blocking = new Set<FieldError['reason']>([
   'FieldValueNotSupported',
   'FieldValueRequired',
@@ -219,18 +221,18 @@ const notChecked: FieldError = {
 
 function conversionOf(info: ResourceInfo, schema: StructuralSchema, storedInfo: ResourceInfo) {
   return {
-    /** In name alone: it is judged by the schema of the version that was sent, and normalized when it is written. */
+    /** Only the type fields change here. The object is validated with the request version's schema and normalized when it is written. */
     toStored(object: UnknownObject): UnknownObject {
       return { ...object, kind: storedInfo.kind, apiVersion: apiVersionOf(storedInfo) }
     },
     fromStored(object: UnknownObject): UnknownObject {
-      // Defaults are those of the version that is stored, and of what is sent.
+      // Only prune here. Defaults come from the storage version and from the version of the write.
       return schema.decodeStored({ ...object, kind: info.kind, apiVersion: apiVersionOf(info) })
     },
   }
 }
 
-/** An object that was stored under an earlier definition, as the present one has it; undefined when it is so already. */
+/** Prunes and defaults a stored object with the current schema. Returns undefined if nothing changes. */
 function normalized(schema: StructuralSchema, info: ResourceInfo, object: UnknownObject): UnknownObject | undefined {
   const next = schema.decodeStored({ ...cloneJson(object), kind: info.kind, apiVersion: apiVersionOf(info) })
   schema.applyDefaults(next)
@@ -259,7 +261,7 @@ function strategyOf(definition: Definition): Strategy {
   }
 }
 
-/** Of a name without a domain nobody can tell whose it is. */
+/** Warns about new finalizers without a domain, whose owner cannot be identified. */
 function finalizerWarnings({ metadata }: UnknownObject, old: UnknownObject | undefined): string[] {
   return (metadata.finalizers ?? [])
     .filter((name) => !name.includes('/') && !standardFinalizers.has(name) && !old?.metadata.finalizers?.includes(name))

@@ -1,8 +1,8 @@
-/** Runs the admission plugins that handle a request; which ones they are is found once for each resource and operation. */
+/** Runs the admission plugins that handle a request. The selection is cached by resource and operation. */
 import type { GroupVersionResource } from '../../api/object.js'
 import type { AdmissionPlugin, AdmissionRequest, Operation, Reinvocation } from '../admission/admission.js'
 
-/** Most plugins decide at once: only one that does not is waited for, since a wait costs more than its rule. */
+/** Only promises are awaited. Most plugins are synchronous, and an `await` would cost more than their check. */
 export class AdmissionChain {
   readonly #plugins: readonly AdmissionPlugin[]
   readonly #chosen = new Map<string, readonly AdmissionPlugin[]>()

@@ -1,4 +1,4 @@
-/** What a deletion asks for, and the marks that it leaves on an object that is not gone at once. */
+/** Applies DeleteOptions: preconditions, grace periods and the propagation policy. */
 import { conflict } from '../../api/status.js'
 import type { ResourceInfo } from '../../api/kinds.js'
 import type { UnknownObject } from '../../api/object.js'
@@ -13,7 +13,7 @@ export interface DeletionOptions {
 
 export function assertPreconditions(info: ResourceInfo, old: UnknownObject, { preconditions }: DeletionOptions): void {
   const { uid, resourceVersion, name = '' } = old.metadata
-  // Upstream names the kind where every other conflict names the resource; namespaces are deleted in a way of their own.
+  // This upstream error names the kind instead of the resource, except for Namespaces, which have their own delete code.
   const of = { group: info.group, resource: info.kind === 'Namespace' ? info.resource : info.kind }
   const differs = (what: string, wanted: string, found = '') =>
     `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${found}). The object might have been`
@@ -24,7 +24,7 @@ export function assertPreconditions(info: ResourceInfo, old: UnknownObject, { pr
   }
 }
 
-/** What is to become of dependents is left to the garbage collector, by finalizers (API concepts: cascading deletion). */
+/** Sets the finalizer that makes the garbage collector orphan dependents or delete them in the foreground. */
 function setDeletionFinalizers({ metadata }: UnknownObject, policy: DeletionOptions['propagationPolicy']): void {
   if (policy === undefined) return
   const others = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== 'orphan' && finalizer !== 'foregroundDeletion')
@@ -34,7 +34,7 @@ function setDeletionFinalizers({ metadata }: UnknownObject, policy: DeletionOpti
   else delete metadata.finalizers
 }
 
-/** Without a word from the client, finalizers that say what is to happen stay; a few old kinds orphan by default. */
+/** Returns the propagation policy. If the client sets none, an existing finalizer takes precedence over the kind's default. */
 function policyOf(
   { metadata }: UnknownObject,
   { isOwner, defaultDeletionPolicy: standard }: Strategy,
@@ -45,18 +45,18 @@ function policyOf(
   return asked ?? (isDecided ? undefined : standard)
 }
 
-/** Of an object that has time left: only what a client says counts now, and less than no time is the least there is. */
+/** Returns the requested grace period for an object that is already terminating. A negative value means one second. */
 function hastened(before: number, requested = before): number {
   return requested < 0 ? 1 : requested
 }
 
-/** Sets when the object is to be gone, and what is to become of its dependents. */
+/** Sets deletionTimestamp, deletionGracePeriodSeconds and the garbage collection finalizers. */
 export function markDeletion(object: UnknownObject, strategy: Strategy, options: DeletionOptions, context: StrategyContext): void {
   const { metadata } = object
   const before = metadata.deletionGracePeriodSeconds ?? 0
   const isEnding = metadata.deletionTimestamp !== undefined && before > 0
   const period = isEnding ? hastened(before, options.gracePeriodSeconds) : (strategy.gracePeriod?.(object, options.gracePeriodSeconds) ?? 0)
-  // A deletion that is under way can be hastened, never put off; and what it was told of dependents holds.
+  // A repeated delete has no effect, even on the propagation policy, unless it shortens the grace period.
   if (isEnding && period >= before) return
   setDeletionFinalizers(object, policyOf(object, strategy, options))
   if (metadata.deletionTimestamp && period >= before) return
@@ -65,14 +65,14 @@ export function markDeletion(object: UnknownObject, strategy: Strategy, options:
   const isNew = !metadata.deletionTimestamp
   const end = from + period * 1000
   metadata.deletionTimestamp = timestamp(Math.max(end, now))
-  // Of a time that is up already the least is left: whoever ends the object still has to say so.
+  // If the shortened period has already passed, keep one second, so that the kubelet must still confirm the deletion.
   metadata.deletionGracePeriodSeconds = end < now ? Math.min(period, 1) : period
   if (!isNew) return
   if ((metadata.generation ?? 0) > 0 && strategy.countsDeletion !== false) metadata.generation = (metadata.generation ?? 0) + 1
   strategy.prepareForDeletion?.(object, context)
 }
 
-/** Deep enough for what a deletion sets: its marks, finalizers, and members of the status. */
+/** Copies an object just deeply enough to set top-level fields of its metadata and status. */
 export function copyForDeletion(old: UnknownObject): UnknownObject {
   const { metadata, status } = old
   return { ...old, metadata: { ...metadata }, ...(typeof status === 'object' ? { status: { ...status } } : {}) }

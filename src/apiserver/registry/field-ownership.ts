@@ -1,4 +1,4 @@
-/** Which fields of a kind can be owned, where it is written, and in which versions. Found once for each served resource. */
+/** Describes which fields of a resource can be owned, per subresource and version. The result is cached for each served resource. */
 import { cloneJson } from '../../api/clone-json.js'
 import { kindCodec } from '../../api/scheme.js'
 import { apiVersionOf, type GroupVersionKind, type UnknownObject } from '../../api/object.js'
@@ -10,9 +10,9 @@ import { writesStatusAlone } from './status-writes.js'
 
 export interface Tracking {
   readonly type: MergeType
-  /** What an object of the kind has when nothing is set: in Go its structs are there from the start. */
+  /** An empty object of the kind, including the non-pointer structs that Go always has. */
   readonly blank: UnknownObject
-  /** '' for the main resource. */
+  /** Returns the ownership rules of a subresource. An empty string means the main resource. */
   ownership(subresource: string): Ownership
   readonly versions: Versions
 }
@@ -43,7 +43,7 @@ function makeTracking(served: ServedResource): Tracking {
 
 /** `acrossVersions` replaces `convert` for custom resources. */
 function versionsOf({ stored, info }: ServedResource): Versions {
-  // Events are served in two groups: nothing is converted from one to the other here.
+  // Events are served in two groups, but field tracking does not convert between them.
   const find = (apiVersion: string) => {
     const version = (stored.defined ?? stored.versions).get(apiVersion)
     return version?.info.group === info.group ? version : undefined
@@ -56,7 +56,7 @@ function versionsOf({ stored, info }: ServedResource): Versions {
     convert(object, from, to) {
       const [source, target] = [find(from), find(to)]
       if (!source || !target) throw new Error(`assertion failed: ${info.resource} has no version ${source ? to : from}`)
-      // Conversions may use up what they are given.
+      // Conversions can modify their input.
       const copy = cloneJson(object) as unknown as UnknownObject
       copy.metadata ??= {}
       const inStored = source.conversion?.toStored(copy) ?? copy
@@ -66,7 +66,7 @@ function versionsOf({ stored, info }: ServedResource): Versions {
   }
 }
 
-/** Members of metadata that are the server's. */
+/** The metadata fields that the server manages. */
 const systemMembers = new Set([
   'name',
   'namespace',
@@ -78,22 +78,22 @@ const systemMembers = new Set([
   'managedFields',
   'resourceVersion',
 ])
-/** What identifies an object is nobody's. */
+/** No field manager owns these fields. */
 const identity = ['apiVersion', 'kind']
 
-/** Metadata that a write of the status puts back, of the kinds that do so. */
+/** The metadata fields that a status update resets, by resource. */
 const keptByStatus: Readonly<Record<string, readonly string[]>> = {
   'apps/deployments': ['labels'],
   '/pods': ['deletionTimestamp', 'ownerReferences'],
 }
-/** A request for a certificate is what it was when it was made: its places write one part of the status each. */
+/** A CSR's spec is immutable, and /status and /approval each write only part of its status. */
 const written: Readonly<Record<string, { readonly top: readonly string[]; readonly kept?: string }>> = {
   'certificates.k8s.io/certificatesigningrequests/': { top: ['spec', 'status'] },
   'certificates.k8s.io/certificatesigningrequests/status': { top: ['spec'], kept: 'f:conditions' },
   'certificates.k8s.io/certificatesigningrequests/approval': { top: ['spec'], kept: 'f:certificate' },
 }
 
-/** What a place does not write is not owned there: upstream's reset fields. */
+/** Excludes from ownership the fields that a subresource cannot write. Upstream calls them reset fields. */
 function makeOwnership(
   { group, resource, typeId, subresources }: Pick<ServedResource['info'], 'group' | 'resource' | 'typeId' | 'subresources'>,
   subresource: string,
@@ -143,14 +143,14 @@ function withoutSystemMembers(fields: FieldTree, system: ReadonlySet<string>): F
 
 export const scaleVersion = 'autoscaling/v1'
 
-/** Of a Scale, which stands for a part of another object: it has one version and types of its own. */
+/** Returns the field tracking for the autoscaling/v1 Scale. */
 export function scaleTracking(): Tracking {
   return kindTracking({ group: 'autoscaling', version: 'v1', kind: 'Scale' }) as Tracking
 }
 
 const ofKinds = new Map<string, Tracking>()
 
-/** Of a kind that is not stored under its own name. undefined when the API does not have it. */
+/** Returns the field tracking for a built-in kind that is not stored directly, or undefined for an unknown kind. */
 export function kindTracking(kind: GroupVersionKind): Tracking | undefined {
   const apiVersion = apiVersionOf(kind)
   const key = `${apiVersion} ${kind.kind}`

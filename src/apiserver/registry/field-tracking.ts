@@ -1,4 +1,4 @@
-/** metadata.managedFields of a write: which fields the caller has set, by the object as it was sent (before admission). */
+/** Updates metadata.managedFields from the object that the client sent, before admission. */
 import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type GroupVersionKind, type UnknownObject } from '../../api/object.js'
 import { ConversionError, memoized } from '../../api/structured-merge/apply.js'
@@ -50,8 +50,8 @@ export function trackFields(
 }
 
 /**
- * What a write of a custom resource sends along but does not write, so that nobody has judged it. Where it does not even fit the schema,
- * upstream leaves the tracking as it was.
+ * Returns the part of a custom resource that this write ignores and therefore does not validate. If that part violates the schema, upstream
+ * leaves managedFields unchanged.
  */
 function unjudgedOf({ info }: ServedResource, object: UnknownObject, subresource: string): Record<string, unknown> | undefined {
   if (info.typeId !== 'custom' || !info.subresources.has('status')) return undefined
@@ -60,12 +60,12 @@ function unjudgedOf({ info }: ServedResource, object: UnknownObject, subresource
   return status === undefined ? undefined : { status }
 }
 
-/** What the stored version makes of it is the caller's too: the conversion of an autoscaler has defaults of its own. */
+/** Round-trips through the storage version, because the client also owns the defaults that conversion adds, as for an HPA. */
 function asStored({ conversion, info }: ServedResource, object: UnknownObject): UnknownObject {
   return conversion && info.typeId !== 'custom' ? conversion.fromStored(conversion.toStored(cloneJson(object))) : object
 }
 
-/** The same of a Scale, whose entries are in `old` as they are about a Scale. */
+/** Sets the managedFields of a Scale. The entries of `old` must already use the Scale's field paths. */
 export function trackScale(object: UnknownObject, old: UnknownObject, writer: FieldWriter): void {
   const entries = entriesBefore(object, old, writer.subresource)
   setEntries(object, entries && entriesAfter(scaleTracking(), scaleVersion, entries, { object, old, writer }))
@@ -77,7 +77,7 @@ function withOrderedFields(entry: ManagedFieldsEntry): ManagedFieldsEntry {
   return ordered === fields ? entry : { ...entry, fieldsV1: ordered }
 }
 
-/** The managedFields of an object that is created and not stored under its own name (reviews, tokens). */
+/** Sets the managedFields of a created object that is never stored, such as a review or a TokenRequest. */
 export function trackCreated(kind: GroupVersionKind, object: UnknownObject, writer: FieldWriter): void {
   const tracking = kindTracking(kind)
   if (tracking) setEntries(object, entriesAfter(tracking, apiVersionOf(kind), [], { object, old: undefined, writer }))
@@ -93,7 +93,7 @@ function entriesAfter(
   try {
     return afterUpdate(entries, comparisonsOf(tracking, apiVersion, update), { manager, apiVersion, subresource, time: timestamp(nowMs) })
   } catch (error) {
-    // The write is good nevertheless (a ServiceAccount may list a secret without a name), but nobody owns anything from now on.
+    // A list item without its key, such as an unnamed Secret reference, does not fail the write but clears managedFields.
     if (error instanceof NamelessItemError) return []
     // As in Kubernetes, a failed conversion does not fail an update, and the stored entries stay.
     if (error instanceof ConversionError) return update.old?.metadata.managedFields ?? []
@@ -118,7 +118,7 @@ function comparisonsOf({ type, blank, versions, ownership }: Tracking, own: stri
   })
 }
 
-/** undefined: the object has never been tracked, or the client wants it no more; it is not from now on either. */
+/** Returns the entries that the write starts from. Returns undefined if the object is untracked or the client resets its tracking. */
 function entriesBefore(
   object: UnknownObject,
   old: UnknownObject | undefined,
@@ -133,12 +133,12 @@ function entriesBefore(
   return old && stored.length === 0 ? undefined : distinct(stored)
 }
 
-/** An empty list, or one empty entry, is how a client drops them all. */
+/** A client resets managedFields by sending an empty list or a single empty entry. */
 function isReset(entries: readonly ManagedFieldsEntry[]): boolean {
   return entries.length === 0 || (entries.length === 1 && Object.keys(entries[0] as object).length === 0)
 }
 
-/** The entries as the schema has their fields now: that of a custom resource may have changed since they were written. */
+/** Reconciles a custom resource's entries with its current schema, which may have changed since they were written. */
 export function schemaEntries({ info, stored }: ServedResource, entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   if (info.typeId !== 'custom') return entries
   return entries.map((entry) => {

@@ -1,4 +1,4 @@
-/** The server's part of an object's metadata, and what a client may not do to it (API conventions: metadata). */
+/** Sets and protects the metadata fields that the server manages. */
 import { repeatedIndexes } from '../../api/lists.js'
 import type { ObjectMeta } from '../../api/types/meta-v1.js'
 import type { UnknownObject } from '../../api/object.js'
@@ -16,7 +16,7 @@ export function generatedName(generateName: string, random: Random): string {
   return generateName.slice(0, generatedBaseMax) + random.suffix(5)
 }
 
-/** Puts the request's namespace into the object, or refuses another one. */
+/** Sets the object's namespace from the request. Throws BadRequest if they conflict. */
 export function bindNamespace(metadata: ObjectMeta, namespaced: boolean, namespace: string): void {
   if (!namespaced) {
     delete metadata.namespace
@@ -28,10 +28,10 @@ export function bindNamespace(metadata: ObjectMeta, namespaced: boolean, namespa
   metadata.namespace = namespace
 }
 
-/** Drops what the server alone sets, before anybody looks at who set what. */
+/** Removes the server-managed fields, before field tracking sees them. */
 export function dropSystemMetadata(metadata: ObjectMeta): void {
   const { selfLink, uid, creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds } = metadata
-  // Deleting is dear even where there is nothing to delete.
+  // `delete` is slow even for a missing property.
   if (selfLink !== undefined) delete metadata.selfLink
   if (uid !== undefined) delete metadata.uid
   if (creationTimestamp !== undefined) delete metadata.creationTimestamp
@@ -39,7 +39,7 @@ export function dropSystemMetadata(metadata: ObjectMeta): void {
   if (deletionGracePeriodSeconds !== undefined) delete metadata.deletionGracePeriodSeconds
 }
 
-/** An owner that is there twice is one: the garbage collector would count it twice. */
+/** Removes duplicate ownerReferences, which the garbage collector would count twice. */
 export function dropDuplicateOwners(metadata: ObjectMeta, warnings: string[]): void {
   const { ownerReferences: owners = [] } = metadata
   if (owners.length < 2) return
@@ -50,7 +50,7 @@ export function dropDuplicateOwners(metadata: ObjectMeta, warnings: string[]): v
   warnings.push(`.metadata.ownerReferences contains duplicate entries, which are dropped; duplicate UID(s) observed: ${twice.join(', ')}`)
 }
 
-/** Metadata of a new object: what clients may not set is dropped, what the server sets is set. */
+/** Resets the server-managed fields of a new object, and assigns its UID and creationTimestamp. */
 export function prepareNewMetadata(object: UnknownObject, random: Random, nowMs: number): void {
   const { metadata } = object
   dropSystemMetadata(metadata)
@@ -58,7 +58,9 @@ export function prepareNewMetadata(object: UnknownObject, random: Random, nowMs:
   metadata.creationTimestamp = timestamp(nowMs)
 }
 
-/** The store's own rule, of what is a version to it: a dry run, which it never sees, goes by without. */
+/**
+ * Rejects a positive resourceVersion on create and drops any other value. Upstream does this in its storage layer, so a dry run skips it.
+ */
 export function dropNewVersion(metadata: ObjectMeta): void {
   if (metadata.resourceVersion === undefined) return
   const version = wholeRevision(metadata.resourceVersion)
@@ -66,18 +68,18 @@ export function dropNewVersion(metadata: ObjectMeta): void {
   delete metadata.resourceVersion
 }
 
-/** Whether an object that replaces another has what the server had set in it, as one that was read and changed. */
+/** Returns true if uid, creationTimestamp and resourceVersion match the stored object, as after a read-modify-write. */
 export function isAsRead({ metadata }: UnknownObject, old: UnknownObject): boolean {
   return (['uid', 'creationTimestamp', 'resourceVersion'] as const).every((name) => metadata[name] === old.metadata[name])
 }
 
-/** Metadata of an update: what clients may not change is put back. */
+/** Restores the metadata fields that an update cannot change. */
 export function keepSystemMetadata(object: UnknownObject, old: UnknownObject): void {
   const { metadata } = object
   const { uid, creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds, generation, name, namespace } = old.metadata
   Object.assign(metadata, { name, uid, creationTimestamp })
   setOrDelete(metadata, 'namespace', namespace)
-  // They only come by a deletion: validation refuses them in an object that is not being deleted.
+  // Only a delete sets these two fields. Validation rejects them on an object that is not terminating.
   if (deletionTimestamp) metadata.deletionTimestamp = deletionTimestamp
   if (deletionGracePeriodSeconds !== undefined) metadata.deletionGracePeriodSeconds ??= deletionGracePeriodSeconds
   setOrDelete(metadata, 'generation', generation)
@@ -88,7 +90,7 @@ function setOrDelete<K extends keyof ObjectMeta>(metadata: ObjectMeta, key: K, v
   else metadata[key] = value
 }
 
-/** The generation after an update: one more when what the kind counts as its content has changed. */
+/** Returns the generation after an update. The strategy decides which changes increase it. */
 export function nextGeneration(object: UnknownObject, old: UnknownObject, strategy: Strategy): number | undefined {
   const rule = strategy.generation ?? 'content'
   if (rule === 'none') return old.metadata.generation
@@ -100,7 +102,7 @@ function contentOf({ metadata: _, status: __, kind: ___, apiVersion: ____, ...co
   return content
 }
 
-/** Throws Conflict unless the object is the one that the writer has read. */
+/** Throws Conflict if the object's UID or resourceVersion is set and differs from the stored one. */
 export function assertVersion(of: { group: string; resource: string }, object: UnknownObject, old: UnknownObject): void {
   const { uid, resourceVersion, name = '' } = object.metadata
   if (uid && uid !== old.metadata.uid)

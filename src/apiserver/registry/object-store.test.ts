@@ -9,7 +9,7 @@ import { type TestApiServer, testApiServer } from '../../client/testdata/api-ser
 import { openMemoryStore } from '../../storage/memory/memory.js'
 import type { Store } from '../../storage/store.js'
 
-/** A store whose events are held back: what the API server has of it is behind. */
+/** Wraps a store so that a test can hold back its events and make the watch cache stale. */
 function delayed(store: Store): { store: Store; hold(): void; release(): void } {
   let gate = Promise.resolve()
   let open: () => void = () => undefined
@@ -37,7 +37,7 @@ function delayed(store: Store): { store: Store; hold(): void; release(): void } 
 let api: TestApiServer | undefined
 afterEach(() => api?.stop())
 
-it('writes what changes nothing of a copy that is behind, but does of what the store has', async () => {
+it('commits a patch that is a no-op only against a stale cache', async () => {
   const clock = realClock()
   const held = delayed(openMemoryStore({ clock }))
   api = await testApiServer(clock, { store: held.store })
@@ -51,11 +51,11 @@ it('writes what changes nothing of a copy that is behind, but does of what the s
   held.release()
   expect(Number(back.metadata.resourceVersion)).toBeGreaterThan(Number(changed.metadata.resourceVersion))
   expect((await maps.get('default', 'menu')).data).toEqual({ soup: 'tomato' })
-  // And what truly changes nothing is not written.
+  // A real no-op is not written.
   expect((await patch('tomato')).metadata.resourceVersion).toBe(back.metadata.resourceVersion)
 })
 
-it('warns of what the store has, not of what a copy that is behind had', async () => {
+it('bases warnings on the stored object instead of a stale cache', async () => {
   const clock = realClock()
   const held = delayed(openMemoryStore({ clock }))
   api = await testApiServer(clock, { store: held.store })
@@ -77,7 +77,7 @@ it('warns of what the store has, not of what a copy that is behind had', async (
   held.release()
 })
 
-it('takes the version "0" for none: the write is unconditional', async () => {
+it('treats resourceVersion "0" as an unconditional update', async () => {
   api = await testApiServer(realClock())
   const maps = api.client.resource<ConfigMap>(resources.configMaps)
   await maps.create({ metadata: { namespace: 'default', name: 'menu' } })
@@ -85,7 +85,7 @@ it('takes the version "0" for none: the write is unconditional', async () => {
   expect(changed.data).toEqual({ soup: 'lentil' })
 })
 
-it('makes leases by PUT, whatever version they were to replace, but for no other object', async () => {
+it('creates a Lease on PUT with any resourceVersion, but not with a UID', async () => {
   api = await testApiServer(realClock())
   const leases = api.client.resource<Lease>(resources.leases)
   const lease = (metadata: object) => leases.update({ metadata: { namespace: 'default', name: 'captain', ...metadata } })
@@ -93,7 +93,7 @@ it('makes leases by PUT, whatever version they were to replace, but for no other
   expect((await lease({ resourceVersion: '5' })).metadata.resourceVersion).not.toBe('5')
 })
 
-it('forgets who wrote an event through the other group once it is written through this one', async () => {
+it("drops an Event's field managers from the other API group on update", async () => {
   api = await testApiServer(realClock())
   const { client } = api
   const [old, recent] = [client.resource(resources.events), client.resource({ group: 'events.k8s.io', version: 'v1', resource: 'events' })]
@@ -117,7 +117,7 @@ async function makePod({ client }: TestApiServer, spec: Partial<PodSpec> = {}): 
   return { pods, made }
 }
 
-it('shows a pod that goes at once as one that ends, before it is gone', async () => {
+it("sends a terminating MODIFIED event before a pod's immediate deletion", async () => {
   api = await testApiServer(realClock())
   const { pods, made } = await makePod(api)
   await pods.delete('default', 'p')
@@ -134,7 +134,7 @@ it('shows a pod that goes at once as one that ends, before it is gone', async ()
   ])
 })
 
-it('leaves a pod a second when it is to end sooner than it should have by now', async () => {
+it('leaves a grace period of one second if the shortened period has already passed', async () => {
   const clock = realClock()
   let aheadMs = 0
   api = await testApiServer(Object.create(clock, { now: { value: () => clock.now() + aheadMs } }) as typeof clock)
@@ -147,7 +147,7 @@ it('leaves a pod a second when it is to end sooner than it should have by now', 
   expect(Date.parse(deletionTimestamp ?? '')).toBeGreaterThan(clock.now() + 15_000)
 })
 
-it('gives a pod that ends no longer than it had, whatever a later deletion says of dependents', async () => {
+it('ignores a repeated delete unless it shortens the grace period', async () => {
   api = await testApiServer(realClock())
   const { pods } = await makePod(api, { nodeName: 'n', terminationGracePeriodSeconds: 20 })
   const left = async () => {
@@ -157,7 +157,7 @@ it('gives a pod that ends no longer than it had, whatever a later deletion says 
   await pods.delete('default', 'p')
   await pods.delete('default', 'p', { gracePeriodSeconds: 30, propagationPolicy: 'Foreground' })
   expect(await left()).toEqual([20, undefined])
-  // Its phase hastens nothing now: only who asks does.
+  // A terminal phase does not shorten a running grace period.
   await pods.patch('default', 'p', { type: 'merge', body: { status: { phase: 'Succeeded' } } }, { subresource: 'status' })
   await pods.delete('default', 'p')
   expect(await left()).toEqual([20, undefined])
@@ -165,7 +165,7 @@ it('gives a pod that ends no longer than it had, whatever a later deletion says 
   expect(await left()).toEqual([10, ['foregroundDeletion']])
 })
 
-it('waits for no dependents of an event: it has none', async () => {
+it('ignores foreground deletion for an Event', async () => {
   api = await testApiServer(realClock())
   const events = api.client.resource<KubeObject>(resources.events)
   const involvedObject = { kind: 'Pod', namespace: 'default' }
@@ -174,7 +174,7 @@ it('waits for no dependents of an event: it has none', async () => {
   await expect(events.get('default', 'e')).rejects.toMatchObject({ reason: 'NotFound' })
 })
 
-it('names the kind of what another version of is to be deleted, but of a namespace the resource', async () => {
+it('names the kind in a failed delete precondition, but the resource for a Namespace', async () => {
   api = await testApiServer(realClock())
   await api.client.resource<ConfigMap>(resources.configMaps).create({ metadata: { namespace: 'default', name: 'm' } })
   const kindOf = async (path: string) => {
@@ -186,7 +186,7 @@ it('names the kind of what another version of is to be deleted, but of a namespa
   expect([await kindOf('/configmaps/m'), await kindOf('')]).toEqual(['ConfigMap', 'namespaces'])
 })
 
-it('only marks a namespace that is deleted for the first time, whether anything holds it or not', async () => {
+it('only marks a Namespace on its first delete, even without finalizers', async () => {
   api = await testApiServer(realClock())
   const namespaces = api.client.resource<KubeObject>(resources.namespaces)
   await namespaces.create({ metadata: { name: 'n' } })
@@ -199,7 +199,7 @@ it('only marks a namespace that is deleted for the first time, whether anything 
   await expect(namespaces.get('', 'n')).rejects.toMatchObject({ reason: 'NotFound' })
 })
 
-it('binds the pod that is meant, but by the older path whichever has the name', async () => {
+it('checks the UID in pods/binding, but not in the legacy bindings resource', async () => {
   api = await testApiServer(realClock())
   const { pods } = await makePod(api)
   const binding = { metadata: { name: 'p', uid: 'another' }, target: { kind: 'Node', name: 'n' } }
@@ -211,7 +211,7 @@ it('binds the pod that is meant, but by the older path whichever has the name', 
   expect((await pods.get('default', 'p')).spec?.nodeName).toBe('n')
 })
 
-it('keeps objects with the defaults that follow from what the server fills in', async () => {
+it('applies defaults that depend on server-generated fields', async () => {
   api = await testApiServer(realClock())
   const { client } = api
   const metadata = { namespace: 'default', name: 'a' }
@@ -231,7 +231,7 @@ it('keeps objects with the defaults that follow from what the server fills in', 
   expect(JSON.parse(made.metadata.annotations?.[annotation] ?? '')).toMatchObject({ ScaleUp: { SelectPolicy: 'Max' } })
 })
 
-it('deletes no priority class that the system needs', async () => {
+it('protects the system PriorityClasses from deletion', async () => {
   api = await testApiServer(realClock())
   const classes = api.client.resource<KubeObject>({ group: 'scheduling.k8s.io', version: 'v1', resource: 'priorityclasses' })
   await classes.create({ metadata: { name: 'mine' }, value: 1 } as KubeObject)

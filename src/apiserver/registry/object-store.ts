@@ -51,7 +51,7 @@ import { metadataFaults } from '../../api/validation/metadata.js'
 import { keepMetadata } from './status-writes.js'
 import type { StrategyContext } from './strategy.js'
 
-/** Tries at a free name, and at a write that somebody else keeps overtaking. */
+/** The attempt limits for generating an unused name and for retrying after a conflict. */
 const nameTriesMax = 8
 const conflictTriesMax = 50
 
@@ -62,41 +62,40 @@ export interface ObjectStoreDeps {
   readonly leaseFor: (ttlSeconds: number) => Promise<LeaseId>
 }
 
-/** One write request. */
 export interface WriteRequest {
   readonly served: ServedResource
   readonly pacer: Pacer
   readonly namespace: string
   readonly name: string
   readonly subresource: string
-  /** The request named a collection, and this object is one of it. */
+  /** Is set if this object is one item of a deletecollection request. */
   readonly ofCollection?: true
   readonly user: UserInfo
   readonly dryRun: boolean
   readonly options: Readonly<Record<string, unknown>>
-  /** What the client is warned of, in the answer's order. */
+  /** Collects the response's warnings in order. */
   readonly warnings: string[]
-  /** It came as a patch: that says what is to change, so a uid in it is no condition but a change that cannot be. */
+  /** Is set for a patch. A different uid is then an invalid change instead of a failed precondition. */
   readonly isPatch?: true
-  /** It follows from an action that the admission plugins have judged. */
+  /** Is set if the write results from an action that has already passed admission. */
   readonly isJudged?: true
-  /** Adds a note to the request's audit event; absent when none is kept. */
+  /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
   readonly form?: AdmittedForm
 }
 
-/** What plugins see in place of an object, where a subresource speaks another kind: its Scale. */
+/** The form of an object that admission sees if the subresource has its own kind, such as Scale. */
 export interface AdmittedForm {
   readonly kind: GroupVersionKind
   /** Returns the objects for mutating plugins: the form as the client sent it, and the one that it replaces. */
   sent(): Pick<AdmissionRequest, 'object' | 'oldObject'> | undefined
   /** Returns the form of an object, for validating plugins. */
   of(object: UnknownObject): UnknownObject
-  /** Takes over what a plugin has changed of the form. */
+  /** Copies a plugin's changes from the form back to the object. */
   into(object: UnknownObject, form: UnknownObject): void
 }
 
-/** An object in its stored version with the revision it was stored at. */
+/** The result of a write, with the object in its storage version. */
 export interface Stored {
   readonly object: UnknownObject
   readonly revision: number
@@ -104,7 +103,7 @@ export interface Stored {
   readonly written: boolean
   /** True when the write created the object. */
   readonly created?: boolean
-  /** What was written, as whole JSON. */
+  /** The written object as JSON, including its resourceVersion. */
   readonly bytes?: Uint8Array
 }
 
@@ -123,7 +122,10 @@ export class ObjectStore {
     this.#deps = deps
   }
 
-  /** The object as it is now: from the copy when it is there (a conflict shows a stale one), else from the store. */
+  /**
+   * Reads an object from the watch cache, or from the store if it is not cached or `live` is set. A stale result surfaces as a conflict on
+   * commit.
+   */
   async read(
     { served, namespace, name, pacer }: Pick<WriteRequest, 'served' | 'namespace' | 'name'> & { readonly pacer?: Pacer },
     live = false,
@@ -143,7 +145,7 @@ export class ObjectStore {
     return served.stored.normalize?.(object, entry.value) ?? object
   }
 
-  /** `object` is decoded, defaulted, in its stored version and the caller's own. */
+  /** Creates an object, which must be decoded, defaulted and in the storage version. This method modifies it. */
   async create(request: WriteRequest, object: UnknownObject): Promise<Stored> {
     const { random, clock } = this.#deps
     const { metadata } = object
@@ -157,7 +159,7 @@ export class ObjectStore {
     const resetsStatus = request.served.info.subresources.has('status') && !strategy.keepsStatusOnCreate
     const isCustom = request.served.info.typeId === 'custom'
     if (resetsStatus && !isCustom) object.status = blankStatus(request.served)
-    // Before the strategy: what it works out (a pod's QoS class) follows from what the plugins fill in.
+    // Mutating admission runs before the strategy, because computed fields such as a pod's QoS class depend on its changes.
     const admission = this.#admissionRequest(request, 'CREATE', object, undefined)
     dropDuplicateOwners(metadata, request.warnings)
     await this.#deps.admission.mutate(admission)
@@ -167,7 +169,7 @@ export class ObjectStore {
     if (generateName && !metadata.name) metadata.name = generatedName(generateName, random)
     strategy.prepareForCreate?.(object, context)
     if (strategy.generation !== 'none' && strategy.generation !== 'changes') metadata.generation = 1
-    // Upstream allocates before it judges: an address that is taken is all that the client is told of.
+    // As upstream, allocation precedes validation, so an allocation error hides any validation errors.
     const around = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
     try {
       if (pacer.isDue()) await pacer.pause()
@@ -182,7 +184,7 @@ export class ObjectStore {
         dropNewVersion(kept.metadata)
         return await this.#commitNew(request, kept, generateName)
       }
-      // Upstream looks whether the name is free even when nothing is written.
+      // As upstream, a dry run also checks that the name is unused.
       if (await this.read({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
       const trip = await request.served.stored.webhook?.roundTrip(kept)
       encodeWithinLimit(trip?.stored ?? kept)
@@ -195,8 +197,8 @@ export class ObjectStore {
   }
 
   /**
-   * Lets the plugins fill the body of an action ("pods/binding"): to them it is what is created. Returns what lets them judge it, for
-   * when it is known to be sound; whether there is an object for it is looked at after that.
+   * Runs mutating admission on the body of an action such as pods/binding. Returns a function that runs validating admission, to be called
+   * after the body is validated and before the target object is read.
    */
   async admitAction(
     request: WriteRequest,
@@ -226,8 +228,8 @@ export class ObjectStore {
   }
 
   /**
-   * Replaces an object by what `change` makes of it. `change` gets the present object (shared: it must copy) and may be called
-   * several times; it returns the new one, its own copy, in the stored version.
+   * Replaces an object with the result of `change`, and retries on conflicts. `change` can run several times. It must not modify its
+   * argument, and must return a new object in the storage version.
    */
   async update(request: WriteRequest, change: (old: UnknownObject) => UnknownObject | Promise<UnknownObject>): Promise<Stored> {
     let old = await this.read(request)
@@ -236,14 +238,14 @@ export class ObjectStore {
     const progress: Progress = { mayHaveWritten: false }
     for (let tries = 1; old && tries <= conflictTriesMax; tries++) {
       const isLive = tries > 1
-      // What another state would have been warned of is not so.
+      // Discard the warnings of the previous attempt.
       warnings.length = warnedBefore
       let outcome: Stored | 'overtaken'
       try {
         outcome = await this.#tryUpdate(request, await change(old), old, progress)
       } catch (error) {
         if (progress.mayHaveWritten) throw error
-        // The copy may be behind: a refusal counts only when it holds for the store's own state.
+        // The cache may be stale, so the error stands only if `old` is still the stored version.
         const fresh = await this.read(request, true)
         if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
         old = fresh
@@ -251,7 +253,7 @@ export class ObjectStore {
       }
       if (outcome !== 'overtaken' && (outcome.written || isLive)) return outcome
       const fresh = await this.read(request, true)
-      // So does the finding that there is nothing to write.
+      // Likewise, a no-op stands only if `old` is still the stored version.
       if (outcome !== 'overtaken' && fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
       old = fresh
     }
@@ -264,33 +266,33 @@ export class ObjectStore {
     if (pacer.isDue()) await pacer.pause()
     const { strategy } = served.stored
     const context = this.#context(request)
-    // "0" is no version: it asks for none.
+    // resourceVersion "0" requests an unconditional update.
     if (object.metadata.resourceVersion === '0') delete object.metadata.resourceVersion
     const { uid } = object.metadata
     const otherUid = request.isPatch && uid && uid !== old.metadata.uid ? uid : undefined
     if (otherUid !== undefined) object.metadata.uid = old.metadata.uid as string
     assertVersion(served.info, object, old)
     if (!object.metadata.resourceVersion && strategy.allowUnconditionalUpdate === false && subresource !== 'scale') {
-      // Upstream names the resource where every other refusal names the kind.
+      // This upstream error names the resource instead of the kind.
       throw invalid({ group: served.info.group, kind: served.info.resource }, object.metadata.name ?? '', [
         { path: 'metadata.resourceVersion', reason: 'FieldValueInvalid', value: 0, detail: 'must be specified for an update' },
       ])
     }
     const anew = isAsRead(object, old) ? {} : { isWrittenAnew: true as const }
     keepSystemMetadata(object, old)
-    // So that an empty list is no change of one that is stored as none.
+    // An empty list must compare equal to an omitted one in the stored object.
     clearEmptyLists(served, object)
-    // Of an action the plugins have judged its own body (admitAction).
+    // An action's own body has already passed admission in `admitAction`.
     const isJudged = request.isJudged || strategy.actions?.[subresource] !== undefined
     const admission = isJudged ? undefined : { ...this.#admissionRequest(request, 'UPDATE', object, old), ...form?.sent(), ...anew }
-    // They see what was sent, and change no more than the client may: the rest is put back after them.
+    // Plugins see the object as sent. `prepareForUpdate` then reverts any changes that the client could not make either.
     dropDuplicateOwners(object.metadata, request.warnings)
     if (admission) await this.#deps.admission.mutate(admission)
     if (admission?.object) form?.into(object, admission.object)
     dropDuplicateOwners(object.metadata, request.warnings)
     if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)
     this.#prepareForUpdate(request, object, old, context)
-    // What is written beside a status counts for nothing: a controller that notes something there must not wake itself.
+    // A status update never increases the generation, so that a controller does not trigger itself.
     const generation = subresource === 'status' ? old.metadata.generation : nextGeneration(object, old, strategy)
     if (generation !== undefined) object.metadata.generation = generation
     const around = subresource === '' ? await strategy.beforeWrite?.(object, old, context) : undefined
@@ -321,11 +323,11 @@ export class ObjectStore {
     const { stored, info } = request.served
     object.metadata.resourceVersion = old.metadata.resourceVersion
     const kept = asStored(request.served, object)
-    // The store's own rule: a dry run, which it never sees, shows what was sent.
+    // Upstream clears selfLink in its storage layer, so a dry run keeps it.
     if (!request.dryRun) delete kept.metadata.selfLink
     const key = stored.prefix + objectKey(info, old.metadata.namespace ?? '', old.metadata.name ?? '')
     const expect = Number(old.metadata.resourceVersion)
-    // Of a custom resource upstream compares what was applied to the letter: with empty labels it counts, if only as said anew.
+    // As upstream, applying empty labels to a custom resource counts as a change, even if only a managedFields time differs.
     const isAnew = info.typeId === 'custom' && holdsEmptied(object.metadata)
     const equals = isAnew ? sameJson : isSame
     const gone = this.#isGone(request, object)
@@ -374,7 +376,8 @@ export class ObjectStore {
       if (subresource === 'status') {
         if (old) faults.addAll(strategy.validateStatus?.(object, old, this.#context(request)))
       } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
-        // An action changes what an update may not (binding sets spec.nodeName) and has judged it itself.
+        // Actions are skipped because they validate their own changes, which an update may not make. For example, binding sets
+        // spec.nodeName.
         const special = old && strategy.subresources?.[subresource]?.validate
         const context = this.#context(request)
         faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
@@ -394,12 +397,12 @@ export class ObjectStore {
   }
 
   #refuse(request: WriteRequest, object: UnknownObject, faults: readonly FieldError[]): void {
-    // Events of both groups are judged, and told of, as those of the first.
+    // Use the storage version's group, so that errors for events.k8s.io name the core Event.
     const { info } = request.served.stored
     if (faults.length > 0) throw invalid({ group: info.group, kind: info.kind }, object.metadata.name ?? '', faults)
   }
 
-  /** An object that is being deleted goes with its last finalizer. */
+  /** Returns true if a terminating object has no finalizers and no grace period left. */
   #isGone(request: WriteRequest, object: UnknownObject): boolean {
     const { metadata } = object
     const { strategy } = request.served.stored
@@ -407,7 +410,7 @@ export class ObjectStore {
     return (metadata.deletionGracePeriodSeconds ?? 0) === 0
   }
 
-  /** Deletes, or marks as being deleted when it has time left or finalizers. */
+  /** Deletes an object, or only marks it as terminating if it has a grace period or finalizers. */
   async delete(request: WriteRequest, options: DeletionOptions): Promise<{ object: UnknownObject; gone: boolean }> {
     let old = await this.read(request)
     const progress: Progress = { mayHaveWritten: false }
@@ -441,7 +444,7 @@ export class ObjectStore {
     const { strategy } = served.stored
     const { name = '' } = old.metadata
     if (!request.ofCollection && strategy.undeletable?.names.has(name)) throw forbidden(served.info, name, strategy.undeletable.why)
-    // Events of both groups are told of as those of the first.
+    // Use the storage version's group, so that errors for events.k8s.io name the core Event.
     assertPreconditions(served.stored.info, old, options)
     const admission = this.#admissionRequest(request, 'DELETE', undefined, old)
     if (!request.isJudged) {
@@ -454,10 +457,10 @@ export class ObjectStore {
     const expect = Number(old.metadata.resourceVersion)
     const isOnlyMarked = strategy.isMarkedFirst && !old.metadata.deletionTimestamp
     if (!isOnlyMarked && this.#isGone(request, object)) {
-      // What was never graceful is shown as it was.
+      // A kind without graceful deletion is returned without a deletionTimestamp.
       const last = strategy.gracePeriod ? object : old
       if (dryRun) return { object: last, gone: true }
-      // Whoever watches sees that it ends before it is gone, as of those that take their time.
+      // Write the deletionTimestamp first, so that watchers see the same events as for a graceful deletion.
       const value = strategy.gracePeriod && !sameJson(object, old) ? encodeForStore(object) : undefined
       const mark = value && (await commit(request, { key, expect, value }, progress))
       if (mark?.ok === false) return 'overtaken'
@@ -495,7 +498,7 @@ export class ObjectStore {
       resource: { group, version, resource },
       kind: request.form?.kind ?? { group, version, kind },
       subresource,
-      // A namespace is in itself, for whoever looks at namespaces.
+      // Admission sees a Namespace as being in its own namespace.
       namespace: group === '' && resource === 'namespaces' ? name || (object?.metadata.name ?? '') : namespace,
       name: name || (object?.metadata.name ?? ''),
       ofCollection: request.ofCollection,
@@ -566,12 +569,12 @@ function copyMember(object: UnknownObject, old: UnknownObject, member: string): 
 interface Write {
   readonly object: UnknownObject
   readonly old?: UnknownObject
-  /** As the store has it; nothing when the object is gone. */
+  /** The stored bytes, or undefined if the object was deleted. */
   readonly value?: Uint8Array | undefined
   readonly created?: true
 }
 
-/** The objects go into the cache as they are: nobody changes them from now on. */
+/** Returns the result of a commit and hands its objects to the watch cache. They must not be modified afterward. */
 function written({ served }: WriteRequest, { object, old, value, created }: Write, revision: number): Stored {
   object.metadata.resourceVersion = String(revision)
   if (!value) return { object, revision, written: true }
@@ -582,7 +585,7 @@ function written({ served }: WriteRequest, { object, old, value, created }: Writ
   return { object, revision, written: true, created, bytes }
 }
 
-/** The status of a new object: in Go it is there, with the zero of every member that is always written. */
+/** Returns a new object's status, with zero values for the fields that Go always serializes. */
 function blankStatus({ stored }: ServedResource): unknown {
   let status = blankStatuses.get(stored)
   if (status === undefined) {
@@ -594,7 +597,7 @@ function blankStatus({ stored }: ServedResource): unknown {
 
 const blankStatuses = new WeakMap<ServedResource['stored'], string>()
 
-/** A write that would change nothing but the times of its own tracking is none. */
+/** Compares two objects and ignores managedFields times, so that a no-op update is not written. */
 function isSame(object: UnknownObject, old: UnknownObject): boolean {
   const { metadata, ...rest } = object
   const { metadata: oldMetadata, ...oldRest } = old

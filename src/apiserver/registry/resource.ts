@@ -1,4 +1,4 @@
-/** What the server serves: a stored resource once, each version of it as a view. */
+/** Defines StoredResource, which exists once per resource, and ServedResource, which exists once per API version. */
 import type { ResourceInfo } from '../../api/kinds.js'
 import type { JsonValue, UnknownObject } from '../../api/object.js'
 import type { JSONSchemaProps } from '../../api/types/apiextensions-v1.js'
@@ -8,38 +8,38 @@ import type { Store } from '../../storage/store.js'
 import type { Cacher } from '../cacher/cacher.js'
 import type { Strategy } from './strategy.js'
 
-/** How objects of one kind are read from a request. Built-in kinds have theirs from the schema, custom ones from their definition. */
+/** Decodes the objects of one kind. It is built from a built-in schema or from a CRD. */
 export interface ObjectCodec {
   /** Throws DecodeError. Calls `unknown` with the path of each member that the kind does not have. */
   decode(value: JsonValue, unknown?: (path: string) => void): UnknownObject
-  /** What an apply has made is judged more strictly, where this is there. */
+  /** An optional, stricter decoder for the result of a server-side apply. */
   decodeApplied?(value: JsonValue): UnknownObject
   applyDefaults(object: UnknownObject): void
-  /** Rules of shape that decoding does not check: required members, bounds, patterns. */
+  /** Checks the schema constraints that decoding does not, such as required fields, bounds and patterns. */
   validateShape?(object: UnknownObject, old: UnknownObject | undefined, of?: ShapeRequest): FieldError[]
 }
 
 export interface ShapeRequest {
   readonly subresource: string
-  /** Gets what an update may keep although it would be refused in a new object. */
+  /** Receives warnings for invalid values that ratcheting allows in an update. */
   readonly warnings: string[]
-  /** What is known to be wrong with it already. */
+  /** The validation errors found so far. */
   readonly known?: readonly FieldError[]
 }
 
-/** One resource as it lies in the store. */
+/** The storage of one resource, which its API versions share. */
 export interface StoredResource {
-  /** "/registry/pods/" */
+  /** The key prefix, such as "/registry/pods/". */
   readonly prefix: string
-  /** Where it lies; where a webhook converts it, as this version sees it. */
+  /** The store. With a conversion webhook, it converts objects to this version on read. */
   readonly store: Store
   readonly strategy: Strategy
   readonly cacher: Cacher
-  /** The version that the store has. */
+  /** Describes the storage version. */
   readonly info: ResourceInfo
-  /** Every version that is served of it, by apiVersion. */
+  /** The served versions by apiVersion. */
   readonly versions: Map<string, ServedResource>
-  /** An object of the store as it is kept now, when it was written under an older definition; else undefined. */
+  /** Updates an object that was stored under an older schema. Returns undefined if it needs no change. */
   readonly normalize?: (object: UnknownObject, value?: Uint8Array) => UnknownObject | undefined
   /** Holds every version of a custom resource, served or not, by apiVersion. */
   readonly defined?: ReadonlyMap<string, ServedResource>
@@ -65,34 +65,34 @@ export interface RoundTrip {
 }
 
 export interface CustomSchema {
-  /** Another one when the schema, or a name, has changed. */
+  /** Changes whenever the CRD's schema or names change. */
   readonly hash: string
   read(): JSONSchemaProps
 }
 
-/** One version of it as clients see it. */
+/** One API version of a resource. */
 export interface ServedResource {
   readonly info: ResourceInfo
   readonly stored: StoredResource
   readonly codec: ObjectCodec
-  /** Of a custom resource. */
+  /** Is set for a custom resource. */
   readonly schema?: CustomSchema
-  /** For what is written through this version, in place of the strategy's: judged in the stored form as well. */
+  /** Replaces the strategy's validation rules for this version. The rules still receive objects in the storage version. */
   readonly rules?: KindRules<UnknownObject>
-  /** Said in a Warning header to whoever uses this version. */
+  /** The Warning header for requests to this version. */
   readonly deprecationWarning?: string
-  /** Where a custom resource has what its scale shows (JSON paths). */
+  /** The JSON paths behind a custom resource's scale subresource. */
   readonly scale?: { readonly specReplicasPath: string; readonly statusReplicasPath: string; readonly labelSelectorPath?: string }
-  /** Between this version and the stored one; undefined when they are the same. */
+  /** Converts to and from the storage version. It is undefined for the storage version itself. */
   readonly conversion?: { toStored(object: UnknownObject): UnknownObject; fromStored(object: UnknownObject): UnknownObject }
 }
 
-/** Where a built-in resource lies in the store: under its own name, or where upstream has always kept it. */
+/** Returns the key prefix of a built-in resource, which matches upstream's. */
 export function storePrefix({ resource }: { resource: string }, strategy: Strategy): string {
   return `/registry/${strategy.storagePrefix ?? resource}/`
 }
 
-/** Where a custom resource lies in the store. */
+/** Returns the key prefix of a custom resource. */
 export function customStorePrefix({ group, resource }: { group: string; resource: string }): string {
   return `/registry/${group}/${resource}/`
 }

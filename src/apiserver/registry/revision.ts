@@ -1,4 +1,4 @@
-/** A resourceVersion as the number that it is to the store: that number, or why it is none (in Go's words, which clients have seen). */
+/** Parses a resourceVersion. Returns the revision, or Go's error message for an invalid value. */
 export function wholeRevision(text: string): number | string {
   const isNumber = /^\d+$/.test(text)
   if (isNumber && Number(text) < 2 ** 53) return Number(text)

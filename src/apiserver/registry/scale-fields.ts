@@ -1,13 +1,15 @@
 /**
- * Who owns the replicas of an object, as its Scale shows it and back: entries about the one field that a Scale stands for, in the
- * Scale's own terms. Times stay with the entries of the object; what comes by way of the Scale has none (as upstream).
+ * Maps the ownership of the replicas field between an object's managedFields and those of its Scale. As upstream, entries that are added
+ * through the Scale have no time.
  */
 import { hasPath, setOfPath } from '../../api/structured-merge/field-tree.js'
 import { distinct, fieldsOf, managerId, sorted, without } from '../../api/structured-merge/managed-fields.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { scaleVersion } from './field-ownership.js'
 
-/** Where the objects of a version have their replicas: [] when they have none, undefined when the version is not known. */
+/**
+ * Returns the path of the replicas field in a version. The path is empty if there is no such field, and undefined for an unknown version.
+ */
 export type ReplicasPath = (apiVersion: string) => readonly string[] | undefined
 
 export const replicasInScale: readonly string[] = ['f:spec', 'f:replicas']
@@ -24,8 +26,8 @@ function owns(entry: ManagedFieldsEntry, pathOf: ReplicasPath): boolean {
 }
 
 /**
- * The object's entries after its Scale's have become `ofScale`; `apiVersion` is that in which the Scale was asked for. An updater
- * is another one in each version: what he owns by way of the Scale becomes an entry of its own, even where he had it before.
+ * Merges a Scale's entries (`ofScale`) back into its parent's. `apiVersion` is the parent's version in the request. An Update manager is
+ * identified by its version too, so it gets a separate entry even if it owned the field before.
  */
 export function parentEntries(
   entries: readonly ManagedFieldsEntry[],

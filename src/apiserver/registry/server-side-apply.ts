@@ -1,4 +1,4 @@
-/** A configuration applied to an object of a served resource: what becomes of it, and who owns what then (KEP-555). */
+/** Implements server-side apply for a served resource (KEP-555). */
 import { abbreviate, lengthMax, limitedCauses } from '../../api/error-limits.js'
 import { apiVersionOf, type JsonObject, type UnknownObject, versionKind } from '../../api/object.js'
 import { StatusError, unexplained } from '../../api/status.js'
@@ -24,7 +24,7 @@ import { type FieldWriter, schemaEntries, setEntries } from './field-tracking.js
 import { acrossVersions } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
 
-/** Who owned what before the first apply, of an object that nobody tracked. */
+/** The manager that owns the existing fields of an untracked object after its first apply. */
 const beforeFirstApply = 'before-first-apply'
 
 export interface ApplyRequest {
@@ -35,8 +35,8 @@ export interface ApplyRequest {
 }
 
 /**
- * The object with the configuration in it, in the served version, not yet decoded or defaulted; `old` (in that version too) is
- * undefined when there is none. Throws StatusError: Conflict with one cause a field, BadRequest of what does not fit the schema.
+ * Merges the configuration into `old`, which is undefined for a create. Both are in the served version, and the result is not yet decoded
+ * or defaulted. Throws a StatusError for field conflicts, or if the configuration does not fit the schema.
  */
 export function applyConfiguration(request: ApplyRequest, old: UnknownObject | undefined): UnknownObject | Promise<UnknownObject> {
   const { served } = request
@@ -45,13 +45,13 @@ export function applyConfiguration(request: ApplyRequest, old: UnknownObject | u
   return acrossVersions(served, (tracking) => applyTo(tracking, apiVersionOf(served.info), entries, request, old))
 }
 
-/** What was written in another version may have other types in this one: nothing can be merged with it. */
+/** An object written in another version can have the wrong types for this one, which makes a merge impossible. */
 function assertTyped(served: ServedResource, live: UnknownObject): void {
   const misfits = misfitsOf(trackingOf(served).type, live as unknown as Members, true)
   if (misfits.length > 0) throw unexplained(500, `failed to create typed live object: ${misfits.join('\n')}`)
 }
 
-/** The same of a Scale, whose entries are in `old` as they are about a Scale. */
+/** Applies a configuration to a Scale. The entries of `old` must already use the Scale's field paths. */
 export function applyScale(request: Omit<ApplyRequest, 'served'>, old: UnknownObject): UnknownObject {
   return applyTo(scaleTracking(), scaleVersion, old.metadata.managedFields ?? [], request, old)
 }
@@ -81,14 +81,14 @@ function withoutEntries(object: UnknownObject): UnknownObject {
   return { ...object, metadata }
 }
 
-/** An object without entries that is there already has been somebody's: whoever applies now does not own it all. */
+/** Assigns the fields of an untracked object to `before-first-apply`, so that the applier does not own them all. */
 function firstEntries({ type, blank, ownership }: Tracking, live: UnknownObject, writer: Writer): readonly ManagedFieldsEntry[] {
   const { unowned, owned } = ownership(writer.subresource)
   const fields = owned(compareObjects(type, blank, live, unowned).changed)
   return fields ? [entryOf({ ...writer, manager: beforeFirstApply }, 'Update', fields)] : []
 }
 
-/** Applies; as kubectl, over what kubectl has set from its own side before. */
+/** Runs the merge. For kubectl, it ignores conflicts on fields from an earlier client-side apply. */
 function applied(application: Application): Applied {
   try {
     return apply(application)
@@ -103,7 +103,7 @@ function applied(application: Application): Applied {
   }
 }
 
-/** "namespace/name; group/version, Kind=kind", as the configuration says itself. */
+/** Formats a configuration's identity as "namespace/name; group/version, Kind=kind". */
 export function describeConfiguration(configuration: Readonly<Record<string, unknown>>): string {
   const { apiVersion = '', kind = '', metadata } = configuration
   const { namespace, name } = (isMap(metadata) ? metadata : {}) as { namespace?: unknown; name?: unknown }
@@ -117,7 +117,7 @@ function conflictsOfOthers({ live, writer, versions }: Application, conflicts: r
   return allowed ? conflictsBeyond(conflicts, allowed) : conflicts
 }
 
-/** 409 with one cause a field. */
+/** Returns a 409 error with one cause per field. */
 function conflictStatus(conflicts: readonly Conflict[]): StatusError {
   const fields = conflicts.flatMap((conflict) => {
     const message = `conflict with ${managerText(conflict.entry)}`

@@ -1,4 +1,4 @@
-/** What a write of /status changes beside the status, by kind (upstream's PrepareForUpdate of their status strategies). */
+/** Decides for each kind whether a status update can change metadata, like PrepareForUpdate in upstream's status strategies. */
 import { cloneJson } from '../../api/clone-json.js'
 import type { UnknownObject } from '../../api/object.js'
 
@@ -18,12 +18,14 @@ const metadataKept = new Set([
   'storage.k8s.io/volumeattachments',
 ])
 
-/** Whether it changes no metadata, and owns none. With other kinds labels, annotations and finalizers can be written there too. */
+/**
+ * Returns true if a status update can neither change nor own metadata. For other kinds, it can write labels, annotations and finalizers.
+ */
 export function writesStatusAlone({ group, resource, typeId }: Kind): boolean {
   return typeId === 'custom' || metadataKept.has(`${group}/${resource}`)
 }
 
-/** Puts the metadata back where a write of the status changes none. Who owns what is the write's own. */
+/** Restores the stored metadata, except managedFields, if a status update cannot change it. */
 export function keepMetadata(kind: Kind, object: UnknownObject, old: UnknownObject): void {
   if (!writesStatusAlone(kind)) return
   const { managedFields } = object.metadata

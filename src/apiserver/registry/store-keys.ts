@@ -4,8 +4,8 @@ import { storePrefix } from './resource.js'
 import { buildStrategies } from './strategies.js'
 
 /**
- * Whose objects lie below a key of the store: "secrets", "deployments.apps". undefined for what is no object of the API (allocated
- * addresses, leases of API servers).
+ * Returns a function that maps a store key to its resource, such as "deployments.apps". The result is undefined for internal keys, such as
+ * allocations and API server leases.
  */
 export function resourceOfKeys(): (key: string) => string | undefined {
   const strategies = buildStrategies()
@@ -19,7 +19,7 @@ export function resourceOfKeys(): (key: string) => string | undefined {
   return (key) => {
     const [, root, first = '', second = ''] = key.split('/', 4)
     const found = builtin.get(`/${root}/${first}/`) ?? builtin.get(`/${root}/${first}/${second}/`)
-    // Custom resources lie below the name of their group, which has a dot.
+    // A custom resource's key starts with its group, which always contains a dot.
     return found ?? (first.includes('.') && second !== '' ? `${second}.${first}` : undefined)
   }
 }

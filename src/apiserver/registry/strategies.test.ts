@@ -38,7 +38,7 @@ function updated(key: string, of: object, old: object): UnknownObject {
 }
 
 describe('service accounts', () => {
-  it('keep of a secret its name', () => {
+  it('keep only the name of a Secret reference', () => {
     const account = { metadata: { name: 'a' }, secrets: [{ name: 's', namespace: 'other', kind: 'Secret' }] }
     expect(created('/serviceaccounts', account)['secrets']).toEqual([{ name: 's' }])
     expect(updated('/serviceaccounts', account, account)['secrets']).toEqual([{ name: 's' }])
@@ -54,7 +54,7 @@ describe('pods', () => {
   const withResources = (...of: object[]) =>
     pod({ containers: of.map((resources, index) => ({ name: `c${index}`, image: 'i', resources })) })
 
-  it('begin pending, with the class that their resources make', () => {
+  it('start as Pending, with a QoS class computed from their resources', () => {
     const classOf = (of: object) => (created('/pods', of)['status'] as { qosClass: string }).qosClass
     expect(created('/pods', pod({}, { status: { phase: 'Running', podIP: '1.2.3.4' } }))['status']).toEqual({
       phase: 'Pending',
@@ -64,13 +64,13 @@ describe('pods', () => {
     expect(classOf(withResources({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1', memory: '1Gi' } }, {}))).toBe('Burstable')
     expect(classOf(withResources({ requests: { cpu: '10m' } }))).toBe('Burstable')
     expect(classOf(withResources({ requests: { cpu: '0' } }))).toBe('BestEffort')
-    // Resources of the pod itself count in place of its containers' only if it sets any.
+    // Pod-level resources replace those of the containers only if any are set.
     expect(classOf(pod({ resources: {}, containers: [{ name: 'c', image: 'i', resources: { requests: { cpu: '1' } } }] }))).toBe(
       'Burstable',
     )
   })
 
-  it('have no fields of features that are off, unless they have them already; templates neither', () => {
+  it('and pod templates drop disabled fields unless the stored object uses them', () => {
     const spec = {
       ...pod().spec,
       schedulingGroup: { podGroupName: 'g' },
@@ -83,7 +83,7 @@ describe('pods', () => {
     expect(updated('/pods', { metadata: {}, spec }, { metadata: {}, spec })['spec']).toEqual(spec)
   })
 
-  it('have none of them in their status either', () => {
+  it('drop disabled fields from their status', () => {
     const status = {
       nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: 'c' }],
       containerStatuses: [{ name: 'c', volumeMounts: [{ name: 'v', volumeStatus: {} }] }],
@@ -97,13 +97,13 @@ describe('pods', () => {
     expect(reported({ status })).toEqual(status)
   })
 
-  it('are not ended by a word of their status', () => {
+  it('ignore a deletionTimestamp in a status update', () => {
     const now = object({ metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } })
     strategyOf('/pods').prepareForStatusUpdate?.(now, object({ metadata: {} }), context)
     expect(now.metadata).toEqual({})
   })
 
-  it('take AppArmor profiles from annotations of old', () => {
+  it('take AppArmor profiles from legacy annotations', () => {
     const annotations = { 'container.apparmor.security.beta.kubernetes.io/c': 'localhost/x' }
     const appArmorProfile = { type: 'Localhost', localhostProfile: 'x' }
     expect(created('/pods', pod({}, { metadata: { annotations } }))['spec']).toMatchObject({
@@ -115,7 +115,7 @@ describe('pods', () => {
     expect(warned.splice(0)).toEqual([])
   })
 
-  it('say that they are gated, until the scheduler says something else', () => {
+  it('keep the SchedulingGated condition after their gates are removed', () => {
     const gated = created('/pods', pod({ schedulingGates: [{ name: 'g' }] }))
     expect(gated['status']).toMatchObject({ conditions: [{ type: 'PodScheduled', status: 'False', reason: 'SchedulingGated' }] })
     expect(updated('/pods', pod(), gated)['status']).toEqual(gated['status'])
@@ -135,14 +135,14 @@ describe('pods', () => {
     })
   })
 
-  it('are given time to end only when a kubelet runs them', () => {
+  it('get a grace period only if they are scheduled and not finished', () => {
     const grace = (of: object, asked?: number) => strategyOf('/pods').gracePeriod?.(of as UnknownObject, asked)
     const bound = pod({ nodeName: 'n', terminationGracePeriodSeconds: 5 })
     expect([grace(pod()), grace(bound), grace(bound, 12), grace(bound, 0), grace(bound, -1)]).toEqual([0, 5, 12, 0, 1])
     expect(grace({ ...bound, status: { phase: 'Succeeded' } })).toBe(0)
   })
 
-  it('are bound once, when nothing holds them', () => {
+  it('are bound only once, and only if nothing blocks the binding', () => {
     const bind = (of: object, body: object = {}) => {
       const made = object(of)
       strategyOf('/pods').actions?.['binding']?.(made, object({ metadata: { name: 'p' }, target: { name: 'n' }, ...body }), context)
@@ -172,7 +172,7 @@ describe('pods', () => {
     expect(typeof generation === 'function' && generation(bound, object(pod()))).toBe(false)
   })
 
-  it('change resources alone through /resize', () => {
+  it('change only resources through /resize', () => {
     const rule = strategyOf('/pods').subresources?.['resize']
     const of = (cpu: string, image = 'i') =>
       pod({ containers: [{ name: 'c', image, resources: { requests: { cpu, memory: '1Gi' }, limits: { cpu, memory: '1Gi' } } }] })
@@ -185,14 +185,14 @@ describe('pods', () => {
 
 describe('services', () => {
   const service = (spec: object) => ({ metadata: { name: 's' }, spec })
-  it('keep what a PUT leaves out and was allocated', () => {
+  it('keep allocated IPs and ports that a PUT omits', () => {
     const old = service({
       type: 'NodePort',
       clusterIP: '10.0.0.1',
       clusterIPs: ['10.0.0.1'],
       ports: [{ name: 'web', port: 80, nodePort: 30001 }],
     })
-    // A port is known by its name.
+    // Ports are matched by name.
     const ports = [
       { name: 'web', port: 8080 },
       { name: 'other', port: 80 },
@@ -209,7 +209,7 @@ describe('services', () => {
     })
   })
 
-  it('drop what only the old type had', () => {
+  it('drop the fields that only the old type needed', () => {
     const spec = {
       clusterIP: '10.0.0.1',
       clusterIPs: ['10.0.0.1'],
@@ -236,7 +236,7 @@ describe('services', () => {
       },
       status: { loadBalancer: {} },
     })
-    // Who takes the address away himself need not name the families.
+    // The IP families are also dropped if the client removes the cluster IP itself.
     const withoutAddress: Partial<typeof spec> = { ...spec }
     delete withoutAddress.clusterIP
     delete withoutAddress.clusterIPs
@@ -253,7 +253,7 @@ describe('services', () => {
 
 describe('namespaces', () => {
   const key = '/namespaces'
-  it('are labelled with their name and held by their own finalizer', () => {
+  it('get the name label and the kubernetes finalizer', () => {
     const made = created(key, { metadata: { name: 'n', labels: { 'kubernetes.io/metadata.name': 'lie' } } })
     expect(made).toEqual({
       metadata: { name: 'n', labels: { 'kubernetes.io/metadata.name': 'n' } },
@@ -273,7 +273,7 @@ describe('namespaces', () => {
 })
 
 describe('other kinds', () => {
-  it('secrets take stringData over data, __proto__ like any key', () => {
+  it('Secrets merge stringData into data, including a __proto__ key', () => {
     const codec = kindCodec({ group: '', version: 'v1', kind: 'Secret' })
     const sent = '{"metadata":{},"data":{"pw":"b2xk"},"stringData":{"pw":"hünter","__proto__":"x"}}'
     const made = codec?.decode(JSON.parse(sent) as JsonValue) as UnknownObject
@@ -285,7 +285,7 @@ describe('other kinds', () => {
     ])
   })
 
-  it('jobs select their own pods unless told otherwise', () => {
+  it('Jobs get a generated selector unless manualSelector is set', () => {
     const job = { metadata: { name: 'j', uid: 'u1' }, spec: { template: { metadata: { labels: { app: 'x' } }, spec: {} } } }
     const made = created('batch/jobs', job)
     const labels = {
@@ -302,7 +302,7 @@ describe('other kinds', () => {
     expect(created('batch/jobs', manual)['spec']).toEqual(manual.spec)
   })
 
-  it('certificate requests say who asks, and keep decision and certificate apart', () => {
+  it('CSRs record the requester, and separate the approval from the certificate', () => {
     const key = 'certificates.k8s.io/certificatesigningrequests'
     const made = created(key, {
       metadata: {},
@@ -326,7 +326,7 @@ describe('other kinds', () => {
     expect(signed['status']).toEqual({ certificate: 'c', conditions: [condition] })
   })
 
-  it('certificate requests are read when they are made, certificates when they are written', async () => {
+  it('CSRs have their request parsed on create and their certificate on a status update', async () => {
     const { validate, validateStatus } = strategyOf('certificates.k8s.io/certificatesigningrequests')
     const asked = (pem: string) => validate?.(object({ spec: { request: btoa(pem) } }), undefined, context)
     const pem = await signingRequest({ commonName: 'x' })
@@ -339,13 +339,13 @@ describe('other kinds', () => {
     expect(issued('eA==', 'eA==')).toEqual([])
   })
 
-  it('daemon sets count their templates', () => {
+  it('DaemonSets track their template generation', () => {
     const set = (image: string) => ({ metadata: { name: 'd' }, spec: { template: { spec: { image } } } })
     const made = created('apps/daemonsets', set('a'))
     expect(made.metadata.annotations).toEqual({ 'deprecated.daemonset.template.generation': '1' })
     expect(updated('apps/daemonsets', set('a'), made).metadata.annotations).toEqual(made.metadata.annotations)
     expect(updated('apps/daemonsets', set('b'), made).metadata.annotations).toEqual({ 'deprecated.daemonset.template.generation': '2' })
-    // A set that is made again keeps its count; who writes the status has no say in it.
+    // A recreated DaemonSet keeps its template generation, and a status update cannot change it.
     const copy = { ...set('a'), metadata: { annotations: { 'deprecated.daemonset.template.generation': '4' } } }
     expect(created('apps/daemonsets', copy).metadata.annotations).toEqual(copy.metadata.annotations)
     const now = object({ ...copy, metadata: { annotations: { 'deprecated.daemonset.template.generation': '0', a: 'b' } } })
@@ -353,13 +353,13 @@ describe('other kinds', () => {
     expect(now.metadata.annotations).toEqual({ ...made.metadata.annotations, a: 'b' })
   })
 
-  it('leases know no coordinated election, which is off', () => {
+  it('Leases drop the disabled fields for coordinated leader election', () => {
     const lease = { metadata: {}, spec: { holderIdentity: 'a', strategy: 'OldestEmulationVersion', preferredHolder: 'b' } }
     expect(created('coordination.k8s.io/leases', lease)['spec']).toEqual({ holderIdentity: 'a' })
     expect(updated('coordination.k8s.io/leases', lease, lease)['spec']).toEqual(lease.spec)
   })
 
-  it('what a driver says of a device goes with its allocation', () => {
+  it('ResourceClaims drop the status of a deallocated device', () => {
     const device = (name: string) => ({ driver: 'd', pool: 'p', device: name })
     const claim = (results: object[], devices: object[]) => ({ metadata: {}, status: { allocation: { devices: { results } }, devices } })
     const old = claim([device('a'), device('b')], [device('a'), device('b')])
@@ -378,7 +378,7 @@ describe('other kinds', () => {
     expect(same['status']).toEqual({ ...old.status, message: 'm' })
   })
 
-  it('replication controllers are told of the template that they had', () => {
+  it('ReplicationController updates warn about the old template', () => {
     const of = (image: string) => {
       const nodeSelector = image === 'old' ? { 'beta.kubernetes.io/os': 'linux' } : {}
       return object({ metadata: { name: 'a' }, spec: { template: { spec: { nodeSelector, containers: [{ name: 'c', image }] } } } })

@@ -29,7 +29,7 @@ import { resourceClaimStrategy } from './resource/resource-claim.js'
 import { resourceSliceStrategy } from './resource/resource-slice.js'
 import type { Strategy } from './strategy.js'
 
-/** Kinds whose only rule beyond the generic ones is that they count no generation. */
+/** Resources without a strategy file that have no metadata.generation. */
 const withoutGeneration: readonly (readonly [group: string, resources: readonly string[]])[] = [
   ['', ['configmaps', 'endpoints', 'resourcequotas']],
   ['apps', ['controllerrevisions']],
@@ -42,13 +42,13 @@ const withoutGeneration: readonly (readonly [group: string, resources: readonly 
   ['storage.k8s.io', ['csinodes', 'csistoragecapacities', 'storageclasses', 'volumeattachments', 'volumeattributesclasses']],
 ]
 
-/** Kinds of which one part counts, and to the letter: an empty list is a change of none. */
+/** Returns a generation rule that compares one field exactly, so that an empty list differs from an omitted one. */
 const toTheLetter =
   (part: string): Strategy['generation'] =>
   (object, old) =>
     !sameJson(object[part], old[part]) || wasEmptied(object, part) || holdsEmptied(object[part])
 
-/** Kinds that are made with a generation which never moves, those that have none until they are changed, and more exact ones. */
+/** Resources with special generation rules. */
 const oddGenerations: Readonly<Record<string, Strategy['generation']>> = {
   'networking.k8s.io/networkpolicies': toTheLetter('spec'),
   'admissionregistration.k8s.io/mutatingwebhookconfigurations': toTheLetter('webhooks'),
@@ -57,10 +57,10 @@ const oddGenerations: Readonly<Record<string, Strategy['generation']>> = {
   'storage.k8s.io/csidrivers': 'changes',
 }
 
-/** Kinds of which another version than the stored one leaves out what has defaults: the behavior of an autoscaler. */
+/** Resources that are defaulted again after conversion. For example, an autoscaling/v1 HPA lacks the defaults of spec.behavior. */
 const defaultedTwice = new Set(['autoscaling/horizontalpodautoscalers'])
 
-/** Pods that every cluster needs name them. */
+/** Critical system pods depend on these objects. */
 const undeletable: Readonly<Record<string, NonNullable<Strategy['undeletable']>>> = {
   'scheduling.k8s.io/priorityclasses': {
     names: new Set(['system-cluster-critical', 'system-node-critical']),
@@ -93,20 +93,20 @@ const conditional = new Set([
   'storagemigration.k8s.io/storageversionmigrations',
 ])
 
-/** Where upstream keeps kinds under another name than their resource's: tools that read the store look there. */
+/** Upstream's key prefixes that differ from the resource name. Tools that read the store expect them. */
 const storagePrefixes: Readonly<Record<string, string>> = {
   '/endpoints': 'services/endpoints',
   'networking.k8s.io/ingresses': 'ingress',
 }
 
 export interface StrategyDeps {
-  /** Without it, Services keep the addresses they name and get no others. */
+  /** If this is undefined, Services get no allocated IPs or ports. */
   readonly services?: ServiceDeps
   /** --event-ttl in seconds. */
   readonly eventTtlSeconds?: number
 }
 
-/** Every built-in kind's strategy by "group/resource". Kinds that are not in it are wholly generic. */
+/** Returns the built-in strategies by "group/resource". A resource without an entry has only the generic behavior. */
 export function buildStrategies({ services, eventTtlSeconds = 3600 }: StrategyDeps = {}): ReadonlyMap<string, Strategy> {
   const ungenerated = new Set(withoutGeneration.flatMap(([group, resources]) => resources.map((resource) => `${group}/${resource}`)))
   const listed = new Set([...ungenerated, ...createdByPut, ...conditional, ...Object.keys(storagePrefixes), ...Object.keys(kindRules)])
@@ -160,10 +160,10 @@ function withRules(strategy: Strategy): Strategy {
   return { ...strategy, rules, ...(warnings ? { warnings } : {}) }
 }
 
-/** Those without effects beyond the object (Services allocate nothing): for tools and tests. */
+/** The strategies without a Service allocator, for tools and tests. */
 export const strategies: ReadonlyMap<string, Strategy> = buildStrategies()
 
-/** The registry hands each strategy objects of its own kind only. */
+/** The cast is safe, because the registry passes each strategy only objects of its kind. */
 function erase<T extends KubeObject>(strategy: Strategy<T>): Strategy {
   return strategy as unknown as Strategy
 }

@@ -1,4 +1,4 @@
-/** Groups of the Kubernetes community want their approval (KEP-1111): an annotation that has its URL, or says that there is none. */
+/** CRDs in the k8s.io and kubernetes.io groups need an annotation with an approval URL or the prefix "unapproved" (KEP-1111). */
 import type { ObjectMeta } from '../../../api/types/meta-v1.js'
 
 export const approvalAnnotation = 'api-approved.kubernetes.io'

@@ -4,7 +4,7 @@ import type { Strategy } from '../strategy.js'
 import { unknownFormats } from './schema-faults.js'
 import { definitionFaults, definitionStatusFaults } from './definition-faults.js'
 
-/** Holds a definition until its objects are gone. */
+/** Blocks a CRD's deletion until its custom resources are deleted. */
 export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io'
 
 type Definition = CustomResourceDefinition
@@ -23,7 +23,7 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
     rememberStoredVersion(definition)
   },
   prepareForStatusUpdate(definition) {
-    // An administrator takes versions out, but objects always lie there in some.
+    // An administrator can remove stored versions, but the list must not be empty.
     if (!definition.status?.storedVersions?.length) rememberStoredVersion(definition)
   },
   validate: definitionFaults,
@@ -55,7 +55,7 @@ function formatsNobodyChecks({ spec }: Definition): string[] {
   return (spec.versions ?? []).flatMap(({ schema }) => unknownFormats(schema?.openAPIV3Schema ?? {}))
 }
 
-/** Every version that objects may lie in the store in. Only an administrator takes one out again, by the status. */
+/** Adds the storage version to status.storedVersions. Only an administrator removes entries, through the status subresource. */
 function rememberStoredVersion({ spec, status }: Definition): void {
   const stored = spec.versions?.find(({ storage }) => storage)?.name
   if (stored === undefined || !status) return

@@ -1,4 +1,7 @@
-/** Defaults that would not be accepted if a client sent them (KEP-95 "Defaulting"): unknown members, what the schema or a rule refuses. */
+/**
+ * Validates a schema's defaults as if a client had sent them (KEP-95, "Defaulting"). They must be pruned and must satisfy the schema and
+ * its rules.
+ */
 import { cloneJson } from '../../../api/clone-json.js'
 import { patternOf } from '../../../api/cel/patterns.js'
 import type { JsonValue } from '../../../api/object.js'
@@ -20,18 +23,18 @@ const patterns: PatternCompiler = (source) => {
   return typeof pattern === 'string' ? () => true : (text) => pattern.test(text)
 }
 
-/** An embedded resource around a schema that is part of its type or metadata: a default there must make a sound one. */
+/** The embedded resource whose apiVersion, kind or metadata contains the current schema. A default there must yield a valid resource. */
 interface Resource {
   readonly schema: Schema
-  /** The least of it that has a value where the schema stands. */
+  /** Builds a minimal resource with `value` at the position of the current schema. */
   around(value: unknown): Record<string, unknown>
 }
 
 const typeMembers = new Set(['apiVersion', 'kind', 'metadata'])
 
-/** Defaults below additionalProperties are refused elsewhere. */
+/** Validates the defaults in a schema. It does not descend into additionalProperties. */
 export function defaultFaults(schema: Schema, path: string): FieldError[] {
-  // The whole is a resource like those within it.
+  // Treat the root like an embedded resource.
   return faultsBelow({ ...schema, 'x-kubernetes-embedded-resource': true }, path, { isRoot: true })
 }
 
@@ -51,7 +54,7 @@ function faultsBelow(schema: Schema, path: string, { isRoot = false, within }: {
   ]
 }
 
-/** Stands in for a type that is not what is looked at. */
+/** Placeholder values for the type fields that are not being checked. */
 const anyType = { apiVersion: 'validation/v1', kind: 'Validation' }
 
 function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boolean, within: Resource | undefined): FieldError[] {
@@ -66,15 +69,15 @@ function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boole
   return [...unpruned, ...(embedded.length > 0 ? embedded : usedFaults(schema, value, path, isRoot))]
 }
 
-/** What is wrong with the value as a part of an object. */
+/** Validates a default against its schema and CEL rules. */
 function usedFaults(schema: Schema, value: unknown, path: string, isRoot: boolean): FieldError[] {
-  // An int-or-string is one here by what its schema says in plain OpenAPI alone.
+  // Ignore x-kubernetes-int-or-string here, so that only the plain OpenAPI constraints apply.
   const { default: _, 'x-kubernetes-int-or-string': __, ...rest } = schema
   const shape = validateWith(compileValidator(rest, patterns), value).map((fault) => ({ ...fault, path: below(path, fault.path) }))
   return shape.length > 0 ? shape : brokenRules(schema, value, path, isRoot)
 }
 
-/** Metadata of embedded resources is another matter: what it does not know goes in silence. */
+/** Returns true if pruning leaves the value unchanged. Embedded metadata is ignored, because its unknown fields are dropped silently. */
 function isPruned(schema: Schema, value: unknown): boolean {
   const bare = cloneJson(value) as JsonValue
   if (typeof bare === 'object' && bare !== null) withoutMetadata(schema)?.(bare)
@@ -97,22 +100,22 @@ function withoutMetadata(schema: Schema) {
 function embeddedFaults(schema: Schema, value: unknown): readonly FieldError[] {
   if (typeof value !== 'object' || value === null) return []
   const malformed = compileMalformed(schema)?.(value) ?? []
-  // The first is told alone.
+  // Report only the first malformed field.
   return malformed.length > 0 ? malformed.slice(0, 1) : (compileEmbedded(schema)?.(value) ?? [])
 }
 
 const childPath = (path: string, inner: string) => (inner.startsWith('[') ? `${path}${inner}` : below(path, inner))
 
-/** What the schema finds is told with a dot, even before an index. */
+/** Joins the path of a schema error with a dot, even before an index. */
 function below(path: string, inner: string): string {
   if (inner === '' || inner === '<nil>') return path
   return `${path}.${inner}`
 }
 
-/** A default must be right when it has been there before, and when it is there from the start. */
+/** Evaluates the CEL rules on a default, both as an unchanged value and as a new one. */
 function brokenRules(schema: Schema, value: unknown, path: string, root: boolean): FieldError[] {
   const rules = compileRules(schema, root)
   const unchanged = rules?.validate(value, value, path) ?? []
-  // What is unchanged is forgiven, so a rule is asked of a new value as well.
+  // Ratcheting ignores errors in unchanged values, so also evaluate without an old value.
   return unchanged.length > 0 ? unchanged : (rules?.validate(value, undefined, path) ?? [])
 }

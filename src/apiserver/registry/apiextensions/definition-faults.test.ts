@@ -1,4 +1,4 @@
-/** Each rule of definitions that can be broken alone (apiextensions.k8s.io/v1). */
+/** Tests the validation rules of apiextensions.k8s.io/v1 CRDs one at a time. */
 import { describe, expect, it } from 'vitest'
 import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 import { customResourceDefinitionStrategy } from './custom-resource-definition.js'
@@ -21,7 +21,7 @@ function definition(version: Partial<Version> = {}, spec: Partial<Spec> = {}): C
 const causes = (made: CustomResourceDefinition, old?: CustomResourceDefinition) =>
   definitionFaults(made, old).map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
 
-describe('a definition is refused', () => {
+describe('a CRD is rejected', () => {
   const scale = { specReplicasPath: '.spec.size', statusReplicasPath: '.size' }
   const set = (items: JSONSchemaProps) => schemaOf({ type: 'array', 'x-kubernetes-list-type': 'set', items })
   it.each<[string, CustomResourceDefinition, string[]]>([
@@ -150,13 +150,13 @@ describe('a definition is refused', () => {
     ])('%s', (_, schema, wanted) => expect(causes(member(schema))).toEqual(wanted))
   })
 
-  it('never for a rule about a change in a map that has one owner: its members are found by their names', () => {
+  it('never for a transition rule in an atomic map, whose fields correlate by name', () => {
     const size: JSONSchemaProps = { type: 'integer', 'x-kubernetes-validations': [{ rule: 'self >= oldSelf' }] }
     const schema = schemaOf({ type: 'object', 'x-kubernetes-map-type': 'atomic', properties: { size } })
     expect(causes(definition({ schema: { openAPIV3Schema: schema } }))).toEqual([])
   })
 
-  it('for a rule that converts what cannot be converted', () => {
+  it('for a rule with an invalid constant conversion', () => {
     const schema = schemaOf({ type: 'integer', 'x-kubernetes-validations': [{ rule: 'self > int("a")' }] })
     expect(causes(definition({ schema: { openAPIV3Schema: schema } }))).toEqual([
       'Invalid spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule',
@@ -165,7 +165,7 @@ describe('a definition is refused', () => {
 })
 
 describe('an update', () => {
-  it('keeps group and plural name, and scope and kind once it is served', () => {
+  it('cannot change the group or plural name, nor the scope or kind once established', () => {
     const old = definition()
     const other = definition({}, { scope: 'Cluster', names: { ...old.spec.names, kind: 'Gadget' } })
     expect(causes(other, old)).toEqual([])
@@ -174,12 +174,12 @@ describe('an update', () => {
     expect(causes(other, served)).toEqual(['Invalid spec.scope', 'Invalid spec.names.kind'])
   })
 
-  it('may leave a schema that an older server has let in', () => {
+  it('can keep an invalid schema that an earlier release accepted', () => {
     const loose = { openAPIV3Schema: schemaOf({ type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'object' } }) }
     expect(causes(definition({ schema: loose, additionalPrinterColumns: [] }), definition({ schema: loose }))).toEqual([])
   })
 
-  it('warns of formats that nobody checks only when they are new', () => {
+  it('warns only about newly added unrecognized formats', () => {
     const odd = definition({ schema: { openAPIV3Schema: schemaOf({ type: 'string', format: 'int64' }) } })
     expect(customResourceDefinitionStrategy.warnings?.(odd, undefined)).toEqual(['unrecognized format "int64"'])
     expect(customResourceDefinitionStrategy.warnings?.(odd, odd)).toEqual([])

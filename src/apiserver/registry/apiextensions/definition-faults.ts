@@ -1,6 +1,6 @@
 /**
- * What makes a CustomResourceDefinition invalid. Paths are those of upstream's internal form, which real servers report: what all
- * versions share (schema, columns, subresources, selectable fields) stands at the top of spec.
+ * Validates a CRD. Error paths follow upstream's internal type, which moves the schema, columns, subresources and selectable fields to the
+ * top of the spec if all versions share them.
  */
 import { sameJson } from '../../../api/same-json.js'
 import type { FieldError } from '../../../api/status.js'
@@ -19,7 +19,7 @@ type Spec = Definition['spec']
 const scopes = new Set(['Cluster', 'Namespaced'])
 
 export function definitionFaults(given: Definition, old: Definition | undefined): FieldError[] {
-  // What a client leaves out is null here.
+  // Decoding turns an omitted list into null.
   const versions = (given.spec.versions as Spec['versions'] | null) ?? []
   const definition = { ...given, spec: { ...given.spec, versions } }
   const { metadata, spec, status } = definition
@@ -40,7 +40,7 @@ export function definitionFaults(given: Definition, old: Definition | undefined)
   return [...faults.list]
 }
 
-/** Of /status: the rest is as it was. */
+/** Validates an update of the status subresource. */
 export function definitionStatusFaults({ status }: Definition): FieldError[] {
   const faults = new FieldErrors()
   namesFaults(faults, 'status.acceptedNames', status?.acceptedNames)
@@ -69,7 +69,7 @@ function hasDefaults(schema: JSONSchemaProps | undefined): boolean {
   return schema !== undefined && (schema.default !== undefined || innerSchemas(schema).some(hasDefaults))
 }
 
-/** The parts of versions, without those that all of them have alike; and these. */
+/** Separates the fields that are identical in all versions (`shared`) from the remaining per-version fields (`each`). */
 function sharedParts({ versions }: Spec): { readonly each: readonly Versioned[]; readonly shared: Versioned } {
   const [first] = versions
   const shared: { -readonly [name in keyof Versioned]: Versioned[name] } = {}
@@ -101,7 +101,7 @@ function versionFaults(faults: FieldErrors, { versions }: Spec, parts: readonly 
   if (names[0]) mustBeLabel1035(faults, 'spec.version', names[0])
 }
 
-/** What an older server has let in is no fault of an update that leaves it alone. */
+/** Returns the stored schemas, whose existing errors an update may keep. */
 function schemasOf(old: Definition | undefined): Versioned['schema'][] {
   return old?.spec.versions.map(({ schema }) => schema) ?? []
 }
@@ -122,7 +122,7 @@ function deprecationFaults(faults: FieldErrors, path: string, deprecated = false
   }
 }
 
-/** Where objects lie is told by the group, the plural name and, once there may be some, the scope; what they are, by the kind. */
+/** Rejects changes to the fields that locate or identify stored objects. Scope and kind become immutable once the CRD is established. */
 function immutableFaults(faults: FieldErrors, { spec }: Definition, { spec: before, status }: Definition): void {
   const keep = (path: string, value: unknown, was: unknown) => {
     if (value !== was) faults.invalid(path, value, immutable)
@@ -141,7 +141,7 @@ function storedVersionFaults(faults: FieldErrors, { spec, status }: Definition):
   const versions = spec.versions
   if (stored.length === 0) return faults.invalid(path, null, 'must have at least one stored version')
   const left = new Set(stored)
-  // One that is there twice has been found already when it comes again.
+  // For a duplicate version name, the second `delete` returns false.
   for (const { name, storage } of versions)
     if (!left.delete(name) && storage) faults.invalid(path, stored, `must have the storage version ${name}`)
   for (const [i, name] of stored.entries()) {
@@ -154,7 +154,7 @@ function storedVersionFaults(faults: FieldErrors, { spec, status }: Definition):
 function approvalFaults(faults: FieldErrors, { metadata, spec }: Definition, old: Definition | undefined): void {
   if (!isProtectedGroup(spec.group ?? '')) return
   const { state, reason } = approvalOf(metadata)
-  // Whoever changes something else is not asked for it.
+  // An update that leaves the approval state unchanged is allowed.
   if (old && approvalOf(old.metadata).state === state) return
   const path = `metadata.annotations[${approvalAnnotation}]`
   if (state === 'missing') faults.required(path, reason)

@@ -10,7 +10,7 @@ export function requiredNames(faults: FieldErrors, path: string, names: Names = 
   for (const name of required) if (!names[name]) faults.required(`${path}.${name}`)
 }
 
-/** The names of a resource, wanted or accepted: each is a label where it is given. */
+/** Validates spec.names or status.acceptedNames. Each name that is set must be a DNS label. */
 export function namesFaults(faults: FieldErrors, path: string, names: Names = {}): void {
   const { plural, singular, kind, listKind, shortNames, categories } = names
   if (plural) mustBeLabel1035(faults, `${path}.plural`, plural)

@@ -1,6 +1,6 @@
 /**
- * What is wrong with the x-kubernetes-validations of a definition (KEP-2876): rules that do not compile, that look at an old value
- * which cannot be found, or that could cost more than a request may.
+ * Validates x-kubernetes-validations (KEP-2876). A rule must compile, must stay within the cost budget, and can use oldSelf only where old
+ * values can be correlated.
  */
 import { append } from '../../../api/lists.js'
 import { estimatedCostLimit, estimatedTotalCostLimit, compatibleMinor } from '../../../api/cel/kubernetes/environment.js'
@@ -16,7 +16,7 @@ type Schema = JSONSchemaProps
 const invalid = (path: string, value: unknown, detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
 const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
 
-/** `isReadable`: whether the schema at a path is sound enough to read rules about it. */
+/** `isReadable` returns true if the schema at a path is valid enough to compile its rules. */
 export function ruleFaults(schema: Schema, path: string, isReadable: (path: string) => boolean): FieldError[] {
   if (!hasRules(schema)) return []
   const total: Total = { cost: 0, expensive: [] }
@@ -31,17 +31,17 @@ interface Total {
 
 interface Place {
   readonly path: string
-  /** What expressions see of the value, when an ancestor with rules has told. */
+  /** The value's CEL type, if an ancestor with rules has already computed it. */
   readonly type: SchemaType | undefined
-  /** How often the value can be there in one object; undefined: nobody says. */
+  /** The maximum number of occurrences in one object, or undefined if unbounded. */
   readonly cardinality: number | undefined
-  /** The ancestor whose parts do not find what they were before. */
+  /** The path of the ancestor list whose items cannot be correlated with old values. */
   readonly uncorrelated: string | undefined
   readonly root: boolean
   readonly total: Total
 }
 
-/** The faults of what the rules of a schema and of all below it say. */
+/** Validates the rules of a schema and its descendants. */
 function check(schema: Schema, place: Place, isReadable: (path: string) => boolean): FieldError[] {
   const own = schema['x-kubernetes-validations'] ?? []
   const type = place.type ?? (own.length > 0 ? schemaType(schema, 'selfType', place.root) : undefined)
@@ -71,7 +71,7 @@ function childrenOf(schema: Schema, place: Place): [Schema, Place][] {
   return children
 }
 
-/** How often what lies in a value can be in it; undefined: as often as a request has room. */
+/** Returns how often a child schema can occur in this value, or undefined if only the request size limits it. */
 function elementsMax({ type, additionalProperties, maxProperties, maxItems }: Schema): number | undefined {
   if (type === 'array') return maxItems === undefined ? undefined : Math.max(0, maxItems)
   if (type !== 'object' || additionalProperties === undefined) return 1
@@ -126,7 +126,7 @@ function shown({ rule, message, messageExpression, reason, fieldPath, optionalOl
   }
 }
 
-/** Rules below a hundredth of what all may cost are not what is dear; of the others the four dearest are named. */
+/** The error names up to this many of the most expensive rules. Rules below 1% of the total limit are never named. */
 const namedMax = 4
 
 function observe(total: Total, path: string, cost: number): void {

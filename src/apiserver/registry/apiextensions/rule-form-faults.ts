@@ -1,4 +1,4 @@
-/** What is wrong with the form of an x-kubernetes-validations rule (KEP-2876), wherever in a schema it stands. */
+/** Validates the fields of an x-kubernetes-validations rule without compiling it (KEP-2876). */
 import { ruleFieldPath } from '../../../api/structural/rules/field-path.js'
 import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps, ValidationRule } from '../../../api/types/apiextensions-v1.js'
@@ -8,7 +8,7 @@ const required = (path: string, detail: string): FieldError => ({ path, reason: 
 
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired']
 
-/** Where something in the form of a rule is wrong, nobody reads what it says. */
+/** A rule that fails these checks is not compiled. */
 export function ruleFormFaults(rule: ValidationRule, schema: JSONSchemaProps, path: string): FieldError[] {
   const faults: FieldError[] = []
   const text = (rule.rule ?? '').trim()

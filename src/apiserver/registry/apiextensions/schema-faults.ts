@@ -1,4 +1,4 @@
-/** What a schema may not say wherever it stands in a definition: words that are not served, list and map types that make no sense. */
+/** The checks for every node of a CRD schema, such as unsupported keywords and invalid list and map types. */
 import { append, repeatedIndexes } from '../../../api/lists.js'
 import { checkedFormat } from '../../../api/structural/formats.js'
 import { additionalOf, innerSchemas, itemsOf, propertiesOf } from '../../../api/structural/members.js'
@@ -19,15 +19,15 @@ const unsupported = (path: string, value: unknown, supported: readonly string[])
 })
 
 const types = ['array', 'boolean', 'integer', 'number', 'object', 'string']
-/** What every object has: its defaults are nobody's to set. */
+/** The fields that every resource has. At the root, they cannot have defaults. */
 const typeMembers = new Set(['apiVersion', 'kind', 'metadata'])
 
-/** Where a schema stands. */
+/** The position of a schema node. */
 interface Place {
   readonly root: boolean
-  /** Defaults are not allowed here, and why. */
+  /** If set, defaults are forbidden here, and this text ends the error message. */
   readonly noDefaults?: string
-  /** In the metadata of an object. */
+  /** Whether the node is inside a resource's apiVersion, kind or metadata. */
   readonly inMetadata?: boolean
 }
 
@@ -69,7 +69,7 @@ function wordFaults(schema: Schema, path: string, { noDefaults, inMetadata }: Pl
   return faults
 }
 
-/** The first word in a schema, or below it, that structural schemas do not have at all. */
+/** Returns the first keyword in the schema tree that structural schemas do not support. */
 export function foreignWord(schema: Schema): string | undefined {
   if (schema.$schema) return 'schema'
   const own = unserved.find((word) => isSet(word, schema[word]))
@@ -81,7 +81,7 @@ export function foreignWord(schema: Schema): string | undefined {
   return undefined
 }
 
-/** Of some words the bare presence counts, of the others that they say something. */
+/** These keywords count as set even if they are empty. */
 const pointers: ReadonlySet<string> = new Set(['additionalItems', 'dependencies', '$ref'])
 const isSet = (word: string, value: unknown) =>
   value !== undefined && value !== null && (pointers.has(word) || (value !== '' && !isEmptyObject(value)))
@@ -109,7 +109,7 @@ function childrenOf(schema: Schema, path: string, place: Place): [Schema, string
   ])
 }
 
-/** What a value must also fit, or must not. */
+/** Returns the subschemas of allOf, oneOf, anyOf and not, with their paths. */
 export function conditionsIn(schema: Schema, path: string): [Schema, string][] {
   const lists = (['allOf', 'oneOf', 'anyOf'] as const).flatMap((word) =>
     (schema[word] ?? []).map((inner, i): [Schema, string] => [inner, `${path}.${word}[${i}]`]),
@@ -117,7 +117,7 @@ export function conditionsIn(schema: Schema, path: string): [Schema, string][] {
   return schema.not ? [[schema.not, `${path}.not`], ...lists] : lists
 }
 
-/** Schemas below words that no definition may have are judged nevertheless. */
+/** Returns the subschemas under unsupported keywords, which are validated too. */
 function foreignChildren({ definitions = {}, dependencies = {}, items }: Schema, path: string): [Schema, string][] {
   const dependent = Object.entries(dependencies).filter((each): each is [string, Schema] => !Array.isArray(each[1]))
   return [
@@ -162,7 +162,7 @@ function listTypeFaults(schema: Schema, path: string): FieldError[] {
   return listType === 'map' ? [...faults, ...mapListFaults(schema, keys, path)] : faults
 }
 
-/** Items of a set are told apart by all that they are: nobody may own a part of one. */
+/** The items of a set must be atomic, because their whole value is their identity. */
 function setItemFaults(items: Schema | undefined, path: string): FieldError[] {
   const detail = 'must be atomic as item of a list with x-kubernetes-list-type=set'
   const check = (word: 'x-kubernetes-list-type' | 'x-kubernetes-map-type', standard: string) => {
@@ -198,7 +198,7 @@ function mapListFaults(schema: Schema, keys: readonly string[], path: string): F
   return faults
 }
 
-/** What tells items apart is there, and never null. */
+/** Items of set and map lists cannot be nullable, and map keys must always have a value. */
 function listMemberFaults(schema: Schema, path: string): FieldError[] {
   const listType = schema['x-kubernetes-list-type']
   const items = itemsOf(schema)
@@ -219,7 +219,7 @@ function listMemberFaults(schema: Schema, path: string): FieldError[] {
   return faults
 }
 
-/** The formats of a schema that nobody checks. */
+/** Returns the unrecognized formats in a schema tree. */
 export function unknownFormats(schema: Schema): string[] {
   const { format } = schema
   const inner = innerSchemas(schema).flatMap(unknownFormats)

@@ -1,7 +1,10 @@
 import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 
-/** What says something of the whole object would be lost where its status is judged alone. In upstream's order: the first one is told. */
+/**
+ * Keywords that constrain the whole object, and so would be lost when the status is validated separately. Only the first match is reported,
+ * so the order follows upstream's.
+ */
 const notAtRoot = [
   'id',
   '$schema',
@@ -53,7 +56,7 @@ const atRoot = [
   'XValidations',
 ]
 
-/** The root of a schema whose definition has the subresource status. */
+/** Validates the root schema of a CRD that has the status subresource. */
 export function statusRootFaults(schema: JSONSchemaProps, path: string): FieldError[] {
   const word = notAtRoot.find((each) => (each === 'type' ? schema.type && schema.type !== 'object' : isSet(schema[each])))
   if (word === undefined) return []

@@ -1,6 +1,6 @@
 /**
- * What makes a schema not structural (KEP-1082): the shape of a value is told once, outside of allOf, anyOf, oneOf and not; inside
- * them only conditions stand.
+ * Checks that a schema is structural (KEP-1082). Types must be declared outside allOf, anyOf, oneOf and not, which can hold only value
+ * validations.
  */
 import { append } from '../../../api/lists.js'
 import { patternOf } from '../../../api/cel/patterns.js'
@@ -20,7 +20,7 @@ export function structuralFaults(schema: Schema, path: string): FieldError[] {
   return shapeFaults(schema, 'root', path)
 }
 
-/** The schemas of what is inside a value, with their paths. */
+/** Returns the schemas of items, properties and additionalProperties, with their paths. */
 function children(schema: Schema, path: string): [Schema, Level, string][] {
   const items = itemsOf(schema)
   const additional = typeof schema.additionalProperties === 'object' ? additionalOf(schema) : undefined
@@ -72,7 +72,7 @@ function typeFaults(schema: Schema, level: Level, path: string): FieldError[] {
   return faults
 }
 
-/** What every object has anyway may not be told otherwise; of the root's metadata a schema may only narrow the names. */
+/** Checks the types of apiVersion, kind and metadata. In the root's metadata, a schema can restrict only name and generateName. */
 function typeMemberFaults({ properties = {} }: Schema, level: Level, path: string): FieldError[] {
   const members = properties as Readonly<Record<string, Schema | undefined>>
   const faults = (
@@ -100,13 +100,13 @@ function typeMemberFaults({ properties = {} }: Schema, level: Level, path: strin
 
 const integerOrString = [{ type: 'integer' }, { type: 'string' }]
 
-/** The two ways to tell of an int-or-string in plain OpenAPI are let through. */
+/** Detects the two allowed ways to express an int-or-string in plain OpenAPI. */
 function saysIntOrString({ anyOf, allOf }: Schema): 'anyOf' | 'allOf' | undefined {
   if (sameJson(anyOf, integerOrString)) return 'anyOf'
   return sameJson(allOf?.[0]?.anyOf, integerOrString) ? 'allOf' : undefined
 }
 
-/** The conditions of a schema; `allowed`: those that may tell of types. */
+/** Checks a schema's allOf, anyOf, oneOf, not and pattern. `allowed` names the keyword that holds the int-or-string types. */
 function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf'): FieldError[] {
   const faults = (['anyOf', 'allOf', 'oneOf'] as const).flatMap((word) =>
     word === 'anyOf' && allowed === 'anyOf'
@@ -122,7 +122,7 @@ function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf')
   return faults
 }
 
-/** What tells of shape, and how it is asked to go. */
+/** The keywords that are forbidden in value validations, each with the word that its error message uses. */
 const shapeWords = {
   type: 'empty',
   additionalProperties: 'undefined',

@@ -1,4 +1,4 @@
-/** What a version of a definition says of its objects: schema, subresources, columns, selectable fields. */
+/** Validates the schema, subresources, printer columns and selectable fields of a CRD version. */
 import { findField } from '../../../api/structural/rules/field-path.js'
 import type { FieldError } from '../../../api/status.js'
 import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
@@ -16,12 +16,12 @@ export type Versioned = Partial<
 >
 
 export interface Place {
-  /** Of the version, or of spec for what all have alike. */
+  /** The version's field path, or "spec" for the fields that all versions share. */
   readonly path: string
   readonly schemaName: 'schema' | 'validation'
-  /** Whether status is a subresource: its schema must be found apart. */
+  /** Whether the status subresource is enabled, which restricts the root schema. */
   readonly hasStatus: boolean
-  /** What the definition had before. */
+  /** The schemas of the stored CRD. */
   readonly old: readonly Versioned['schema'][]
 }
 
@@ -46,7 +46,7 @@ function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): re
   const shape = foreign === undefined ? structuralFaults(schema, path) : []
   const structural = foreign === undefined && shape.length === 0 ? defaultFaults(schema, path) : shape
   const general = schemaFaults(schema, path)
-  // Rules are read where the schema is sound all the way down.
+  // CEL rules are compiled only where the whole subtree is valid.
   const isReadable = (part: string) =>
     foreign === undefined && structural.length === 0 && !general.some((fault) => fault.path.startsWith(part))
   const found = [...(hasStatus ? statusRootFaults(schema, path) : []), ...structural, ...general, ...ruleFaults(schema, path, isReadable)]
@@ -54,7 +54,7 @@ function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): re
   return [{ path, reason: 'FieldValueInvalid', value: '', detail: `OpenAPIV3Schema '${foreign}' is not supported` }]
 }
 
-/** Rules that came after a definition was let in do not keep anybody from changing something else in it. */
+/** Drops the errors that the stored CRD already has, so that newer validation does not block unrelated updates. */
 function withoutOldOnes(found: readonly FieldError[], at: string, { old, hasStatus }: Place): readonly FieldError[] {
   const known = new Set<string>()
   const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
@@ -102,7 +102,7 @@ function scaleFaults(faults: FieldErrors, path: string, scale: NonNullable<Versi
 const selectableMax = 8
 const selectableTypes = new Set(['string', 'boolean', 'integer'])
 
-/** KEP-4358. */
+/** Validates selectableFields (KEP-4358). */
 function selectableFaults(faults: FieldErrors, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
   const seen = new Set<string>()
   for (const [i, { jsonPath }] of fields.entries()) {

@@ -2,7 +2,7 @@ import { timestamp } from '../../../base/clock.js'
 import type { APIService } from '../../../api/types/apiregistration-v1.js'
 import type { Strategy } from '../strategy.js'
 
-/** APIServices: one without a service is served by this very server, so it is available by definition. */
+/** An APIService without spec.service is local, so it is always available. */
 export const apiServiceStrategy: Strategy<APIService> = {
   resource: { group: 'apiregistration.k8s.io', resource: 'apiservices' },
   generation: 'none',

@@ -4,7 +4,7 @@ import type { Strategy } from '../strategy.js'
 
 const annotation = 'deprecated.daemonset.template.generation'
 
-/** DaemonSets: the template's own generation lives on as an annotation, for controllers of old that read it. */
+/** Maintains the deprecated template generation annotation for older controllers. */
 export const daemonSetStrategy: Strategy<DaemonSet> = {
   resource: { group: 'apps', resource: 'daemonsets' },
   prepareForCreate(set) {

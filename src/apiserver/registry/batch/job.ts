@@ -1,7 +1,7 @@
 import type { Job } from '../../../api/types/batch-v1.js'
 import type { Strategy } from '../strategy.js'
 
-/** Jobs: unless manualSelector is true, the server writes a selector that matches this Job's own pods alone. */
+/** Unless manualSelector is true, generates a selector that matches only this Job's pods. */
 export const jobStrategy: Strategy<Job> = {
   resource: { group: 'batch', resource: 'jobs' },
   defaultDeletionPolicy: 'Orphan',
@@ -10,7 +10,7 @@ export const jobStrategy: Strategy<Job> = {
   prepareForCreate(job, { random }) {
     const takesLabels = job.metadata.labels !== undefined && job.metadata.labels === job.spec?.template?.metadata?.labels
     if (job.spec && job.spec.manualSelector !== true) writeSelector(job, (job.metadata.uid ??= random.uuid()))
-    // What the server adds to the template's labels is then the Job's too.
+    // If the Job's labels were defaulted from the template, they also get the generated labels.
     if (takesLabels) job.metadata.labels = { ...job.spec?.template?.metadata?.labels }
   },
   isDefaultedTwice: true,
@@ -21,7 +21,7 @@ export const jobStrategy: Strategy<Job> = {
 
 function writeSelector(job: Job, uid: string): void {
   const spec = job.spec
-  // A selector of the user's own with manualSelector unset is validation's to refuse.
+  // Validation rejects a custom selector unless manualSelector is true.
   if (!spec?.template) return
   const template = spec.template
   const { name = '' } = job.metadata
@@ -31,7 +31,7 @@ function writeSelector(job: Job, uid: string): void {
     'controller-uid': uid,
     'job-name': name,
   }
-  // Labels of the client's own that say something else stay, for validation to refuse.
+  // Keep conflicting labels from the client, so that validation rejects them.
   const given = template.metadata?.labels
   const labels = { ...generated, ...given }
   template.metadata = { ...template.metadata, labels }

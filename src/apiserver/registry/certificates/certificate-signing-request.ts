@@ -11,7 +11,7 @@ import type { Strategy, StrategyContext } from '../strategy.js'
 type Request = CertificateSigningRequest
 const decisions = ['Approved', 'Denied']
 
-/** Certificate requests: who asks is the server's word; approval and the certificate are written through their own subresources. */
+/** The server sets a CSR's requester. The approval and the certificate are written through subresources. */
 export const certificateSigningRequestStrategy: Strategy<Request> = {
   resource: { group: 'certificates.k8s.io', resource: 'certificatesigningrequests' },
   generation: 'none',
@@ -59,8 +59,7 @@ function requester(user: UserInfo): Pick<Request['spec'], 'username' | 'uid' | '
 }
 
 /**
- * Decisions go through /approval, where the approver's right to the signer is checked: here they keep what they say. One that
- * was added or left out is not put right, but refused by the rules.
+ * Restores the stored Approved and Denied conditions, which can change only through /approval. Validation rejects adding or removing one.
  */
 function withOldDecisions(request: Request, old: Request): CertificateSigningRequestCondition[] {
   const conditions = [...(request.status?.conditions ?? [])]
@@ -73,7 +72,7 @@ function withOldDecisions(request: Request, old: Request): CertificateSigningReq
   return conditions
 }
 
-/** `base64` is PEM once more encoded; `shown` is what a refusal says of it. */
+/** Checks that base64-encoded PEM data parses. `shown` is the value that appears in the error. */
 function readable(path: string, base64: string, shown: string, read: (pem: string) => unknown): FieldError[] {
   try {
     read(atob(base64 ?? ''))
@@ -83,7 +82,7 @@ function readable(path: string, base64: string, shown: string, read: (pem: strin
   }
 }
 
-/** Times that the writer left out are now; an unchanged status keeps its transition time. */
+/** Sets the conditions and defaults missing timestamps to now. A condition with an unchanged status keeps its lastTransitionTime. */
 function setConditions(request: Request, conditions: CertificateSigningRequestCondition[], old: Request, { clock }: StrategyContext): void {
   const now = timestamp(clock.now())
   const status = (request.status ??= {})

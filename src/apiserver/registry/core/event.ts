@@ -1,7 +1,7 @@
 import type { Event } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
-/** Events, seen through core/v1: they end by themselves after --event-ttl. */
+/** The strategy for core/v1 Events, which expire after --event-ttl. */
 export function eventStrategy(ttlSeconds: number): Strategy<Event> {
   return {
     resource: { group: '', resource: 'events' },

@@ -1,7 +1,7 @@
 import type { LimitRange } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
-/** LimitRanges: nobody refers to them, so that one may do without a name of its own. */
+/** A LimitRange without a name gets a random one, because no other object refers to it. */
 export const limitRangeStrategy: Strategy<LimitRange> = {
   resource: { group: '', resource: 'limitranges' },
   generation: 'none',

@@ -4,7 +4,7 @@ import type { Strategy } from '../strategy.js'
 
 const nameLabel = 'kubernetes.io/metadata.name'
 
-/** Namespaces: they stay until their content is gone, which spec.finalizers says and only /finalize changes. */
+/** spec.finalizers blocks a Namespace's deletion until its contents are deleted. Only /finalize can change that field. */
 export const namespaceStrategy: Strategy<Namespace> = {
   resource: { group: '', resource: 'namespaces' },
   generation: 'none',
@@ -41,7 +41,7 @@ export const namespaceStrategy: Strategy<Namespace> = {
   },
 }
 
-/** KEP-2161: selectors can name a namespace by this label, so it always tells the truth. */
+/** Forces the name label to match the name, so that selectors can rely on it (KEP-2161). */
 function labelWithName(namespace: Namespace): void {
   const { name, generateName } = namespace.metadata
   if (name || generateName) namespace.metadata.labels = { ...namespace.metadata.labels, [nameLabel]: name ?? '' }

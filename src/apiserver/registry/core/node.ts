@@ -2,13 +2,13 @@ import { cloneJson } from '../../../api/clone-json.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
-/** Configuration by the API is a feature of the past: only nodes that have it keep it. */
+/** Drops the fields of dynamic kubelet configuration, a removed feature. Only Nodes that already have them keep them. */
 function dropConfigSource({ spec, status }: Node): void {
   delete spec?.configSource
   delete status?.config
 }
 
-/** Nodes: a kubelet registers its Node together with the status. */
+/** A new Node keeps its status, because a kubelet registers with it. */
 export const nodeStrategy: Strategy<Node> = {
   resource: { group: '', resource: 'nodes' },
   generation: 'none',

@@ -15,17 +15,17 @@ export const persistentVolumeClaimStrategy: Strategy<PersistentVolumeClaim> = {
   },
 }
 
-/** What the older field could always name; other kinds are the newer one's, and left out here. */
+/** Returns true for the kinds that dataSource supports. Other kinds need dataSourceRef. */
 function isKnownSource({ apiGroup, kind }: TypedLocalObjectReference): boolean {
   return kind === 'PersistentVolumeClaim' ? !apiGroup : kind === 'VolumeSnapshot' && apiGroup === 'snapshot.storage.k8s.io'
 }
 
-/** dataSource and dataSourceRef name the same thing unless another namespace is meant (KEP-1495, KEP-3294). */
+/** Keeps dataSource and dataSourceRef equal, unless the source is in another namespace (KEP-1495, KEP-3294). */
 function alignDataSources({ spec }: PersistentVolumeClaim, old: PersistentVolumeClaimSpec): void {
   if (!spec) return
-  // Sources in other namespaces are alpha: unless the claim has one already they are not kept.
+  // Cross-namespace sources are alpha, so drop them unless the stored PVC has a dataSourceRef.
   if (spec.dataSourceRef?.namespace && !old.dataSourceRef) delete spec.dataSourceRef
-  // Of two fields that differ validation speaks, and what is there is not lost.
+  // Keep an unknown dataSource if the stored PVC has a source, or if validation can compare it with dataSourceRef.
   const isJudged = old.dataSource || old.dataSourceRef || spec.dataSourceRef
   if (spec.dataSource && !isJudged && !isKnownSource(spec.dataSource)) delete spec.dataSource
   if (spec.dataSourceRef?.namespace) return

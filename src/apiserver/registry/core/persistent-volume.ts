@@ -19,7 +19,7 @@ export const persistentVolumeStrategy: Strategy<PersistentVolume> = {
       if (last) status.lastPhaseTransitionTime ??= last
       return
     }
-    // A controller that knows the moment may say it; else it is now (KEP-3762).
+    // Use the current time unless the client set a new one (KEP-3762).
     if (!status.lastPhaseTransitionTime || status.lastPhaseTransitionTime === last) status.lastPhaseTransitionTime = timestamp(clock.now())
   },
 }

@@ -5,7 +5,7 @@ import type { Binding, Pod, PodCondition } from '../../../api/types/core-v1.js'
 import { subdomainErrors } from '../../../api/validation/name-errors.js'
 import type { StrategyContext } from '../strategy.js'
 
-/** POST of a Binding: the scheduler's word where a pod runs. It holds for good, and only for a pod that may run. */
+/** Applies a Binding to a pod. The pod must not be bound, terminating or gated. */
 export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContext): void {
   const binding = body as unknown as Binding
   const name = pod.metadata.name ?? ''
@@ -13,7 +13,7 @@ export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContex
   if (faults.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, faults)
   const refuse = (why: string, resource = 'pods/binding') => conflict({ group: '', resource }, name, why)
   const { uid, resourceVersion } = binding.metadata
-  // That it is another pod than was meant is about the pod.
+  // A failed precondition names "pods" instead of "pods/binding".
   if (uid && uid !== pod.metadata.uid)
     throw refuse(`Precondition failed: UID in precondition: ${uid}, UID in object meta: ${pod.metadata.uid}`, 'pods')
   if (resourceVersion && resourceVersion !== pod.metadata.resourceVersion) throw refuse('Precondition failed: the pod has changed', 'pods')
@@ -23,11 +23,11 @@ export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContex
   if (spec.schedulingGates?.length) throw refuse(`pod ${name} has non-empty .spec.schedulingGates`)
 
   spec.nodeName = binding.target.name ?? ''
-  // The node's topology, which admission has put on the binding (KEP-4742), is no longer the pod's to say.
+  // The topology labels that admission put on the Binding override the pod's own (KEP-4742).
   if (binding.metadata.labels) pod.metadata.labels = { ...pod.metadata.labels, ...binding.metadata.labels }
   if (binding.metadata.annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...binding.metadata.annotations }
   const status = (pod.status ??= {})
-  // Where it might have run says nothing any more.
+  // A nomination is obsolete once the pod is bound.
   delete status.nominatedNodeName
   const scheduled = { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: timestamp(clock.now()) }
   const conditions = [...(status.conditions ?? [])]

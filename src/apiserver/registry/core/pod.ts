@@ -10,16 +10,16 @@ import type { Strategy } from '../strategy.js'
 import { bindPod } from './pod-binding.js'
 import { defaultPodResources } from '../../../api/defaulting/pod-resources.js'
 
-/** Later than this there is no date to write. */
+/** A longer grace period could give a deletionTimestamp beyond the range of RFC 3339. */
 const graceSecondsMax = 200_000_000_000
 
-/** Pods. Their spec hardly changes; they are given time to end when a kubelet runs them. */
+/** A pod's spec is mostly immutable, and a scheduled pod is deleted gracefully. */
 export const podStrategy: Strategy<Pod> = {
   resource: { group: '', resource: 'pods' },
-  // Where a pod runs is a spec field, but binding it is no change of what was asked for (KEP-5067).
+  // Binding sets spec.nodeName but does not increase the generation (KEP-5067).
   generation: (pod, old) => !sameJson({ ...pod.spec, nodeName: undefined }, { ...old.spec, nodeName: undefined }),
   allowCreateOnUpdate: false,
-  // Of which only the class is believed: a pod that is made again from what was read keeps it.
+  // Only status.qosClass is taken from the request, so that a pod recreated from a copy keeps its class.
   keepsStatusOnCreate: true,
   prepareForCreate(pod, { clock, warn }) {
     if (pod.spec) defaultPodResources(pod.spec)
@@ -40,7 +40,7 @@ export const podStrategy: Strategy<Pod> = {
     if (namesProfiles(pod.metadata.annotations)) takeAppArmorProfiles(pod.spec, pod.metadata.annotations, warn)
   },
   prepareForUpdate(pod, old) {
-    // Also what it says of gates that are gone: the scheduler's next word takes its place.
+    // This keeps the SchedulingGated condition after the gates are removed, until the scheduler replaces it.
     pod.status = cloneJson(old.status ?? {})
     // A client that predates pod-level resources drops them.
     if (pod.spec && old.spec?.resources) pod.spec.resources ??= cloneJson(old.spec.resources)
@@ -48,17 +48,17 @@ export const podStrategy: Strategy<Pod> = {
   prepareForStatusUpdate(pod, old) {
     if (old.metadata.ownerReferences) pod.metadata.ownerReferences = cloneJson(old.metadata.ownerReferences)
     else delete pod.metadata.ownerReferences
-    // Kubelets of old write the pod's end with its status: it is not theirs to say.
+    // Old kubelets send deletionTimestamp in a status update, which must not set it.
     if (!old.metadata.deletionTimestamp) delete pod.metadata.deletionTimestamp
     if (!pod.status) return
-    // The class is computed, not reported; a status without it keeps it.
+    // The server computes qosClass, so keep it if the update omits it.
     if (!pod.status.qosClass && old.status?.qosClass) pod.status.qosClass = old.status.qosClass
     keepObservedGenerations(pod.status, old.status)
     keepClaimStatuses(pod.status, old.status)
   },
   gracePeriod(pod, requested) {
     const { phase } = pod.status ?? {}
-    // Nobody has to end what no kubelet runs.
+    // An unscheduled or finished pod has no containers to stop.
     if (!pod.spec?.nodeName || phase === 'Succeeded' || phase === 'Failed') return 0
     const period = requested ?? pod.spec.terminationGracePeriodSeconds ?? 30
     return period < 0 ? 1 : Math.min(Number(period), graceSecondsMax)
@@ -76,7 +76,7 @@ export const podStrategy: Strategy<Pod> = {
     resize: {
       prepareForUpdate(pod, old) {
         const asked = pod.spec
-        // Other containers than before are no resize: validation says so.
+        // Leave a changed container list for validation to reject.
         if (namesOf(asked) !== namesOf(old.spec)) return
         restore(pod, old)
         if (!pod.spec || !asked) return
@@ -96,7 +96,7 @@ export const podStrategy: Strategy<Pod> = {
     'spec.hostNetwork': (pod) => String(pod.spec?.hostNetwork ?? false),
     'status.phase': (pod) => pod.status?.phase ?? '',
     'status.podIP': (pod) => pod.status?.podIPs?.[0]?.ip ?? pod.status?.podIP ?? '',
-    // Named by the API, and never filled upstream.
+    // Upstream accepts this selector but never sets its value.
     'status.podIPs': () => '',
     'status.nominatedNodeName': (pod) => pod.status?.nominatedNodeName ?? '',
   },
@@ -122,7 +122,7 @@ function takeResources(into: readonly Container[] = [], from: readonly Container
     }
 }
 
-/** A kubelet that knows no observedGeneration does not take away what another has reported (KEP-5067). */
+/** Keeps observedGeneration if an older kubelet omits it (KEP-5067). */
 function keepObservedGenerations(status: PodStatus, old: PodStatus = {}): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration
   const before = groupBy(old.conditions?.toReversed(), ({ type }) => type)
@@ -138,7 +138,7 @@ function keepClaimStatuses(status: PodStatus, { resourceClaimStatuses, extendedR
   if (extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= cloneJson(extendedResourceClaimStatus)
 }
 
-/** An AppArmor profile in an annotation becomes the container's field, which runtimes read (KEP-24). */
+/** Copies legacy AppArmor annotations to the containers' appArmorProfile fields (KEP-24). */
 function takeAppArmorProfiles(spec: PodSpec, annotations: Readonly<Record<string, string>>, warn: (message: string) => void): void {
   if (spec.os?.name === 'windows') return
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
@@ -151,7 +151,7 @@ function takeAppArmorProfiles(spec: PodSpec, annotations: Readonly<Record<string
   }
 }
 
-/** matchLabelKeys (KEP-3243, KEP-3633): the pod's own values of those labels become part of the selectors. */
+/** Adds the pod's values for matchLabelKeys and mismatchLabelKeys to its selectors (KEP-3243, KEP-3633). */
 function mergeMatchLabelKeys(spec: PodSpec, labels: Readonly<Record<string, string>>): void {
   for (const constraint of spec.topologySpreadConstraints ?? [])
     if (constraint.labelSelector) addExpressions(constraint.labelSelector, constraint.matchLabelKeys, labels, 'In')

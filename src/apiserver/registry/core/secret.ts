@@ -2,7 +2,7 @@ import type { Secret } from '../../../api/types/core-v1.js'
 import { keyPairFault } from '../../../pki/key-pair.js'
 import type { Strategy } from '../strategy.js'
 
-/** Secrets. Their stringData has become data when they were decoded. */
+/** Decoding has already merged stringData into data. */
 export const secretStrategy: Strategy<Secret> = {
   resource: { group: '', resource: 'secrets' },
   generation: 'none',

@@ -1,7 +1,7 @@
 import type { ServiceAccount } from '../../../api/types/core-v1.js'
 import type { Strategy } from '../strategy.js'
 
-/** ServiceAccounts name secrets of their own namespace: of a reference only the name is kept. */
+/** Secret references keep only their name, because they always refer to the ServiceAccount's namespace. */
 export const serviceAccountStrategy: Strategy<ServiceAccount> = {
   resource: { group: '', resource: 'serviceaccounts' },
   generation: 'none',

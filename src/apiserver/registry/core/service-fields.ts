@@ -1,6 +1,6 @@
 import type { Service, ServicePort, ServiceSpec } from '../../../api/types/core-v1.js'
 
-/** Which fields of a Service its type needs, and what an update does to those it no longer needs. Pure. */
+/** Decides which fields each Service type needs, and which ones an update keeps or drops. */
 
 const typeOf = (spec: ServiceSpec | undefined) => spec?.type ?? 'ClusterIP'
 
@@ -10,17 +10,17 @@ export const isLoadBalancer = (spec: ServiceSpec | undefined): boolean => typeOf
 export const isExternallyAccessible = (spec: ServiceSpec | undefined): boolean =>
   typeOf(spec) === 'NodePort' || isLoadBalancer(spec) || (typeOf(spec) === 'ClusterIP' && (spec?.externalIPs?.length ?? 0) > 0)
 
-/** Types that have node ports, wanted automatically or not. */
+/** Returns true if the type allows node ports. */
 export const mayHaveNodePorts = (spec: ServiceSpec | undefined): boolean => typeOf(spec) === 'NodePort' || isLoadBalancer(spec)
 
-/** Types whose ports get a node port when they name none. */
+/** Returns true if node ports are allocated automatically. */
 export const wantsNodePorts = (spec: ServiceSpec | undefined): boolean =>
   typeOf(spec) === 'NodePort' || (isLoadBalancer(spec) && spec?.allocateLoadBalancerNodePorts !== false)
 
 export const needsHealthCheckPort = (spec: ServiceSpec | undefined): boolean =>
   isLoadBalancer(spec) && spec?.externalTrafficPolicy === 'Local'
 
-/** A PUT that leaves allocated values out keeps them, where old and new type both have them. */
+/** Keeps the allocated IPs and ports that an update omits, if both the old and the new type use them. */
 export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   if (needsClusterIp(spec) && needsClusterIp(old)) {
     if (!spec.clusterIP) set(spec, 'clusterIP', old.clusterIP)
@@ -31,18 +31,18 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
     set(spec, 'healthCheckNodePort', old.healthCheckNodePort)
 }
 
-/** Ports are known by their names: all else of one may have changed. */
+/** Matches ports by name, because any other field may have changed. */
 function keepNodePorts(ports: readonly ServicePort[], old: readonly ServicePort[]): void {
   const named = new Set(ports.map(({ nodePort }) => nodePort))
   const before = new Map(old.map(({ name = '', nodePort }) => [name, nodePort]))
   for (const port of ports) {
     const kept = before.get(port.name ?? '')
-    // Somebody may have moved that node port to another port of this Service in the same update.
+    // The same update may have moved this node port to another port.
     if (!port.nodePort && kept && !named.has(kept)) port.nodePort = kept
   }
 }
 
-/** clusterIP is clusterIPs[0]: a client that knows only the older field changes both. */
+/** Keeps clusterIP and clusterIPs[0] in sync for clients that know only clusterIP. */
 export function alignClusterIps(spec: ServiceSpec, old: ServiceSpec | undefined): void {
   if (!old) {
     if (spec.clusterIP && !spec.clusterIPs?.length) spec.clusterIPs = [spec.clusterIP]
@@ -57,7 +57,7 @@ export function alignClusterIps(spec: ServiceSpec, old: ServiceSpec | undefined)
   else delete spec.clusterIPs
 }
 
-/** Fields that only the old type had are dropped, unless this very update sets them (then validation speaks). */
+/** Drops the fields that only the old type needed. Fields that this update changes are left for validation to reject. */
 export function dropFieldsOfOldType(service: Service, old: Service): void {
   const spec = service.spec ?? {}
   const before = old.spec ?? {}
@@ -79,7 +79,7 @@ export function dropFieldsOfOldType(service: Service, old: Service): void {
   if (isExternallyAccessible(before) && !isExternallyAccessible(spec)) dropSame(spec, before, 'externalTrafficPolicy')
 }
 
-/** There is no traffic to a name that is somewhere else: upstream never shows a policy for it. Of one that is none validation speaks. */
+/** Drops internalTrafficPolicy from an ExternalName Service, as upstream does. An invalid value is left for validation to reject. */
 export function dropTrafficPolicy(spec: ServiceSpec): void {
   const { internalTrafficPolicy } = spec
   if (!needsClusterIp(spec) && (internalTrafficPolicy === 'Cluster' || internalTrafficPolicy === 'Local')) delete spec.internalTrafficPolicy

@@ -11,7 +11,7 @@ export interface ServiceDeps {
   readonly endpoints: Pick<ResourceClient<Endpoints>, 'delete'>
 }
 
-/** Services: addresses and ports are allocated around the write. Without an allocator (pure tests) they stay as given. */
+/** Allocates a Service's IPs and ports as part of each write. Tests can omit the allocator to skip that. */
 export function serviceStrategy({ allocator, endpoints }: Partial<ServiceDeps> = {}): Strategy<Service> {
   return {
     resource: { group: '', resource: 'services' },
@@ -41,7 +41,7 @@ export function serviceStrategy({ allocator, endpoints }: Partial<ServiceDeps> =
       ? {
           beforeWrite: (service, old, context) => allocator.allocate(service, old, !context.dryRun),
           async afterDelete(service) {
-            // At once: a new Service of the name must not find the old one's.
+            // Delete the Endpoints immediately, so that a new Service with this name cannot inherit them.
             await endpoints?.delete(service.metadata.namespace ?? '', service.metadata.name ?? '').catch((error: unknown) => {
               if (!hasReason(error, 'NotFound')) throw error
             })

@@ -2,7 +2,7 @@ import type { EndpointSlice } from '../../../api/types/discovery-v1.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Strategy } from '../strategy.js'
 
-/** Topology by labels was of v1beta1: v1 shows what is left of it and takes no more. */
+/** Drops deprecatedTopology, a v1beta1 field that is read-only in v1. */
 function dropTopology({ endpoints }: EndpointSlice): void {
   for (const endpoint of endpoints ?? []) delete endpoint.deprecatedTopology
 }

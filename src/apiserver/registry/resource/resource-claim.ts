@@ -10,7 +10,7 @@ interface DeviceId {
 const idOf = ({ driver, pool, device, shareID = '' }: DeviceId) => JSON.stringify([driver, pool, device, shareID])
 const allocated = ({ status }: ResourceClaim) => (status?.allocation?.devices?.results ?? []).map(idOf)
 
-/** Claims of devices: what a driver reported of a device goes with its allocation (KEP-4817). */
+/** Removes a device's status when the device is deallocated (KEP-4817). */
 export const resourceClaimStrategy: Strategy<ResourceClaim> = {
   resource: { group: 'resource.k8s.io', resource: 'resourceclaims' },
   generation: 'none',

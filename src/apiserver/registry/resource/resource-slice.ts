@@ -2,7 +2,7 @@ import type { ResourceSlice } from '../../../api/types/resource-v1.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Strategy, StrategyContext } from '../strategy.js'
 
-/** Slices of devices: without lists as attributes, whose feature is off by default. */
+/** Defaults the times of taints, and drops list attributes, whose feature is off by default. */
 export const resourceSliceStrategy: Strategy<ResourceSlice> = {
   resource: { group: 'resource.k8s.io', resource: 'resourceslices' },
   prepareForCreate: prepare,
