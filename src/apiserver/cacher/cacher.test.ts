@@ -9,11 +9,11 @@ beforeEach(async () => {
 })
 afterEach(() => api.stop())
 
-it('keeps few past states of large objects: a watch from long ago is sent back to a list, one from just now goes on', async () => {
+it('limits the history of large objects, so an old watch gets 410 and a recent one resumes', async () => {
   const maps = api.client.resource<ConfigMap>(resources.configMaps)
   const revisions: string[] = []
   const metadata = { name: 'large', namespace: 'default' }
-  // The copy is there from now on: one that is begun later has what its first reader asks for.
+  // Start the cache now. A later start would begin at the revision that its first reader requests.
   await maps.list()
   await maps.create({ metadata })
   for (let i = 0; i < 20; i++) {
@@ -36,7 +36,7 @@ it('keeps few past states of large objects: a watch from long ago is sent back t
   expect(await next(revisions.at(-2))).toBe(`MODIFIED ${revisions.at(-1)}`)
 })
 
-it('knows what was written before anybody read: a list in between does not take a watch its past', async () => {
+it('serves a watch from a write that predates the cache, even after a list', async () => {
   const templates = api.client.resource<PodTemplate>({ group: '', version: 'v1', resource: 'podtemplates' })
   const metadata = { name: 'a', namespace: 'default' }
   const template = { spec: { containers: [{ name: 'c', image: 'i' }] } }
@@ -53,14 +53,14 @@ it('knows what was written before anybody read: a list in between does not take 
   expect(seen).toEqual(['MODIFIED', 'DELETED'])
 })
 
-it('tells of the columns of a Table with the first event of each watch alone, be it of the past or still to come', async () => {
+it('sends Table columns only with the first event of each watch, whether replayed or live', async () => {
   const maps = api.client.resource<ConfigMap>(resources.configMaps)
   const make = async (name: string) => (await maps.create({ metadata: { name, namespace: 'default' } })).metadata.resourceVersion ?? ''
   const first = await make('a')
   await make('b')
   const last = await make('c')
   const abort = new AbortController()
-  /** Whether each of so many events names columns. */
+  /** Reports whether each of the first `count` events has column definitions. */
   const watch = async (from: string, count: number) => {
     const { body } = await api.transport.stream({
       method: 'GET',

@@ -1,10 +1,13 @@
 /**
- * The API server's copy of one resource: everything that is read or watched comes from here. It lists and watches the store,
- * keeps bytes in key order and a ring of recent events.
+ * The watch cache of one resource, which serves its reads and watches. It lists and watches the store, and holds the serialized objects in
+ * key order along with a ring buffer of recent events.
  *
- * Guaranteed: readers see revisions in order and never an older one after a newer one; a consistent read waits until the copy
- * has everything that was acknowledged before it asked; a watch gets every event or ends with 410 Expired. Not guaranteed: that a watch can start from any old revision
- * (410 Expired sends the reader back to a list).
+ * It guarantees that:
+ * - Readers see revisions in increasing order.
+ * - A consistent read includes every write that was acknowledged before the read began.
+ * - A watch receives every event or ends with 410 Expired.
+ *
+ * A watch from an old revision can also get 410 Expired, after which the client must relist.
  */
 import { expired, StatusError, timeout } from '../../api/status.js'
 import { type KubeObject, parseApiVersion, type UnknownObject } from '../../api/object.js'
@@ -30,29 +33,29 @@ import { SortedCells } from './sorted-cells.js'
 import { Watcher, type WatcherOptions } from './watcher.js'
 import { Watchers } from './watchers.js'
 
-/** A watch that was cut a moment ago goes on from so many last events (an older one is read from the store); trimmed by the slice. */
+/** The number of recent events from which a watch can resume without the store. The ring is trimmed in steps of `ringSlice`. */
 const ringEvents = 1024
 const ringSlice = 256
-/** Of the objects in the ring: a thousand changes of a large one are no reason to keep it a thousand times. */
+/** Limits the total size of the objects in the ring, which matters for large objects that change often. */
 const ringBytesMax = 16 * 2 ** 20
-/** Writes whose events have not come yet; beyond it they are parsed as others' are. */
+/** Limits the adopted writes that await their events. Beyond it, events are parsed like those from other servers. */
 const adoptedMax = 1024
 const bookmarkIntervalMs = 60_000
-/** How long a reader waits for the copy to reach a revision (upstream: 3 s). */
+/** How long a reader waits for the cache to reach a revision. The value matches upstream's. */
 const reachTimeoutMs = 3_000
 
 export interface CacherOptions {
   readonly store: Store
   readonly freshness: Freshness
-  /** "/registry/pods/" */
+  /** The key prefix in the store, such as "/registry/pods/". */
   readonly prefix: string
   readonly layout: Layout
   readonly kind: { readonly kind: string; readonly apiVersion: string }
-  /** Of what the store has from before: the object as it is kept now; undefined when it is so already. */
+  /** Updates a listed object to the current storage form. Returns undefined if it needs no change. */
   readonly normalize?: (object: UnknownObject, value: Uint8Array) => UnknownObject | undefined
   readonly clock: Clock
   readonly logger: Logger
-  /** Runs a function once what is ready now has run: several changes then share one write to each watcher. */
+  /** Runs a function after the pending work, so that several events can share one write to each watcher. */
   readonly defer: (fn: () => void) => void
 }
 
@@ -64,7 +67,7 @@ export interface Written {
 
 export type ChangeHandler = (key: string, object: UnknownObject | undefined, old: UnknownObject | undefined) => void
 
-/** Somebody else has to act before the copy can be complete. */
+/** An error that retrying alone cannot fix, such as a failed decryption or conversion. */
 type Incurable = StatusError | UnreadableValueError
 
 export class Cacher {
@@ -85,24 +88,24 @@ export class Cacher {
   #ready: Promise<void> | undefined
   #resolveReady: () => void = () => undefined
   #rejectReady: (error: Incurable) => void = () => undefined
-  /** Why the copy is behind, when that is no fault of the store (a webhook that converts objects does not answer). */
+  /** The error that keeps the cache behind a healthy store, such as an unreachable conversion webhook. */
   #fault: Incurable | undefined
-  /** False from the loss of the store's watch until the cache has been checked against the store: it may have been restored. */
+  /** Is false after the store's watch is lost, until the cache has been compared with the store, which may have been restored. */
   #isVerified = false
   /** Ends the wait before the next attempt to reach the store. */
   #retryNow: AbortController | undefined
-  /** The highest revision that the store has lost by going back to an earlier one. */
+  /** The highest revision that the store lost in a restore. */
   #lostUpTo = 0
   #cancelBookmarks: Cancel | undefined
   #startAt: number | undefined
-  /** The first write through this server of before the copy was begun. */
+  /** The revision of this server's first write before the cache started. */
   #writtenFrom: number | undefined
-  /** What bookmarks are made of: in Go they are objects of their kind, with all that is always printed. */
+  /** The template for bookmarks. Upstream sends an empty object of the kind, including the fields that Go always serializes. */
   readonly #blank = lazily(() => {
     const { kind, apiVersion } = this.#options.kind
     return kindCodec({ ...parseApiVersion(apiVersion), kind })?.decode({ metadata: {} })
   })
-  /** By revision; events take them out again. */
+  /** The adopted writes by revision. Each is removed when its event arrives. */
   readonly #adopted = new Map<number, Written>()
 
   constructor(options: CacherOptions) {
@@ -111,9 +114,9 @@ export class Cacher {
   }
 
   /**
-   * Starts it on first use; resolves once the first list is in, rejects when asking again would not help: an object cannot be
-   * decrypted, or converted. The next reader makes it try again. `from`: the first user wants what changed since that revision,
-   * so the copy begins there; or with the first write through this server, as whoever made it may watch from it.
+   * Starts the cache on first use and resolves after the initial list. It rejects if an object cannot be decrypted or converted, and the
+   * next call tries again. The cache starts at `from` or at this server's first write, whichever is earlier, so that clients can watch from
+   * there.
    */
   ready(from?: number): Promise<void> {
     if (!this.#ready) {
@@ -123,7 +126,7 @@ export class Cacher {
         this.#resolveReady = resolve
         this.#rejectReady = reject
       })
-      // Not everybody who starts it waits for it.
+      // Not every caller awaits the promise.
       this.#ready.catch(() => undefined)
       void this.#run()
       this.#scheduleBookmarks()
@@ -143,7 +146,7 @@ export class Cacher {
     return this.#watchers.count
   }
 
-  /** Of the last change or progress seen. */
+  /** The revision of the latest event or progress notification. */
   get revision(): number {
     return this.#revision
   }
@@ -152,19 +155,19 @@ export class Cacher {
     return this.#cells.get(key)
   }
 
-  /** What the filter lets through, in key order. */
+  /** Returns the matching cells in key order. */
   list(filter: Filter, after?: string): readonly Cell[] {
     const cells = this.#cells.range(filter.prefix, after)
     return filter.matches ? cells.filter(filter.matches) : cells
   }
 
-  /** Whether anything follows a cell, be it let through or not. */
+  /** Returns true if any cell under the filter's prefix follows this one, regardless of selectors. */
   goesOn(filter: Filter, { key }: Cell): boolean {
     const last = this.#cells.last(filter.prefix)
     return last !== undefined && last.key > key
   }
 
-  /** Waits until the copy includes everything acknowledged before this call. */
+  /** Waits until the cache includes every write acknowledged before this call. */
   async fresh(): Promise<void> {
     await this.ready()
     const revision = await this.#options.freshness.revision()
@@ -174,7 +177,7 @@ export class Cacher {
     if (!this.#isVerified || this.#revision < revision) await this.#waitFor(revision, reachTimeoutMs)
   }
 
-  /** Waits until the copy has this revision. Throws Timeout (ResourceVersionTooLarge) when that takes too long. */
+  /** Waits until the cache reaches a revision. Throws Timeout (ResourceVersionTooLarge) after `timeoutMs`. */
   async reach(revision: number, timeoutMs = reachTimeoutMs): Promise<void> {
     await this.ready(revision)
     if (this.#revision < revision) await this.#waitFor(revision, timeoutMs)
@@ -206,8 +209,8 @@ export class Cacher {
   }
 
   /**
-   * Starts a watch. `from` undefined: the present state comes first, as ADDED events; then changes. Throws 410 Expired when
-   * changes since `from` are no longer known. `initialEnd`: mark the end of the present state by a bookmark (KEP-3157).
+   * Starts a watch. Without `from`, it first sends the current state as ADDED events, followed by a bookmark if `initialEnd` is set
+   * (KEP-3157). Throws 410 Expired if `from` is older than the ring.
    */
   watch(options: WatcherOptions, { from, initialEnd }: { from?: number; initialEnd?: boolean }): Watcher {
     this.#deliver()
@@ -232,8 +235,8 @@ export class Cacher {
   }
 
   /**
-   * An object that has just been written through this server, with its whole JSON and what it replaces: when its event comes, none of
-   * them need be made again. The caller gives them away and changes them no more.
+   * Takes ownership of an object that this server just wrote, so that its event needs no parsing or encoding. The caller must not modify
+   * `written` afterward.
    */
   adopt(key: string, revision: number, written: Written): void {
     if (!this.#ready) this.#noteEarlyWrite(revision)
@@ -247,11 +250,11 @@ export class Cacher {
 
   #noteEarlyWrite(revision: number): void {
     const first = this.#writtenFrom
-    // More changes than the ring holds are not worth reading again.
+    // Do not replay more events than the ring can hold.
     if (first === undefined || revision - first > ringEvents) this.#writtenFrom = revision
   }
 
-  /** Tells of every change with parsed objects, from now on. */
+  /** Calls `handler` with parsed objects for every future change. Returns a function that unsubscribes. */
   onChange(handler: ChangeHandler): () => void {
     this.#handlers.add(handler)
     return () => this.#handlers.delete(handler)
@@ -262,7 +265,7 @@ export class Cacher {
     return this.#cells.range(namespace ? `${namespace}/` : '').map((cell) => objectOf<T>(cell))
   }
 
-  /** Every watch ends after a whole event; its reader goes on from there, here or elsewhere. */
+  /** Ends all watches at an event boundary, so that clients can resume on any API server. */
   endWatches(): void {
     this.#deliver()
     this.#watchers.endAll()
@@ -357,7 +360,7 @@ export class Cacher {
     const at = this.#startAt
     this.#startAt = undefined
     if (at === undefined) return store.range(prefix)
-    // When the store has forgotten that state, or never had it, the present one must do.
+    // Fall back to the current state if that revision is compacted or in the future.
     return store.range(prefix, { at }).catch((error: unknown) => {
       if (error instanceof CompactedError || error instanceof FutureRevisionError) return store.range(prefix)
       throw error
@@ -422,7 +425,7 @@ export class Cacher {
     this.#ring.push(event)
     this.#ringBytes += event.size
     if (this.#ring.length >= ringEvents + ringSlice || this.#ringBytes > ringBytesMax) this.#trimRing()
-    // Who begins to watch later finds it in the ring.
+    // Watchers that start later get the event from the ring.
     if (this.#watchers.count > 0) this.#undelivered.push(event)
     if (this.#handlers.size > 0) this.#tell(event.key, object, event.old && (old ?? glanceAt(event.old)))
     if (this.#deferred || this.#undelivered.length === 0) return
@@ -433,7 +436,7 @@ export class Cacher {
     })
   }
 
-  /** The oldest go, many at once. */
+  /** Drops the oldest events in one batch. */
   #trimRing(): void {
     let gone = 0
     while (this.#ring.length - gone > ringEvents || this.#ringBytes > ringBytesMax / 2)
@@ -490,7 +493,7 @@ export class Cacher {
 
 const isSameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 
-/** Somebody asks for what has not happened yet: it may, so he should try again. */
+/** Returns the retriable Timeout error for a resourceVersion that the cache has not reached. */
 export function tooLargeRevision(wanted: number, current: number): StatusError {
   const { status } = timeout(`Too large resource version: ${wanted}, current: ${current}`, 1)
   return new StatusError({

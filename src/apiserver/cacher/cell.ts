@@ -1,8 +1,8 @@
 /**
- * One cached object: the bytes that a GET writes, and what selectors look at. The object itself is not kept.
+ * A cell caches one object as response-ready JSON, plus the labels and fields that selectors need.
  *
- * In the store an object is JSON that begins with its kind, apiVersion and metadata and has no resourceVersion: that is the
- * store's own revision. A cell's bytes have it put in as the first member of metadata, by copying, without parsing.
+ * Stored JSON begins with kind, apiVersion and metadata. It has no resourceVersion, because that is the store's revision. A cell splices
+ * the resourceVersion in as the first metadata field, without parsing.
  */
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import { withGoEscapes } from '../../api/codec/go-escapes.js'
@@ -24,24 +24,24 @@ export interface Cell {
   readonly labels: Labels
   /** Selectable fields beyond metadata.name and metadata.namespace, in the order of the layout's fieldNames. */
   readonly fields: readonly string[]
-  /** The parsed object while somebody else holds it too. */
+  /** The parsed object, for as long as other code holds a reference to it. */
   parsed?: WeakRef<UnknownObject>
-  /** What its other forms in lists are put together from, once somebody has asked for them. */
+  /** Lazily computed data for other list formats. */
   forms?: CellForms
 }
 
 export interface CellForms {
   /** Where the value of `metadata` ends in the bytes. */
   metadataEnd?: number
-  /** As a row of a Table, and whose columns it has. */
+  /** The object's Table row, and the resource whose columns it uses. */
   row?: { readonly info: ResourceInfo; readonly row: Row }
-  /** As an item of a list in protobuf. */
+  /** The object as a protobuf list item. */
   protobuf?: Uint8Array
 }
 
-/** What all cells of one resource have in common. */
+/** The JSON prefix and selectable fields that all cells of a resource share. */
 export interface Layout {
-  /** `{"kind":"Pod","apiVersion":"v1",` */
+  /** The start of every object's JSON, such as `{"kind":"Pod","apiVersion":"v1",`. */
   readonly head: Uint8Array
   readonly fieldNames: readonly string[]
   readonly fieldReaders: readonly ((object: UnknownObject) => string)[]
@@ -57,7 +57,7 @@ export function layoutOf(kind: string, apiVersion: string, fields: Readonly<Reco
   }
 }
 
-/** An object as the store keeps it. Changes nothing in `object`. */
+/** Serializes an object for the store without modifying it. */
 export function encodeForStore(object: UnknownObject): Uint8Array {
   const { kind, apiVersion, metadata } = object
   const ordered: UnknownObject = { kind, apiVersion, metadata, ...(object as object) }
@@ -66,21 +66,21 @@ export function encodeForStore(object: UnknownObject): Uint8Array {
   return encoder.encode(kind === comparedAsText ? withGoEscapes(text) : text)
 }
 
-/** Clients compare the data of these with what Go writes of a set's template, byte by byte. */
+/** This kind needs Go's JSON escapes, because clients compare its data byte by byte with a template that Go serialized. */
 const comparedAsText = 'ControllerRevision'
 
-/** The object in stored bytes, with its resourceVersion. */
+/** Parses a stored value and sets its resourceVersion. */
 export function decodeStored(value: Uint8Array, revision: number): UnknownObject {
   const object = parseJson(decoder.decode(value)) as UnknownObject
   object.metadata.resourceVersion = String(revision)
   return object
 }
 
-/** Stored bytes with the resourceVersion put in. */
+/** Inserts the resourceVersion into a stored value. */
 export function withRevision(layout: Layout, value: Uint8Array, revision: number): Uint8Array {
   const at = layout.head.length + metadataStart.length
   if (!startsWith(value, layout.head, 0) || !startsWith(value, metadataStart, layout.head.length)) {
-    // Written by somebody else in another order of members.
+    // Another writer stored the fields in a different order.
     return encoder.encode(stringifyJson(reordered(decodeStored(value, revision))))
   }
   const isEmpty = value[at] === closingBrace
@@ -93,7 +93,7 @@ export function withRevision(layout: Layout, value: Uint8Array, revision: number
   return line.subarray(0, -1)
 }
 
-/** JSON with its line ended, in one piece. Behind the bytes of `withRevision` that end is there already: nothing is copied. */
+/** Returns the JSON with a trailing newline. A buffer from `withRevision` already has one, so it is not copied. */
 export function asLine(json: Uint8Array): Uint8Array {
   const whole = new Uint8Array(json.buffer, json.byteOffset)
   if (whole.length === json.length + 1 && whole[json.length] === newline) return whole
@@ -123,7 +123,7 @@ export function cellOfObject(layout: Layout, key: string, bytes: Uint8Array, rev
   return { key, bytes, revision, labels: object.metadata.labels ?? {}, fields: layout.fieldReaders.map((read) => read(object)) }
 }
 
-/** The object of a cell, parsed at most once while anybody holds it. Shared: never change it. */
+/** Returns the cell's object and caches it weakly. The object is shared and must not be modified. */
 export function objectOf<T extends KubeObject>(cell: Cell): T {
   const held = cell.parsed?.deref()
   if (held) return held as unknown as T
@@ -132,12 +132,12 @@ export function objectOf<T extends KubeObject>(cell: Cell): T {
   return object as unknown as T
 }
 
-/** The object of a cell for one look at it: nobody else will find it parsed. */
+/** Returns the cell's object without caching the parsed result. */
 export function glanceAt(cell: Cell): UnknownObject {
   return cell.parsed?.deref() ?? (parseJson(decoder.decode(cell.bytes)) as UnknownObject)
 }
 
-/** The JSON of an object's metadata, out of its bytes. */
+/** Returns the bytes of the object's metadata, without copying. */
 export function metadataBytes({ head }: Layout, cell: Cell): Uint8Array {
   const start = head.length + metadataStart.length - 1
   const forms = (cell.forms ??= {})
@@ -145,7 +145,7 @@ export function metadataBytes({ head }: Layout, cell: Cell): Uint8Array {
   return cell.bytes.subarray(start, forms.metadataEnd)
 }
 
-/** The same object under another resourceVersion: what a watch tells of a deletion. */
+/** Returns the cell's JSON with another resourceVersion, for a DELETED event. */
 export function atRevision(layout: Layout, cell: Cell, revision: number): Uint8Array {
   const at = layout.head.length + metadataStart.length
   const version = encoder.encode(`"resourceVersion":"${cell.revision}"`)

@@ -5,15 +5,15 @@ import { atRevision, type Cell, type Layout } from './cell.js'
 
 export type EventType = 'ADDED' | 'MODIFIED' | 'DELETED'
 
-/** How objects of a watch are spelled: JSON by default; others (Table, protobuf) make their frames on demand. */
+/** The wire format of watch events, such as JSON, Table or protobuf. */
 export interface Form {
   readonly name: string
-  /** How the events after a watch's first are spelled, where that differs: a Table names its columns once. */
+  /** The format after the first event, if it differs. For example, a Table sends its columns only once. */
   readonly later?: Form
-  /** One event as it goes on the wire. `bytes` is the object as JSON under the right resourceVersion. */
+  /** Encodes one event. `bytes` is the object's JSON, including its resourceVersion. */
   frame(type: EventType, bytes: Uint8Array): Uint8Array
   bookmark(object: UnknownObject): Uint8Array
-  /** The event that a watch ends with when it cannot go on. */
+  /** Encodes the ERROR event that ends a failed watch. */
   error(status: Status): Uint8Array
 }
 
@@ -25,7 +25,7 @@ const heads: Readonly<Record<EventType, Uint8Array>> = {
 }
 const tail = encoder.encode('}\n')
 
-/** A line of JSON an event (API concepts: watch). */
+/** Encodes each event as one line of JSON. */
 export const jsonForm: Form = {
   name: 'json',
   frame: (type, bytes) => concat([heads[type], bytes, tail]),
@@ -34,15 +34,15 @@ export const jsonForm: Form = {
 }
 
 /**
- * One change of one object, framed at most once for each form and type while it is being handed out. Afterwards the frames are
- * dropped: they are copies of the object, and few watches ever begin in the past.
+ * A change to one object. During dispatch, it is encoded at most once per format and event type. The frames are then dropped to save
+ * memory, because few watches replay past events.
  */
 export class CacheEvent {
   readonly #layout: Layout
   #frames: Map<string, Uint8Array> | undefined
   #deletedBytes: Uint8Array | undefined
 
-  /** `cell` is undefined when the object was deleted, `old` when it was made. */
+  /** `cell` is undefined for a deletion, and `old` for a creation. */
   constructor(
     layout: Layout,
     readonly revision: number,
@@ -56,14 +56,14 @@ export class CacheEvent {
     return ((this.cell ?? this.old) as Cell).key
   }
 
-  /** Bytes of the object. */
+  /** The object's size in bytes. */
   get size(): number {
     return ((this.cell ?? this.old) as Cell).bytes.length
   }
 
   /**
-   * What this change is to a reader who sees only what the filter lets through: an object that begins to match was added, one
-   * that stops matching was deleted. undefined: nothing.
+   * Returns the event type that a filtered watch sees, or undefined if it sees nothing. An object that starts to match is ADDED, and one
+   * that stops matching is DELETED.
    */
   typeFor(filter: Filter): EventType | undefined {
     if (!this.key.startsWith(filter.prefix)) return undefined
@@ -74,7 +74,7 @@ export class CacheEvent {
     return was ? 'DELETED' : undefined
   }
 
-  /** The change as it goes on the wire to such a reader. */
+  /** Returns the encoded event for a filtered watch, or undefined if it does not match. */
   frameFor(filter: Filter, form: Form): Uint8Array | undefined {
     const type = this.typeFor(filter)
     return type && this.#frame(form, type, type === 'DELETED' ? this.#bytesOfDeleted() : (this.cell as Cell).bytes)
@@ -93,7 +93,7 @@ export class CacheEvent {
     return frame
   }
 
-  /** The last state under the revision of the change, so that a reader can go on from there. */
+  /** Returns the last state with this event's revision, so that a client can resume from it. */
   #bytesOfDeleted(): Uint8Array {
     this.#deletedBytes ??= atRevision(this.#layout, this.old as Cell, this.revision)
     return this.#deletedBytes

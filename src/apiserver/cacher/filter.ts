@@ -3,7 +3,7 @@ import type { FieldRequirement } from '../../api/selectors/field.js'
 import type { Selector } from '../../api/selectors/label.js'
 import { type Cell, type Layout, nameOfKey } from './cell.js'
 
-/** Which objects a reader wants. */
+/** The namespace and selectors of a list or watch. */
 export interface Scope {
   /** '' for all namespaces and for cluster-scoped resources. */
   readonly namespace: string
@@ -13,15 +13,15 @@ export interface Scope {
 
 /** A compiled scope. */
 export interface Filter {
-  /** Keys outside this prefix are out of the question. */
+  /** Only keys with this prefix can match. */
   readonly prefix: string
-  /** Equal for equal scopes: watchers that share it share their frames. */
+  /** Identifies the scope. Watchers with the same text share their frames. */
   readonly text: string
-  /** undefined: everything under the prefix. */
+  /** Is undefined if every key under the prefix matches. */
   readonly matches: ((cell: Cell) => boolean) | undefined
 }
 
-/** Throws BadRequest for a field that the kind does not select by. */
+/** Throws BadRequest for a field that is not selectable. */
 export function compileFilter(layout: Layout, scope: Scope): Filter {
   const prefix = scope.namespace ? `${scope.namespace}/` : ''
   const { labels, fields = [] } = scope

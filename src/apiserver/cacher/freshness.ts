@@ -1,8 +1,8 @@
 import type { Store } from '../../storage/store.js'
 
 /**
- * The store's revision, for reads that must not be stale. Everybody who asks while a question is under way shares the next
- * one: an answer is only good for those who had asked before its question was sent.
+ * Fetches the store's current revision for consistent reads. Callers that arrive during a fetch share the next one, because a fetch that
+ * started earlier could miss a recent write.
  */
 export class Freshness {
   readonly #store: Store

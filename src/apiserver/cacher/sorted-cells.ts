@@ -20,7 +20,7 @@ export class SortedCells {
     return this.#byKey.get(key)
   }
 
-  /** Puts the cell in and gives back the one it replaces. */
+  /** Inserts a cell and returns the one that it replaces. */
   set(cell: Cell): Cell | undefined {
     const old = this.#byKey.get(cell.key)
     this.#byKey.set(cell.key, cell)
@@ -63,7 +63,7 @@ export class SortedCells {
     return cell?.key.startsWith(prefix) ? cell : undefined
   }
 
-  /** Takes the place of everything; the cells come in order. */
+  /** Replaces all cells. `cells` must be sorted by key. */
   replace(cells: readonly Cell[]): void {
     this.#byKey.clear()
     for (const cell of cells) this.#byKey.set(cell.key, cell)

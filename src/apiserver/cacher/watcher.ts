@@ -8,7 +8,7 @@ import type { ByteSink } from '../handler.js'
 import type { Form } from './events.js'
 import type { Filter } from './filter.js'
 
-/** Encoded events that may wait. Watchers of one group share them, which spares a busy client its own encoding. */
+/** Limits the encoded backlog. Below it, a blocked client shares the frames of its group instead of encoding its own. */
 const encodedBytesMax = 2 ** 20
 /** How far a client may fall behind the changes before its watch ends with 410. Initial events do not count. */
 const backlogBytesMax = 32 * 2 ** 20

@@ -1,4 +1,4 @@
-/** The watches of one resource: who sees the same shares the same bytes, and who does not keep up is let go. */
+/** Dispatches events to the watchers of one resource. Watchers with the same filter and format share the encoded frames. */
 import type { StatusError } from '../../api/status.js'
 import { type CacheEvent, concat, type Form, framesOf } from './events.js'
 import type { Filter } from './filter.js'
@@ -18,7 +18,7 @@ export class Watchers {
     return this.#places.size
   }
 
-  /** Sees every event dispatched from now on. The returned function takes it out. */
+  /** Adds a watcher for all future events. Returns a function that removes it. */
   add(watcher: Watcher, { filter, form }: Pick<WatcherOptions, 'filter' | 'form'>): () => void {
     const key = keyOf({ filter, form })
     const group = this.#groups.get(key) ?? { filter, form, watchers: new Set() }
@@ -62,7 +62,7 @@ export class Watchers {
     this.#moveOn(begun)
   }
 
-  /** One bookmark to everyone who asked for them. */
+  /** Sends a bookmark to each watcher that allows bookmarks. */
   bookmark(frame: (form: Form) => Uint8Array): void {
     const begun: Watcher[] = []
     for (const { form, watchers } of this.#groups.values()) {
@@ -76,7 +76,7 @@ export class Watchers {
     this.#moveOn(begun)
   }
 
-  /** Who has had a first event gets the others as those before him do: not before all have been served. */
+  /** Moves watchers that got their first event to the group of their `later` format. Call it after dispatch to avoid duplicate events. */
   #moveOn(watchers: readonly Watcher[]): void {
     for (const watcher of watchers) {
       const { filter, form } = this.#places.get(watcher) ?? {}

@@ -43,7 +43,7 @@ function portOptions({ request }: RestRequest): ConnectOptions {
 
 const proxyOptions = ({ info }: RestRequest): ConnectOptions => (info.rest || info.path.endsWith('/') ? { path: `/${info.rest}` } : {})
 
-/** By subresource. */
+/** The option parser for each subresource. */
 const readers: Readonly<Record<string, (rest: RestRequest) => ConnectOptions>> = {
   exec: execOptions,
   attach: streamOptions,

@@ -7,7 +7,7 @@ const configMaps = { group: '', version: 'v1', resource: 'configmaps' }
 const deployments = { group: 'apps', version: 'v1', resource: 'deployments' }
 type ConfigMap = KubeObject & { data?: Record<string, string> }
 
-/** PATCHes with server-side apply over the API of a server in this process. */
+/** Tests server-side apply against an in-process API server. */
 describe('server-side apply over the API', () => {
   let api: TestApiServer
   let client: Client
@@ -37,13 +37,13 @@ describe('server-side apply over the API', () => {
     JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, ...(data ? { data } : {}) })
   const managers = ({ metadata }: KubeObject) => metadata.managedFields?.map(({ manager, operation }) => `${manager} ${operation}`)
 
-  it('creates what is not there, and writes nothing when nothing changes', async () => {
+  it('creates a missing object, and skips a no-op write', async () => {
     const created = await raw(path('menu'), 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: menu}\ndata: {soup: tomato}\n')
     expect([created.code, managers(created.body)]).toEqual([201, ['one Apply']])
     const again = await raw(path('menu'), configMap('menu', { soup: 'tomato' }))
     expect([again.code, again.body.metadata.resourceVersion]).toEqual([200, created.body.metadata.resourceVersion])
   })
-  it('names the manager of each field that it would take', async () => {
+  it('names the manager of each conflicting field', async () => {
     await raw(path('shared'), configMap('shared', { a: '1', b: '1' }))
     const { code, body } = await raw(path('shared'), configMap('shared', { a: '2', b: '2' }), 'fieldManager=two')
     expect([code, body.reason]).toEqual([409, 'Conflict'])
@@ -59,16 +59,16 @@ describe('server-side apply over the API', () => {
     expect((await raw(path('x'), entries)).body.message).toBe('metadata.managedFields must be nil')
     expect((await raw(path('x'), configMap('x'), 'fieldManager=one', 'application/apply-patch+cbor')).code).toBe(415)
   })
-  it('members that are there twice are warned of, or refused', async () => {
+  it('warns about or rejects duplicate fields', async () => {
     const twice = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"twice"},"data":{"a":"1","a":"2"}}'
     expect((await raw(path('twice'), twice, 'fieldManager=one&fieldValidation=Strict')).code).toBe(400)
     expect(((await raw(path('twice'), twice)).body as ConfigMap).data).toEqual({ a: '2' })
   })
-  it('what is nested without end is refused', async () => {
+  it('rejects excessive nesting', async () => {
     const deep = `${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`
     expect((await raw(path('deep'), configMap('deep').replace('"metadata"', `"data":${deep},"metadata"`))).code).toBe(400)
   })
-  it('what kubectl set from its own side is no conflict for kubectl, and the annotation is kept up to date', async () => {
+  it('lets kubectl take over fields from client-side apply, and updates the last-applied annotation', async () => {
     const annotation = 'kubectl.kubernetes.io/last-applied-configuration'
     const annotations = { [annotation]: configMap('moved', { a: '1' }) }
     const resource = client.resource<ConfigMap>(configMaps)
@@ -79,7 +79,7 @@ describe('server-side apply over the API', () => {
     expect([code, (body as ConfigMap).data]).toEqual([200, { a: '2' }])
     expect(body.metadata.annotations?.[annotation]).toContain('"a":"2"')
   })
-  it('the status belongs to whoever applies the status, the replicas to who scales', async () => {
+  it('tracks ownership through the status and scale subresources', async () => {
     const base = '/apis/apps/v1/namespaces/default/deployments/web'
     const labels = { app: 'web' }
     const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'x' }] } }
@@ -93,7 +93,7 @@ describe('server-side apply over the API', () => {
       JSON.stringify({ apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'web' }, spec: { replicas } })
     expect((await raw(`${base}/scale`, scale(3), 'fieldManager=scaler')).code).toBe(409)
     expect((await raw(`${base}/scale`, scale(3), 'fieldManager=scaler&force=true')).code).toBe(200)
-    // Written in one second: by name. What came by way of the scale has no time, and is first.
+    // Entries from the same second sort by name. The scale entry has no time, so it comes first.
     const web = await client.resource<UnknownObject>(deployments).get('default', 'web')
     expect(web.metadata.managedFields?.map((entry) => [entry.manager, entry.subresource, entry.apiVersion])).toEqual([
       ['scaler', 'scale', 'apps/v1'],

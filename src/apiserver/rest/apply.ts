@@ -1,4 +1,4 @@
-/** Server-side apply: PATCH with application/apply-patch+yaml, of an object or of a subresource that speaks its kind. */
+/** Handles server-side apply (application/apply-patch+yaml) for an object, or for a subresource of the same kind. */
 import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type JsonObject, type JsonValue, type UnknownObject, versionKind } from '../../api/object.js'
 import { isNothing, noteEmptied } from '../../api/codec/emptied.js'
@@ -18,7 +18,7 @@ import { bindName, fieldWriter, toStored, writeRequest } from './write-request.j
 
 export const applyType = 'application/apply-patch+yaml'
 
-/** Tries when the object comes and goes between look and write. */
+/** Limits the retries if the object is concurrently created or deleted. */
 const triesMax = 5
 
 export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<void> {
@@ -31,12 +31,12 @@ export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<vo
   answer(stored.created ? 201 : 200, stored)
 }
 
-/** `judge` tells or refuses what the configuration has twice. */
+/** `checkDuplicates` warns about or rejects duplicate fields, according to fieldValidation. */
 export interface Application extends ApplyRequest {
   judge(): void
 }
 
-/** What an apply says besides its target: read and judged before anything else is looked at. */
+/** Parses and validates the options and body of an apply, before the target object is read. */
 export async function applyRequest(rest: RestRequest, deps: RestDeps): Promise<Omit<Application, 'served'>> {
   const { info, request, warnings } = rest
   const { query } = request
@@ -103,20 +103,20 @@ async function decoded(rest: RestRequest, application: Application, old: Unknown
   if (rest.pacer.isDue()) await rest.pacer.pause()
   const { info, codec } = rest.served
   const { decodeApplied } = codec
-  // In place, where the result of the merge shares with the present object.
+  // `decodeApplied` works in place, so copy the merge result, which shares values with the stored object.
   const decode = decodeApplied ? (value: JsonValue) => decodeApplied(cloneJson(value)) : codec.decode
   const judged = { info, codec: { decode, applyDefaults: codec.applyDefaults } }
   const { configuration } = application
   const narrow = withNarrowInts(kindCodec(info)?.schema, applied as unknown as JsonValue, configuration)
   const object = asObject(configuration, () => decodeObject(judged, narrow, 'Ignore', () => undefined))
-  // Labels without a label, no owners. The time of creation is put back before anybody compares.
+  // Record explicitly empty metadata fields. Skip creationTimestamp, which is restored before the comparison.
   for (const [name, value] of decodeApplied ? Object.entries(applied.metadata) : [])
     if (name !== 'creationTimestamp' && isNothing(value)) noteEmptied(object.metadata, name)
   bindName(rest, object)
   return object
 }
 
-/** What fits the schema of fields and is no object of the kind yet (a quantity, a time): upstream has no reason for it. */
+/** Converts a decoding error after a successful merge, such as an invalid quantity, to upstream's 500 without a reason. */
 function asObject<T>(configuration: JsonObject, run: () => T): T {
   try {
     return run()

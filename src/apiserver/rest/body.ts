@@ -1,4 +1,4 @@
-/** From a request's body to an object of the resource's kind. Every refusal says what was wrong with the body. */
+/** Parses a request body and decodes it into an object of the resource's kind. */
 import { parseJsonBody } from '../../api/codec/exact-json.js'
 import { readYaml } from '../../api/codec/yaml/read-yaml.js'
 import { duplicateKeys, oddMembers } from '../../api/codec/duplicate-keys.js'
@@ -18,13 +18,13 @@ import type { ServedResource } from '../registry/resource.js'
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 interface Reading {
-  /** Gets a message for each member that is there twice; of those the last counts. */
+  /** Receives a message for each duplicate field. The last value wins. */
   readonly twice?: string[]
-  /** What should be in the body. */
+  /** The expected kind, for error messages. */
   readonly kind: string
 }
 
-/** Throws BadRequest of what cannot be read, UnsupportedMediaType of what nobody reads here. */
+/** Throws BadRequest for a malformed body, and UnsupportedMediaType for an unknown content type. */
 export function parseBody(bytes: Uint8Array, contentType: string | undefined, { twice, kind }: Reading): JsonValue {
   const type = mediaTypeOf(contentType)
   const refuse = (why: string) =>
@@ -63,7 +63,7 @@ export function parseBody(bytes: Uint8Array, contentType: string | undefined, { 
 
 const parameter = /^\s*[!#$%&'*+.^`|~\w-]+\s*=\s*(?:"(?:[^"\\]|\\.)*"|[!#$%&'*+.^`|~\w-]+)\s*$/
 
-/** In small letters; '' of one whose parameters are none (RFC 9110). Bodies without a type are JSON. */
+/** Returns the lowercase media type, or an empty string if its parameters are malformed (RFC 9110). The default is JSON. */
 export function mediaTypeOf(contentType: string | undefined): string {
   if (!contentType) return 'application/json'
   if (contentType === 'application/json' || contentType === protobufType) return contentType
@@ -72,10 +72,10 @@ export function mediaTypeOf(contentType: string | undefined): string {
   return isWellFormed ? type.trim().toLowerCase() : ''
 }
 
-/** The JSON in which members were found twice. */
+/** Maps a list of duplicate-field messages to the JSON text that produced it. */
 const textsOf = new WeakMap<readonly string[], string>()
 
-/** Enough of a body to know it by: text where it is an object's, else as hexadecimal digits. */
+/** Returns the start of a body for an error message, as text if it begins with "{" and otherwise as hex. */
 function beginningOf(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>'
   const shown = bytes.subarray(0, shownMax)
@@ -94,7 +94,7 @@ const duplicateField = (path: string) => `duplicate field "${path}"`
 
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict'
 
-/** Of the query: Warn is the default (KEP-2885). */
+/** Parses ?fieldValidation=, which defaults to Warn (KEP-2885). */
 export function fieldValidationOf(query: URLSearchParams, verb: string): FieldValidation {
   const value = query.get('fieldValidation') ?? ''
   if (value === '') return 'Warn'
@@ -103,27 +103,27 @@ export function fieldValidationOf(query: URLSearchParams, verb: string): FieldVa
   throw invalidQuery(optionsKind(verb), { path: 'fieldValidation', reason: 'FieldValueNotSupported', value, detail })
 }
 
-/** The body is no object of its kind: a member has another type, or (strictly) one is not known. */
+/** A body cannot be decoded as its kind, because a field has the wrong type or, in strict mode, is unknown. */
 export class UndecodableError extends StatusError {
-  /** `why` is said after what it was to be. */
+  /** `why` ends the error message. */
   constructor(
     { version, kind }: GroupVersionKind,
     readonly why: string,
     given = kind,
-    /** The same of an object that a patch has put together. */
+    /** The variant of `why` for the result of a strategic merge patch. */
     readonly whyOfPatched = why,
   ) {
     super(badRequest(`${given} in version "${version}" cannot be handled as a ${kind}: ${why}`).status)
   }
 }
 
-/** What is decoded: a served resource, or what else comes in a body. */
+/** A kind and its codec. The kind does not have to be a served resource. */
 export interface Decodable {
   readonly info: GroupVersionKind
   readonly codec: Pick<ServedResource['codec'], 'decode' | 'applyDefaults'>
 }
 
-/** The value as an object of the resource's kind, decoded and defaulted. `twice`: what parsing has found already. */
+/** Decodes and defaults a parsed body. `twice` holds the duplicate-field messages from parsing. */
 export function decodeObject(
   served: Decodable,
   value: JsonValue,
@@ -133,7 +133,7 @@ export function decodeObject(
 ): UnknownObject {
   const { info, codec } = served
   const wanted = apiVersionOf(info)
-  // As Go reads it, null leaves every member unset.
+  // In Go, decoding null leaves every field unset.
   if (value === null) value = {}
   if (typeof value !== 'object' || Array.isArray(value))
     throw badRequest(
@@ -174,11 +174,11 @@ export function decodeObject(
 
 const unknownField = (path: string) => `unknown field "${path}"`
 
-/** JSON of a built-in kind is read once, and what is odd is told as it comes. */
+/** Lists unknown and duplicate fields in document order, as upstream's single-pass decoder does for built-in kinds. */
 const faultsInOrder = (text: string, unknown: readonly string[]) =>
   oddMembers(text, new Set(unknown)).map(({ path, isUnknown }) => (isUnknown ? unknownField(path) : duplicateField(path)))
 
-/** YAML's complaints come as one, of a line each. */
+/** Joins strict decoding errors. YAML's duplicate-key errors form one multiline entry. */
 function strictText(twice: readonly string[], faults: readonly string[]): string {
   const isYaml = twice[0]?.startsWith('line ')
   if (!isYaml) return faults.join(', ')

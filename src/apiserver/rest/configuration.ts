@@ -1,4 +1,4 @@
-/** The body of a server-side apply: YAML, or JSON, which is YAML too and far faster to read. */
+/** Parses the YAML body of a server-side apply, with a fast path for JSON. */
 import { duplicateKeys } from '../../api/codec/duplicate-keys.js'
 import { parseJsonBody } from '../../api/codec/exact-json.js'
 import { jsonTypeOf } from '../../api/codec/json-fault.js'
@@ -12,11 +12,11 @@ const decoder = new TextDecoder('utf-8', { fatal: true })
 
 export interface Configuration {
   readonly configuration: JsonObject
-  /** A message for each member that is there twice: it counts as it is last. */
+  /** A message for each duplicate field. The last value wins. */
   readonly twice: readonly string[]
 }
 
-/** Of several documents the first is read. */
+/** Parses the first YAML document in the body. */
 export function parseConfiguration(bytes: Uint8Array): Configuration {
   let text: string
   try {
@@ -33,7 +33,7 @@ export function parseConfiguration(bytes: Uint8Array): Configuration {
   )
 }
 
-/** Judged after the configuration has been applied, as upstream does: what does not fit it is worse. */
+/** Warns about or rejects duplicate fields. As upstream, this runs after the merge, so that schema errors take precedence. */
 export function judgeTwice(twice: readonly string[], validation: FieldValidation, warn: (message: string) => void): void {
   if (twice.length === 0 || validation === 'Ignore') return
   if (validation === 'Strict')
@@ -45,7 +45,7 @@ function looksLikeJson(text: string): boolean {
   return /^\s*\{/.test(text)
 }
 
-/** undefined: it is YAML after all, or has members twice, of which YAML names the lines. */
+/** Returns undefined if the text is not JSON, or if it has duplicate fields, whose line numbers only the YAML parser reports. */
 function parseJson(text: string): JsonValue | undefined {
   try {
     const value = parseJsonBody(text)

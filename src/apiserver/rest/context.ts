@@ -10,7 +10,7 @@ import type { Pacer } from '../registry/pacer.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { RequestInfo } from '../request-info.js'
 
-/** What the handlers of a server share. */
+/** The dependencies that all REST handlers share. */
 export interface RestDeps {
   readonly objects: ObjectStore
   /** Gives access to the values that cannot be read as objects. */
@@ -19,11 +19,11 @@ export interface RestDeps {
   /** Times the watches of Kubernetes' own components, which renew them all the time. */
   readonly routineClock: Clock
   readonly random: Random
-  /** Runs a function once what is ready now has run. */
+  /** Runs a function after the pending work in the event loop. */
   readonly defer: (fn: () => void) => void
-  /** A watch without a time limit of its own ends after so long to twice as long, so that load spreads anew over the servers. */
+  /** A watch without timeoutSeconds ends after one to two times this value, which rebalances watches across servers. */
   readonly watchSecondsMin: number
-  /** Whether a watch may begin with what there is (KEP-3157). */
+  /** Whether sendInitialEvents is supported (KEP-3157). */
   readonly watchList: boolean
   /** Authorizes the `create` verb when a PUT or an apply creates its object. */
   readonly authorizer: Authorizer
@@ -39,6 +39,6 @@ export interface RestRequest {
   /** Texts for Warning headers. */
   readonly warnings: string[]
   readonly pacer: Pacer
-  /** Adds a note to the request's audit event; absent when none is kept. */
+  /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
 }

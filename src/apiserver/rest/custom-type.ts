@@ -4,7 +4,7 @@ import { badRequest, invalid } from '../../api/status.js'
 
 const shownMax = 30
 
-/** A custom object says what it is, where of a built-in one the path is enough. Throws BadRequest or Invalid. */
+/** Requires apiVersion and kind in a custom resource, although built-in kinds can omit them. Throws BadRequest or Invalid. */
 export function assertCustomType(info: GroupVersionKind, value: JsonObject): void {
   const { apiVersion, kind, metadata } = value
   if (kind === undefined || kind === null || kind === '') {

@@ -15,30 +15,30 @@ const causes = async (query: string, body?: object) =>
       error.status.details?.causes?.map(({ reason, field }) => `${reason} ${field}`) ?? ['BadRequest'],
   )
 
-it('reads the query where there is no body, preconditions too', async () => {
+it('reads options and preconditions from the query if there is no body', async () => {
   expect(await read('propagationPolicy=Orphan&gracePeriodSeconds=3&dryRun=All&uid=u&resourceVersion=7')).toEqual({
     options: { propagationPolicy: 'Orphan', gracePeriodSeconds: 3, preconditions: { uid: 'u', resourceVersion: '7' } },
     dryRun: true,
   })
 })
 
-it('takes any word for yes but false and 0, as all flags of a query', async () => {
+it('treats any query value except false and 0 as true', async () => {
   const policyOf = async (word: string) => (await read(`orphanDependents=${word}`)).options.propagationPolicy
   expect(await Promise.all(['true', '', 'False', '0'].map(policyOf))).toEqual(['Orphan', 'Orphan', 'Background', 'Background'])
 })
 
-it('reads the body alone where there is one', async () => {
+it('ignores the query if there is a body', async () => {
   expect(await read('dryRun=All&propagationPolicy=Foo', { orphanDependents: true })).toEqual({
     options: { propagationPolicy: 'Orphan' },
     dryRun: false,
   })
 })
 
-it('takes null for nothing', async () => {
+it('treats a null body as empty options', async () => {
   expect(await read('dryRun=All', null)).toEqual({ options: {}, dryRun: false })
 })
 
-it('refuses two words on dependents, unknown words, and other kinds', async () => {
+it('rejects conflicting or unknown propagation options, and other kinds', async () => {
   expect(await causes('', { propagationPolicy: 'Orphan', orphanDependents: true })).toEqual(['FieldValueInvalid propagationPolicy'])
   expect(await causes('propagationPolicy=Foo')).toEqual(['FieldValueNotSupported propagationPolicy'])
   expect(await causes('', { kind: 'ConfigMap', apiVersion: 'v1' })).toEqual(['BadRequest'])

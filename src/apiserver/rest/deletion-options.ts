@@ -1,4 +1,4 @@
-/** Options of a deletion (meta/v1 DeleteOptions): those of the body, or without one those of the query. They are not put together. */
+/** Reads DeleteOptions from the body or, if there is none, from the query. The two are never merged. */
 import { DecodeError } from '../../api/codec/decode.js'
 import type { JsonObject, JsonValue } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
@@ -22,13 +22,13 @@ const policies: readonly string[] = ['Foreground', 'Background', 'Orphan']
 export interface GivenDeletion {
   readonly options: DeletionOptions
   readonly dryRun: boolean
-  /** Asked for by the older word (orphanDependents), a deletion that is yet to end is answered as accepted. */
+  /** Is set for the deprecated `orphanDependents: false`, with which an unfinished deletion gets 202 Accepted. */
   readonly cascades?: true
   /** Is set by ignoreStoreReadErrorWithClusterBreakingPotential. */
   readonly isUnsafe?: true
 }
 
-/** Throws BadRequest for what are no such options, Invalid for values that cannot be. */
+/** Throws BadRequest for malformed options, and Invalid for unsupported values. */
 export async function deletionOptions(request: ApiRequest): Promise<GivenDeletion> {
   const bytes = await request.body()
   const given =
@@ -61,7 +61,7 @@ function assertUnsafeAlone(given: GivenOptions): void {
   if (errors.length > 0) throw invalidQuery('DeleteOptions', ...errors)
 }
 
-/** Throws Invalid for words that there are not, and for two on the same matter. */
+/** Throws Invalid for unsupported values, or if both orphanDependents and propagationPolicy are set. */
 export function assertDeletionWords({ dryRun = [], orphanDependents, propagationPolicy: policy }: DeletionWords): void {
   const path = 'propagationPolicy'
   const faults: FieldError[] = []
@@ -77,7 +77,7 @@ export function assertDeletionWords({ dryRun = [], orphanDependents, propagation
 }
 
 function ofBody(value: JsonValue): GivenOptions {
-  // null says nothing, as no body does.
+  // A null body means empty options.
   const { kind = 'DeleteOptions' } = (value ?? {}) as JsonObject
   if (kind !== 'DeleteOptions') throw badRequest(`decoded object cannot be converted to DeleteOptions: it is a ${String(kind)}`)
   try {

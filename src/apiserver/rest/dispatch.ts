@@ -1,4 +1,4 @@
-/** Which handler serves a resource request; refuses what the resource does not offer, as upstream does. */
+/** Routes a resource request to its handler, and rejects unsupported verbs and subresources with upstream's errors. */
 import { badRequest, methodNotSupported, notFound, StatusError, unknownPath, wrongMethod } from '../../api/status.js'
 import type { Verb } from '../../api/kinds.js'
 import { pathSegmentErrors } from '../../api/validation/name-errors.js'
@@ -38,13 +38,13 @@ const subresourceHandlers: Readonly<Record<string, Handler>> = {
   patch: patchObject,
 }
 
-/** Serves streams of a pod or node (log, exec, proxy ...): a kubelet has them. */
+/** Serves the streaming subresources, such as log, exec and proxy. */
 export type Connector = (rest: RestRequest, options: ConnectOptions) => Promise<void>
 
 export interface Dispatch {
   readonly rest: RestDeps
   readonly virtual: ReadonlyMap<string, VirtualResource>
-  /** By "group/resource". */
+  /** The resources that are computed on read, by "group/resource". */
   readonly observed: ReadonlyMap<string, ObservedResource>
   readonly connect?: Connector
 }
@@ -53,7 +53,7 @@ const connected = new Set(['log', 'exec', 'attach', 'portforward', 'proxy'])
 
 export function dispatch(request: RestRequest, to: Dispatch): Promise<void> {
   const { info, deprecationWarning } = request.served
-  // One handler serves all that may be asked of a custom resource; of a built-in one only what it offers is told to be old.
+  // As upstream, a custom resource warns about deprecation on every request, but a built-in resource only on supported ones.
   if (deprecationWarning && info.typeId === 'custom') request.warnings.push(deprecationWarning)
   const serve = handlerOf(request, to)
   if (deprecationWarning && info.typeId !== 'custom') request.warnings.push(deprecationWarning)
@@ -62,7 +62,7 @@ export function dispatch(request: RestRequest, to: Dispatch): Promise<void> {
 
 function handlerOf(request: RestRequest, { rest, virtual, observed, connect }: Dispatch): () => Promise<void> {
   const { served, info } = request
-  // A proxy passes HEAD on, and the handler of custom resources takes it for GET.
+  // HEAD is allowed only for proxies, which forward it, and for custom resources, which treat it as GET.
   if (request.request.method === 'HEAD' && served.info.typeId !== 'custom' && !connected.has(info.subresource)) throw wrongMethod()
   if (info.name !== '') assertNameInPath(info.name)
   if (!hasPath(request)) throw unknownSubresource(request)
@@ -81,7 +81,7 @@ function handlerOf(request: RestRequest, { rest, virtual, observed, connect }: D
   const special = info.verb === 'create' ? virtual.get(virtualKey(served.info, info.subresource)) : undefined
   if (special) return () => createVirtual(request, rest, special)
   if (connected.has(info.subresource)) {
-    // OPTIONS has no verb: who may do anything may send it to what is behind a proxy.
+    // OPTIONS has no verb, so only a user with the wildcard verb can send it through a proxy.
     const isPassedOn = subresource.verbs.includes(info.verb) || (info.subresource === 'proxy' && request.request.method === 'OPTIONS')
     if (!connect || !isPassedOn) throw notAllowed(request)
     return async () => connect(request, await admitConnection(request, rest, subresource.kind ?? served.info))
@@ -93,7 +93,7 @@ function handlerOf(request: RestRequest, { rest, virtual, observed, connect }: D
   return () => handler(request, rest)
 }
 
-/** A name is one part of a path, before anybody looks whether there is such an object. */
+/** Rejects a name that is not a valid path segment, before any lookup. */
 function assertNameInPath(name: string): void {
   const faults = pathSegmentErrors(name)
   if (faults.length > 0) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${faults.join(', ')}`)
@@ -101,18 +101,18 @@ function assertNameInPath(name: string): void {
 
 const ofItems = new Set(['get', 'update', 'patch', 'delete'])
 
-/** Only a proxy is asked for what lies below it, and what is only created has no items. */
+/** Returns true if the path exists. Only a proxy has subpaths, and a create-only resource has no item paths. */
 function hasPath({ served, info }: RestRequest): boolean {
   if (info.rest !== '') return info.subresource === 'proxy'
   return info.name === '' || info.subresource !== '' || served.info.verbs.some((verb) => ofItems.has(verb))
 }
 
-/** Of built-in kinds the path is judged before the resource; custom ones are served by one handler, which names them. */
+/** Returns the 405 error. As upstream, only the error for a custom resource names the resource. */
 function notAllowed({ served, info }: RestRequest): StatusError {
   return served.info.typeId === 'custom' ? methodNotSupported(served.info, info.verb) : wrongMethod()
 }
 
-/** The resource is there, so the answer is about it. */
+/** Returns the 404 Status for an unknown subpath of a known resource. */
 function unknownSubresource({ served, info }: RestRequest): StatusError {
   if (served.info.typeId === 'custom') return notFound(served.info, info.name)
   return new StatusError(unknownPath().status)
@@ -126,7 +126,7 @@ async function createVirtual(rest: RestRequest, deps: RestDeps, special: Virtual
   const write = writeRequest(rest)
   const object = await decodeBodyAs(rest, of, special.formerVersions)
   trackCreated(of, object, fieldWriter(rest, deps))
-  // What is asked of a stored object passes the plugins like a write of it; mere questions are nothing to them.
+  // Subresources of stored objects pass through admission, but reviews do not.
   const judge = info.subresource ? await deps.objects.admitAction(write, object, of) : async () => undefined
   const result = await special.create(object, {
     user,

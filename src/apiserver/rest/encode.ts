@@ -1,4 +1,4 @@
-/** Values as bytes in the encoding that was agreed on. */
+/** Serializes values in the negotiated encoding. */
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import { encodeProtobuf, jsonToProtobuf, protobufType } from '../../api/codec/protobuf.js'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
@@ -20,7 +20,7 @@ export interface Encoded {
   readonly bytes: Uint8Array
 }
 
-/** JSON where a kind has no protobuf form. */
+/** Falls back to JSON if the kind has no protobuf schema. */
 export function encodeValue(value: unknown, encoding: Encoding): Encoded {
   if (encoding === 'yaml') return { contentType: contentTypes.yaml, bytes: encoder.encode(writeYaml(value, { sortKeys: true })) }
   if (encoding === 'protobuf') {
@@ -36,7 +36,7 @@ export function protobufOf(value: unknown): Uint8Array | undefined {
   return schema && encodeProtobuf(schema, object as never)
 }
 
-/** A stored object straight out of its JSON; undefined: it is shown in another version, or its kind has no protobuf form. */
+/** Transcodes stored JSON directly to protobuf. Returns undefined if the version needs conversion or has no protobuf schema. */
 export function storedAsProtobuf({ info, conversion }: ServedResource, json: Uint8Array): Uint8Array | undefined {
   const schema = conversion ? undefined : kindSchema(info)
   return schema && jsonToProtobuf(schema, { kind: info.kind, apiVersion: apiVersionOf(info) }, json)

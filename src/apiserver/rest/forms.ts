@@ -1,4 +1,4 @@
-/** Answers in other spellings than the cells' own bytes: another version, a Table, metadata alone, YAML, protobuf. */
+/** Renders the responses that cannot reuse the cached JSON: other versions, Tables, PartialObjectMetadata, YAML and protobuf. */
 import { protobufType } from '../../api/codec/protobuf.js'
 import { apiVersionOf, type UnknownObject } from '../../api/object.js'
 import { type TableOptions, tableOf } from '../../api/tables/table.js'
@@ -34,10 +34,10 @@ export function renderObject(rendering: Rendering & { readonly cell: Cell }): vo
   send(rendering, 200, spelled(rendering, objectOf<UnknownObject>(rendering.cell)))
 }
 
-/** Kinds of which the status alone has no columns. */
+/** Resources whose status subresource cannot be rendered as a Table. */
 const plainStatuses = new Set(['apiregistration.k8s.io/apiservices', 'resource.k8s.io/resourceclaims'])
 
-/** What can be asked for of one object, at the place that the request names. */
+/** Returns the negotiation options for one object at the request's path. */
 export function formsOf({ served, info: { subresource } }: Pick<RestRequest, 'served' | 'info'>): Asked {
   const { group, resource, typeId } = served.info
   return { custom: typeId === 'custom', withoutTable: subresource === 'status' && plainStatuses.has(`${group}/${resource}`) }
@@ -46,8 +46,8 @@ export function formsOf({ served, info: { subresource } }: Pick<RestRequest, 'se
 export type WriteAnswer = (status: number, stored: Pick<Stored, 'object'> & Partial<Stored>) => void
 
 /**
- * How a write of this resource will be answered, in the form that the caller wants: known before anything is written, as a form
- * that is not given refuses the request. The bytes that were stored are sent as they are when just these are wanted.
+ * Negotiates the format of a write's response and returns the function that sends it. Call it before the write, because an unacceptable
+ * format rejects the request. Plain JSON reuses the stored bytes.
  */
 export function writeAnswer(rest: RestRequest, { clock }: RestDeps): WriteAnswer {
   const { served, request, responder, warnings } = rest
@@ -60,18 +60,18 @@ export function writeAnswer(rest: RestRequest, { clock }: RestDeps): WriteAnswer
   }
 }
 
-/** The same of what is created and not stored under its own name: a review, a token. */
+/** Negotiates the response for an object that is never stored, such as a review or a TokenRequest. */
 export function virtualAnswer({ request, responder, warnings }: RestRequest): (object: UnknownObject) => void {
   const accepted = negotiate(request.credentials.header('accept'), { withoutTable: true })
   return (object) => {
     assertShown(accepted, false)
-    // A Status has no other form.
+    // A Status is always sent whole.
     const isWhole = accepted.as === 'object' || object.kind === 'Status'
     send({ accepted, responder, warnings }, 201, isWhole ? object : metadataOf(object))
   }
 }
 
-/** `key`: lists with the same have the same objects. */
+/** Renders a list. Lists with the same `key` must have the same objects. */
 export async function renderList(rendering: Rendering & { readonly page: Page; readonly key?: string }, turns: Turns): Promise<void> {
   const { served, accepted, page, responder, warnings, key } = rendering
   assertShown(accepted, true)
@@ -98,7 +98,7 @@ export async function renderList(rendering: Rendering & { readonly page: Page; r
   })
 }
 
-/** A bookmark is no object that another version could be made of; its one row is that of an object without anything. */
+/** Renders a bookmark as a Table with one row for an empty object. A bookmark cannot be converted between versions. */
 export function bookmarkTable(served: ServedResource, bookmark: UnknownObject, metadata: TableMetadata, options: TableOptions): unknown {
   return tableOf(tableInfo(served), [bookmark], metadata, options)
 }
@@ -121,14 +121,14 @@ function spelled(rendering: Rendering, stored: UnknownObject): unknown {
   assertShown(accepted, false)
   if (accepted.as === 'object') return shown(served, stored)
   if (accepted.as !== 'Table') return partial(served, stored)
-  // What a dry run made has no version.
+  // An object from a dry-run create has no resourceVersion.
   const { resourceVersion } = stored.metadata
   return tableForm(served, [stored], resourceVersion ? { resourceVersion } : {}, tableOptions(rendering))
 }
 
 /**
- * What Tables and bare metadata are made of: the same for all versions of a built-in kind, as upstream makes them of its internal
- * one. A custom resource has but the version that is asked for.
+ * Returns the source object for Tables and PartialObjectMetadata. It is the same for all versions of a built-in kind, because upstream uses
+ * its internal type. A custom resource uses the requested version.
  */
 function neutral(served: ServedResource, stored: UnknownObject): UnknownObject {
   const { info } = served
@@ -162,7 +162,7 @@ interface MetaForm {
   readonly rows?: readonly { readonly object?: MetaForm }[] | null
 }
 
-/** Tables and bare metadata are alike in both versions of meta.k8s.io, but for the version that they name. */
+/** Sets the requested meta.k8s.io version. Tables and PartialObjectMetadata are otherwise identical in v1 and v1beta1. */
 export function inMetaVersion(value: unknown, { as, version }: Accepted): unknown {
   if (as === 'object' || !version) return value
   const form = value as MetaForm

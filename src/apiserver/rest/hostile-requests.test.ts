@@ -1,4 +1,4 @@
-/** What is as deep as it may be, or named like a member of every object, on all its ways through a server. */
+/** Tests deeply nested objects and fields named like Object.prototype properties on all read and write paths. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { depthMax } from '../../api/codec/nesting.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
@@ -39,8 +39,8 @@ describe('hostile requests', () => {
   const widget = (name: string, more: string) => `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"${name}"},${more}}`
   const deep = (levels: number) => `${'{"a":'.repeat(levels)}1${'}'.repeat(levels)}`
 
-  it('an object as deep as it may be is written and read in every way, a deeper one in none', async () => {
-    // What managedFields says of an object lies a few levels deeper than the object.
+  it('accepts the maximum nesting depth on every path and rejects more', async () => {
+    // managedFields nests a few levels deeper than the fields that it describes.
     const most = `"spec":${deep(depthMax - 10)}`
     const made = await ask('POST', widgets, widget('a', most))
     expect(made.status).toBe(201)
@@ -59,7 +59,7 @@ describe('hostile requests', () => {
     expect((await ask('PATCH', `${widgets}/a`, `{${more}}`, 'application/merge-patch+json')).status).toBe(400)
   })
 
-  it('members named like those of every object are members like others', async () => {
+  it('treats __proto__ and constructor as ordinary field names', async () => {
     const names = '"__proto__":{"polluted":"x"},"constructor":{"prototype":{"polluted":"x"}}'
     const strings = '"__proto__":"x","constructor":"y"'
     const maps = '/api/v1/namespaces/default/configmaps'

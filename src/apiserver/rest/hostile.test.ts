@@ -1,4 +1,4 @@
-/** Bodies by people who mean no good: each is refused with 400, or read, at a price that grows with its size alone. */
+/** Tests that a malicious body is either decoded or rejected with 400, in time proportional to its size. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeProtobuf, protobufType } from '../../api/codec/protobuf.js'
@@ -29,7 +29,7 @@ interface Outcome {
   readonly warnings: readonly string[]
 }
 
-/** Anything but an object or a refusal with 400 is thrown on. */
+/** Decodes a body. Any error other than a 400 is rethrown. */
 function read(body: string | Uint8Array, type: string, kind: Kind = 'ConfigMap'): Outcome {
   const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body
   const [warnings, twice]: [string[], string[]] = [[], []]
@@ -45,7 +45,7 @@ function read(body: string | Uint8Array, type: string, kind: Kind = 'ConfigMap')
 const nested = (open: string, close: string, levels: number) => open.repeat(levels) + close.repeat(levels)
 const many = (count: number, make: (i: number) => string) => Array.from({ length: count }, (_, i) => make(i))
 
-/** Schemas in schemas, each the items of the one before, without a CRD around them that would be written level by level. */
+/** Encodes a CRD with deeply nested schemas directly, to avoid the recursive encoder. */
 function deepProtobuf(levels: number): Uint8Array {
   let schema = new Uint8Array(0)
   const within = (field: number, bytes: Uint8Array) => {
@@ -90,7 +90,7 @@ describe('hostile bodies', () => {
     ],
     ['a compressed body', json, Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0), /not valid UTF-8/],
     ['messages in messages', protobufType, deepProtobuf(2_000), /max depth/],
-  ])('%s are refused', (_, type, body, why) => {
+  ])('%s are rejected', (_, type, body, why) => {
     expect(read(body, type, type === protobufType ? 'CustomResourceDefinition' : 'ConfigMap').refusal).toMatch(why)
     if (type !== protobufType) {
       const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body
@@ -106,7 +106,7 @@ describe('hostile bodies', () => {
     expect(parseConfiguration(new TextEncoder().encode(body)).configuration).toEqual({ data: { a: digits } })
   })
 
-  it('what is nested as deeply as it may be passes', () => {
+  it('the maximum nesting depth is accepted', () => {
     expect(parseBody(new TextEncoder().encode(nested('[', ']', depthMax)), json, { kind: 'ConfigMap' })).toHaveLength(1)
     expect(read(deepProtobuf(200), protobufType, 'CustomResourceDefinition').refusal).toBeUndefined()
   })
@@ -115,11 +115,11 @@ describe('hostile bodies', () => {
     ['JSON', json, `{"data":{${many(20_000, (i) => `"k${i % 1000}":"1"`).join()}}}`],
     ['YAML', yaml, `data:\n${'  a: "1"\n'.repeat(5_000)}`],
     ['unknown members', json, `{${many(20_000, (i) => `"k${i}":1`).join()}}`],
-  ])('of members that are there twice, or unknown, a hundred are told of: %s', (_, type, body) =>
+  ])('at most 100 duplicate or unknown fields are reported: %s', (_, type, body) =>
     expect(read(body, type).warnings).toHaveLength(100),
   )
 
-  it('many members cost as much as their number, not its square', () =>
+  it('many fields are parsed in linear time', () =>
     expect(Object.keys(read(`data:\n${many(20_000, (i) => `  k${i}: x`).join('\n')}`, yaml).object?.data as object)).toHaveLength(20_000))
 })
 
@@ -134,13 +134,13 @@ const anything = fc.letrec<{ value: JsonValue }>((tie) => ({
 })).value
 
 describe('hostile headers', () => {
-  it('name no form that every object has', () => {
+  it('cannot select an Object.prototype property as a media type', () => {
     for (const accept of ['constructor', '__proto__', 'toString;as=Table;g=meta.k8s.io;v=v1']) {
       expect(() => negotiate(accept)).toThrow(StatusError)
       expect(encodingOf(`${accept},application/x`)).toBe('json')
     }
   })
-  it('of warnings are short, and sound whatever a member is called', () => {
+  it('for warnings are bounded and escaped', () => {
     const { warning } = withWarnings({}, ['a "b"\n\u0000é✓', 'a "b"\n\u0000é✓'])
     expect(warning).toEqual([`299 - "a \\"b\\" ${Buffer.from('é✓').toString('latin1')}"`])
     const long = withWarnings(
@@ -160,7 +160,7 @@ describe('any body', () => {
   }
   const members = Object.getOwnPropertyNames(Object.prototype)
 
-  it('of JSON members is an object or refused, and reaches no prototype', () =>
+  it('of random JSON fields is decoded or rejected without prototype pollution', () =>
     fc.assert(
       fc.property(fc.dictionary(polluting, anything), kind, fc.constantFrom(json, yaml), (value, of, type) => {
         read(JSON.stringify(value), type, of)
@@ -169,7 +169,7 @@ describe('any body', () => {
       { numRuns: 300 },
     ))
 
-  it('of characters is an object or refused', () => {
+  it('of random characters is decoded or rejected', () => {
     const token = fc.constantFrom(
       ...'a : - ? [ ] { } , & * ! | > # % @ ` " \' << ~ 0x 1e9 .inf --- ... __proto__ &a *a'.split(' '),
       '\n',
@@ -185,7 +185,7 @@ describe('any body', () => {
     )
   })
 
-  it('of protobuf with bytes changed is an object or refused', () => {
+  it('of corrupted protobuf is decoded or rejected', () => {
     const pod = codecOf('Pod').codec
     const object = pod.decode({
       kind: 'Pod',

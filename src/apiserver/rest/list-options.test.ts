@@ -12,14 +12,14 @@ function causes(query: string, check: (query: URLSearchParams) => void = assertL
   }
 }
 
-it('matches versions that are named, and no pages', () => {
+it('allows resourceVersionMatch only with a resourceVersion and without continue', () => {
   expect(causes('resourceVersionMatch=Exact&resourceVersion=5')).toEqual([])
   expect(causes('resourceVersionMatch=Exact&resourceVersion=0')).toEqual(['Forbidden resourceVersionMatch'])
   expect(causes('resourceVersionMatch=Some')).toEqual(['Forbidden resourceVersionMatch', 'NotSupported resourceVersionMatch'])
   expect(causes('resourceVersionMatch=Exact&resourceVersion=5&continue=x')).toEqual(['Forbidden resourceVersionMatch'])
 })
 
-it('sends initial events to watches alone, and only not older than a version (KEP-3157)', () => {
+it('allows sendInitialEvents only for a watch with NotOlderThan (KEP-3157)', () => {
   const watch = (query: URLSearchParams) => assertWatchOptions(query, true)
   expect(causes('sendInitialEvents=true')).toEqual(['Forbidden sendInitialEvents'])
   expect(causes('sendInitialEvents=true&resourceVersionMatch=NotOlderThan', watch)).toEqual([])

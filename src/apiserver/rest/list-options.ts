@@ -1,15 +1,15 @@
-/** Which options of a list or watch go together (API concepts: resource versions; KEP-3157). */
+/** Validates the combinations of list and watch options, including sendInitialEvents (KEP-3157). */
 import type { FieldError } from '../../api/status.js'
 import { invalidQuery } from './queries.js'
 
 const matches: readonly string[] = ['Exact', 'NotOlderThan']
 
-/** Throws Invalid with everything that does not fit. */
+/** Throws an Invalid error that lists every conflict. */
 export function assertListOptions(query: URLSearchParams): void {
   refuse(listFaults(query))
 }
 
-/** The same for a watch; `sendsInitialEvents`: whether this server does so at all (feature gate WatchList). */
+/** Validates the options of a watch. `sendsInitialEvents` is the WatchList feature gate. */
 export function assertWatchOptions(query: URLSearchParams, sendsInitialEvents: boolean): void {
   refuse(watchFaults(query, sendsInitialEvents))
 }
@@ -34,7 +34,7 @@ function listFaults(query: URLSearchParams): FieldError[] {
   return faults
 }
 
-/** Who watches from no version has meant the present state and what follows, before there was a word for it. */
+/** Returns true for a legacy watch without a specific resourceVersion, which implies sendInitialEvents. */
 export function impliesInitialEvents(query: URLSearchParams, sendsInitialEvents: boolean): boolean {
   const version = query.get('resourceVersion') ?? ''
   return sendsInitialEvents && !query.has('sendInitialEvents') && !query.get(path) && (version === '' || version === '0')

@@ -15,12 +15,12 @@ it('gives Tables in both versions of meta.k8s.io', () => {
   expect(() => negotiate(table('v2'))).toThrow(/only the following/)
 })
 
-it('takes a group or a version alone for another form, which there is not', () => {
+it('does not accept a g or v parameter without as', () => {
   expect(() => negotiate('application/json;v=v1')).toThrow(/only the following/)
   expect(negotiate('application/json;g=meta.k8s.io, application/yaml')).toEqual({ as: 'object', encoding: 'yaml' })
 })
 
-it('passes over other forms where there are none: in discovery and in refusals', () => {
+it('skips alternative representations for discovery and errors', () => {
   const metadata = (type: string) => `application/${type};as=PartialObjectMetadata;v=v1;g=meta.k8s.io`
   const accept = `${metadata('vnd.kubernetes.protobuf')},${metadata('json')},application/json`
   expect(negotiate(accept, { whole: true })).toEqual({ as: 'object', encoding: 'json' })

@@ -1,4 +1,4 @@
-/** Which spelling of the answer the client wants (API concepts: resource representations, receiving resources as tables). */
+/** Negotiates the representation and encoding of a response from the Accept header. */
 import { protobufType } from '../../api/codec/protobuf.js'
 import { notAcceptable, type StatusError, unrouted } from '../../api/status.js'
 
@@ -7,27 +7,27 @@ export type Encoding = 'json' | 'yaml' | 'protobuf'
 export interface Accepted {
   readonly as: 'object' | 'Table' | 'PartialObjectMetadata' | 'PartialObjectMetadataList'
   readonly encoding: Encoding
-  /** Of meta.k8s.io, when the older one is asked for. */
+  /** Is set if the client requests meta.k8s.io/v1beta1. */
   readonly version?: 'v1beta1'
 }
 
-/** What is asked for: custom resources have no protobuf of their own; a list and an object have different partial forms. */
+/** Describes the endpoint, which determines the available formats. For example, custom resources have no protobuf encoding. */
 export interface Asked {
   readonly custom?: boolean
   readonly list?: boolean
-  /** Nothing has looked at the types before the handler: a wildcard for all of application/ will do. */
+  /** Is true if upstream has no route-level media type check here, so that any application wildcard is accepted. */
   readonly unrouted?: boolean
-  /** There are no other forms of it: a clause that asks for one is passed over. */
+  /** Whether only the full object is available. Clauses that request another representation are skipped. */
   readonly whole?: boolean
-  /** It has no columns, as a review: there is no Table of it. */
+  /** Whether the kind cannot be rendered as a Table, like a review. */
   readonly withoutTable?: boolean
-  /** Events come one after the other, which YAML is not sent as. */
+  /** Whether the response is a watch stream, which cannot be YAML. */
   readonly watch?: boolean
 }
 
 const plain: Accepted = { as: 'object', encoding: 'json' }
 const remembered = new Map<string, Accepted>()
-/** Headers are few and long; a client that makes new ones all the time does not fill the memory. */
+/** Limits the cache, so that a client cannot exhaust memory with unique Accept headers. */
 const rememberedMax = 500
 
 /** Throws NotAcceptable when nothing that the header names can be sent. */
@@ -55,20 +55,20 @@ function choose(accept: string, asked: Asked): Accepted {
     const found = meant(clause, asked)
     if (found) return found
   }
-  // Of built-in kinds the path has its types, and is judged before the handler; a wildcard for it is the whole one alone.
+  // For built-in kinds, upstream's router checks the media types before the handler, with its own error. It knows only the full wildcard.
   const isRouted = asked.custom || asked.unrouted || clauses.some(({ type }) => type === '*/*' || objects.includes(type))
   if (isRouted) throw refusal()
   const offered = asked.list || asked.watch ? [...objects, ...streams] : objects
   throw unrouted(406, `406: Not Acceptable\n\nAvailable representations: ${offered.join(', ')}`)
 }
 
-/** What has one spelling: throws NotAcceptable when the client takes others alone. */
+/** Throws NotAcceptable unless the client accepts the endpoint's only media type. */
 export function assertTaken(accept: string | undefined, type: string): void {
   if (!accept || clausesOf(accept).some((clause) => clause.type === '*/*' || clause.type === type)) return
   throw unrouted(406, `406: Not Acceptable\n\nAvailable representations: ${type}`)
 }
 
-/** In the order of the client's liking (`q`), wildcards last (RFC 9110). */
+/** Parses an Accept header and sorts its clauses by `q`, with wildcards last (RFC 9110). */
 function clausesOf(accept: string): Clause[] {
   const clauses = accept.split(',').map((text) => {
     const [type = '', ...rest] = text.split(';').map((part) => part.trim())
@@ -79,7 +79,7 @@ function clausesOf(accept: string): Clause[] {
   return clauses.sort((a, b) => b.quality - a.quality || a.width - b.width)
 }
 
-/** What names another form; each of them alone asks for one that there is not. */
+/** Returns true if the clause has any parameter that requests an alternative representation. */
 const isOtherForm = ({ parameters }: Clause) => parameters.has('as') || parameters.has('g') || parameters.has('v')
 
 function meant(clause: Clause, asked: Asked): Accepted | undefined {
@@ -94,7 +94,7 @@ function meant(clause: Clause, asked: Asked): Accepted | undefined {
   const version = parameters.get('v')
   if (parameters.get('g') !== 'meta.k8s.io' || (version !== 'v1' && version !== 'v1beta1')) return undefined
   const old: Pick<Accepted, 'version'> = version === 'v1beta1' ? { version } : {}
-  // Tables hold JSON.
+  // A Table has no protobuf encoding.
   if (as === 'Table') return encoding === 'protobuf' || withoutTable ? undefined : { as, encoding, ...old }
   return as === 'PartialObjectMetadata' || as === 'PartialObjectMetadataList' ? { as, encoding, ...old } : undefined
 }
@@ -109,7 +109,7 @@ const objects: readonly string[] = ['application/json', 'application/yaml', prot
 const streams: readonly string[] = ['application/json;stream=watch', `${protobufType};stream=watch`]
 const only = 'only the following media types are accepted'
 
-/** The metadata of a list and of an object have forms of their own: known only when there is something to show, as upstream finds it. */
+/** Rejects PartialObjectMetadata for a list, and its list form for an object. As upstream, this is checked only when rendering. */
 export function assertShown({ as }: Accepted, isList: boolean): void {
   if (as === (isList ? 'PartialObjectMetadata' : 'PartialObjectMetadataList')) throw refusal()
 }
@@ -118,7 +118,7 @@ function refusal(): StatusError {
   return notAcceptable(`${only}: ${objects.join(', ')}`)
 }
 
-/** How an error or a success without an object is spelled: whole, and never a reason for another error. */
+/** Returns the encoding for a Status response. It falls back to JSON instead of failing. */
 export function encodingOf(accept: string | undefined): Encoding {
   if (accept === undefined || !accept.includes('application/')) return 'json'
   for (const clause of clausesOf(accept)) {

@@ -1,4 +1,4 @@
-/** GET of what is stored nowhere: found out when it is asked for, and shown in every form that stored objects have. */
+/** Serves get and list for resources that are computed on read, in the same formats as stored objects. */
 import { notFound } from '../../api/status.js'
 import { type Cell, cellOfObject, encodeForStore } from '../cacher/cell.js'
 import type { ObservedResource } from '../virtual/observed-resource.js'
@@ -15,7 +15,7 @@ export async function readObserved(rest: RestRequest, deps: RestDeps, observed: 
   const rendering = { served, accepted, request, responder, nowMs: deps.clock.now(), warnings }
   const cellFrom = async (name: string): Promise<Cell> => {
     const object = await observed.get(name)?.()
-    // Upstream has no plural for it.
+    // Upstream uses the singular name in this error.
     if (!object) throw notFound({ group: served.info.group, resource: served.info.singular }, name)
     return cellOfObject(served.stored.cacher.layout, name, encodeForStore(object), noRevision, object)
   }

@@ -8,10 +8,10 @@ export interface Page {
   readonly remaining?: number
 }
 
-/** Of what is stored nowhere: the store's revisions begin with 1. */
+/** The revision of objects that are not stored. Real revisions start at 1. */
 export const noRevision = 0
 
-/** Lists of custom resources have `continue` always, empty on the last page, as upstream's untyped lists do. */
+/** Returns a list's metadata. As upstream, a custom resource list always has `continue`, even if it is empty. */
 export function listMetadata({ revision, next, remaining }: Page, isCustom: boolean): Record<string, unknown> {
   const position = isCustom ? { continue: next ?? '' } : next ? { continue: next } : {}
   const version = revision === noRevision ? {} : { resourceVersion: String(revision) }

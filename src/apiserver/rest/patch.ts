@@ -43,7 +43,7 @@ export const patchers: Readonly<Record<string, Patcher>> = {
     const schema = kindCodec(of)?.schema
     if (!schema) throw noStrategicMerge()
     const patched = withNarrowInts(schema, strategicMergePatch(schema, target, patch), patch)
-    // Its result is read as what the object is, whatever the patch calls it, as long as that is a name.
+    // A strategic merge patch cannot change apiVersion or kind. Non-string values stay, so that decoding rejects them.
     return isObject(patched)
       ? { ...patched, apiVersion: nameOr(patched['apiVersion'], apiVersionOf(of)), kind: nameOr(patched['kind'], of.kind) }
       : patched
@@ -52,7 +52,7 @@ export const patchers: Readonly<Record<string, Patcher>> = {
 
 const nameOr = (given: JsonValue | undefined, known: string) => (given === undefined || typeof given === 'string' ? known : given)
 
-/** What lists of a custom resource mean to a patch is not known. */
+/** Returns the error for a strategic merge patch on a custom resource, whose lists have no patch strategy. */
 export function noStrategicMerge(): StatusError {
   return unsupportedMediaType(
     'the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml',
@@ -79,7 +79,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
     if (pacer.isDue()) await pacer.pause()
     const result = applyPatch(patcher, served.info, target, patch)
     if (pacer.isDue()) await pacer.pause()
-    // Custom objects are decoded in place, and the result shares with the present object.
+    // Custom resources are decoded in place, so copy the result, which shares values with the stored object.
     const patched = isCustom ? cloneJson(result) : result
     const warn = (message: string) => warnings.push(message)
     const readAs = isCustom || hasVersion(patched) ? served : { info: served.info, codec: ofNoVersion }
@@ -93,7 +93,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
 
 const hasVersion = (patched: JsonValue) => isObject(patched) && Boolean(patched['apiVersion'])
 
-/** What a patch has left without a version is no object of any: nothing in it is known, not even its name. */
+/** The codec for an object whose apiVersion a patch removed. It treats every field as unknown, even metadata. */
 const ofNoVersion: Decodable['codec'] = {
   decode(value, unknown) {
     const names = Object.keys(value as object).filter((name) => name !== 'apiVersion' && name !== 'kind')
@@ -103,7 +103,7 @@ const ofNoVersion: Decodable['codec'] = {
   applyDefaults() {},
 }
 
-/** Built-in kinds have the types of their path, which is judged before there is a handler. */
+/** Returns the patcher for a content type, or throws the 415 error of upstream's router. */
 export function patcherOf(type: string): Patcher {
   const patcher = Object.hasOwn(patchers, type) ? patchers[type] : undefined
   if (!patcher) throw unrouted(415, '415: Unsupported Media Type')
@@ -112,11 +112,11 @@ export function patcherOf(type: string): Patcher {
 
 export interface ReadPatch {
   readonly value: JsonValue
-  /** A message for each member that is there twice: it counts as it is last. */
+  /** A message for each duplicate field. The last value wins. */
   readonly twice: readonly string[]
 }
 
-/** Read only when there is something to patch: what is not there is said first. */
+/** Parses a patch. Call it after reading the object, so that NotFound takes precedence over a malformed patch. */
 export function readPatch(bytes: Uint8Array, type: string): ReadPatch {
   const isStrategic = type === strategicType
   const refuse = (why: string) => badRequest(isStrategic ? why : `error decoding patch: ${why}`)
@@ -147,7 +147,7 @@ function unknownMembers(operations: JsonValue): string[] {
   return found.slice(0, unknownMax)
 }
 
-/** What null means as a patch. */
+/** Returns the empty patch that a null body stands for. A merge patch cannot be null. */
 function noPatch(type: string): JsonValue {
   if (type === listType) return []
   if (type === strategicType) return {}
@@ -160,7 +160,7 @@ interface Patched {
   readonly patched: JsonValue
 }
 
-/** What a patch makes of an object must be one: the fault is the patch's. */
+/** Decodes a patched object, and reports a decoding error as an invalid `patch` field. */
 export function decodePatched<T>({ type, patch, patched }: Patched, run: () => T): T {
   try {
     return run()
@@ -179,7 +179,7 @@ export function applyPatch(patcher: Patcher, of: GroupVersionKind, target: JsonV
     if (error.fault === 'malformed') throw badRequest(error.message)
     if (error.fault === 'unexplained') throw unexplained(500, error.message)
     if (error.fault === 'too large') throw tooLarge(error.message)
-    // The details are in the server's log alone.
+    // The response omits the details.
     throw unprocessable()
   }
 }

@@ -28,7 +28,7 @@ export class Pieces {
   }
 
   text(text: string): void {
-    // In UTF-8 a character takes three bytes at most.
+    // A UTF-16 code unit takes at most three bytes in UTF-8.
     this.#reserve(text.length * 3)
     this.#at += encoder.encodeInto(text, this.#piece.subarray(this.#at)).written
   }

@@ -36,7 +36,7 @@ describe('protobuf on the wire', () => {
     expect(decodeProtobuf(partial.body)).toMatchObject({ kind: 'PartialObjectMetadata', metadata: { name: 'a' } })
   })
 
-  it('a watch is a row of frames, each with its length before it', async () => {
+  it('a watch is a sequence of length-prefixed frames', async () => {
     await ask('POST', path, protobufType, made())
     const abort = new AbortController()
     const { headers, body } = await api.transport.stream({
@@ -60,7 +60,7 @@ describe('protobuf on the wire', () => {
     abort.abort()
   })
 
-  it('custom resources are JSON alone', async () => {
+  it('custom resources are not served as protobuf', async () => {
     const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
     const schema = { openAPIV3Schema: { type: 'object' } }
     const spec = {

@@ -2,12 +2,12 @@ import { type FieldError, invalid, type StatusError } from '../../api/status.js'
 
 export type OptionsKind = 'CreateOptions' | 'UpdateOptions' | 'PatchOptions' | 'DeleteOptions' | 'ListOptions'
 
-/** A boolean of a query: whatever is not false is true, also when nothing follows its name. */
+/** Parses a boolean query parameter. Any value except "0" and "false" is true, including an empty one. */
 export function isFlagSet(value: string | null): boolean {
   return value !== null && value !== '0' && value.toLowerCase() !== 'false'
 }
 
-/** A query parameter that the options' own validation refuses (422 Invalid with a cause). */
+/** Returns a 422 Invalid error for query options. */
 export function invalidQuery(kind: OptionsKind, ...faults: readonly FieldError[]): StatusError {
   return invalid({ group: 'meta.k8s.io', kind }, '', faults)
 }

@@ -1,4 +1,4 @@
-/** Lists in pages, and the watches that begin with the present state: what clients go on from. */
+/** Tests paginated lists and the initial events of watches. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { UnknownObject } from '../../api/object.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
@@ -19,14 +19,14 @@ async function send(method: 'GET' | 'POST' | 'DELETE', to: string, body?: object
   return JSON.parse(decoder.decode(answer.body)) as UnknownObject & { metadata: { continue?: string }; items: UnknownObject[] }
 }
 
-it('an object that is asked for by its name is all there is, at a named version too', async () => {
+it('a list that selects one name has no continue token, even at an exact resourceVersion', async () => {
   const { metadata } = await send('GET', path)
   const at = `resourceVersion=${metadata.resourceVersion}&resourceVersionMatch=Exact&limit=1`
   expect((await send('GET', `${path}?${at}`)).metadata.continue).toBeDefined()
   expect((await send('GET', `${path}?${at}&fieldSelector=metadata.name%3Da`)).metadata.continue).toBeUndefined()
 })
 
-it('an object in JSON is a line, one as it is stored too', async () => {
+it('JSON responses end with a newline, including cached objects', async () => {
   for (const [method, to] of [
     ['GET', `${path}/a`],
     ['GET', path],
@@ -43,13 +43,13 @@ it.each([
   ['others that may match', 'labelSelector=is%3Da', ['a'], true],
   ['others, but one was asked for', 'fieldSelector=metadata.name%3Da', ['a'], false],
   ['others, but no pages of version 0', 'labelSelector=is%3Da&resourceVersion=0', ['a'], false],
-])('a page goes on as long as anything follows: %s', async (_, query, names, goesOn) => {
+])('a page has a continue token if more objects may follow: %s', async (_, query, names, goesOn) => {
   const { metadata, items } = await send('GET', `${path}?limit=1&${query}`)
   expect(items.map((item) => item.metadata.name)).toEqual(names)
   expect(metadata.continue !== undefined).toBe(goesOn)
 })
 
-/** The first events of a watch, as far as a bookmark. */
+/** Returns a watch's events up to the first bookmark. */
 async function eventsToBookmark(query: string) {
   const abort = new AbortController()
   const found: { type: string; object: UnknownObject }[] = []
@@ -67,7 +67,7 @@ async function eventsToBookmark(query: string) {
 }
 
 it.each(['', 'resourceVersion=0&', 'sendInitialEvents=true&resourceVersionMatch=NotOlderThan&'])(
-  'marks the end of the present state for who takes bookmarks: ?%s',
+  'ends the initial events with a bookmark if bookmarks are allowed: ?%s',
   async (query) => {
     const events = await eventsToBookmark(`${query}labelSelector=is%3Db&allowWatchBookmarks=true`)
     expect(events.map(({ type }) => type)).toEqual(['ADDED', 'BOOKMARK'])

@@ -1,7 +1,10 @@
 /**
- * GET of one object and of lists. `resourceVersion` has upstream's meanings (API concepts: resource versions): unset is
- * consistent, "0" whatever the copy has, N not older than N, N with Exact the state at N. A list in pages is one state: the
- * first page names its revision and the later ones are read from the store at it.
+ * Handles get and list. `resourceVersion` has upstream's semantics:
+ * - Unset requests a consistent read.
+ * - "0" accepts any cached state.
+ * - N requests a state not older than N, or exactly N with resourceVersionMatch=Exact.
+ *
+ * Later pages of a list are read from the store at the revision of the first page.
  */
 import { badRequest, expired, notFound, StatusError, unexplained } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
@@ -25,7 +28,10 @@ import { listChunks, respondStored } from './respond.js'
 import { sharedList, shareList } from './shared-lists.js'
 import { withWarnings } from './warnings.js'
 
-/** A revision out of a query; undefined when unset. Throws what upstream has for it: no reason, but in lists. */
+/**
+ * Parses the resourceVersion parameter, and returns undefined if it is unset. As upstream, an invalid value is 400 for a list and otherwise
+ * 500.
+ */
 export function revisionOf(text: string | null, isList = false): number | undefined {
   if (text === null || text === '') return undefined
   const revision = wholeRevision(text)
@@ -54,7 +60,7 @@ export async function getObject(rest: RestRequest, deps: RestDeps): Promise<void
   renderObject({ served, cell, accepted, request, responder, nowMs: deps.clock.now(), warnings })
 }
 
-/** The selectors of a query. What is none is said before anything else about the options, what a kind does not select by after it. */
+/** Parses the selectors. Syntax errors are reported before other option errors, and unsupported fields after them. */
 export function selectorsOf(query: URLSearchParams): Selectors {
   return { labels: parseLabelSelector(query.get('labelSelector') ?? ''), fields: parseFieldSelector(query.get('fieldSelector') ?? '') }
 }
@@ -66,7 +72,7 @@ interface Selectors {
 
 /** The filter of a list, watch or collection request. */
 export function filterOf(served: ServedResource, { info }: Pick<RestRequest, 'info'>, { labels, fields }: Selectors): Filter {
-  // The old paths below /watch/ may name one object.
+  // The deprecated /watch/ paths can name one object.
   const one = info.name === '' ? [] : [{ field: 'metadata.name', value: info.name, equal: true }]
   return compileFilter(served.stored.cacher.layout, {
     namespace: served.info.namespaced ? info.namespace : '',
@@ -100,7 +106,7 @@ function chunksOf(served: ServedResource, page: Page): Uint8Array[] {
   return listChunks(served.stored.cacher.layout, head, page.cells, served.info.typeId === 'custom')
 }
 
-/** What a list shows, and what the deletion of a collection deletes. */
+/** Returns the objects that a list or deletecollection request selects. */
 export async function pageOf(rest: RestRequest): Promise<Page> {
   const { served, request } = rest
   const { cacher } = served.stored
@@ -112,12 +118,12 @@ export async function pageOf(rest: RestRequest): Promise<Page> {
   assertListOptions(query)
   const filter = filterOf(served, rest, selectors)
   const token = query.get('continue')
-  // A limit with resourceVersion "0" is not honoured.
+  // The limit is ignored with resourceVersion "0".
   const pageLimit = query.get('resourceVersion') === '0' ? Number.POSITIVE_INFINITY : limit
   if (token) return storedPage(served, filter, pageLimit, parseToken(token, query.get('resourceVersion')))
   const asked = revisionOf(query.get('resourceVersion'), true)
   const match = query.get('resourceVersionMatch') ?? ''
-  // Pages of a version that is named are of just that one, as they were before there was a word for it.
+  // A limit with a specific resourceVersion implies Exact, as it did before resourceVersionMatch existed.
   const isExact = match === 'Exact' || (match === '' && asked !== undefined && asked > 0 && Number.isFinite(limit))
   const isOne = namesOne(rest, selectors)
   if (isExact) {
@@ -127,22 +133,22 @@ export async function pageOf(rest: RestRequest): Promise<Page> {
   if (asked === undefined) await cacher.fresh()
   else if (asked === 0) await cacher.ready()
   else await cacher.reach(asked)
-  // What others write while this answer is put together is not in it.
+  // Take a snapshot, so that concurrent writes cannot change the response.
   const all = cacher.list(filter).slice()
-  // Nor is it here: the answer comes whole from the copy.
+  // With resourceVersion "0", the whole list comes from the cache regardless of the limit.
   const last = asked === 0 ? undefined : all[limit - 1]
-  // Whoever is left may not match: that is found out by the next page. An object that is asked for by its name has none after it.
+  // Send a continue token if any object follows, even one that may not match. A list that selects one name needs none.
   if (!last || isOne || !cacher.goesOn(filter, last)) return { cells: all, revision: cacher.revision }
   const cells = all.slice(0, limit)
   const next = makeToken(cacher.revision, last.key)
-  // What is left is only known when nothing was filtered out.
+  // remainingItemCount is set only for a list without selectors.
   return { cells, revision: cacher.revision, next, ...(filter.matches ? {} : { remaining: all.length - limit }) }
 }
 
 const namesOne = ({ served, info }: RestRequest, { fields }: Selectors) =>
   (info.namespace !== '' || !served.info.namespaced) && fields.some(({ field, equal }) => equal && field === 'metadata.name')
 
-/** A whole number out of a query; 0 when unset. Throws BadRequest. */
+/** Parses an integer query parameter, which defaults to 0. Throws BadRequest if it is invalid. */
 export function wholeNumber(query: URLSearchParams, name: string): number {
   const text = query.get(name)
   if (text === null) return 0
@@ -153,12 +159,12 @@ export function wholeNumber(query: URLSearchParams, name: string): number {
 }
 
 interface Position {
-  /** undefined: the present state, whatever the earlier pages were read at. */
+  /** Is undefined to continue at the latest revision. */
   readonly revision: number | undefined
   readonly after: string
 }
 
-/** A page of the state at a revision, from the store: filtered entries until the limit is reached. */
+/** Reads one filtered page from the store at a revision. */
 async function storedPage(served: ServedResource, filter: Filter, limit: number, { revision: asked, after }: Position): Promise<Page> {
   let revision = asked
   const { prefix, cacher, store } = served.stored
@@ -197,13 +203,10 @@ async function storedPage(served: ServedResource, filter: Filter, limit: number,
   }
 }
 
-/** In a token's place for a revision: go on with what there is now. */
+/** The revision in a continue token that means "the latest". */
 const presentState = -1
 
-/**
- * The state that the pages were of has been forgotten. Who can do with pages of different states goes on with the token that
- * the refusal carries (API concepts: retrieving large results sets in chunks).
- */
+/** Returns the 410 error for a compacted continue token. It includes a new token for clients that accept an inconsistent list. */
 function expiredToken(after: string): StatusError {
   const { status } = expired(
     'The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.',
@@ -235,7 +238,7 @@ function parseToken(token: string, asked: string | null): Position {
   if (typeof rv !== 'number' || !Number.isSafeInteger(rv) || rv === 0)
     throw refuse(`incorrect encoded start resourceVersion (version ${tokenVersion})`)
   if (typeof start !== 'string' || start === '') throw refuse(`encoded start key empty (version ${tokenVersion})`)
-  // No names of objects: they would lead out of the resource's own keys.
+  // Reject path segments that could escape the resource's key prefix.
   if (start.split('/').some((part, index) => part === '.' || part === '..' || (part === '' && index > 0))) throw refuse(start)
   return { revision: rv === presentState ? undefined : rv, after: start }
 }

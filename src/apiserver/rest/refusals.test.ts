@@ -1,4 +1,4 @@
-/** What a request is refused for first, and what a dry run is not refused for: upstream's order and leniency. */
+/** Tests that errors have upstream's precedence, and that a dry run skips the same checks. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 import type { TransportRequest } from '../../client/client.js'
@@ -29,7 +29,7 @@ const policy = (resource: string) => ({
   validations: [{ expression: 'false' }],
 })
 
-it('lets policies refuse a binding before it looks for the pod, but not before it has the right name', async () => {
+it('admits a Binding after checking its name and before reading the pod', async () => {
   const admission = '/apis/admissionregistration.k8s.io/v1'
   await send('POST', `${admission}/validatingadmissionpolicies`, { metadata: { name: 'p' }, spec: policy('pods/binding') })
   const binding = { policyName: 'p', validationActions: ['Deny'] }
@@ -81,11 +81,11 @@ it.each<[what: string, method: Method, path: string, body: object | undefined, c
   ],
   ['no known form before a version that is none', 'GET', '/api/v1/namespaces/default?resourceVersion=x', undefined, 406, 'text/html'],
   ['selectors of reviews', 'POST', reviews, { spec: { user: 'u', resourceAttributes: { labelSelector } } }, 422],
-])('refuses %s', async (_, method, path, body, code, accept) => {
+])('rejects %s', async (_, method, path, body, code, accept) => {
   expect((await send(method, path, body, accept)).code).toBe(code)
 })
 
-it('judges another uid in a patch as what it would change, after the version', async () => {
+it('treats a different uid in a patch as an invalid change, after checking resourceVersion', async () => {
   await send('POST', `${core}/configmaps`, { metadata: { name: 'u' } })
   const patch = async (metadata: object, type: string) => {
     const body = new TextEncoder().encode(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }))
@@ -104,7 +104,7 @@ it('judges another uid in a patch as what it would change, after the version', a
   }
 })
 
-it('knows nothing in what a patch has left without a version', async () => {
+it('treats all fields as unknown if a patch removes apiVersion', async () => {
   await send('POST', `${core}/configmaps`, { metadata: { name: 'v' } })
   const patch = async (body: object, query = '', type = 'merge') => {
     const headers = { 'content-type': `application/${type}-patch+json` }
@@ -123,7 +123,7 @@ it('knows nothing in what a patch has left without a version', async () => {
   expect(await patch({ kind: 7 }, '', 'strategic-merge')).toBe(422)
 })
 
-it('judges of a number that is too wide what is left of it, where an object is patched in memory', async () => {
+it('validates the truncated value of an oversized integer in a strategic merge patch or an apply', async () => {
   const spec = {
     replicas: 1,
     selector: { a: 'b' },
@@ -149,7 +149,7 @@ it('judges of a number that is too wide what is left of it, where an object is p
   expect(await causes('merge-patch+json')).toEqual(['patch'])
 })
 
-it('counts an empty list as a change where upstream compares to the letter', async () => {
+it('counts an empty list as a change where upstream compares exactly', async () => {
   const policies = '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies'
   const spec = { podSelector: {}, policyTypes: ['Ingress'] }
   await send('POST', policies, { metadata: { name: 'deny' }, spec })
@@ -174,7 +174,7 @@ it('counts an empty list as a change where upstream compares to the letter', asy
   expect(await managers([{ ...rule, resourceNames: [] }])).toEqual(['two'])
 })
 
-it('tells of events by their first group when they are not the ones to be deleted', async () => {
+it('names the core group in a failed delete precondition for an Event', async () => {
   const about = { type: 'Normal', reason: 'R', action: 'A', regarding: { namespace: 'default' } }
   const event = { eventTime: '2026-01-01T00:00:00.000000Z', reportingController: 'c', reportingInstance: 'i', ...about }
   expect((await send('POST', events, { metadata: { name: 'e' }, ...event })).code).toBe(201)
@@ -187,7 +187,7 @@ it('tells of events by their first group when they are not the ones to be delete
   expect((await send('DELETE', `${events}/e`, { propagationPolicy: 'Orphan' })).body).toMatchObject({ status: 'Success' })
 })
 
-it('accepts a deletion that is yet to end, when that was asked for by the older word', async () => {
+it('responds with 202 to an unfinished deletion with orphanDependents: false', async () => {
   const finalizers = ['example.com/wait']
   for (const [name, options, code] of [
     ['one', { orphanDependents: false }, 202],
@@ -198,15 +198,15 @@ it('accepts a deletion that is yet to end, when that was asked for by the older 
   }
 })
 
-it('has no plural for the status of a component', async () => {
+it('uses the singular name in a NotFound error for a ComponentStatus', async () => {
   expect((await send('GET', '/api/v1/componentstatuses/none')).body).toMatchObject({ details: { name: 'none', kind: 'componentstatus' } })
 })
 
-it('ends a watch at once whose time is negative', async () => {
+it('ends a watch with a negative timeout immediately', async () => {
   expect(await send('GET', `${core}/configmaps?watch=1&timeoutSeconds=-1`)).toEqual({ code: 200, body: '' })
 })
 
-it('names a LimitRange that has no name, and owns nothing of what cannot be told apart', async () => {
+it('names an unnamed LimitRange, and clears managedFields for a list item without a key', async () => {
   const { code, body } = await send('POST', `${core}/limitranges`, { spec: { limits: [] } })
   expect(code).toBe(201)
   expect(body).toHaveProperty('metadata.name', expect.stringMatching(/^[\da-f-]{36}$/))

@@ -1,4 +1,4 @@
-/** Writing answers: objects, lists of cells, Status errors. */
+/** Writes objects, lists and Status errors as responses. */
 import { AccessError, type StatusError, UnknownPathError } from '../../api/status.js'
 import type { Headers, Responder } from '../handler.js'
 import { jsonHeaders } from '../handler.js'
@@ -11,7 +11,7 @@ import { asLine, type Cell, type Layout } from '../cacher/cell.js'
 
 const encoder = new TextEncoder()
 
-/** What is no object of the API is written for people to read, whoever asks. */
+/** Sends a document that is not an API object, always as indented JSON. */
 export function respondPage(responder: Responder, value: unknown): void {
   responder.respond(200, jsonHeaders, [encoder.encode(JSON.stringify(value, null, 2))])
 }
@@ -22,17 +22,17 @@ const plainText: Headers = {
   'x-content-type-options': 'nosniff',
 }
 
-/** An object as it is stored. Its line is ended, as that of every value in JSON: terminals show what `kubectl get --raw` prints. */
+/** Sends stored JSON with a trailing newline, so that the output of `kubectl get --raw` ends its line. */
 export function respondStored(
   { responder, warnings }: Pick<RestRequest, 'responder' | 'warnings'>,
   status: number,
   json: Uint8Array,
 ): void {
-  // One piece: a second one would be a second write.
+  // Use one chunk to avoid a second write.
   responder.respond(status, withWarnings(jsonHeaders, warnings), [asLine(json)])
 }
 
-/** The answer to a write, as the caller wants it. */
+/** Sends a value in the encoding that the client accepts. */
 export function respondValue(
   { request, responder, warnings }: RestRequest,
   status: number,
@@ -59,10 +59,7 @@ export function respondStatus(responder: Responder, error: StatusError, accept?:
 const comma = encoder.encode(',')
 const commaAndBrace = encoder.encode(',{')
 
-/**
- * A list body from the cells' own bytes. Items of built-in lists have no kind and apiVersion of their own, as in every typed
- * list; those of custom resources do.
- */
+/** Builds a list body from the cached bytes. Items omit kind and apiVersion in built-in lists, but keep them in custom resource lists. */
 export function listChunks(layout: Layout, listHead: string, cells: readonly Cell[], itemsHaveKind: boolean): Uint8Array[] {
   const pieces = new Pieces()
   pieces.text(listHead)

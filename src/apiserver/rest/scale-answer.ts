@@ -1,4 +1,4 @@
-/** A Scale as its caller wants it: itself, a Table, or its metadata alone. */
+/** Renders a Scale as an object, a Table or PartialObjectMetadata. */
 import type { UnknownObject } from '../../api/object.js'
 import { ageOf } from '../../api/tables/human-duration.js'
 import { tableOf } from '../../api/tables/table.js'
@@ -15,7 +15,7 @@ const columns = [
   column('Age', 'string', 'Time since the object was created.'),
 ]
 
-/** Of a custom resource another part of upstream's server makes the Table. */
+/** Upstream uses slightly different columns for the Scale of a custom resource. */
 const customColumns = columns.map((each) =>
   each.name === 'Name' ? { ...each, format: 'name' } : each.name === 'Age' ? { ...each, type: 'date' } : each,
 )
@@ -31,7 +31,7 @@ const print = ({ metadata, spec, status }: UnknownObject): unknown[] => [
   ageOf(metadata.creationTimestamp),
 ]
 
-/** Known before anything is written: a form that is not given refuses the request (406). */
+/** Negotiates the format and returns the function that responds. Call it before the write, because it can throw 406. */
 export function scaleAnswer(rest: RestRequest, { clock }: RestDeps): (scale: UnknownObject) => void {
   const { info } = rest.served
   const accepted = negotiate(rest.request.credentials.header('accept'), { custom: info.typeId === 'custom' })

@@ -22,7 +22,7 @@ async function ask(method: 'GET' | 'PUT', accept = 'application/json', body?: ob
   return { code: response.status, body: JSON.parse(new TextDecoder().decode(response.body)) as unknown }
 }
 
-it('is shown as a Table or by its metadata too', async () => {
+it('can be rendered as a Table or PartialObjectMetadata', async () => {
   const as = (form: string) => `application/json;as=${form};v=v1;g=meta.k8s.io`
   const { body } = await ask('GET', as('Table'))
   expect(body).toMatchObject({
@@ -40,12 +40,12 @@ it.each([
   expect((await ask('PUT', undefined, { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec: { replicas: 3 } })).code).toBe(code)
 })
 
-it('is refused for its metadata as any object', async () => {
+it('has its metadata validated', async () => {
   const { body } = await ask('PUT', undefined, { metadata: { name: 'web', labels: { 'a b': 'c' } }, spec: { replicas: -1 } })
   expect(body).toMatchObject({ details: { kind: 'Scale', causes: [{ field: 'metadata.labels' }, { field: 'spec.replicas' }] } })
 })
 
-it.each(['application/json', 'text/plain', undefined])('is not patched by %s, whether it is there or not', async (type) => {
+it.each(['application/json', 'text/plain', undefined])('rejects a patch of type %s whether or not the object exists', async (type) => {
   const body = new TextEncoder().encode('{}')
   const headers: Record<string, string> = type ? { 'content-type': type } : {}
   const patch = (name: string) => api.transport.request({ method: 'PATCH', path: path.replace('web', name), headers, body })
@@ -53,7 +53,7 @@ it.each(['application/json', 'text/plain', undefined])('is not patched by %s, wh
   expect((await patch('none')).status).toBe(415)
 })
 
-it('is not there to apply to when its object is not, whatever is applied', async () => {
+it('responds with 404 to any apply if the parent does not exist', async () => {
   const apply = async (name: string) => {
     const configuration = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec: { replicas: 1 } }
     const { status } = await api.transport.request({
@@ -68,7 +68,7 @@ it('is not there to apply to when its object is not, whatever is applied', async
   expect(await apply('web')).toBe(400)
 })
 
-it('gives whoever updates it an entry of his own, even where he has the rest already; the next write knows him once', async () => {
+it('gives an updater a separate managedFields entry, which the next write deduplicates', async () => {
   const send = (method: 'POST' | 'PUT' | 'PATCH', to: string, type: string, body: object) =>
     api.transport.request({ method, path: to, headers: { 'content-type': type }, body: new TextEncoder().encode(JSON.stringify(body)) })
   const collection = '/apis/apps/v1/namespaces/default/deployments'
@@ -93,7 +93,7 @@ it('gives whoever updates it an entry of his own, even where he has the rest alr
   ])
 })
 
-it('is what admission policies see', async () => {
+it('is the object that admission policies see', async () => {
   const policies = { group: 'admissionregistration.k8s.io', version: 'v1' }
   const rule = { apiGroups: ['apps'], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['deployments/scale'] }
   const validations = [{ expression: "object.kind != 'Scale' || request.kind.kind != 'Scale' || object.spec.replicas < 7" }]

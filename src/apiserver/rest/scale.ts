@@ -1,4 +1,4 @@
-/** The scale subresource: an autoscaling/v1 Scale in place of the whole object (API conventions: scale). */
+/** Serves the scale subresource, which presents an object as an autoscaling/v1 Scale. */
 import { cloneJson } from '../../api/clone-json.js'
 import { type JsonPath, parseJsonPath } from '../../api/json-path.js'
 import { apiVersionOf, type JsonObject, type JsonValue, type UnknownObject } from '../../api/object.js'
@@ -71,7 +71,7 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
   answer(scaleOf(view, shown(served, object)))
 }
 
-/** Plugins, policies and webhooks judge a Scale, not the object behind it. */
+/** Admission sees the Scale instead of its parent object. */
 function admittedScale(served: ServedResource, view: ScaleView, sent: AdmittedForm['sent']): AdmittedForm {
   return {
     kind: scaleKind,
@@ -86,7 +86,7 @@ function admittedScale(served: ServedResource, view: ScaleView, sent: AdmittedFo
   }
 }
 
-/** The new Scale out of the present one, whose managedFields are about the Scale; may be called several times. */
+/** Computes the new Scale from the current one, whose managedFields use the Scale's paths. It can be called several times. */
 type Change = (present: Scalable) => Scalable
 
 async function changeOf(rest: RestRequest, deps: RestDeps): Promise<Change> {
@@ -118,7 +118,7 @@ async function changeOf(rest: RestRequest, deps: RestDeps): Promise<Change> {
   }
 }
 
-/** What is put in its place is judged before anybody looks for the present one. */
+/** Handles PUT. The body is decoded before the current object is read. */
 async function replaced(rest: RestRequest, deps: RestDeps): Promise<Change> {
   const { info, request, warnings } = rest
   const validation = fieldValidationOf(request.query, info.verb)
@@ -141,7 +141,7 @@ async function applied(rest: RestRequest, deps: RestDeps): Promise<Change> {
   const unsupported = () =>
     badRequest('server-side apply cannot change the scale of a custom resource; use an update or another patch type')
   return (present) => {
-    // Only of an object that is there: without it there is nothing to say about a Scale.
+    // Check the kind only here, so that NotFound takes precedence.
     assertKind(request.configuration, { apiVersion: scaleVersion, kind: 'Scale' })
     if (isCustom && !present.metadata.managedFields) throw unsupported()
     const result = decodeScale(applyScale(request, present) as unknown as JsonValue, 'Ignore', () => undefined)
@@ -165,7 +165,7 @@ function decodeScale(
   return decodeObject({ info: scaleKind, codec }, value, validation, warn, twice)
 }
 
-/** Where the objects of each version have their replicas, as a path in a set of fields. */
+/** Returns the managedFields path of the replicas field in each version. */
 function pathsIn({ info, stored }: ServedResource): ReplicasPath {
   return (apiVersion) => {
     const version = (stored.defined ?? stored.versions).get(apiVersion)
@@ -177,7 +177,7 @@ function pathsIn({ info, stored }: ServedResource): ReplicasPath {
 
 function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, old: UnknownObject, scale: Scalable): UnknownObject {
   const replicas = scale.spec?.replicas ?? 0
-  // Custom resources have rules of their own for where they keep theirs.
+  // A custom resource's replicas are validated later, with its schema.
   if (info.typeId !== 'custom') {
     const faults = new FieldErrors()
     metadataFaults(faults, { group: scaleKind.group, resource: 'scales' }, scale, undefined)
@@ -206,7 +206,7 @@ function scaleOf(view: ScaleView, object: UnknownObject): Scalable {
   }
 }
 
-/** Where a kind has what a Scale shows. */
+/** Accessors for the fields of a kind that its Scale exposes. */
 interface ScaleView {
   replicas(object: UnknownObject): number | undefined
   setReplicas(object: UnknownObject, replicas: number): void

@@ -1,6 +1,5 @@
 /**
- * Field selectors speak the version of the request: its names are led to those of the stored version, and what a kind does not
- * offer by upstream's conversions is refused, even where every other kind has it.
+ * Maps field selectors from the request version to the storage version, and rejects the fields that upstream does not support for a kind.
  */
 import type { FieldRequirement } from '../../api/selectors/field.js'
 import { badRequest } from '../../api/status.js'
@@ -8,7 +7,7 @@ import type { ServedResource } from '../registry/resource.js'
 
 const referenceMembers = ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'resourceVersion', 'fieldPath']
 
-/** Every field of events.k8s.io/v1; events are stored as core/v1 has them. */
+/** Maps the selectable fields of events.k8s.io/v1 to those of core/v1, the storage version. */
 const ofEvents: Readonly<Record<string, string>> = {
   ...Object.fromEntries(referenceMembers.map((name) => [`regarding.${name}`, `involvedObject.${name}`])),
   reportingController: 'reportingComponent',
@@ -18,7 +17,7 @@ const ofEvents: Readonly<Record<string, string>> = {
   'metadata.namespace': 'metadata.namespace',
 }
 
-/** Cluster-scoped kinds that know no namespace; of others it is "". */
+/** Cluster-scoped resources that reject metadata.namespace. For the others, its value is empty. */
 const withoutNamespace = new Set([
   '/namespaces',
   '/nodes',
@@ -26,7 +25,7 @@ const withoutNamespace = new Set([
   'resource.k8s.io/resourceslices',
 ])
 
-/** Throws BadRequest for a field that this version does not select by. */
+/** Throws BadRequest for a field that is not selectable in this version. */
 export function selectedFields(served: ServedResource, requirements: readonly FieldRequirement[]): readonly FieldRequirement[] {
   if (requirements.length === 0) return requirements
   const { info, stored } = served
@@ -35,7 +34,7 @@ export function selectedFields(served: ServedResource, requirements: readonly Fi
   const ownFields = info.typeId === 'custom' ? (info.selectableFields ?? []) : stored.cacher.layout.fieldNames
   return requirements.map((requirement) => {
     const named = key === 'events.k8s.io/events' ? ofEvents[requirement.field] : requirement.field
-    // Clients of old send it.
+    // Old clients send spec.host.
     const field = key === '/pods' && named === 'spec.host' ? 'spec.nodeName' : named
     const isKnown = field === 'metadata.name' || (field === 'metadata.namespace' ? knowsNamespace : ownFields.includes(field ?? ''))
     if (field === undefined || !isKnown) throw badRequest(refusalOf(info, requirement.field, ownFields.length > 0))
@@ -43,7 +42,7 @@ export function selectedFields(served: ServedResource, requirements: readonly Fi
   })
 }
 
-/** Each kind that selects by fields of its own has its own words for others. */
+/** Returns upstream's message for an unsupported field, which varies by kind. */
 function refusalOf({ group, version, resource, kind, typeId }: ServedResource['info'], field: string, hasOwn: boolean): string {
   if (resource === 'jobs' && group === 'batch') return `field label ${JSON.stringify(field)} not supported for Job`
   if (resource === 'resourceslices' && group === 'resource.k8s.io')

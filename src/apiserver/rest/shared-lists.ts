@@ -5,10 +5,10 @@ interface Shared {
   readonly chunks: WeakRef<Uint8Array[]>
 }
 
-/** The last list of each resource as long as somebody is still being sent it. */
+/** Weakly holds the latest list response of each resource. */
 const lists = new WeakMap<ServedResource, Shared>()
 
-/** The list that was kept under this key. Equal lists that are asked for at once are put together once: they are large, and readers slow. */
+/** Returns the cached response for a key. Concurrent identical lists share one, because lists are large and clients can be slow. */
 export function sharedList(served: ServedResource, key: string): Uint8Array[] | undefined {
   const known = lists.get(served)
   return known?.key === key ? known.chunks.deref() : undefined

@@ -30,7 +30,7 @@ describe('lists in other forms than JSON', () => {
   const json = async <T>(accept: string, query = '') => JSON.parse(new TextDecoder().decode(await get(accept, query))) as T
   const plain = () => json<{ items: KubeObject[] }>('application/json')
 
-  it('have the metadata that JSON has, whatever is in it', async () => {
+  it('have the same metadata as JSON, including special characters', async () => {
     const { items } = await plain()
     const metadata = items.map((item) => item.metadata)
     const partial = await json<{ items: KubeObject[] }>(partialType)
@@ -43,12 +43,12 @@ describe('lists in other forms than JSON', () => {
     expect((await json<Table>(tableType, '?includeObject=None')).rows.map(({ object }) => object)).toEqual([null, null, null])
   })
 
-  it('are none when bare metadata is asked for and nothing is there', async () => {
+  it('have null items in an empty PartialObjectMetadataList', async () => {
     expect(await json(partialType, '?labelSelector=no%3Dsuch')).toMatchObject({ kind: 'PartialObjectMetadataList', items: null })
     expect(await json(tableType, '?labelSelector=no%3Dsuch')).toMatchObject({ rows: [] })
   })
 
-  it('in protobuf are the very objects', async () => {
+  it('contain the same objects in protobuf', async () => {
     const list = await plain()
     const { items } = decodeProtobuf(await get(protobufType)) as unknown as typeof list
     expect(items).toMatchObject(list.items)
@@ -58,7 +58,7 @@ describe('lists in other forms than JSON', () => {
     })
   })
 
-  it('show an object as it is now, also when it was listed before', async () => {
+  it('reflect an update to an object that was listed before', async () => {
     await get(tableType)
     await get(protobufType)
     await api.client.resource(configMaps).patch('default', 'c0', { type: 'merge', body: { data: { more: 'x' } } })

@@ -1,6 +1,6 @@
 /**
- * Lists in other forms than JSON, of thousands of objects, asked for again and again (kubectl, dashboards, client-go): what an object
- * gives to such a list is made once and stays with the object until it changes, so that a list is mostly copying.
+ * Builds protobuf, Table and PartialObjectMetadata lists from per-object fragments. Each fragment is cached until its object changes, so a
+ * repeated list of thousands of objects mostly copies bytes.
  */
 import { listFrame, listItemEncoder, protobufType } from '../../api/codec/protobuf.js'
 import { stringifyJson } from '../../api/codec/exact-json.js'
@@ -21,7 +21,7 @@ export interface SplicedList {
   readonly accepted: Accepted
   /** Lists with the same key have the same objects. */
   readonly key?: string | undefined
-  /** Of a Table. */
+  /** Is set if the client requests a Table. */
   readonly table?: TableOptions
   readonly turns: Turns
 }
@@ -31,11 +31,11 @@ export interface Spliced {
   readonly chunks: Uint8Array[]
 }
 
-/** undefined: this list has to be made of its objects as a whole. */
+/** Returns undefined if the list cannot be spliced and must be encoded from parsed objects. */
 export async function splicedList(list: SplicedList): Promise<Spliced | undefined> {
   const { served, accepted, table } = list
   if (accepted.as === 'object') return accepted.encoding === 'protobuf' && !served.conversion ? protobufList(list) : undefined
-  // The older meta.k8s.io is asked for by few.
+  // meta.k8s.io/v1beta1 is too rare to need a fast path.
   if (accepted.encoding !== 'json' || accepted.version || !keepsMetadata(served)) return undefined
   if (!table) return partialList(list)
   if (list.cells.length === 0) return undefined
@@ -43,15 +43,15 @@ export async function splicedList(list: SplicedList): Promise<Spliced | undefine
   return layout.isPlain && (table.includeObject !== 'Object' || !served.conversion) ? tableList(list, table, layout) : undefined
 }
 
-/** Annotations that stand for a field of another version: bare metadata does not have them. */
+/** Annotations that represent a field of another version. PartialObjectMetadata omits them. */
 export const versionAnnotations: Readonly<Record<string, string>> = { 'apps/daemonsets': 'deprecated.daemonset.template.generation' }
 
-/** Whether bare metadata is the very one that is stored. */
+/** Returns true if PartialObjectMetadata can reuse the stored metadata unchanged. */
 function keepsMetadata({ info, conversion }: ServedResource): boolean {
   return info.typeId === 'custom' ? !conversion : !(`${info.group}/${info.resource}` in versionAnnotations)
 }
 
-/** Built-in kinds are shown the same in all their versions. */
+/** Built-in kinds have the same Table columns in all versions. */
 export const tableInfo = ({ info, stored }: ServedResource) => (info.typeId === 'custom' ? info : stored.info)
 
 async function protobufList({ served, cells, metadata, key, turns }: SplicedList): Promise<Spliced | undefined> {
@@ -97,7 +97,7 @@ async function partialList({ served, cells, metadata, turns }: SplicedList): Pro
     pieces.add(metadataBytes(layout, cell))
     pieces.add(brace)
   })
-  // Of none Go writes null.
+  // Go serializes a nil slice as null.
   pieces.text(cells.length > 0 ? ']}\n' : 'null}\n')
   return { contentType: 'application/json', chunks: pieces.finish() }
 }

@@ -1,17 +1,17 @@
 import type { Clock } from '../../base/clock.js'
 
-/** Others wait no longer than this for one long answer. */
+/** How long a large response can block the event loop before it yields. */
 const turnMs = 10
-/** The clock is looked at after so many. */
+/** The number of items between clock checks. */
 const stride = 32
 
 export interface Turns {
   readonly clock: Clock
-  /** Runs a function once what is ready now has run. */
+  /** Runs a function after the pending work in the event loop. */
   readonly defer: (fn: () => void) => void
 }
 
-/** Visits everything in a long list, and lets other requests go on in between. */
+/** Visits all items, and yields to other requests periodically. */
 export async function inTurns<T>(items: readonly T[], { clock, defer }: Turns, visit: (item: T) => void): Promise<void> {
   let sinceMs = clock.monotonic()
   for (let at = 0; at < items.length; at += stride) {

@@ -1,12 +1,15 @@
 import type { Headers } from '../handler.js'
 
-/** Upstream's bounds: beyond `totalMax` characters each warning is cut to `eachMax`, and what is too much then is left out. */
+/**
+ * Upstream's limits. If the warnings exceed `totalMax` characters, each is truncated to `eachMax`, and any that still do not fit are
+ * dropped.
+ */
 const totalMax = 4 * 1024
 const eachMax = 256
 
 const lengthOf = (texts: readonly string[]) => texts.reduce((sum, text) => sum + text.length, 0)
 
-/** RFC 7234's warn-code of "miscellaneous persistent warning"; clients print the text (KEP-1693). */
+/** Adds Warning headers with the code 299, "miscellaneous persistent warning" (RFC 7234, KEP-1693). */
 export function withWarnings(headers: Headers, warnings: readonly string[]): Headers {
   if (warnings.length === 0) return headers
   return { ...headers, warning: bounded([...new Set(warnings)].filter((text) => text !== '')).map((text) => `299 - "${headerText(text)}"`) }
@@ -18,7 +21,7 @@ function bounded(warnings: readonly string[]): readonly string[] {
   return warnings.map((text) => text.slice(0, eachMax)).filter((text) => (left -= text.length) >= 0)
 }
 
-/** A header carries no control characters, a quote ends the text, and anything else goes as the bytes of its UTF-8. */
+/** Replaces control characters, escapes quotes and encodes the text as UTF-8 for a header. */
 function headerText(text: string): string {
   const printable = text.replace(/[\p{Cc}]+/gu, ' ').replace(/["\\]/g, '\\$&')
   return Buffer.from(printable, 'utf8').toString('latin1')

@@ -1,4 +1,4 @@
-/** How a watch's events are spelled: JSON lines as they are, or made on demand (another version, a Table, metadata alone, protobuf). */
+/** Encodes watch events. Plain JSON reuses the cached bytes, and other versions and formats are rendered on demand. */
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import { apiVersionOf, type UnknownObject } from '../../api/object.js'
 import { ProtoWriter } from '../../base/protowire.js'
@@ -57,13 +57,13 @@ const jsonFrame = (type: string, object: unknown): Uint8Array => encoder.encode(
 const protobufFrame = (type: string, object: unknown): Uint8Array =>
   protobufEvent(type, protobufOf(object) ?? encoder.encode(stringifyJson(object)))
 
-/** Four bytes of length, then a WatchEvent whose object is in an envelope of its own. */
+/** Encodes a four-byte length followed by a WatchEvent, whose object has its own envelope. */
 function protobufEvent(type: string, raw: Uint8Array): Uint8Array {
   const writer = new ProtoWriter()
   writer.tag(1, 2)
   writer.string(type)
   writer.tag(2, 2)
-  // RawExtension: its only member is the bytes.
+  // The object is a RawExtension, whose only field holds the bytes.
   writer.message(() => {
     writer.tag(1, 2)
     writer.bytes(raw)

@@ -1,4 +1,4 @@
-/** WATCH: changes as they come (API concepts: efficient detection of changes). */
+/** Handles watch requests. */
 import { StatusError } from '../../api/status.js'
 import type { Watcher } from '../cacher/watcher.js'
 import { isTrue } from '../request-info.js'
@@ -11,7 +11,7 @@ import { filterOf, revisionOf, selectorsOf, wholeNumber } from './read.js'
 import { withWarnings } from './warnings.js'
 import { isFromKubernetes } from '../control-plane-users.js'
 
-/** How long a watch from a version that is still to come waits before it is told that there may be none. */
+/** How long a watch waits for a future resourceVersion before it fails. */
 const futureWaitMs = 10_000
 
 export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<void> {
@@ -35,7 +35,7 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
     200,
     withWarnings({ 'content-type': contentType(accepted.encoding), 'cache-control': 'no-cache, private' }, warnings),
   )
-  // Over before it begins.
+  // A negative timeout ends the watch immediately.
   if (seconds < 0) return sink.end()
   let isOver = false
   let watcher: Watcher | undefined
@@ -58,15 +58,15 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
     watcher = cacher.watch({ sink, filter, form, bookmarks }, startOf(asked, initialEvents, bookmarks) ?? { from: cacher.revision })
   } catch (error) {
     if (!(error instanceof StatusError)) throw error
-    // A watch that has been accepted fails by an event, not by its status.
+    // The response has started, so report the error as an event.
     sink.write(form.error(error.status))
     sink.end()
   }
 }
 
 /**
- * Whether the present state comes first, as additions (KEP-3157): asked for, it ends with a bookmark for those who take them; not
- * asked for by a word, it comes to those who name no version; refused, there are changes alone. undefined: changes from now on.
+ * Decides where a watch starts (KEP-3157). Initial events are sent if sendInitialEvents is true, or if it is unset and there is no specific
+ * resourceVersion. Returns undefined to start at the current revision without them.
  */
 function startOf(asked = 0, initialEvents: boolean | undefined, bookmarks: boolean): { from?: number; initialEnd?: boolean } | undefined {
   if (initialEvents) return { initialEnd: bookmarks }

@@ -1,4 +1,4 @@
-/** What every write has: its target, its options, who writes, and an object that is what the path says. */
+/** Helpers that all writes share for reading options, identifying the field manager and checking the object against the path. */
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
 import { apiVersionOf } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
@@ -22,7 +22,7 @@ export function writeRequest(rest: RestRequest, name = rest.info.name): WriteReq
     subresource: info.subresource,
     isPatch: info.verb === 'patch' || undefined,
     user,
-    // A deletion may say it in its body, and then the query counts for nothing.
+    // A delete gets dryRun from its DeleteOptions, which can be in the body.
     dryRun: info.verb !== 'delete' && info.verb !== 'deletecollection' && dryRunOf(request.query, info.verb),
     options: givenOptions(request.query),
     warnings,
@@ -30,7 +30,7 @@ export function writeRequest(rest: RestRequest, name = rest.info.name): WriteReq
   }
 }
 
-/** As webhooks and policies see them: what the query says of how to write. */
+/** Returns the write options from the query, as admission sees them. */
 function givenOptions(query: URLSearchParams): Record<string, unknown> {
   const options: Record<string, unknown> = {}
   if (query.size === 0) return options
@@ -51,10 +51,9 @@ function dryRunOf(query: URLSearchParams, verb: string): boolean {
   return values.length > 0
 }
 
-/** Names longer than this, or that cannot be printed, are no field managers. */
 const managerLengthMax = 128
 
-/** Who the fields of this write belong to: fieldManager of the query, or what the user agent begins with. */
+/** Identifies the field manager from ?fieldManager= or, by default, from the start of the User-Agent. */
 export function fieldWriter({ info, request }: RestRequest, deps: RestDeps): FieldWriter {
   const given = request.query.get('fieldManager')
   if (given) assertManager(given, info.verb)
@@ -94,13 +93,13 @@ export function toTracked(
   return tracked instanceof Promise ? tracked.then((result) => toStored(served, result)) : toStored(served, tracked)
 }
 
-/** Of what is not applied nothing can be forced. */
+/** Rejects ?force= on a patch that is not an apply. */
 export function assertNotForced(query: URLSearchParams): void {
   if (query.has('force'))
     throw invalidQuery('PatchOptions', { path: 'force', reason: 'FieldValueForbidden', detail: 'may not be specified for non-apply patch' })
 }
 
-/** The object is in the request's namespace and has its name. */
+/** Sets the object's namespace, and checks that its name matches the URL. */
 export function bindName({ served, info }: RestRequest, { metadata }: UnknownObject): void {
   bindNamespace(metadata, served.info.namespaced, info.namespace)
   if (!metadata.name) throw badRequest(`the name of the object (${info.name} based on URL) was undeterminable: name must be provided`)
@@ -108,7 +107,7 @@ export function bindName({ served, info }: RestRequest, { metadata }: UnknownObj
     throw badRequest(`the name of the object (${metadata.name}) does not match the name on the URL (${info.name})`)
 }
 
-/** Decoded as it was sent: an empty list of managedFields says something (drop them), although an object never has one. */
+/** Decodes an object but keeps an empty managedFields list, which requests a reset. */
 export function decodeSent(...sent: Parameters<typeof decodeObject>): UnknownObject {
   const value = sent[1]
   const object = decodeObject(...sent)
@@ -118,8 +117,7 @@ export function decodeSent(...sent: Parameters<typeof decodeObject>): UnknownObj
 }
 
 /**
- * The body of a POST that speaks another kind than the resource's: a Binding, an Eviction, a review. `formerVersions`: apiVersions
- * that are read as the kind's own.
+ * Decodes a POST body with its own kind, such as a Binding, an Eviction or a review. `formerVersions` lists older apiVersions to accept.
  */
 export async function decodeBodyAs(
   { served, info, request, warnings }: RestRequest,

@@ -1,4 +1,4 @@
-/** What writes answer beside the object: what goes wrong around them, and what clients are warned of. */
+/** Tests the status codes, warnings and response formats of writes. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { RoleBinding } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
@@ -21,7 +21,7 @@ describe('writes', () => {
     return { status: answer.status, warnings: [answer.headers['warning'] ?? []].flat().length }
   }
 
-  it('warn who deletes a Job without a word about its pods', async () => {
+  it('warn if a Job is deleted without a propagation policy', async () => {
     expect(await send('DELETE', `${jobs}/none`)).toEqual({ status: 404, warnings: 1 })
     expect(await send('DELETE', jobs)).toEqual({ status: 200, warnings: 1 })
     expect(await send('DELETE', `${jobs}/none?propagationPolicy=Background`)).toEqual({ status: 404, warnings: 0 })
@@ -29,12 +29,12 @@ describe('writes', () => {
     expect(await send('DELETE', `${core}/pods/none`)).toEqual({ status: 404, warnings: 0 })
   })
 
-  it('warn of an old kind, but not where there is nothing of it', async () => {
+  it('warn about a deprecated kind, except on an unknown path', async () => {
     expect(await send('POST', `${core}/endpoints`, { metadata: { name: 'e' } })).toEqual({ status: 201, warnings: 1 })
     expect(await send('PUT', `${core}/endpoints/e/status`, { metadata: { name: 'e' } })).toEqual({ status: 404, warnings: 0 })
   })
 
-  it('answer the deletion of a collection in the form of a list that is asked for', async () => {
+  it('respond to deletecollection in the requested list format', async () => {
     await send('POST', `${core}/configmaps`, { metadata: { name: 'a' } })
     const headers = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' }
     const { body } = await api.client.raw({ method: 'DELETE', path: `${core}/configmaps`, headers })
@@ -42,7 +42,7 @@ describe('writes', () => {
     expect(await send('DELETE', `${core}/configmaps/a`)).toMatchObject({ status: 404 })
   })
 
-  it('make no binding anew whose role is missing', async () => {
+  it('do not recreate a RoleBinding whose role is missing', async () => {
     const rbac = '/apis/rbac.authorization.k8s.io/v1'
     const roleRef = (kind: string, name: string) => ({ apiGroup: 'rbac.authorization.k8s.io', kind, name })
     const rules = [{ apiGroups: ['rbac.authorization.k8s.io'], resources: ['rolebindings'], verbs: ['update'] }]
@@ -60,7 +60,7 @@ describe('writes', () => {
     expect(answer.status).toBe(404)
   })
 
-  it('answer a review with its metadata where that is asked for, and with no Table: it has no columns', async () => {
+  it('return a review as PartialObjectMetadata but not as a Table', async () => {
     const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews'
     const body = new TextEncoder().encode(JSON.stringify({ spec: { nonResourceAttributes: { path: '/', verb: 'get' } } }))
     const review = async (accept: string) => {
@@ -73,7 +73,7 @@ describe('writes', () => {
     expect(await review(as('PartialObjectMetadata'))).toEqual({ status: 201, kind: 'PartialObjectMetadata' })
   })
 
-  it('delete of a collection what a list of it would show', async () => {
+  it('paginate deletecollection like a list', async () => {
     for (const name of ['a', 'b', 'c']) await send('POST', `${core}/configmaps`, { metadata: { name } })
     const { body } = await api.client.raw({ method: 'DELETE', path: `${core}/configmaps?limit=1` })
     const deleted = JSON.parse(new TextDecoder().decode(body)) as { metadata: { continue: string } }
@@ -84,7 +84,7 @@ describe('writes', () => {
     expect(left.items.map(({ metadata }) => metadata.name)).toEqual(['c'])
   })
 
-  it('keep of an owner that is there twice but one, and say so', async () => {
+  it('drop duplicate ownerReferences with a warning', async () => {
     const owner = { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'u' }
     const ownerReferences = [owner, { ...owner, name: 'b' }, owner]
     expect(await send('POST', `${core}/configmaps`, { metadata: { name: 'a', ownerReferences } })).toEqual({ status: 201, warnings: 1 })
@@ -92,13 +92,13 @@ describe('writes', () => {
     expect(metadata.ownerReferences).toEqual(ownerReferences.slice(0, 2))
   })
 
-  it('take null for a kind and a version that are not said', async () => {
+  it('treat a null kind and apiVersion as omitted', async () => {
     expect(await send('POST', `${core}/configmaps`, { kind: null, apiVersion: null, metadata: { name: 'a' } })).toMatchObject({
       status: 201,
     })
   })
 
-  it('do not warn of a Service that cannot have its port', async () => {
+  it('send no warnings for a Service whose port allocation fails', async () => {
     const service = (name: string) => ({
       metadata: { name },
       spec: { type: 'NodePort', externalIPs: ['192.0.2.1'], ports: [{ port: 80, nodePort: 30080 }] },

@@ -1,4 +1,4 @@
-/** POST, PUT and DELETE of objects and of their subresources that speak the same kind. */
+/** Handles POST, PUT and DELETE for objects, and for subresources of the same kind. */
 import { cloneJson } from '../../api/clone-json.js'
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
@@ -22,7 +22,7 @@ import { respondValue } from './respond.js'
 import { deleteUnreadable } from './unsafe-delete.js'
 import { bindName, decodeBodyAs, decodeSent, fieldWriter, toTracked, writeRequest } from './write-request.js'
 
-/** Deletions that a collection request runs at once. */
+/** The number of concurrent deletions in a deletecollection request. */
 const parallelDeletions = 32
 
 export async function createObject(rest: RestRequest, deps: RestDeps): Promise<void> {
@@ -62,7 +62,7 @@ export async function updateObject(rest: RestRequest, deps: RestDeps): Promise<v
   const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
   if (pacer.isDue()) await pacer.pause()
   bindName(rest, object)
-  // Before it is seen who owns what: nobody changes anything by saying it twice.
+  // Drop duplicates before field tracking, so that they do not count as a change.
   dropDuplicateOwners(object.metadata, warnings)
   const result = await updateOrCreate(rest, deps, { write, writer, object })
   answer(result.created ? 201 : 200, result)
@@ -74,7 +74,7 @@ interface Replacement {
   readonly object: UnknownObject
 }
 
-/** Some kinds may be made by a PUT (Lease, Endpoints); the others must be there. */
+/** Updates an object, or creates it if its kind allows create on update, as Lease and Endpoints do. */
 async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer, object }: Replacement): Promise<Stored> {
   const { served } = rest
   const { strategy } = served.stored
@@ -84,15 +84,15 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
   let tries = 0
   try {
     return await deps.objects.update(write, (old) => {
-      // What a try has changed must not be in the next one.
+      // Each retry needs a fresh copy, because an attempt modifies the object.
       const next = tries++ === 0 ? object : (parseJson(pristine) as UnknownObject)
       return toTracked(served, next, shown(served, old), writer)
     })
   } catch (error) {
     const isMissing = error instanceof StatusError && error.reason === 'NotFound'
-    // What the object names may be missing too: the role of a binding.
+    // NotFound can also refer to another object, such as the role of a binding.
     if (!mayCreate || !isMissing || (await deps.objects.read(write, true))) throw error
-    // Which version it was to replace matters no more; that it was to be a certain object does.
+    // Create on update ignores resourceVersion, but a UID precondition still fails.
     const { uid, name = '' } = object.metadata
     if (uid) throw conflict(served.info, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `)
     await authorizeCreate(rest, deps)
@@ -124,7 +124,7 @@ export async function deleteObject(rest: RestRequest, deps: RestDeps): Promise<v
 }
 
 function respondDeleted(rest: RestRequest, fields: { readonly details: object; readonly code?: number }): void {
-  // Spelled as the object would have been, in whatever form of it.
+  // Use the encoding that the object would have had.
   const { encoding } = negotiate(rest.request.credentials.header('accept'), { custom: rest.served.info.typeId === 'custom' })
   respondValue(rest, 200, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', ...fields }, encoding)
 }
@@ -144,11 +144,11 @@ export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promi
     const results = await Promise.all(batch.map((cell) => deleteOne(write, deps, objectOf<UnknownObject>(cell), options)))
     deleted.push(...batch.filter((_, i) => results[i]))
   }
-  // Shown as they were found, whatever became of them.
+  // The response lists the objects as they were before the deletion.
   await renderList({ served, page: { ...page, cells: deleted }, accepted, request, responder, nowMs: deps.clock.now(), warnings }, deps)
 }
 
-/** False when somebody else was faster. */
+/** Returns false if the object was already deleted. */
 async function deleteOne(write: WriteRequest, deps: RestDeps, object: UnknownObject, options: DeletionOptions): Promise<boolean> {
   const { name = '', namespace = '' } = object.metadata
   try {
@@ -160,7 +160,7 @@ async function deleteOne(write: WriteRequest, deps: RestDeps, object: UnknownObj
   }
 }
 
-/** A POST to a subresource that changes its parent: pods/binding. */
+/** Handles a POST to a subresource that changes its parent, such as pods/binding. Returns false if there is no such action. */
 export async function actOnObject(rest: RestRequest, deps: RestDeps): Promise<boolean> {
   const { served, info } = rest
   const action = served.stored.strategy.actions?.[info.subresource]

@@ -12,12 +12,12 @@ import { isCurrentFixture } from '../../api/testdata/changed-fixtures.js'
 const read = (text: string) => readYaml(text, [])
 
 const fixtures = join(process.env['QUORATE_REFERENCE'] ?? '', 'fixtures')
-/** WatchEvent is no object of its own: it has no apiVersion. */
+/** WatchEvent is skipped because it has no apiVersion. */
 const names = existsSync(fixtures)
   ? readdirSync(fixtures).flatMap((file) => (file.endsWith('.yaml') && !file.startsWith('core.v1.WatchEvent') ? [file.slice(0, -5)] : []))
   : []
 
-/** JSON says nothing of the order of members. */
+/** Sorts keys, because their order is not significant in JSON. */
 const inOrder = (_: string, value: unknown) =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
@@ -26,7 +26,7 @@ const inOrder = (_: string, value: unknown) =>
 describe.skipIf(names.length === 0)(
   'one object in JSON, YAML and protobuf as the real API server writes it (needs QUORATE_REFERENCE)',
   () => {
-    it.each(names)('%s is made from each into each, byte for byte', (name) => {
+    it.each(names)('%s converts between all formats byte for byte', (name) => {
       const file = (form: string) => readFileSync(join(fixtures, `${name}.${form}`))
       const [json, yaml] = [file('json').toString(), file('yaml').toString()]
       const fromJson = parseJson(json) as Readonly<UnknownObject> & Readonly<Record<string, unknown>>
@@ -36,7 +36,7 @@ describe.skipIf(names.length === 0)(
       expect(JSON.stringify(fromYaml, inOrder)).toBe(canonical)
       expect(writeYaml(fromJson, { sortKeys: true })).toBe(yaml)
       const codec = kindCodec({ ...parseApiVersion(fromJson.apiVersion ?? ''), kind: fromJson.kind ?? '' })
-      // Versions that are no longer served, and what an older release made of an object: it has another protobuf.
+      // Skip protobuf for versions that are no longer served and for fixtures from older releases.
       if (!codec || name.endsWith('.after_roundtrip') || !isCurrentFixture(`${name}.pb`)) return
       expect(JSON.stringify(codec.decode(decodeProtobuf(file('pb'))), inOrder)).toBe(canonical)
       for (const object of [fromJson, fromYaml]) expect(file('pb').equals(encodeProtobuf(codec.schema, object))).toBe(true)

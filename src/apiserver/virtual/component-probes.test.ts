@@ -21,7 +21,7 @@ describe('componentstatuses', () => {
   const ask = (path: string, accept = 'application/json') =>
     server.ask(`/api/v1/componentstatuses${path}`, { client: host.admin, headers: { accept } })
 
-  it('are asked for when somebody looks, in every form', async () => {
+  it('are probed on read and served in every format', async () => {
     const healthy = { metadata: { name: 'etcd-0' }, conditions: [{ type: 'Healthy', status: 'True', message: 'ok' }] }
     const list = (await ask('')).json<{ metadata: object; items: { metadata: { name: string } }[] }>()
     expect(list).toMatchObject({ kind: 'ComponentStatusList', apiVersion: 'v1', metadata: {} })
@@ -33,7 +33,7 @@ describe('componentstatuses', () => {
     expect((await ask('/other')).status).toBe(404)
   })
 
-  it('say of who runs in this process how it is, wherever it listens', async () => {
+  it('report the health of in-process components regardless of their address', async () => {
     const { clock } = host
     const hostedHealth = byAddress<HealthCheck>()
     const deps = { clock, random: seededRandom(1), logger: silentLogger, resolvePath: (path: string) => path, hostedHealth }

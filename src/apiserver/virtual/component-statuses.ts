@@ -1,4 +1,4 @@
-/** componentstatuses: what a control plane consists of, asked how it is when somebody looks. */
+/** Serves componentstatuses by probing the control plane components on each read. */
 import type { UnknownObject } from '../../api/object.js'
 import type { ComponentCondition } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
@@ -6,7 +6,7 @@ import { messageOf } from '../../base/errors.js'
 import { within } from '../../base/within.js'
 import type { ObservedResource } from './observed-resource.js'
 
-/** By the component's name. Resolves with its answer; rejects with the cause when there is none. */
+/** The probes by component name. Each resolves to a condition, or rejects if the component does not respond. */
 export type ComponentProbes = Readonly<Record<string, () => Promise<Omit<ComponentCondition, 'type'>>>>
 
 const answerMsMax = 20_000

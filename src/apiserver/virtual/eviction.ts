@@ -17,7 +17,7 @@ const disruptedPodsMax = 2000
 
 const success: UnknownObject = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }
 
-/** POST pods/NAME/eviction: a delete that asks the PodDisruptionBudgets first (kubectl drain). */
+/** Serves pods/eviction, which deletes a pod only if its PodDisruptionBudget allows it. */
 export function podEviction(access: ServerAccess, clock: Clock): VirtualResource {
   const pods = access.client.resource<Pod>(resources.pods)
   const budgets = access.lister<PodDisruptionBudget>(resources.podDisruptionBudgets)
@@ -38,7 +38,7 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
           assertPreconditions(old as unknown as Pod, options)
           return markEvicted(old as unknown as Pod, timestamp(clock.now())) as unknown as UnknownObject
         })
-        // The version that the client has seen is the one before the mark.
+        // Adding the condition changed the resourceVersion, so update the precondition.
         const { preconditions = {} } = options
         const resourceVersion = preconditions.resourceVersion && metadata.resourceVersion
         await deleteParent(resourceVersion ? { ...options, preconditions: { ...preconditions, resourceVersion } } : options)
@@ -61,7 +61,7 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
         try {
           return await end(hasEnded(pod) ? given : asSeen(given, pod))
         } catch (error) {
-          // It may have come to serve somebody since.
+          // The pod may have started running, so check the budgets again.
           if (!isOvertaken(error) || tries >= triesMax) throw error
         }
       }
@@ -69,7 +69,7 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
   }
 }
 
-/** The pod may go as it is now, and not as it may have become. */
+/** Adds a resourceVersion precondition, so that the pod is deleted only in the state that was checked. */
 function asSeen(options: DeleteOptions, { metadata }: Pod): DeleteOptions {
   const { preconditions } = options
   if (preconditions?.resourceVersion || !metadata.resourceVersion) return options
@@ -89,7 +89,7 @@ function assertPreconditions({ metadata }: Pod, { preconditions = {} }: DeleteOp
     throw refuse('ResourceVersion', resourceVersion, metadata.resourceVersion, 'modified')
 }
 
-/** Controllers tell pods that were evicted from pods that failed by this condition (KEP-3329). */
+/** Adds the DisruptionTarget condition, which lets controllers distinguish an eviction from a failure (KEP-3329). */
 function markEvicted(old: Pod, now: string): Pod {
   const pod = cloneJson(old)
   const status = (pod.status ??= {})
@@ -104,7 +104,7 @@ function markEvicted(old: Pod, now: string): Pod {
   return pod
 }
 
-/** Upstream refuses with a plain 500 that names no reason. */
+/** Upstream returns a plain 500 without a reason. */
 function tooManyBudgets(): StatusError {
   const message = 'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.'
   return new StatusError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, code: 500 })
@@ -126,13 +126,13 @@ function deleteOptions(object: UnknownObject, dryRun: boolean): DeleteOptions {
   }
 }
 
-/** Pods that serve nobody are no disruption. */
+/** Pending, finished and terminating pods can be evicted regardless of budgets. */
 const needsNoBudget = (pod: Pod) => hasEnded(pod) || pod.status?.phase === 'Pending'
 
 const hasEnded = ({ metadata, status }: Pod) =>
   metadata.deletionTimestamp !== undefined || status?.phase === 'Succeeded' || status?.phase === 'Failed'
 
-/** unhealthyPodEvictionPolicy (KEP-3017): a pod that is not ready may go when the healthy ones suffice, or always. */
+/** Returns true if unhealthyPodEvictionPolicy allows evicting this unready pod without using the budget (KEP-3017). */
 function mayGoUnhealthy(pod: Pod, { spec, status }: PodDisruptionBudget): boolean {
   const ready = pod.status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false
   if (ready) return false
@@ -140,7 +140,7 @@ function mayGoUnhealthy(pod: Pod, { spec, status }: PodDisruptionBudget): boolea
   return (status?.desiredHealthy ?? 0) > 0 && (status?.currentHealthy ?? 0) >= (status?.desiredHealthy ?? 0)
 }
 
-/** Takes one disruption from the budget, or refuses. Compare-and-swap: two evictions cannot spend the same one. */
+/** Decrements disruptionsAllowed or rejects the eviction. Compare-and-swap keeps two evictions from using the same disruption. */
 async function spend(access: ServerAccess, clock: Clock, name: string, pod: Pod, dryRun: boolean): Promise<void> {
   const client = access.client.resource<PodDisruptionBudget>(resources.podDisruptionBudgets)
   const namespace = pod.metadata.namespace ?? ''
@@ -217,14 +217,14 @@ function overBudget(why: string, retryAfterSeconds: number): StatusError {
   return new StatusError({ ...status, details: { ...(retryAfterSeconds > 0 ? { retryAfterSeconds } : {}), causes } })
 }
 
-/** POST bindings: the older spelling of POST pods/NAME/binding. */
+/** Serves the legacy `bindings` resource, an alias of pods/binding. */
 export function podBindings(access: ServerAccess): VirtualResource {
   const pods = access.client.resource<Pod>(resources.pods)
   return {
     resource: { group: '', version: 'v1', resource: 'bindings' },
     subresource: '',
     async create(object, { namespace, dryRun }) {
-      // Here a binding is an object that is made, whose uid would be the server's to give: it asks for no certain pod.
+      // Here the uid belongs to the new Binding, so it is not a precondition on the pod.
       const { uid: _, ...metadata } = object.metadata ?? {}
       await pods.createSubresource(namespace, metadata.name ?? '', 'binding', { ...object, metadata }, { dryRun })
       return { ...success }

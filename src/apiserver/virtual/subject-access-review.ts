@@ -16,7 +16,7 @@ import type { VirtualContext, VirtualResource } from './virtual-resource.js'
 
 const group = 'authorization.k8s.io'
 
-/** The reviews of authorization.k8s.io: may somebody do something (kubectl auth can-i, extension servers, kubelets). */
+/** Returns the authorization.k8s.io reviews, which `kubectl auth can-i`, extension API servers and kubelets use. */
 export function accessReviews(authorizer: Authorizer): VirtualResource[] {
   const review = async (spec: SubjectAccessReviewSpec, user: UserInfo): Promise<SubjectAccessReviewStatus> => {
     const { verdict, reason, error } = await authorizer.authorize(attributesOf(spec, user))
@@ -66,7 +66,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
       const { namespace } = (object['spec'] ?? {}) as { namespace?: string }
       if (!namespace) throw badRequest('no namespace on request')
       const rules = authorizer.rulesFor?.(user, namespace) ?? { resourceRules: [], nonResourceRules: [], incomplete: true }
-      // The answer is about the rules alone.
+      // The response has an empty spec and metadata.
       return Promise.resolve({ kind: object.kind, apiVersion: object.apiVersion, metadata: {}, spec: {}, status: { ...rules } })
     }),
   ]
@@ -94,14 +94,14 @@ function attributesOf(spec: SubjectAccessReviewSpec, user: UserInfo): Attributes
   }
 }
 
-/** Selectors as text, and the paths of those that could not be read as a whole. */
+/** Converts the selectors to strings. */
 function selectorsOf({ fieldSelector, labelSelector }: ResourceAttributes) {
   const field = fieldSelector && fieldSelectorText(fieldSelector)
   const label = labelSelector && labelSelectorText(labelSelector)
   return { ...(field?.text ? { fieldSelector: field.text } : {}), ...(label?.text ? { labelSelector: label.text } : {}) }
 }
 
-/** What a selector that cannot be read leaves out only makes the question broader; the answer says so. */
+/** Returns an evaluation error for each selector that was fully or partly ignored. Ignoring one can only broaden the request. */
 function selectorErrors({ fieldSelector, labelSelector }: ResourceAttributes = {}): string[] {
   const error = (name: string, read: SelectorText | undefined) =>
     read && !read.isWhole ? [`spec.resourceAttributes.${name} ${read.text === '' ? '' : 'partially '}ignored due to parse error`] : []
@@ -111,7 +111,7 @@ function selectorErrors({ fieldSelector, labelSelector }: ResourceAttributes = {
   ]
 }
 
-/** A review has no name and its kind goes unsaid in the refusal, as upstream has it. */
+/** Throws if validation finds errors. As upstream, the error has no kind or name. */
 function refuse(judge: (faults: FieldErrors) => void): void {
   const faults = new FieldErrors()
   judge(faults)
@@ -121,7 +121,7 @@ function refuse(judge: (faults: FieldErrors) => void): void {
   throw new StatusError({ ...status, details })
 }
 
-/** A review is a question about somebody, no object with a name. */
+/** A review must have empty metadata, except for the namespace of a local review. */
 function metadataFaults(faults: FieldErrors, { metadata }: UnknownObject, inNamespace = false): void {
   const { managedFields: _, namespace, ...rest } = metadata
   const others = Object.values({ ...rest, ...(inNamespace ? {} : { namespace }) }).some((value) => value !== undefined)
@@ -146,7 +146,7 @@ function attributeFaults(faults: FieldErrors, { resourceAttributes, nonResourceA
 type SelectorAttributes = FieldSelectorAttributes | LabelSelectorAttributes
 type Requirement = NonNullable<SelectorAttributes['requirements']>[number]
 
-/** Operators that this server does not know are for a newer one to judge (KEP-4601). */
+/** Validates a selector. Unknown operators are allowed for forward compatibility (KEP-4601). */
 function selectorFaults(
   faults: FieldErrors,
   path: string,

@@ -17,11 +17,11 @@ export interface TokenRequestDeps {
   readonly access: ServerAccess
   readonly issuer: TokenIssuer
   readonly clock: Clock
-  /** --api-audiences: what a token without audiences is for. */
+  /** The default token audiences (--api-audiences). */
   readonly audiences: readonly string[]
 }
 
-/** POST serviceaccounts/NAME/token: a bound token (KEP-1205), tied to a pod, secret or node when one is named. */
+/** Serves serviceaccounts/token, which issues a token that can be bound to a pod, Secret or Node (KEP-1205). */
 export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestDeps): VirtualResource {
   const accounts = liveObject<ServiceAccount>(access, resources.serviceAccounts)
   const bindings = boundObjects(access)
@@ -49,7 +49,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
       refuse(expirationFaults(spec.expirationSeconds))
       await judge()
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
-      // Nothing is stored of it: on dry run it is the same.
+      // Tokens are not stored, so a dry run issues one too.
       const { token, expirationTimestamp, id } = await issuer.issue({
         namespace,
         account: { name, uid },
@@ -57,7 +57,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
         expirationSeconds: spec.expirationSeconds,
         ...bound,
       })
-      // Every request with the token bears the same id.
+      // Requests that use the token are audited with the same ID.
       annotate?.('authentication.kubernetes.io/issued-credential-id', `JTI=${id}`)
       const metadata = { ...object.metadata, name, namespace, uid, creationTimestamp: timestamp(clock.now()) }
       return { ...object, metadata, spec, status: { token, expirationTimestamp } }
@@ -65,7 +65,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
   }
 }
 
-/** The request may say whose token it is for; it cannot be another's. */
+/** Requires that any name and namespace in the body match the ServiceAccount. */
 function checkNames({ metadata }: UnknownObject, namespace: string, name: string): void {
   if (metadata?.namespace && metadata.namespace !== namespace)
     throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
@@ -90,7 +90,7 @@ function refuse(faults: readonly FieldError[]): void {
   throw new StatusError({ ...status, details })
 }
 
-/** Looks the named object up and says what of it the token holds. */
+/** Returns a function that resolves a boundObjectRef to the references in the token's claims. */
 function boundObjects(access: ServerAccess): (ref: BoundObjectReference, account: ServiceAccount) => Promise<Partial<TokenSpec>> {
   const pods = liveObject<Pod>(access, resources.pods)
   const secrets = liveObject<Secret>(access, resources.secrets)
@@ -98,7 +98,7 @@ function boundObjects(access: ServerAccess): (ref: BoundObjectReference, account
   return async (ref, account) => {
     const namespace = account.metadata.namespace ?? ''
     const name = ref.name ?? ''
-    // Any version of the group will do.
+    // Any version of the core group is accepted.
     const isCore = !ref.apiVersion?.includes('/')
     switch (isCore ? ref.kind : '') {
       case 'Pod': {

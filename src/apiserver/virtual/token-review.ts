@@ -15,7 +15,7 @@ function errorText(error: unknown): string {
   return hasReason(error, 'Unauthorized') ? unknownToken : messageOf(error)
 }
 
-/** TokenReview: whose token is this? For kubelets and extension servers that are given tokens of this cluster. */
+/** Serves TokenReview, which kubelets and extension API servers use to authenticate tokens. */
 export function tokenReview(tokens: TokenAuthenticator, ownAudiences: readonly string[]): VirtualResource {
   const review = async ({ token, audiences }: TokenReviewSpec): Promise<TokenReviewStatus> => {
     try {
@@ -32,19 +32,19 @@ export function tokenReview(tokens: TokenAuthenticator, ownAudiences: readonly s
     async create(object) {
       const { spec, status } = object as { spec?: TokenReviewSpec; status?: TokenReviewStatus }
       if (!spec?.token) throw badRequest('token is required for TokenReview in authentication')
-      // Of a status that was sent upstream overwrites what it finds out.
+      // As upstream, keep the status fields from the request that the review does not set.
       const { authenticated: _, ...sent } = status ?? {}
       return { ...object, status: { ...sent, ...(await review(spec)) } }
     },
   }
 }
 
-/** SelfSubjectReview: who am I (kubectl auth whoami)? */
+/** Serves SelfSubjectReview (`kubectl auth whoami`). */
 export function selfSubjectReview(clock: Clock): VirtualResource {
   return {
     resource: { group, version: 'v1', resource: 'selfsubjectreviews' },
     subresource: '',
-    // The answer is about the user alone.
+    // The response ignores the request's metadata.
     create: ({ kind, apiVersion }, { user }) =>
       Promise.resolve({
         kind,

@@ -4,33 +4,32 @@ import type { UserInfo } from '../authn/authenticator.js'
 import type { DeletionOptions } from '../registry/deletion.js'
 
 /**
- * Something that can be created and is never stored under its own name: reviews (TokenReview, SubjectAccessReview ...)
- * and subresources that answer a question or act on their parent (serviceaccounts/token). The caller decodes, defaults,
- * authorizes and checks the shape first, and writes the returned object with status 201.
+ * A create-only resource that is never stored, such as TokenReview or serviceaccounts/token. The caller authorizes the request, decodes and
+ * defaults the body, and sends the returned object with status 201.
  */
 export interface VirtualResource {
   readonly resource: GroupVersionResource
-  /** '' for a resource of its own, else the subresource of `resource`. */
+  /** The subresource of `resource`, or an empty string for a top-level resource. */
   readonly subresource: string
-  /** apiVersions of before in which the object may still come. */
+  /** Older apiVersions that are still accepted. */
   readonly formerVersions?: readonly string[]
   create(object: UnknownObject, context: VirtualContext): Promise<UnknownObject>
 }
 
 export interface VirtualContext {
   readonly user: UserInfo
-  /** Of the URL: '' where there is none. */
+  /** The namespace in the URL, or an empty string. */
   readonly namespace: string
-  /** Of the parent, for a subresource; '' else. */
+  /** The parent's name for a subresource, or an empty string. */
   readonly name: string
   readonly dryRun: boolean
-  /** Lets the admission plugins refuse what is asked of the parent, once it is known to be sound. */
+  /** Runs validating admission. Call it after validating the body. */
   judge(): Promise<void>
-  /** Adds a note to the request's audit event; absent when none is kept. */
+  /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
-  /** Writes what the server itself notes in the status of the parent: it is nobody's field. */
+  /** Updates the parent's status without admission or field tracking. */
   updateParent(change: (old: UnknownObject) => UnknownObject): Promise<UnknownObject>
-  /** The plugins have judged what is asked of the parent: they are not asked again about what follows from it. */
+  /** Deletes the parent without admission, because the subresource request has already been admitted. */
   deleteParent(options: DeletionOptions & { readonly dryRun?: boolean }): Promise<void>
 }
 

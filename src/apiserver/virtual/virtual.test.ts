@@ -70,7 +70,7 @@ async function refusal(promise: Promise<unknown>) {
 
 describe('access reviews', () => {
   const reviews = 'authorization.k8s.io/subjectaccessreviews'
-  it('answer for a subject and for oneself, with the reason', async () => {
+  it('return a decision and reason for a subject or for the caller', async () => {
     const { create } = setUp()
     const resourceAttributes = { verb: 'list', resource: 'pods', namespace: 'ns' }
     const allowed = { allowed: true, reason: 'RBAC: allowed by ClusterRoleBinding "b" of ClusterRole "r" to User "jane"' }
@@ -81,7 +81,7 @@ describe('access reviews', () => {
     expect((await create(self, { spec: { nonResourceAttributes: { path: '/x', verb: 'get' } } }))['status']).toEqual({ allowed: true })
   })
 
-  it('are refused when they ask for nothing, for both, or elsewhere', async () => {
+  it('are rejected with missing or conflicting attributes, or another namespace', async () => {
     const { create } = setUp()
     const at = async (key: string, spec: object) => (await refusal(create(key, { spec }))).causes
     expect(await at(reviews, { resourceAttributes: { verb: 'get' } })).toEqual(['spec.user'])
@@ -111,7 +111,7 @@ describe('access reviews', () => {
 describe('token reviews and requests', () => {
   const request = '/serviceaccounts/token'
   const reviews = 'authentication.k8s.io/tokenreviews'
-  it('recognize what was requested, for its audience', async () => {
+  it('accept an issued token only for its audience', async () => {
     const { create } = setUp()
     const made = await create(request, { spec: { audiences: ['aud-one'] } })
     expect(made).toMatchObject({ metadata: { name: 'default', namespace: 'ns' }, spec: { expirationSeconds: 3600, boundObjectRef: null } })
@@ -133,14 +133,14 @@ describe('token reviews and requests', () => {
     expect((await review())['authenticated']).toBeUndefined()
   })
 
-  it('know static tokens, and refuse an empty one', async () => {
+  it('accept static tokens and reject an empty one', async () => {
     const { create } = setUp()
     expect((await create(reviews, { spec: { token: 't' } }))['status']).toMatchObject({ authenticated: true, user: { username: 'jane' } })
     expect((await create(reviews, { spec: { token: 'garbage' } }))['status']).toEqual({ user: {}, error: 'invalid bearer token' })
     expect(await refusal(create(reviews, { spec: {} }))).toMatchObject({ code: 400 })
   })
 
-  it('are checked', async () => {
+  it('validate the expiration and the bound object', async () => {
     const { create, access } = setUp()
     access.add(resources.pods, {
       metadata: { name: 'p', namespace: 'ns', uid: 'pod' },
@@ -154,7 +154,7 @@ describe('token reviews and requests', () => {
     await ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'pod' } })
   })
 
-  it('say who asks', async () => {
+  it('identify the caller', async () => {
     const { create } = setUp()
     const review = await create('authentication.k8s.io/selfsubjectreviews', {}, { name: 'jane', groups: ['g'] })
     expect(review['status']).toEqual({ userInfo: { username: 'jane', groups: ['g'] } })
@@ -177,7 +177,7 @@ describe('evictions', () => {
     }) as KubeObject
   const exists = (access: FakeAccess) => access.lister(resources.pods).get('ns/p') !== undefined
 
-  it('take from the budget and refuse when it is spent', async () => {
+  it('decrement the budget and are rejected when it is exhausted', async () => {
     const { access, create } = setUp()
     access.add(resources.pods, pod('Running'))
     access.add(resources.podDisruptionBudgets, budget({ disruptionsAllowed: 1 }))
@@ -212,7 +212,7 @@ describe('evictions', () => {
     expect(exists(access)).toBe(false)
   })
 
-  it('judge a pod anew that has changed before it could go', async () => {
+  it('check the budget again if the pod changes before its deletion', async () => {
     const version = (of: KubeObject, resourceVersion: string) => ({ ...of, metadata: { ...of.metadata, resourceVersion } })
     for (const [then, now] of [
       [pod('Pending'), pod('Running')],
