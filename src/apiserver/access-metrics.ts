@@ -1,10 +1,10 @@
-/** Counts and times who asked and whether they might, under upstream's names; around the authenticator and authorizer of requests. */
+/** Wraps the authenticator and the authorizer to record their metrics under upstream's names. */
 import type { Clock } from '../base/clock.js'
 import type { Metrics } from '../base/metrics.js'
 import type { Authenticator, UserInfo } from './authn/authenticator.js'
 import type { Authorizer, Decision } from './authz/authorizer.js'
 
-/** Milliseconds to half a minute, doubling. */
+/** Exponential buckets, from 1 ms to about 16 seconds. */
 const buckets = Array.from({ length: 15 }, (_, power) => 0.001 * 2 ** power)
 
 export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, clock: Clock): Authenticator {
@@ -57,12 +57,12 @@ export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, cl
   }
 }
 
-/** What is answered from memory takes microseconds: not worth two looks at the clock on every request. */
+/** The duration recorded for a synchronous result. It takes microseconds, which is not worth reading the clock twice per request. */
 const atOnce = 0
 
 const wellKnownUsers = new Set(['admin', 'client', 'kube_proxy', 'kubelet', 'system:serviceaccount:kube-system:default'])
 
-/** Names of people are not for metrics. */
+/** Maps a username to a category, to keep personal data out of the metrics. */
 function kindOfUser(name: string): string {
   if (wellKnownUsers.has(name)) return name
   return name.includes('@') ? 'email_id' : 'other'

@@ -3,11 +3,11 @@ import type { Lister } from '../client/informer.js'
 import type { Client } from '../client/client.js'
 
 /**
- * What parts inside the API server (authorizers, admission plugins, allocators, bootstrap) use to see the cluster:
- * the server's own cachers for reads, its own registry for writes. No network, no authorization (system:apiserver).
+ * Gives parts of the API server (authorizers, admission plugins, allocators, bootstrap) access to the cluster without using the network.
+ * Reads come from the watch caches, and writes go to the registry as system:apiserver.
  */
 export interface ServerAccess {
-  /** Live view of a resource from the server's own cacher; reading before `synced()` sees less. Objects are shared: never change one. */
+  /** Returns a view of the resource's watch cache, which is incomplete until `synced()` resolves. Never modify its shared objects. */
   lister<T extends KubeObject>(resource: GroupVersionResource): ServerLister<T>
   /** Loopback client as user system:apiserver (group system:masters). */
   readonly client: Client
@@ -15,6 +15,6 @@ export interface ServerAccess {
 
 export interface ServerLister<T extends KubeObject> extends Lister<T> {
   synced(): Promise<void>
-  /** Called after each change with the object (undefined when deleted) and what it replaced. Returns a function that ends it. */
+  /** Calls `fn` after each change. `object` is undefined for a deletion. Returns a function that unsubscribes. */
   onChange(fn: (key: string, object: T | undefined, old: T | undefined) => void): () => void
 }

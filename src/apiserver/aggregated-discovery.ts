@@ -1,7 +1,4 @@
-/**
- * The aggregated discovery documents (KEP-3352): made once for each state of what is served. Clients keep them and ask with the ETag of
- * what they have.
- */
+/** Serves aggregated discovery (KEP-3352). Each document is cached until the served APIs change, and clients revalidate it by ETag. */
 import { aggregated } from '../api/discovery/discovery.js'
 import type { ResourceInfo } from '../api/kinds.js'
 import { fingerprint } from '../base/fingerprint.js'
@@ -12,7 +9,7 @@ import type { Resources } from './resources.js'
 
 export const aggregatedType = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList'
 
-/** What /api says, and what /apis does. */
+/** Selects /api (`core`) or /apis (`groups`). */
 export type Part = 'core' | 'groups'
 
 interface Kept {

@@ -1,4 +1,4 @@
-/** Rules around requests that no single resource decides. */
+/** Tests request handling that is independent of the resource. */
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ConfigMap } from '../api/types/core-v1.js'
@@ -11,7 +11,7 @@ import type { Headers } from './handler.js'
 
 const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList'
 
-describe('around requests', () => {
+describe('generic request handling', () => {
   let api: TestApiServer
   beforeAll(async () => {
     api = await testApiServer(realClock(), { isServed: ({ group }) => group !== 'batch' })
@@ -20,7 +20,7 @@ describe('around requests', () => {
   const get = (path: string, headers = {}) => api.transport.request({ method: 'GET', path, headers })
   const text = ({ body }: { body: Uint8Array }) => new TextDecoder().decode(body)
 
-  it('discovery has an ETag, by which a client that has it already is told so', async () => {
+  it('discovery responds with 304 to a matching ETag', async () => {
     const first = await get('/apis', { accept: aggregated })
     const etag = first.headers['etag'] ?? ''
     expect(first).toMatchObject({ status: 200, headers: { vary: 'Accept', 'cache-control': 'public' } })
@@ -28,7 +28,7 @@ describe('around requests', () => {
     expect((await get('/api', { accept: aggregated, 'if-none-match': etag })).status).toBe(200)
   })
 
-  it('what --runtime-config switches off is not there for anybody', async () => {
+  it('APIs that --runtime-config disables are not served or listed', async () => {
     expect((await get('/apis/batch/v1/jobs')).status).toBe(404)
     expect((await get('/apis/batch/v1')).status).toBe(404)
     expect(text(await get('/apis', { accept: aggregated }))).not.toContain('cronjobs')
@@ -42,7 +42,7 @@ describe('around requests', () => {
     expect([refused.status, text(refused)]).toEqual([400, expect.stringContaining('invalid timeout specified in the request URL')])
   })
 
-  it('long answers are compressed for those who take gzip, short ones for nobody', async () => {
+  it('only large responses are compressed, and only if the client accepts gzip', async () => {
     const answered = (bytes: number, encoding?: string) =>
       new Promise<{ headers: Headers; body: Buffer }>((resolve) => {
         const chunks: Uint8Array[] = []

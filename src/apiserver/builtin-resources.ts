@@ -1,4 +1,4 @@
-/** The built-in kinds as served resources: each stored once, each version a view. */
+/** Registers the built-in resources. All versions of a resource share one storage version and watch cache. */
 import { builtinResources } from '../api/registry.js'
 import { conversionOf, storedVersionOf } from '../api/conversion/conversion.js'
 import type { ResourceInfo } from '../api/kinds.js'
@@ -26,7 +26,7 @@ export function addBuiltinResources(resources: Resources, strategies: ReadonlyMa
     let entry = stored.get(key)
     if (!entry) stored.set(key, (entry = storedResource(storedInfo, strategies.get(key) ?? { resource: storedInfo }, deps)))
     const conversion = conversionOf(info, storedInfo)
-    // Objects are judged in the form that is stored.
+    // Objects are validated in the storage version.
     const codec = conversion ? { ...builtinCodec(info), validateShape: builtinCodec(storedInfo).validateShape } : builtinCodec(info)
     const deprecationWarning = deprecations[`${info.group}/${info.version}/${info.resource}`]
     const rules = info.group === storedInfo.group ? undefined : (kindRules[`${info.group}/${info.resource}`] as KindRules<UnknownObject>)
@@ -53,7 +53,7 @@ function storedResource(info: ResourceInfo, strategy: Strategy, deps: CacherDeps
   return { ...makeStored(info, strategy, storePrefix(info, strategy), { ...deps, normalize }), normalize }
 }
 
-/** Also for custom resources. */
+/** Creates the StoredResource and watch cache for a built-in or custom resource. */
 export function makeStored(info: ResourceInfo, strategy: Strategy, prefix: string, deps: CacherDeps): StoredResource {
   const apiVersion = apiVersionOf(info)
   const layout = layoutOf(

@@ -43,10 +43,10 @@ import { virtualKey, type VirtualResource } from './virtual/virtual-resource.js'
 
 export { postStartHooks } from './bootstrap/hooks.js'
 
-/** Puts the API server's default parts together from its options. Files have been read before: nothing here touches a disk. */
+/** Assembles the API server's default parts from its options. The caller has already read all files. */
 
 export interface AuthenticationOptions {
-  /** --client-ca-file was given. */
+  /** Whether --client-ca-file is set. */
   readonly clientCertificates: boolean
   /** --requestheader-*. */
   readonly requestHeader?: RequestHeaderOptions
@@ -57,22 +57,22 @@ export interface AuthenticationOptions {
   readonly serviceAccounts?: ServiceAccountOptions
   /** --anonymous-auth. */
   readonly anonymous: boolean
-  /** The only paths that nobody needs a name for (AuthenticationConfiguration); all when left out. */
+  /** The only paths that allow anonymous access, from the AuthenticationConfiguration. Defaults to all paths. */
   readonly anonymousPaths?: ReadonlySet<string>
-  /** --api-audiences; default: the issuers. */
+  /** The value of --api-audiences. Defaults to the ServiceAccount issuers. */
   readonly apiAudiences?: readonly string[]
-  /** Authenticators that ask others (token issuers, webhooks), by the audiences of this server. They are asked last. */
+  /** Creates the JWT and webhook authenticators for this server's audiences. They run last. */
   readonly remoteTokens?: (audiences: readonly string[]) => readonly TokenAuthenticator[]
 }
 
 export interface ServiceAccountOptions {
-  /** --service-account-issuer, the first one signs. */
+  /** The values of --service-account-issuer. New tokens use the first. */
   readonly issuers: readonly string[]
-  /** PEM texts of --service-account-key-file (and of the signing key, which verifies too). */
+  /** The PEM contents of --service-account-key-file. The signing key also verifies tokens. */
   readonly keyPems: readonly string[]
   /** PEM text of --service-account-signing-key-file. */
   readonly signingKeyPem?: string
-  /** --service-account-jwks-uri: where others find our keys, when not at this server. */
+  /** The public URL of the key set, if it is not this server's (--service-account-jwks-uri). */
   readonly jwksUri?: string
   readonly extendExpiration?: boolean
   readonly expirationSecondsMax?: number
@@ -84,9 +84,9 @@ export interface Authentication {
   readonly authenticator: Authenticator
   readonly tokens: TokenAuthenticator
   readonly audiences: readonly string[]
-  /** For openIdDocuments (authn/service-account/discovery.ts). */
+  /** The public keys that the OpenID discovery documents list. */
   readonly keys: readonly VerificationKey[]
-  /** undefined without a signing key: then there are no token requests. */
+  /** Is undefined without a signing key, which disables TokenRequest. */
   readonly issuer?: TokenIssuer
 }
 
@@ -161,27 +161,27 @@ export interface Authorization {
   readonly authorizer: Authorizer
   /** Set when RBAC is among the modes. */
   readonly rbac?: RbacAuthorizer
-  /** Another chain from now on. Throws QuorateError for types that were not there at the start. */
+  /** Replaces the authorizer chain. Throws a QuorateError for a mode that was not enabled at startup. */
   replace(choices: readonly AuthorizerChoice[]): void
-  /** Resolves when what the authorizers decide by is in memory. */
+  /** Resolves when the authorizers' caches have synced. */
   synced(): Promise<void>
   stop(): void
 }
 
-/** One authorizer of the chain: of a type that the server has itself, or given as it is (ABAC, webhooks). */
+/** One entry in the authorizer chain. Built-in modes need only `type`, while ABAC and webhooks supply `authorizer`. */
 export interface AuthorizerChoice {
   readonly type: string
-  /** In metrics. */
+  /** The name in metrics. */
   readonly name: string
   readonly authorizer?: Authorizer
 }
 
-/** Of --authorization-mode, which has no names of its own. */
+/** Converts --authorization-mode to a chain, and names each authorizer after its mode. */
 export const choicesOf = (modes: readonly string[]): AuthorizerChoice[] => modes.map((type) => ({ type, name: type.toLowerCase() }))
 
 export interface AuthorizationDeps {
   readonly access: ServerAccess
-  /** Told of every decision that ended a question. */
+  /** Returns the callback for an authorizer's allow and deny decisions. */
   readonly decided?: (choice: AuthorizerChoice) => (decision: Decision) => void
 }
 
@@ -232,7 +232,7 @@ export function defaultAuthorizers(choices: readonly AuthorizerChoice[], { acces
   }
 }
 
-/** The admission chain, in order. Rules of single kinds judge before any plugin does; RBAC's own comes with RBAC and last. */
+/** Returns the admission chain. Checks for specific kinds come first, and the RBAC escalation check comes last. */
 export function defaultAdmission(deps: AdmissionDeps, rbac: RbacAuthorizer | undefined, choice: AdmissionChoice = {}): AdmissionPlugin[] {
   const ofKinds = [parameterAccess(deps), deviceAdminAccess(deps.access), claimStatusRights(deps.authorizer)]
   return [

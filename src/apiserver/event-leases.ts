@@ -1,11 +1,11 @@
 import type { Clock } from '../base/clock.js'
 import type { LeaseId, Store } from '../storage/store.js'
 
-/** Objects that may share one lease, and for how long new ones join it: a lease a key would cost the store too much (as upstream). */
+/** Limits on how many objects share a lease and how long it is reused. As upstream, sharing avoids the cost of one lease per key. */
 const objectsMax = 1000
 const joinMs = 60_000
 
-/** Leases for objects that live for a time (events). An object may live up to a minute longer than it asks for. */
+/** Returns a function that provides leases for objects with a TTL, such as Events. An object can outlive its TTL by up to a minute. */
 export function sharedLeases(store: Store, clock: Clock): (ttlSeconds: number) => Promise<LeaseId> {
   const open = new Map<number, { lease: Promise<LeaseId>; objects: number; untilMs: number }>()
   return (ttlSeconds) => {
@@ -16,7 +16,7 @@ export function sharedLeases(store: Store, clock: Clock): (ttlSeconds: number) =
     }
     const lease = store.grantLease(ttlSeconds + joinMs / 1000)
     open.set(ttlSeconds, { lease, objects: 1, untilMs: clock.monotonic() + joinMs })
-    // A grant that failed is not for others to find.
+    // Do not reuse a failed grant.
     lease.catch(() => open.delete(ttlSeconds))
     return lease
   }

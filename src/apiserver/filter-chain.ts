@@ -36,22 +36,22 @@ import type { Resources } from './resources.js'
 export interface FilterChainDeps {
   readonly aggregation: Aggregation
   readonly authenticator: Authenticator
-  /** The only paths that are served to anonymous users; all when left out. */
+  /** The only paths that allow anonymous access. Defaults to all paths. */
   readonly anonymousPaths?: ReadonlySet<string>
   readonly authorizer: Authorizer
   readonly flowControl: FlowControl
   readonly resources: Resources
   readonly nonResources: NonResources
   readonly clock: Clock
-  /** Runs the timer that all request timeouts share, which heartbeats alone keep set. */
+  /** The clock for the timer that all request timeouts share. Heartbeats keep that timer pending even in an idle cluster. */
   readonly routineClock: Clock
   readonly metrics: Metrics
   readonly requestTimeoutMs: number
-  /** Who would exec, attach or forward ports by a WebSocket needs to be allowed to "create", as by other protocols (KEP-4006). */
+  /** Whether exec, attach and port-forward over WebSocket require the `create` verb, as they do over SPDY (KEP-4006). */
   readonly upgradesCreate: boolean
-  /** False while the server starts: custom resources and other servers' groups are not known yet. */
+  /** Returns false during startup, until CRDs and aggregated APIs are loaded. */
   knowsAllPaths(): boolean
-  /** Only there when a policy says what is to be kept of requests. */
+  /** Is set only if there is an audit policy. */
   readonly auditor?: Auditor
   serve(request: Omit<RestRequest, 'pacer'>): Promise<void>
   readonly onResponse?: ((response: SentResponse) => void) | undefined
@@ -67,20 +67,20 @@ export interface SentResponse {
   readonly body: readonly Uint8Array[] | undefined
 }
 
-/** As whom the server's own parts use it. */
+/** The user of the API server's loopback client. */
 const ownUser = 'system:apiserver'
 const interactive = new Set(['exec', 'attach', 'portforward'])
 const selectingVerbs = new Set(['list', 'watch', 'deletecollection'])
 const longRunning = new Set(['log', 'exec', 'attach', 'portforward', 'proxy'])
 
-/** One request on its way. */
+/** The state of one request in the filter chain. */
 interface Exchange {
   readonly request: ApiRequest
   readonly once: AnswerOnce
   readonly info: RequestInfo
-  /** undefined: no such resource. */
+  /** Is undefined if the path does not name a served resource. */
   readonly served: ServedResource | undefined
-  /** undefined: nobody keeps a record of it. */
+  /** Is undefined if auditing is disabled. */
   readonly audit: RequestAudit | undefined
 }
 
@@ -100,7 +100,7 @@ export class FilterChain {
     ])
   }
 
-  /** Serves the request. What is thrown is answered by `refuse`, so that refusals are counted as all answers are. */
+  /** Serves a request. Errors go to `respondWithError` with the wrapped responder, so that they are measured and audited too. */
   async run(request: ApiRequest, plain: Responder, refuse: (responder: Responder, error: unknown) => void): Promise<void> {
     const info = requestInfo(request.method, request.path, request.query)
     const served = info.isResource ? this.#deps.resources.get(info.group, info.version, info.resource) : undefined
@@ -113,7 +113,7 @@ export class FilterChain {
     try {
       await this.#run({ request, once, info, served, audit })
     } catch (error) {
-      // After a timeout the client has had its answer.
+      // After a timeout, the response has already been sent.
       if (!once.answered) refuse(once, error instanceof UnknownPathError && !this.#deps.knowsAllPaths() ? tooEarly() : error)
     }
   }
@@ -143,7 +143,7 @@ export class FilterChain {
         once.place = flowControl.classify({ request, info, user, stored: served?.stored.cacher })
         const entering = once.place.enter()
         admitted = entering instanceof Promise ? await entering : entering
-        // Its time has passed while it waited.
+        // The request timed out in the queue.
         if (once.answered) return
       }
       const attributes = attributesOf(user, info, request)
@@ -174,7 +174,7 @@ export class FilterChain {
       audit?.annotate('authorization.k8s.io/decision', verdict === 'allow' ? 'allow' : 'forbid')
       audit?.annotate('authorization.k8s.io/reason', reason)
       if (verdict === 'allow') return
-      // Who could not be asked might have allowed it: that is no refusal.
+      // An authorizer that failed might have allowed the request, so respond with 500 instead of 403.
       throw error === undefined ? forbiddenRequest(attributes, reason) : internalError(error)
     }
     const asked = this.#deps.authorizer.authorize(attributes)
@@ -183,7 +183,7 @@ export class FilterChain {
     return undefined
   }
 
-  /** undefined: the caller acts as who he is. */
+  /** Returns the impersonated user, or undefined if the request does not impersonate. */
   #impersonated(request: ApiRequest, real: UserInfo, info: RequestInfo): Promise<UserInfo> | undefined {
     const names = request.credentials.headerNames
     if (!names) return undefined
@@ -198,7 +198,7 @@ export class FilterChain {
     if (!info.isResource) return this.#deps.nonResources.serve(request, responder)
     if (!served || this.#isOff(served, user) || (info.namespace !== '' && !served.info.namespaced && info.resource !== 'namespaces'))
       throw this.#unknown(info)
-    // Across namespaces there are but lists and watches: other paths are not there, other methods not allowed.
+    // Without a namespace, a namespaced resource supports only list and watch.
     if (served.info.namespaced && info.namespace === '' && info.verb !== 'list' && info.verb !== 'watch')
       throw served.info.typeId === 'custom' || info.name !== '' ? this.#unknown(info) : wrongMethod()
     return this.#deps.serve({ served, info, request, responder, user, warnings, annotate: audit?.annotate })
@@ -208,19 +208,19 @@ export class FilterChain {
     return this.#deps.resources.isHidden(info) && user.name !== ownUser
   }
 
-  /** A group that is built in says so in a Status; of other groups nothing is known, not even that they might be. */
+  /** Returns the 404 error for an unknown resource. As upstream, only a built-in group responds with a Status body. */
   #unknown({ group }: RequestInfo): Error {
     const isBuiltin = this.#deps.resources.infos().some((info) => info.group === group && info.typeId !== 'custom')
     return isBuiltin ? new StatusError(unknownPath().status) : unknownPath()
   }
 }
 
-/** "Not found" would tell a controller that the definition of its objects is gone. */
+/** Replaces 404 during startup, which a controller would take to mean that its CRD was deleted. */
 const tooEarly = () => serviceUnavailable('the request has been made before all known HTTP paths have been installed, please try again', 5)
 
 type Count = (status: number, body?: readonly Uint8Array[]) => void
 
-/** Lets the first answer through, and has it counted: a handler that is late finds that the timeout has answered. */
+/** Sends and records only the first response, because a handler can finish after the timeout has responded. */
 class AnswerOnce implements Responder {
   readonly #responder: Responder
   readonly #count: Count
@@ -275,7 +275,9 @@ function attributesOf(user: UserInfo, info: RequestInfo, request: ApiRequest): A
   return { user, verb: info.verb, resource: { group, version, resource, subresource, namespace, name, fieldSelector, labelSelector } }
 }
 
-/** ?timeout=30s shortens the server's own limit, never lengthens it; 0 is as if it were not there. Throws BadRequest. */
+/**
+ * Returns the request's timeout. ?timeout= can only shorten the server's limit, and zero is ignored. Throws BadRequest if it is invalid.
+ */
 function timeoutOf(request: ApiRequest, most: number): number {
   const text = request.query.get('timeout')
   if (!text) return most

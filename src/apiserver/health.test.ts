@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { Health, sharedCheck } from './health.js'
 
-describe('a check that is shared', () => {
-  it('runs once for all who ask within its time, and again after it', async () => {
+describe('a shared check', () => {
+  it('runs once for all callers until its result expires', async () => {
     const clock = new VirtualClock()
     let runs = 0
     const check = sharedCheck(clock, 900, async () => {
@@ -33,7 +33,7 @@ describe('the endpoints', () => {
   health.add({ name: 'ping', check: () => undefined }, 'healthz', 'livez')
   const ask = async (path: string, query = '') => (await health.answer(path, new URLSearchParams(query)))?.text
 
-  it('answer as a whole and check by check, and say what cannot be left out', async () => {
+  it('report all checks or a single one, and warn about unknown exclusions', async () => {
     expect(await ask('/livez')).toBe('ok')
     expect(await ask('/livez/ping')).toBe('ok')
     expect(await ask('/livez/')).toBe('404 page not found\n')
@@ -43,7 +43,7 @@ describe('the endpoints', () => {
     expect(health.paths()).toEqual(['/healthz', '/healthz/ping', '/livez', '/livez/ping', '/readyz'])
   })
 
-  it('count what came of each check, but for those that were left out', async () => {
+  it('record the result of each check that is not excluded', async () => {
     const health = new Health()
     const fails = () => {
       throw new Error('the store is away')

@@ -1,4 +1,4 @@
-/** /healthz, /livez and /readyz with their checks by name (API server health endpoints: verbose, exclude, single checks). */
+/** Serves /healthz, /livez and /readyz, including ?verbose, ?exclude and the paths of individual checks. */
 import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import { Metrics } from '../base/metrics.js'
@@ -12,7 +12,7 @@ export interface HealthCheck {
 export type HealthEndpoint = 'healthz' | 'livez' | 'readyz'
 
 export class Health {
-  /** What came of the checks, for /metrics/slis (KEP-3466). */
+  /** The check results for /metrics/slis (KEP-3466). */
   readonly metrics = new Metrics()
   readonly #passes = this.metrics.gauge('kubernetes_healthcheck', 'Whether the health check passed (1) or failed (0) when it last ran.', [
     'name',
@@ -29,7 +29,7 @@ export class Health {
     for (const endpoint of endpoints) this.#checks[endpoint].push(check)
   }
 
-  /** Every path that is answered. */
+  /** Returns all health paths. */
   paths(): string[] {
     return Object.entries(this.#checks).flatMap(([endpoint, checks]) => [
       `/${endpoint}`,
@@ -37,7 +37,7 @@ export class Health {
     ])
   }
 
-  /** "/readyz", "/livez/etcd"; undefined for other paths. */
+  /** Runs the checks for a path such as /readyz or /livez/etcd. Returns undefined if it is not a health path. */
   async answer(path: string, query = new URLSearchParams()): Promise<{ status: number; text: string } | undefined> {
     const [, endpoint = '', ...rest] = path.split('/')
     if (endpoint !== 'healthz' && endpoint !== 'livez' && endpoint !== 'readyz') return undefined
@@ -77,7 +77,7 @@ async function outcome({ check }: HealthCheck): Promise<string | undefined> {
   }
 }
 
-/** A check that is asked for often and goes to another process: a success holds for a while, and who asks meanwhile shares it. */
+/** Wraps an expensive check. Concurrent callers share one run, and a success is cached for `holdsMs`. */
 export function sharedCheck(clock: Clock, holdsMs: number, check: () => Promise<void>): () => Promise<void> {
   let pending: Promise<void> | undefined
   let succeededAtMs = Number.NEGATIVE_INFINITY

@@ -1,4 +1,7 @@
-/** The identity and the request that the API server authorizes must be the ones that take effect, whoever else parses the same bytes. */
+/**
+ * Tests that the identity and request that the API server authorizes are the ones that take effect, even where two parsers read the same
+ * bytes.
+ */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, request } from 'node:https'

@@ -1,4 +1,4 @@
-/** A client's transport straight into the server: the same path as a request over HTTPS, without the wire. */
+/** A client transport that calls the API server directly. Requests pass through the same handlers as those over HTTPS. */
 import { tooLarge } from '../api/status.js'
 import { ConnectionError, type Transport, type TransportRequest, type TransportResponse, type TransportStream } from '../client/client.js'
 import type { Credentials, UserInfo } from './authn/authenticator.js'
@@ -9,7 +9,7 @@ export interface Handle {
   (request: ApiRequest, responder: Responder): void
 }
 
-/** Who calls: a user that needs no proof, or what would be shown on a connection. */
+/** The caller's identity, either as a trusted user or as verified certificates. */
 export type Caller = { readonly user: UserInfo; readonly isNested?: true } | Pick<Credentials, 'certificate' | 'frontProxyCertificate'>
 
 export function inProcessTransport(handle: Handle, caller: Caller, options: { maxRequestBytes: number }): Transport {
@@ -23,7 +23,7 @@ export function inProcessTransport(handle: Handle, caller: Caller, options: { ma
       new Promise<TransportResponse>((resolve, reject) => {
         const respond = (status: number, headers: Headers, chunks: readonly Uint8Array[]) =>
           resolve({ status, headers: flat(headers), body: concat(chunks) })
-        // What is proxied comes as a stream whatever was asked for.
+        // Proxied responses are always streamed, so collect the body.
         const stream = (status: number, headers: Headers) =>
           new Whole((body) => resolve({ status, headers: flat(headers), body }), request.signal)
         try {
@@ -63,7 +63,7 @@ export function inProcessTransport(handle: Handle, caller: Caller, options: { ma
 
 const connectionLost = (): Error => new ConnectionError('the connection to the API server was lost')
 
-/** For callers that do not go away. */
+/** The signal for requests that cannot be canceled. */
 const never = new AbortController().signal
 
 function apiRequest(request: TransportRequest, caller: Caller, maxRequestBytes: number, disconnect: () => void): ApiRequest {
@@ -107,7 +107,7 @@ async function* once(chunk: Uint8Array): AsyncIterable<Uint8Array> {
   yield chunk
 }
 
-/** A stream of which only the whole is wanted. */
+/** Collects a streamed response into one buffer. */
 class Whole implements ByteSink {
   readonly #chunks: Uint8Array[] = []
   readonly #done: (body: Uint8Array) => void
@@ -136,10 +136,10 @@ class Whole implements ByteSink {
   }
 }
 
-/** What may wait for a reader in the same process before the writer is asked to pause. */
+/** The buffered bytes at which a pipe applies backpressure. */
 const pipeBytesMax = 4 * 2 ** 20
 
-/** The writing end is the server's sink, the reading end the client's stream. */
+/** Connects the server's sink to the client's stream. */
 class Pipe implements ByteSink, AsyncIterable<Uint8Array> {
   readonly #closers = new Set<() => void>()
   #chunks: Uint8Array[] = []
@@ -213,7 +213,7 @@ class Pipe implements ByteSink, AsyncIterable<Uint8Array> {
   #close(): void {
     if (this.#gone) return
     this.#gone = true
-    // The signal outlives the stream: an informer has one for all the watches that it ever opens.
+    // The signal can outlive the stream, because an informer uses one signal for all its watches.
     this.#signal?.removeEventListener('abort', this.#onAbort)
     this.#chunks = []
     this.#wakeReader?.()

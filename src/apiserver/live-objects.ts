@@ -3,8 +3,8 @@ import { hasReason } from '../api/status.js'
 import type { ServerAccess } from './access.js'
 
 /**
- * An object by key for a decision that must not be wrong because the cacher lags: from the cacher when it is there (then
- * synchronously), else asked from the store. undefined: it does not exist.
+ * Returns a lookup that tolerates a lagging watch cache. A cache hit is returned synchronously, and a miss is confirmed with a consistent
+ * read. The result is undefined if the object does not exist.
  */
 export function liveObject<T extends KubeObject>(
   access: ServerAccess,

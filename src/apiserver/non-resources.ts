@@ -1,4 +1,4 @@
-/** Everything that is not a resource: discovery, version, health, metrics, OpenID documents. */
+/** Serves the non-resource paths, such as discovery, version, health, metrics and the OpenID documents. */
 import { apiGroup, apiGroupList, apiResourceList, apiVersions } from '../api/discovery/discovery.js'
 import { StatusError, unknownPath, wrongMethod } from '../api/status.js'
 import { kubernetesMinor } from '../api/version.js'
@@ -16,7 +16,7 @@ import { assertTaken, negotiate } from './rest/negotiation.js'
 import { respondPage } from './rest/respond.js'
 
 export interface NonResourcesDeps {
-  /** Groups that other servers have. */
+  /** The aggregated APIs. */
   readonly remotes: RemoteApis
   readonly resources: Resources
   readonly health: Health
@@ -26,7 +26,7 @@ export interface NonResourcesDeps {
   readonly serverAddress: string
   readonly buildDate: string
   readonly openApi: OpenApi
-  /** Texts by path, for people who look into the server. */
+  /** Plain-text debug pages by path. */
   readonly pages: ReadonlyMap<string, () => string>
   /** OpenID documents by path. */
   readonly openId: ReadonlyMap<string, () => Promise<OpenIdDocument>>
@@ -82,7 +82,7 @@ export class NonResources {
     responder.respond(200, { ...jsonHeaders, 'content-type': contentType }, [bytes])
   }
 
-  /** Groups, and versions of custom resources, are served by handlers that look at no method; what else there is by routes that do. */
+  /** Returns true if a discovery path allows only GET. Upstream's handlers for groups and custom resource versions accept any method. */
   #isRoute(path: string): boolean {
     const [, root, group, version] = path.split('/')
     if (root !== 'apis') return true
@@ -90,7 +90,7 @@ export class NonResources {
     return !this.#deps.resources.infos().some((info) => info.typeId === 'custom' && info.group === group && info.version === version)
   }
 
-  /** What is below a path that is built in is refused in a Status; of other paths nothing is known. */
+  /** Returns the 404 error for an unknown path. Only paths under a built-in group get a Status body. */
   #unknown(path: string): Error {
     const [, root, group] = path.split('/')
     const isBuiltin =
@@ -99,7 +99,7 @@ export class NonResources {
     return isBuiltin ? new StatusError(unknownPath().status) : unknownPath()
   }
 
-  /** A document, or the part of aggregated discovery that is asked for. */
+  /** Returns the discovery document for a path, or 'core' or 'groups' if the client wants aggregated discovery. */
   #discovery(path: string, request: ApiRequest): unknown {
     const infos = this.#deps.resources.infos()
     const [, root, group, version, ...more] = path.split('/')
@@ -170,7 +170,7 @@ function asksForAggregated(request: ApiRequest): boolean {
   return false
 }
 
-/** Routes are for GET alone, and HEAD is none. */
+/** Rejects every method except GET, including HEAD. */
 function assertRead({ method }: ApiRequest): void {
   if (method !== 'GET') throw wrongMethod()
 }

@@ -109,7 +109,7 @@ describe('/openapi', () => {
     return served ? answer : undefined
   }
 
-  it('version 3: an index of hashes; a document under its hash may be kept for ever, under another it is elsewhere', () => {
+  it('version 3 has an index of hashed URLs that are immutable, and redirects a stale hash', () => {
     const { paths } = JSON.parse(get('/openapi/v3')?.text ?? '') as { paths: Record<string, { serverRelativeURL: string }> }
     const url = paths['apis/apps/v1']?.serverRelativeURL ?? ''
     expect(url).toMatch(/^\/openapi\/v3\/apis\/apps\/v1\?hash=[0-9A-F]{32}$/)
@@ -121,7 +121,7 @@ describe('/openapi', () => {
     expect(get('/openapi/v3/apis/nothing/v1')).toBeUndefined()
   })
 
-  it('version 3 goes over protobuf as gnostic reads it, for who asks by either name of the type', () => {
+  it('version 3 is served as gnostic protobuf under both media type names', () => {
     const type = 'application/com.github.proto-openapi.spec.v3.v1.0+protobuf'
     const answer = get('/openapi/v3/apis/apps/v1', { accept: type.replace('.v1.0', '@v1.0') })
     expect(answer).toMatchObject({ status: 200, headers: { 'content-type': type } })

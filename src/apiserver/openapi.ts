@@ -1,6 +1,6 @@
 /**
- * /openapi/v2 and /openapi/v3: made when somebody asks, from the schemas of what is served now, and kept as compressed bytes until
- * that changes. Clients cache by the hash in a version 3 URL, so an answer under the right hash never changes.
+ * Serves /openapi/v2 and /openapi/v3. Documents are built on demand and cached in compressed form until the served resources change.
+ * Clients cache v3 documents by the hash in the URL, so the content for a hash must never change.
  */
 import { stringifyJson } from '../api/codec/exact-json.js'
 import { documentThree, documentTwo, partsThree } from '../api/openapi/documents.js'
@@ -20,11 +20,11 @@ export interface Compression {
 }
 
 export interface OpenApiDeps {
-  /** What other servers have documents of. */
+  /** The aggregated APIs, whose documents are included. */
   readonly remotes: RemoteApis
   readonly resources: Resources
   readonly gitVersion: string
-  /** Without it documents are kept and sent as they are. */
+  /** If this is undefined, documents are cached and sent uncompressed. */
   readonly compression?: Compression
 }
 
@@ -36,7 +36,7 @@ type Form = 'json' | 'protobuf'
 const formsTwo = formsWith(protobufTwo)
 const formsThree = formsWith(protobufThree)
 
-/** The type's older name has an "@", which no type may have. */
+/** Maps the accepted media types to formats. The legacy protobuf type contains "@", which is invalid in a media type. */
 function formsWith(protobuf: string): ReadonlyMap<string, Form> {
   return new Map<string, Form>([
     ['application/json', 'json'],
@@ -47,7 +47,7 @@ function formsWith(protobuf: string): ReadonlyMap<string, Form> {
   ])
 }
 
-/** Of the keys under which documents are kept in protobuf. */
+/** The suffix of the cache keys for protobuf documents. */
 const protobufSuffix = ' protobuf'
 
 interface Kept {
@@ -64,7 +64,7 @@ export class OpenApi {
     deps.resources.onChange(() => this.#forgetStale())
   }
 
-  /** False: the path is not one of these. */
+  /** Returns false if the path is not an OpenAPI path. */
   serve(request: ApiRequest, responder: Responder): boolean {
     const { path } = request
     if (path === '/openapi/v2') this.#serveTwo(request, responder)
@@ -142,7 +142,7 @@ export class OpenApi {
   }
 
   #hashOf(path: string, served: readonly ServedResource[]): string {
-    // Built-in resources change with the program alone.
+    // Built-in schemas change only with the server version.
     const custom = served.flatMap(({ info, schema }) => (schema ? [`${info.resource}/${info.version} ${schema.hash}`] : []))
     return fingerprint([this.#deps.gitVersion, path, ...custom].join('\n')).toUpperCase()
   }
@@ -156,7 +156,7 @@ export class OpenApi {
     return made
   }
 
-  /** Documents of group-versions that are gone, and what covers everything. */
+  /** Evicts the v2 document and the v3 documents of removed group versions. */
   #forgetStale(): void {
     if (this.#documents.size === 0) return
     const paths = this.#parts()
@@ -174,7 +174,7 @@ function formOf({ credentials }: ApiRequest, forms: ReadonlyMap<string, Form>): 
   throw notAcceptable(`only the following media types are accepted: ${[...forms.keys()].filter((type) => !type.includes('*')).join(', ')}`)
 }
 
-/** "v1.36.0" → "1.36": what is described is the API's level, not the build. */
+/** Converts "v1.36.0" to "1.36", because the documents describe the API version instead of the build. */
 function apiLevel(gitVersion: string): string {
   return /\d+\.\d+/.exec(gitVersion)?.[0] ?? gitVersion
 }

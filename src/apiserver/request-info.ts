@@ -1,7 +1,4 @@
-/**
- * What a request is about, from its method and path alone (the rules of kube-apiserver's RequestInfo). Made for every
- * request, so it splits the path once and looks at nothing twice.
- */
+/** Parses a request's method and path like kube-apiserver's RequestInfo. This runs for every request, so it splits the path only once. */
 import { selectedName } from '../api/selectors/field.js'
 
 export interface RequestInfo {
@@ -9,18 +6,18 @@ export interface RequestInfo {
   readonly path: string
   /** A resource verb (get, list, watch, create, update, patch, delete, deletecollection) or the method in lower case. */
   readonly verb: string
-  /** '' for core. */
+  /** Is empty for the core group. */
   readonly group: string
   readonly version: string
   readonly namespace: string
   readonly resource: string
   readonly name: string
   readonly subresource: string
-  /** What follows the subresource: the path behind a proxy. */
+  /** The path after the subresource, which a proxy forwards. */
   readonly rest: string
 }
 
-/** HTTP/2 lets any word be a method, "constructor" too. */
+/** This is a Map because HTTP/2 allows any method name, including "constructor". */
 const verbs: ReadonlyMap<string, string> = new Map([
   ['POST', 'create'],
   ['GET', 'get'],
@@ -41,16 +38,16 @@ export function requestInfo(method: string, path: string, query: URLSearchParams
   if ((!isCore && parts[1] !== 'apis') || lead === undefined || lead === '') return nonResource(method, path)
   const group = isCore ? '' : (parts[2] as string)
   const version = parts[isCore ? 2 : 3] as string
-  // Other methods have no verb that anybody could be allowed.
+  // An unknown method gets an empty verb.
   let verb = verbs.get(method) ?? ''
   let at = from
   let namespace = ''
-  // The old way to watch, and the proxy verb: /api/v1/watch/...
+  // Handle the deprecated /api/v1/watch/... paths.
   if (lead === 'watch' && parts.length > from + 1) {
     verb = 'watch'
     at++
   }
-  // An empty name is no namespace: clients that put one together so mean all of them.
+  // An empty namespace segment means all namespaces.
   if (parts[at] === 'namespaces' && (parts[at + 1] || parts[at + 2])) {
     const name = parts[at + 1] as string
     const next = parts[at + 2]
@@ -62,7 +59,7 @@ export function requestInfo(method: string, path: string, query: URLSearchParams
   const subresource = parts[at + 2] ?? ''
   if (verb === 'get' && name === '') verb = isTrue(query.get('watch')) ? 'watch' : 'list'
   if (verb === 'delete' && name === '') verb = 'deletecollection'
-  // A list of one name is a get of it, as far as authorization goes; a deletion by a selector always concerns them all.
+  // A list or watch that selects one name is authorized for that name. A deletecollection never is.
   const selected = name === '' && (verb === 'list' || verb === 'watch') ? selectedName(query.get('fieldSelector')) : ''
   return {
     isResource: true,
@@ -93,7 +90,7 @@ function nonResource(method: string, path: string): RequestInfo {
   }
 }
 
-/** Query booleans as Go's ParseBool reads them; anything else, even empty, counts as given for `watch`. */
+/** Returns true if the parameter is present, even if empty, unless Go's ParseBool would read it as false. */
 export function isTrue(value: string | null): boolean {
   return value !== null && value !== '0' && value !== 'false' && value !== 'False' && value !== 'FALSE' && value !== 'f' && value !== 'F'
 }

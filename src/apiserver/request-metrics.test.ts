@@ -31,7 +31,7 @@ it.each([
   ['GET', `${pods}/web/WORD`],
   ['GET', '/apis/WORD/WORD/WORD'],
   ['WORD', '/version'],
-])("no word of a stranger's becomes a label: %s %s", (method, target) => {
+])('does not use client-chosen strings as label values: %s %s', (method, target) => {
   const lines = counted(['one', 'two'].map((word) => [method.replace('WORD', word), target.replaceAll('WORD', word)]))
   expect(lines).toEqual([expect.stringMatching(/ 2$/)])
 })

@@ -1,16 +1,16 @@
-/** Counts and times answers, under upstream's names and labels. */
+/** Records request metrics with upstream's names and labels. */
 import type { Clock } from '../base/clock.js'
 import type { Counter, Histogram, Metrics } from '../base/metrics.js'
 import type { ApiRequest } from './handler.js'
 import type { RequestInfo } from './request-info.js'
 
 const labels = ['component', 'dry_run', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
-/** Bytes of answers: 1 kB to 1 GB by tens. */
+/** Response size buckets, from 1 kB to 1 GB. */
 const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9]
 
 const methods = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'CONNECT'])
 
-/** Upstream counts by method where a verb writes. */
+/** Upstream labels writes with the HTTP method instead of the verb. */
 const verbs: ReadonlyMap<string, string> = new Map([
   ['create', 'POST'],
   ['update', 'PUT'],
@@ -18,20 +18,20 @@ const verbs: ReadonlyMap<string, string> = new Map([
   ['delete', 'DELETE'],
 ])
 
-/** Of one set of labels: what an answer adds to. */
+/** The metric series for one set of label values. */
 interface Series {
   readonly count: () => void
   readonly seconds: (value: number) => void
   readonly bytes: (value: number) => void
 }
 
-/** A request, as far as it is counted. */
+/** The parts of a request that the metrics need. */
 interface Measured {
   readonly request: Pick<ApiRequest, 'method' | 'query'>
   readonly info: RequestInfo
-  /** undefined: no such resource. */
+  /** Is undefined if the resource is not served. */
   readonly served: { readonly info: { readonly subresources: { has(name: string): boolean } } } | undefined
-  /** By the monotonic clock. */
+  /** The arrival time on the monotonic clock. */
   readonly arrivedMs: number
 }
 
@@ -53,7 +53,7 @@ export class RequestMetrics {
     this.#sizes = metrics.histogram('apiserver_response_sizes', 'Size of a response, in bytes.', sized, sizeBuckets)
   }
 
-  /** `bytes`: left out of an answer that goes on. */
+  /** Records a response. `bytes` is undefined for a stream. */
   answered(measured: Measured, status: number, bytes?: number): void {
     const series = this.#seriesOf(status, labelsOf(measured))
     series.count()
@@ -76,7 +76,7 @@ export class RequestMetrics {
   }
 }
 
-/** No label has a word of the client's choice: requests are counted before anybody knows who sends them, and labels stay for ever. */
+/** Never uses a client-chosen string as a label value, because unauthenticated requests are counted too and series are never removed. */
 function labelsOf({ request: { method, query }, info, served }: Measured): string[] {
   const verb = !methods.has(method) ? 'other' : (verbs.get(info.verb) ?? (info.isResource ? info.verb.toUpperCase() : method))
   const isServed = !info.isResource || (served && (info.subresource === '' || served.info.subresources.has(info.subresource)))

@@ -1,4 +1,4 @@
-/** Every resource the server serves now: the built-in ones from the start, custom ones as their definitions come and go. */
+/** The set of served resources. Built-in resources are added at startup, and custom resources follow their CRDs. */
 import type { ResourceInfo } from '../api/kinds.js'
 import type { GroupVersionResource } from '../api/object.js'
 import type { ServedResource } from './registry/resource.js'
@@ -9,17 +9,17 @@ export class Resources {
   readonly #listeners = new Set<() => void>()
   readonly #isServed: ((info: ResourceInfo) => boolean) | undefined
 
-  /** `isServed`: --runtime-config. What is switched off goes on for the server itself: it needs some of it. */
+  /** `isServed` applies --runtime-config. Disabled resources stay available to the API server itself, which needs some of them. */
   constructor(isServed?: (info: ResourceInfo) => boolean) {
     this.#isServed = isServed
   }
 
-  /** Whether clients are not to see it. */
+  /** Returns true if --runtime-config hides the resource from clients. */
   isHidden(info: ResourceInfo): boolean {
     return this.#isServed !== undefined && info.typeId !== 'custom' && !this.#isServed(info)
   }
 
-  /** What clients see. */
+  /** Returns the resources that clients can see. */
   shown(): ServedResource[] {
     return [...this.#served.values()].filter(({ info }) => !this.isHidden(info))
   }
@@ -47,7 +47,7 @@ export class Resources {
     return this.#served.values()
   }
 
-  /** For discovery: a new array whenever anything changed, the same one otherwise. */
+  /** Returns the resources for discovery. The array keeps its identity until a resource changes. */
   infos(): readonly ResourceInfo[] {
     this.#infos ??= this.shown().map(({ info }) => info)
     return this.#infos

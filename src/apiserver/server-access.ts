@@ -5,12 +5,12 @@ import type { Cacher } from './cacher/cacher.js'
 import { objectOf } from './cacher/cell.js'
 import type { Resources } from './resources.js'
 
-/** The server's own eyes and hands. Listers may be made before the resources are: they are looked up on first use. */
+/** Creates the ServerAccess. A lister resolves its resource on first use, so it can be created before the resource is registered. */
 export function serverAccess(resources: Resources, client: () => Client): ServerAccess & { synced(): Promise<void> } {
   const looked: (() => Promise<void>)[] = []
   let isRunning = false
   return {
-    /** Resolves when every lister made so far shows what there is; those made later begin to fill when they are made. */
+    /** Resolves when all existing listers have synced. Later listers start syncing when they are created. */
     async synced() {
       isRunning = true
       await Promise.all(looked.map((ready) => ready()))

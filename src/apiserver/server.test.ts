@@ -17,7 +17,7 @@ const admin = { name: 'admin', groups: ['system:masters'] }
 const serverOn = (store: Store) =>
   makeApiServer({ store, authentication: { clientCertificates: false, bootstrapTokens: true, anonymous: true } })
 
-it('starts although its store is away for a moment', async () => {
+it('starts despite a brief store outage', async () => {
   const store = openMemoryStore({ clock: realClock() })
   let left = 20
   const commit = store.commit.bind(store)
@@ -29,7 +29,7 @@ it('starts although its store is away for a moment', async () => {
   await server.stop()
 })
 
-it('leaves no timer behind, which would hold its process', async () => {
+it('leaves no timer that would keep the process alive', async () => {
   const clock = new VirtualClock()
   const store = openMemoryStore({ clock })
   const server = makeApiServer({ clock, store })
@@ -39,7 +39,7 @@ it('leaves no timer behind, which would hold its process', async () => {
   expect(clock.nextDue()).toBeUndefined()
 })
 
-it('makes again what of its own objects somebody has deleted', async () => {
+it('recreates deleted default objects', async () => {
   const clock = new VirtualClock()
   const server = makeApiServer({ clock })
   await server.start()
@@ -62,7 +62,7 @@ it('makes again what of its own objects somebody has deleted', async () => {
   await server.stop()
 })
 
-it('says that a path is not there only once it knows all of them: a definition may not have been read yet', async () => {
+it('responds with 503 instead of 404 until it has loaded the CRDs', async () => {
   const server = serverOn(openMemoryStore({ clock: realClock() }))
   const things = restClient(server.transport(admin)).resource({ group: 'example.com', version: 'v1', resource: 'things' })
   const refusal = () => things.list().catch((error: StatusError) => error.status)
@@ -98,7 +98,7 @@ describe('API server', () => {
     expect((await client.resource(resources.clusterRoles).list()).items.length).toBeGreaterThan(60)
   })
 
-  it('creates, reads, replaces and deletes, and refuses what is stale', async () => {
+  it('creates, reads, replaces and deletes, and rejects stale updates', async () => {
     const made = await maps().create(configMap('a', { x: '1' }))
     expect(made).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', namespace: 'default' }, data: { x: '1' } })
     expect(made.metadata.uid).toMatch(/^[0-9a-f-]{36}$/)
@@ -136,7 +136,7 @@ describe('API server', () => {
     expect(names.filter((name) => name?.startsWith('m'))).toEqual(['m0', 'm1', 'm2', 'm3', 'm4'])
   })
 
-  it('a list whose state has been forgotten goes on with the token of the refusal, over what there is then', async () => {
+  it('continues a compacted list at the latest state with the token from the error', async () => {
     for (let i = 0; i < 4; i++) await maps().create(configMap(`m${i}`))
     const first = await maps().list({ namespace: 'default', limit: 2 })
     await maps().delete('default', 'm3')
@@ -211,11 +211,11 @@ describe('API server', () => {
     await expect(nobody.resource(resources.pods).list()).rejects.toMatchObject({ code: 403, reason: 'Forbidden' })
     const info = await nobody.raw({ method: 'GET', path: '/version' })
     expect(info.status).toBe(200)
-    // What is no object of the API is written for people, whoever asks.
+    // Documents that are not API objects are always indented.
     expect(new TextDecoder().decode(info.body)).toMatch(/^\{\n {2}"major": "1",\n/)
   })
 
-  it('says what was wrong with a bad body', async () => {
+  it('rejects invalid bodies with the right status code', async () => {
     const post = (body: string, query = '') =>
       client.raw({
         method: 'POST',
@@ -231,19 +231,19 @@ describe('API server', () => {
     expect((await post(JSON.stringify({ data: { x: 'y'.repeat(4 * 2 ** 20) } }))).status).toBe(413)
   })
 
-  it('serves nothing below a subresource but what a proxy leads to, and no items of what is only created', async () => {
+  it('serves no subpaths of non-proxy subresources and no items of create-only resources', async () => {
     const statusOf = async (path: string) => (await client.raw({ method: 'GET', path: `/api/v1/namespaces/default/${path}` })).status
     expect(await Promise.all(['pods/a/status/b', 'pods/a/log/b', 'bindings/a'].map(statusOf))).toEqual([404, 404, 404])
   })
 
-  it('tells who deletes a Job that its pods stay, unless he has said what is to become of them', async () => {
+  it('warns if a Job is deleted without a propagation policy', async () => {
     const warned = async (query: string) =>
       (await client.raw({ method: 'DELETE', path: `/apis/batch/v1/namespaces/default/jobs/none${query}` })).headers['warning']
     expect(await warned('')).toMatch(/propagationPolicy/)
     expect(await warned('?propagationPolicy=Background')).toBeUndefined()
   })
 
-  it('takes an object of a namespace in that namespace alone', async () => {
+  it('rejects writes to a namespaced resource without a namespace', async () => {
     const send = (method: 'POST' | 'DELETE', path: string) => client.raw({ method, path: `/api/v1/configmaps${path}` })
     expect([(await send('POST', '')).status, (await send('DELETE', '/a')).status]).toEqual([405, 404])
   })

@@ -74,12 +74,12 @@ export interface ApiServerOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Runs a function once what is ready now has run (setImmediate where there is one). */
+  /** Runs a function after the pending work in the event loop, typically with setImmediate. */
   readonly defer: (fn: () => void) => void
   readonly authentication: AuthenticationOptions
   /** --authorization-mode */
   readonly authorizationModes?: readonly string[]
-  /** Instead of the modes: named authorizers (--authorization-config), or some that the server does not make itself. */
+  /** Replaces `authorizationModes` with named authorizers (--authorization-config), which can include external ones. */
   readonly authorizers?: readonly AuthorizerChoice[]
   readonly admission?: AdmissionChoice
   readonly allocation: AllocationOptions
@@ -88,18 +88,18 @@ export interface ApiServerOptions {
     readonly maxMutatingRequestsInFlight: number
     readonly maxRequestBytes: number
     readonly requestTimeoutMs: number
-    /** --min-request-timeout: the least time of a watch that names none; default 1800. */
+    /** The minimum duration of a watch without timeoutSeconds (--min-request-timeout). Defaults to 1800. */
     readonly minRequestTimeoutSeconds?: number
     /** --enable-priority-and-fairness; default true. */
     readonly priorityAndFairness?: boolean
   }
-  /** --runtime-config: which built-in resources clients see; all when left out. */
+  /** Selects the built-in resources that clients see (--runtime-config). Defaults to all. */
   readonly isServed?: (info: ResourceInfo) => boolean
-  /** --feature-gates: whether one is on; when left out, all that the server asks of are. */
+  /** Returns whether a feature gate is enabled (--feature-gates). By default, every gate that the server checks is enabled. */
   readonly isEnabled?: (gate: string) => boolean
-  /** --livez-grace-period: for so long after the start /livez takes post-start hooks that still run as done. */
+  /** How long after startup /livez ignores unfinished post-start hooks (--livez-grace-period). */
   readonly livezGraceMs?: number
-  /** How others reach this server. */
+  /** The server's advertised address. */
   readonly self: ServerAddress
   readonly reconcileEndpoints?: boolean
   readonly identity?: { readonly name: string; readonly hostname: string }
@@ -107,12 +107,12 @@ export interface ApiServerOptions {
   readonly eventTtlSeconds?: number
   /** If false, validation rejects privileged containers. Defaults to true. */
   readonly allowPrivileged?: boolean
-  /** "v1.36.0+quorate.0.1.0" */
+  /** The reported version, such as "v1.36.0+quorate.0.1.0". */
   readonly gitVersion: string
   readonly platform: string
-  /** Where the server's metrics are added; of its own when left out. */
+  /** The metrics registry. Defaults to a new one. */
   readonly metrics?: Metrics
-  /** For large documents that are kept. */
+  /** Compresses the cached OpenAPI documents. */
   readonly compression?: Compression
   /** Serves pods/log, exec and the like. */
   readonly connect?: (access: ServerAccess) => Connector
@@ -120,13 +120,13 @@ export interface ApiServerOptions {
   readonly aggregate?: (access: ServerAccess) => RemoteServers
   /** Returns the APIs that the server provides until an APIService claims them. */
   readonly fallbackApis?: (access: ServerAccess) => readonly FallbackApi[]
-  /** Calls webhooks of admission and of custom resources; without it none is called. */
+  /** Calls admission and conversion webhooks. If it is undefined, no webhook is called. */
   readonly webhooks?: WebhookCaller
   /** Configures the handling of webhooks and aggregated APIs whose pods are simulated. */
   readonly simulation?: SimulationOptions
-  /** What `kubectl get componentstatuses` shows; nothing when left out. */
+  /** The checks behind `kubectl get componentstatuses`. Defaults to none. */
   readonly componentProbes?: ComponentProbes
-  /** What is kept of requests; nothing when left out. */
+  /** Enables audit logging. */
   readonly audit?: AuditOptions
   /** Serves the FaultRule resource and applies its rules. */
   readonly faults?: boolean
@@ -137,7 +137,7 @@ export interface ApiServerOptions {
   readonly routineClock?: Clock
 }
 
-/** Load balancers and probes ask every second each. */
+/** How long a successful store check is cached. Each load balancer and probe polls every second. */
 const storeCheckHoldsMs = 900
 
 const apiserverUser: UserInfo = { name: 'system:apiserver', groups: ['system:masters', 'system:authenticated'] }
@@ -150,15 +150,15 @@ export class ApiServer {
   readonly cacherDeps: CacherDeps
   readonly objects: ObjectStore
   readonly faults: FaultInjector | undefined
-  /** Another chain of authorizers from now on. Throws QuorateError for types that were not there at the start. */
+  /** Replaces the authorizer chain. Throws a QuorateError for a mode that was not enabled at startup. */
   readonly setAuthorizers: (choices: readonly AuthorizerChoice[]) => void
   readonly #options: ApiServerOptions
   readonly #chain: FilterChain
   readonly #hooks: PostStartHook[]
-  /** Those that learn of paths to serve. */
+  /** The hooks that register additional paths, for CRDs and aggregated APIs. */
   readonly #pathHooks: readonly PostStartHook[]
   readonly #abort = new AbortController()
-  /** Of all that wait for the store while the server starts. */
+  /** The retry delay that all startup tasks share while they wait for the store. */
   #pause: Promise<void> | undefined
   readonly #synced: () => Promise<void>
   readonly #stopAuthorization: () => void
@@ -185,7 +185,7 @@ export class ApiServer {
     const allocators = defaultAllocators(deps, store, options.allocation)
     const strategies = defaultStrategies(deps, allocators, options.eventTtlSeconds)
     addBuiltinResources(this.resources, options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies, this.cacherDeps)
-    // Who looks at resources comes after them: they begin to look when they are made.
+    // The parts below must follow the resources, because they use their listers immediately.
     const authentication = defaultAuthenticators(options.authentication, { ...deps, metrics: this.metrics, logger })
     const authorization = defaultAuthorizers(options.authorizers ?? choicesOf(options.authorizationModes ?? ['AlwaysAllow']), {
       access,
@@ -272,7 +272,7 @@ export class ApiServer {
         openId: openIdDocuments(issuer, jwksUri, authentication.keys),
       }),
     })
-    // A rule that is decided by a cache that nobody fills would not be kept: every part's caches are filled before the first request.
+    // All caches must sync before the server is ready, because a check against an empty cache would not be enforced.
     this.#synced = async () => void (await Promise.all([authorization.synced(), access.synced()]))
     this.#stopAuthorization = () => authorization.stop()
     const call = options.webhooks ?? (() => Promise.reject(new Error('this API server is not configured to call webhooks')))
@@ -309,7 +309,7 @@ export class ApiServer {
         this.#hooksDone.add(hook.name)
       }),
     )
-    // What the hooks made decides about the first requests: the authorizers must have seen it.
+    // The authorizers must see the default roles before the first requests arrive.
     await this.catchUp()
   }
 
@@ -341,23 +341,23 @@ export class ApiServer {
     void this.#chain.run(request, responder, (measured, error) => this.#respondError(request, measured, error))
   }
 
-  /** A client's way in without the wire, as this user. */
+  /** Returns an in-process transport that acts as the given user. */
   transport(user: UserInfo): Transport {
     return this.transportOf({ user })
   }
 
-  /** The same for a caller who has to prove who he is. */
+  /** Returns an in-process transport for any caller, including one that must authenticate. */
   transportOf(caller: Caller): Transport {
     return inProcessTransport((request, responder) => this.handle(request, responder), caller, this.#options.limits)
   }
 
-  /** The way down begins: /readyz fails, and hooks release what they hold. Everything is served as before. */
+  /** Begins the shutdown. /readyz fails and the hooks release their leases, but requests are still served. */
   retire(): Promise<void> {
     this.#retiring ??= Promise.allSettled(this.#hooks.map(async (hook) => hook.stop?.())).then(() => undefined)
     return this.#retiring
   }
 
-  /** From now on requests are told to come again (429), which finds them another server. */
+  /** Starts rejecting new requests with 429, so that clients retry on another server. */
   refuse(): void {
     this.#refuses = true
   }
@@ -368,7 +368,7 @@ export class ApiServer {
     return this.#flowControl.idle()
   }
 
-  /** Orderly: hooks release what they hold while the server still answers. `crash`: everything is dropped. */
+  /** Stops the server. The hooks first release their leases, unless `crash` is set. */
   async stop(how: { crash?: boolean } = {}): Promise<void> {
     if (this.#stopping) return
     this.#stopping = true
@@ -414,7 +414,7 @@ export class ApiServer {
     this.health.add({ name: 'shutdown', check }, 'readyz')
   }
 
-  /** Those that somebody has used. */
+  /** Returns the watch caches that have started. */
   #cachers(): Cacher[] {
     return [...new Set([...this.resources.all()].map(({ stored }) => stored.cacher))].filter((cacher) => cacher.started)
   }
@@ -446,7 +446,7 @@ function decisionCounter(metrics: Metrics): (choice: AuthorizerChoice) => (decis
   }
 }
 
-/** What comes of a store that does not answer, or answers late. */
+/** The Status reasons for an unavailable or slow store. */
 const storeReasons = ['ServiceUnavailable', 'Timeout'] as const
 const storeRetryMs = 500
 const unreadableAdvice =
@@ -459,7 +459,7 @@ function statusBeforeSync(error: unknown): StatusError {
   return serviceUnavailable('the API server is starting and has not loaded its data from the store yet')
 }
 
-/** What a client is told of an error. Anything unforeseen is an internal error whose text helps to find it. */
+/** Converts any error to a StatusError. An unexpected error becomes an InternalError with its message. */
 function statusOf(error: unknown): StatusError {
   if (error instanceof StatusError) return error
   if (error instanceof StoreUnavailableError)

@@ -1,4 +1,4 @@
-/** An aggregated server as metrics-server is one, behind a Service, and what clients see of it through the API server. */
+/** Tests an aggregated API server that imitates metrics-server behind a Service. */
 import { createServer, type Server } from 'node:https'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -82,7 +82,7 @@ describe('an aggregated API server', () => {
   const condition = async () =>
     (await api.client.resource<APIService>(apiServices).get('', 'v1beta1.metrics.k8s.io')).status?.conditions?.[0]
 
-  it('is unavailable until its Service leads somewhere, and says why', async () => {
+  it('is unavailable, with a reason, until its Service has endpoints', async () => {
     const service = { namespace: 'kube-system', name: 'metrics-server', port: 443 }
     const spec = { group: 'metrics.k8s.io', version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100, service }
     await api.client
@@ -90,7 +90,7 @@ describe('an aggregated API server', () => {
       .create({ metadata: { name: 'v1beta1.metrics.k8s.io' }, spec: { ...spec, caBundle: btoa(authority) } })
     await vi.waitFor(async () => expect(await condition()).toMatchObject({ status: 'False', reason: 'ServiceNotFound' }), 10_000)
     expect((await get('/apis/metrics.k8s.io/v1beta1/nodes')).status).toBe(503)
-    // Whoever empties a namespace must know that he does not know everything in it.
+    // The namespace controller must be able to see that discovery is incomplete.
     expect([...(await discover(api.client)).failures.keys()]).toEqual(['metrics.k8s.io/v1beta1'])
     const metadata = { name: 'metrics-server', namespace: 'kube-system' }
     await api.client.resource<Service>(resources.services).create({ metadata, spec: { ports: [{ port: 443, name: 'https' }] } })
@@ -104,7 +104,7 @@ describe('an aggregated API server', () => {
     await vi.waitFor(async () => expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' }), 10_000)
   })
 
-  it('is served in the name of the caller, whom nobody can pretend to be', async () => {
+  it("receives the caller's identity, which clients cannot spoof", async () => {
     const jane = api.server.transport({ name: 'jané', uid: '7', groups: ['system:masters', 'devs'], extra: { 'example.com/a': ['b'] } })
     const headers = { 'x-remote-user': 'root', 'x-remote-extra-scopes': 'all', 'x-other': 'kept' }
     const answered = await jane.request({ method: 'GET', path: '/apis/metrics.k8s.io/v1beta1/nodes?limit=5', headers })
@@ -136,7 +136,7 @@ describe('an aggregated API server', () => {
     expect(JSON.parse(await textOf(document))).toEqual({ openapi: '3.0.0' })
   })
 
-  it('has beside it every group-version that an APIService names, though nothing is served in it', async () => {
+  it('is listed with every group version that an APIService names, even an empty one', async () => {
     const services = api.client.resource<APIService>(apiServices)
     const spec = { group: 'apps', version: 'v9', groupPriorityMinimum: 1000, versionPriority: 20 }
     const empty = { ...spec, group: 'empty.example.com', version: 'v1' }
@@ -146,7 +146,7 @@ describe('an aggregated API server', () => {
     expect((await get('/apis/apps/v9')).status).toBe(404)
   })
 
-  it('has its part in the OpenAPI 2 document, beside definitions of the same name', async () => {
+  it('is merged into the OpenAPI v2 document without overwriting definitions', async () => {
     const { paths, definitions } = JSON.parse(await textOf('/openapi/v2')) as Record<string, Record<string, object>>
     expect(paths?.['/apis/metrics.k8s.io/v1beta1/nodes']).toMatchObject({
       get: { operationId: 'listNodeMetrics' },
@@ -161,7 +161,7 @@ describe('an aggregated API server', () => {
     expect(paths).toHaveProperty(['/api/v1/nodes', 'get'])
   })
 
-  it('streams what has no end', async () => {
+  it('streams watch responses', async () => {
     const abort = new AbortController()
     const path = '/apis/metrics.k8s.io/v1beta1/nodes?watch=1'
     const { body } = await api.transport.stream({ method: 'GET', path, signal: abort.signal })

@@ -9,14 +9,14 @@ import { RemoteApis } from './remote-apis.js'
 import type { RemoteServers } from './remote-server.js'
 import type { FallbackApi } from './fallback-api.js'
 
-/** The API aggregation layer of a server: what is served by others is handed on to them. */
+/** The API aggregation layer, which proxies requests to aggregated API servers. */
 export class Aggregation {
   readonly remotes: RemoteApis
   readonly hooks: readonly PostStartHook[]
   readonly #servers: RemoteServers | undefined
   readonly #requestHeader: RequestHeaderOptions | undefined
 
-  /** Without `servers` every group is this server's own. */
+  /** Without `servers`, no request is proxied. */
   constructor(
     deps: Omit<AvailableControllerDeps, 'servers' | 'remotes'>,
     servers: RemoteServers | undefined,
@@ -29,7 +29,7 @@ export class Aggregation {
     this.hooks = servers ? [availableController({ ...deps, servers, remotes: this.remotes })] : []
   }
 
-  /** undefined: it is for this server. */
+  /** Serves a request for an aggregated or fallback API. Returns undefined for any other request. */
   serve(request: ApiRequest, responder: Responder, info: RequestInfo, user: UserInfo): Promise<void> | undefined {
     const api = info.isResource ? this.remotes.find(info.group, info.version) : this.remotes.ofDocument(info.path)
     // A skipped API has no server to ask for its discovery document.

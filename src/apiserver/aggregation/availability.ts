@@ -1,4 +1,4 @@
-/** Whether the server behind an APIService can be used, in upstream's words. Pure. */
+/** Computes the Available condition of an APIService, with upstream's messages. */
 import type { APIService, APIServiceCondition } from '../../api/types/apiregistration-v1.js'
 import type { Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
@@ -22,7 +22,7 @@ const failed = (reason: string, message: string): Verdict => ({ status: 'False',
 
 export const failedDiscovery = (message: string) => failed('FailedDiscoveryCheck', message)
 
-/** What is wrong before anybody is asked; undefined: the server can be. `slices`: those of the Service. */
+/** Checks the Service and its EndpointSlices. Returns undefined if the backend is ready to be probed. */
 export function serviceFault(
   { service: { namespace, name, port } }: RemoteApi,
   service: Service | undefined,
@@ -30,7 +30,7 @@ export function serviceFault(
 ): Verdict | undefined {
   const called = `service/${name} in "${namespace}"`
   if (!service) return failed('ServiceNotFound', `${called} is not present`)
-  // Where other types lead is not for this server to judge.
+  // Only ClusterIP Services have their ports and endpoints checked.
   if ((service.spec?.type ?? 'ClusterIP') !== 'ClusterIP') return undefined
   const found = service.spec?.ports?.find((each) => each.port === port)
   if (!found) return failed('ServicePortError', `${called} is not listening on port ${port}`)
@@ -45,7 +45,7 @@ export function serviceFault(
   return undefined
 }
 
-/** The conditions with the verdict in them; undefined when they say so already. A transition is a change of status. */
+/** Returns the updated conditions, or undefined if they are unchanged. lastTransitionTime changes only with the status. */
 export function withVerdict({ status }: APIService, verdict: Verdict, nowMs: number): APIServiceCondition[] | undefined {
   const conditions = status?.conditions ?? []
   const known = conditions.find(({ type }) => type === 'Available')

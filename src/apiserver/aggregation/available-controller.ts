@@ -1,6 +1,6 @@
 /**
- * Says on every APIService with a service whether its server can be used, and keeps what that server has for discovery. Looks when
- * something changes, and regularly; every API server does so for itself.
+ * Maintains the Available condition of remote APIServices and caches their discovery data. Each API server runs its own checks, both
+ * periodically and after changes.
  */
 import { encodeOpenApiTwo } from '../../api/openapi/protobuf-two.js'
 import type { JsonSchema } from '../../api/openapi/type-schemas.js'
@@ -49,9 +49,9 @@ class AvailableController {
   readonly #deps: AvailableControllerDeps
   readonly #services: ServerLister<APIService>
   readonly #unavailable: Counter
-  /** When each is looked at next, and how often it has failed in a row. */
+  /** The timer for each APIService's next check, and its number of consecutive failures. */
   readonly #next = new Map<string, { cancel: Cancel; failures: number }>()
-  /** Opened when the first APIService names a service: most clusters have none. */
+  /** These listers are created only when an APIService references a Service, because most clusters have none that does. */
   #behind: { readonly services: ServerLister<Service>; readonly slices: ServerLister<EndpointSlice> } | undefined
   #signal: AbortSignal | undefined
 
@@ -149,7 +149,7 @@ class AvailableController {
     const { servers, remotes } = this.#deps
     const path = `apis/${api.group}/${api.version}`
     const list = (await servers.read(api, `/${path}`, answerMs)) as Partial<APIResourceList>
-    // Older servers have no OpenAPI v3: they are served all the same.
+    // Older servers have no OpenAPI v3, which is not an error.
     const index = (await servers.read(api, '/openapi/v3', answerMs).catch(() => ({}))) as {
       paths?: Record<string, { serverRelativeURL?: string }>
     }
@@ -163,13 +163,13 @@ class AvailableController {
 
   async #documentPart(api: RemoteApi): Promise<Learnt['documentPart']> {
     const part = partOf((await this.#deps.servers.read(api, '/openapi/v2', answerMs)) as JsonSchema, api)
-    // One that cannot be written in both forms is left out, not everybody's document.
+    // Throw now if this part cannot be encoded as protobuf, so that it cannot break the merged document.
     encodeOpenApiTwo({ ...part })
     const text = JSON.stringify(part)
     return { hash: fingerprint(text), text }
   }
 
-  /** False: it must be tried again. */
+  /** Updates the Available condition. Returns false if the write must be retried. */
   async #write(service: APIService, verdict: Verdict): Promise<boolean> {
     const { access, clock, logger } = this.#deps
     const conditions = withVerdict(service, verdict, clock.now())
@@ -181,7 +181,7 @@ class AvailableController {
       logger.info('APIService availability changed', { name, available: verdict.status, reason: verdict.reason, message: verdict.message })
       return true
     } catch (error) {
-      // Another server was faster, or it is gone.
+      // Another API server may have updated the APIService, or it may have been deleted.
       if (!hasReason(error, 'Conflict') && !hasReason(error, 'NotFound'))
         logger.warn('Failed to update the APIService status', { name, error: messageOf(error) })
       return false

@@ -1,6 +1,6 @@
 /**
- * What a server says of one group-version in its OpenAPI 2 document, and that put into the document of this one. Definitions of the
- * same name and another content live side by side: the later one gets a number (NAME_v2). Pure.
+ * Merges one group version from an aggregated server's OpenAPI v2 document into the local document. A definition that conflicts with an
+ * existing one gets a numbered name, such as NAME_v2.
  */
 import { sameJson } from '../../api/same-json.js'
 import type { JsonSchema } from '../../api/openapi/type-schemas.js'
@@ -15,7 +15,7 @@ export interface DocumentPart {
 const definition = '#/definitions/'
 const parameter = '#/parameters/'
 
-/** The paths below /apis/GROUP/VERSION/ and the definitions that they lead to. */
+/** Extracts the paths under /apis/GROUP/VERSION/ and the definitions that they reference. */
 export function partOf(document: JsonSchema, { group, version }: { group: string; version: string }): DocumentPart {
   const { paths = {}, definitions = {}, parameters = {} } = document as Readonly<Record<string, Named>>
   const own = Object.entries(paths).filter(([path]) => path.startsWith(`/apis/${group}/${version}/`))
@@ -24,7 +24,7 @@ export function partOf(document: JsonSchema, { group, version }: { group: string
     mapObjects(value, (object) => {
       const { $ref } = object
       if (typeof $ref !== 'string') return object
-      // What operations share is written out: this server's own documents do so too.
+      // Inline shared parameters, as the local documents do.
       if ($ref.startsWith(parameter)) return take(parameters[$ref.slice(parameter.length)]) as Named
       const name = $ref.slice(definition.length)
       if ($ref.startsWith(definition) && Object.hasOwn(definitions, name) && !used.has(name)) {
@@ -36,7 +36,7 @@ export function partOf(document: JsonSchema, { group, version }: { group: string
   return { paths: Object.fromEntries(own.map(([path, item]) => [path, take(item)])), definitions: Object.fromEntries(used) }
 }
 
-/** The document with the part in it. What it has already of the same path stays. */
+/** Returns the document with `part` merged in. Existing paths take precedence. */
 export function withPart(document: JsonSchema, part: DocumentPart): JsonSchema {
   const { paths, definitions } = document as Readonly<Record<string, Named>>
   const renamed = new Map<string, string>()
@@ -66,7 +66,7 @@ function freeName(name: string, value: unknown, taken: Named): string {
   return free
 }
 
-/** A copy in which every object is what `change` makes of it; what it makes is looked through too. */
+/** Returns a deep copy with `change` applied to every object, including those nested in its results. */
 function mapObjects(value: unknown, change: (object: Named) => Named): unknown {
   if (Array.isArray(value)) return value.map((item) => mapObjects(item, change))
   if (typeof value !== 'object' || value === null) return value

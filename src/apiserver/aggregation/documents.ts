@@ -1,17 +1,17 @@
-/** Discovery documents of this server with what other servers have beside it. Pure. */
+/** Merges aggregated APIs into the local discovery documents. */
 import { type AggregatedGroup, byPriority, type GroupBody } from '../../api/discovery/discovery.js'
 import { apiVersionOf } from '../../api/object.js'
 import type { APIResource } from '../../api/types/meta-v1.js'
 import type { Learnt, RemoteApi, RemoteApis } from './remote-apis.js'
 
-/** What /apis says: every group of an APIService, and what is served without one yet. */
+/** Returns the /apis document, which lists the local groups and every group that has an APIService. */
 export function withDeclaredGroups<T extends { groups: readonly GroupBody[] }>(list: T, remotes: RemoteApis): T {
   const groups = new Map(list.groups.map((group) => [group.name, group]))
   for (const name of remotes.declared.keys()) if (name !== '') groups.set(name, groupBody(name, remotes, groups.get(name)))
   return { ...list, groups: sorted([...groups.values()], ({ name }) => name, remotes) }
 }
 
-/** What /apis/GROUP says; undefined when nobody has the group. */
+/** Returns the /apis/GROUP document, or undefined for an unknown group. */
 export function withDeclaredVersions(group: GroupBody | undefined, name: string, remotes: RemoteApis): unknown {
   if (!remotes.declared.has(name)) return group
   return { kind: 'APIGroup', apiVersion: 'v1', ...groupBody(name, remotes, group) }
@@ -27,7 +27,7 @@ function groupBody(name: string, remotes: RemoteApis, local: GroupBody | undefin
   return { name, versions, preferredVersion: versions[0] }
 }
 
-/** The aggregated document of /apis (KEP-3352). What a server that does not answer had last is marked stale. */
+/** Returns the aggregated discovery document of /apis (KEP-3352). An unavailable API keeps its last known resources, marked as stale. */
 export function withRemoteResources<T extends { items: readonly AggregatedGroup[] }>(list: T, remotes: RemoteApis): T {
   if (remotes.all.length + remotes.fallbacks.length === 0) return list
   const items = new Map(list.items.map((item) => [item.metadata.name ?? '', item]))
@@ -88,7 +88,7 @@ function ofGroup(name: string, remotes: RemoteApis): RemoteApi[] {
   return remotes.all.filter(({ group }) => group === name)
 }
 
-/** The order in which clients look for a kind: groupPriorityMinimum, then the name. */
+/** Sorts groups by groupPriorityMinimum and then by name. Clients resolve kinds in this order. */
 function sorted<T>(groups: readonly T[], nameOf: (group: T) => string, remotes: RemoteApis): T[] {
   return groups.toSorted((a, b) => {
     const [left, right] = [nameOf(a), nameOf(b)]

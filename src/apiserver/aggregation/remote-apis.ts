@@ -1,4 +1,4 @@
-/** Group-versions that another server serves: APIServices with a service (API aggregation layer). */
+/** Tracks the group versions that aggregated API servers serve, which are the APIServices with spec.service. */
 import { byPriority } from '../../api/discovery/discovery.js'
 import { blamesSimulation } from '../../api/simulation.js'
 import type { APIService } from '../../api/types/apiregistration-v1.js'
@@ -6,12 +6,12 @@ import type { APIResource } from '../../api/types/meta-v1.js'
 import type { FallbackApi } from './fallback-api.js'
 
 export interface RemoteApi {
-  /** Of the APIService: "v1beta1.metrics.k8s.io". */
+  /** The name of the APIService, such as "v1beta1.metrics.k8s.io". */
   readonly name: string
   readonly group: string
   readonly version: string
   readonly service: { readonly namespace: string; readonly name: string; readonly port: number }
-  /** PEM; undefined: the machine's own authorities. */
+  /** The CA bundle in PEM format, or undefined for the system's trust roots. */
   readonly authority: string | undefined
   readonly insecure: boolean
   readonly isAvailable: boolean
@@ -19,16 +19,16 @@ export interface RemoteApi {
   readonly simulation?: string
 }
 
-/** What a server says of itself; known once it has been asked. */
+/** The discovery and OpenAPI data fetched from an aggregated API server. */
 export interface Learnt {
   readonly resources: readonly APIResource[]
-  /** Where its OpenAPI v3 document is, with its hash. */
+  /** The URL of the OpenAPI v3 document, including its hash. */
   readonly openApiUrl?: string
-  /** What it has of this group-version in its OpenAPI 2 document: a DocumentPart as JSON. */
+  /** This group version's part of the OpenAPI v2 document. `text` is a DocumentPart as JSON. */
   readonly documentPart?: { readonly hash: string; readonly text: string }
 }
 
-/** undefined: this very server has it. */
+/** Returns undefined for a local APIService. */
 export function remoteApiOf({ metadata, spec, status }: APIService): RemoteApi | undefined {
   if (!spec?.service) return undefined
   const { group = '', version = '', service, caBundle, insecureSkipTLSVerify = false } = spec
@@ -46,9 +46,9 @@ export function remoteApiOf({ metadata, spec, status }: APIService): RemoteApi |
   }
 }
 
-/** What discovery has of a group because its APIServices say so, wherever its versions are served. */
+/** A group as its local and remote APIServices declare it. */
 interface Declared {
-  /** Preferred first. */
+  /** The versions in order of preference. */
   readonly versions: string[]
   /** The greatest groupPriorityMinimum. */
   priority: number
@@ -77,9 +77,9 @@ export class RemoteApis {
   #apis = new Map<string, RemoteApi>()
   readonly #learnt = new Map<string, Learnt>()
   #services: readonly APIService[] = []
-  /** Made when somebody asks: definitions come by the hundred, each with an APIService. */
+  /** Computed lazily, because hundreds of CRDs can arrive together, each with an APIService. */
   #declared: ReadonlyMap<string, Declared> | undefined
-  /** Grows with every change of what discovery says. */
+  /** Increases whenever the discovery data changes. */
   version = 0
   readonly #allFallbacks: readonly FallbackApi[]
   #fallbacks: readonly FallbackApi[]
@@ -107,7 +107,7 @@ export class RemoteApis {
     for (const key of this.#learnt.keys()) if (!this.#apis.has(key)) this.#learnt.delete(key)
   }
 
-  /** Groups that APIServices name: discovery has them even while nothing is served in them. */
+  /** The groups that APIServices name. Discovery lists them even if they have no resources. */
   get declared(): ReadonlyMap<string, Declared> {
     return (this.#declared ??= declaredBy(this.#services, this.#fallbacks))
   }
@@ -116,7 +116,7 @@ export class RemoteApis {
     return this.#apis.size === 0 ? undefined : this.#apis.get(`${group}/${version}`)
   }
 
-  /** The one whose discovery or OpenAPI document a path is: "/apis/GROUP/VERSION", "/openapi/v3/apis/GROUP/VERSION". */
+  /** Returns the API for a path of the form /apis/GROUP/VERSION or /openapi/v3/apis/GROUP/VERSION. */
   ofDocument(path: string): RemoteApi | undefined {
     if (this.#apis.size === 0) return undefined
     const [, group = '', version = ''] = /^(?:\/openapi\/v3)?\/apis\/([^/]+)\/([^/]+)\/?$/.exec(path) ?? []
@@ -132,7 +132,7 @@ export class RemoteApis {
     return this.#learnt.get(`${group}/${version}`)
   }
 
-  /** The group of APIServices has none of its own: it comes first. */
+  /** Returns a group's priority. apiregistration.k8s.io has no APIService and always comes first. */
   priorityOf(group: string): number {
     return group === 'apiregistration.k8s.io' ? Number.POSITIVE_INFINITY : (this.declared.get(group)?.priority ?? 0)
   }

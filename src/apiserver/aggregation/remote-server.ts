@@ -1,6 +1,6 @@
 /**
- * The wire to aggregated API servers. They know this server by its front-proxy certificate and believe what it says of the caller
- * in X-Remote-* headers (authenticating proxy); what a client sends under these names never reaches them.
+ * Sends requests to aggregated API servers as an authenticating proxy. They trust the X-Remote-* headers because of the front proxy
+ * certificate, so a client's own X-Remote-* headers are never forwarded.
  */
 import { createSecureContext, type SecureContext } from 'node:tls'
 import { badRequest, serviceUnavailable } from '../../api/status.js'
@@ -22,7 +22,7 @@ import type { Dial } from '../../base/node/dialing-agent.js'
 
 export interface RemoteServerOptions {
   readonly random: Random
-  /** --proxy-client-cert-file and --proxy-client-key-file: PEM. */
+  /** The PEM contents of --proxy-client-cert-file and --proxy-client-key-file. */
   readonly certificate?: string
   readonly key?: string
   /** Maps a host to the one to dial. */
@@ -39,9 +39,9 @@ export interface ProxyCall {
 }
 
 export interface RemoteServers {
-  /** Hands a request on in the name of the caller; the answer flows back as it comes. Throws ServiceUnavailable. */
+  /** Proxies a request as the caller and streams the response. Throws ServiceUnavailable. */
   proxy(api: RemoteApi, call: ProxyCall): Promise<void>
-  /** A document, asked for by this server itself. Rejects when there is none within the time or its status is no success. */
+  /** Fetches a JSON document as the aggregator. Rejects on a timeout or a non-2xx status. */
   read(api: RemoteApi, path: string, timeoutMs: number): Promise<unknown>
 }
 
@@ -56,7 +56,7 @@ export class NoResponse extends Error {
   }
 }
 
-/** Nobody refuses it discovery. */
+/** The user for discovery requests. system:masters is always authorized. */
 const aggregator: UserInfo = { name: 'system:kube-aggregator', groups: ['system:masters'] }
 const documentBytesMax = 32 * 2 ** 20
 
@@ -97,7 +97,7 @@ export function remoteServers(access: ServerAccess, options: RemoteServerOptions
   }
 }
 
-/** X-Remote-*: names of extra keys are percent-encoded, since "/" cannot be in the name of a header. */
+/** Returns the X-Remote-* headers for a user. Extra keys are percent-encoded, because a header name cannot contain "/". */
 export function remoteHeaders({ name, uid, groups, extra = {} }: UserInfo): Record<string, string | string[]> {
   return {
     'x-remote-user': sent(name),

@@ -22,7 +22,7 @@ function setUp(cidrs = ['10.96.0.0/24']) {
   const ports = nodePortAllocator(store, { first: 30000, last: 32767, random })
   const allocator = serviceAllocator(addresses, ports)
   const services = {
-    /** As a write does both. */
+    /** Runs both steps, as the registry does. */
     async allocate(now: Service, old: Service | undefined, reserve: boolean) {
       allocator.settleFamilies(now, old)
       return allocator.allocate(now, old, reserve)
@@ -41,7 +41,7 @@ const causes = async (promise: Promise<unknown>) => {
 }
 
 describe('IP addresses', () => {
-  it('are written as they were read (any 32 or 128 bits)', () => {
+  it('round-trip through formatting and parsing', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 128n - 1n }), (value) => {
         expect(parseIp(formatIp({ family: 'IPv6', value }))).toEqual({ family: 'IPv6', value })
@@ -51,7 +51,7 @@ describe('IP addresses', () => {
     )
   })
 
-  it('follow RFC 5952 and refuse look-alikes', () => {
+  it('follow RFC 5952 and reject malformed input', () => {
     const canonical = (text: string) => {
       const ip = parseIp(text)
       return ip && formatIp(ip)
@@ -62,7 +62,7 @@ describe('IP addresses', () => {
     for (const text of ['1.2.3', '01.2.3.4', '1.2.3.256', ':::', '1:2', '1::2::3', 'g::']) expect(parseIp(text)).toBeUndefined()
   })
 
-  it('know their range', () => {
+  it('are matched against a CIDR', () => {
     const range = parseCidr('10.96.0.0/12')
     const inside = parseIp('10.111.255.255')
     const outside = parseIp('10.112.0.0')
@@ -97,7 +97,7 @@ describe('cluster IPs', () => {
     expect(new Set(given).size).toBe(12)
   })
 
-  it('are given back by their owner only', async () => {
+  it('are released only by their owner', async () => {
     const { access, addresses } = setUp()
     await addresses.take('10.96.0.9', { namespace: 'ns', name: 'a' }, true)
     await addresses.release('10.96.0.9', { namespace: 'ns', name: 'b' })
@@ -118,7 +118,7 @@ describe('node ports', () => {
     await other.take([given[0] ?? 0], true)
   })
 
-  it('are refused out of range, and repaired from what is in use', async () => {
+  it('are rejected outside the range, and repaired from the ports in use', async () => {
     const { ports } = setUp()
     await expect(ports.take([80], true)).rejects.toThrow('30000-32767')
     await ports.take([30001, 30002], true)
@@ -127,7 +127,7 @@ describe('node ports', () => {
 })
 
 describe('Services', () => {
-  it('get an address and node ports, and give back what an update drops', async () => {
+  it('get a cluster IP and node ports, and release those that an update drops', async () => {
     const { access, ports, services } = setUp()
     const old = service('web', { type: 'NodePort', ports: [{ port: 80 }, { port: 53, protocol: 'TCP' }, { port: 53, protocol: 'UDP' }] })
     await services.allocate(old, undefined, true)
@@ -156,7 +156,7 @@ describe('Services', () => {
     expect(access.writes).toEqual([])
   })
 
-  it('may be tried with an address in use, but not with a port twice', async () => {
+  it('accept an allocated IP in a dry run, but not a duplicate node port', async () => {
     const { addresses, services } = setUp()
     await addresses.take('10.96.0.5', { namespace: 'ns', name: 'other' }, true)
     await services.allocate(service('web', { clusterIP: '10.96.0.5', clusterIPs: ['10.96.0.5'], ports: [{ port: 80 }] }), undefined, false)
@@ -174,7 +174,7 @@ describe('Services', () => {
     ['an address of such a family', { clusterIP: 'fd00::10', clusterIPs: ['fd00::10'] }, 'spec.clusterIPs[0]'],
     ['two stacks where there is one', { ipFamilyPolicy: 'RequireDualStack' }, 'spec.ipFamilyPolicy'],
     ['two families for one stack', { ipFamilies: ['IPv4', 'IPv6'] }, 'spec.ipFamilyPolicy'],
-  ])('are refused %s', async (_, spec, path) => {
+  ])('are rejected for %s', async (_, spec, path) => {
     const { addresses, services } = setUp()
     await addresses.take('10.96.0.5', { namespace: 'ns', name: 'other' }, true)
     expect(await causes(services.allocate(service('web', { ...spec, ports: [{ port: 80 }] }), undefined, true))).toEqual([
@@ -182,7 +182,7 @@ describe('Services', () => {
     ])
   })
 
-  it('are told which address they cannot have and why, before anything of their ports', async () => {
+  it('report an unavailable cluster IP before any node port error', async () => {
     const { addresses, services } = setUp()
     await addresses.take('10.96.0.5', { namespace: 'ns', name: 'other' }, true)
     for (const [address, why] of [
@@ -196,7 +196,7 @@ describe('Services', () => {
     }
   })
 
-  it('have both families where there are two and are asked for, the named one first', async () => {
+  it('get both IP families with PreferDualStack, the requested one first', async () => {
     const { services } = setUp(['10.96.0.0/24', 'fd00::/108'])
     const web = service('web', { ipFamilyPolicy: 'PreferDualStack', ipFamilies: ['IPv6'], ports: [{ port: 80 }] })
     await services.allocate(web, undefined, true)
@@ -205,7 +205,7 @@ describe('Services', () => {
     expect(web.spec?.clusterIPs?.[1]).toMatch(/^10\./)
   })
 
-  it('without address and selector let both families through', async () => {
+  it('allow both IP families if they are headless and have no selector', async () => {
     const { services } = setUp()
     const web = service('web', { clusterIP: 'None', clusterIPs: ['None'], ports: [{ port: 80 }] })
     await services.allocate(web, undefined, true)
@@ -216,7 +216,7 @@ describe('Services', () => {
     await expect(services.allocate(service('web', { ...six.spec, selector: { a: 'b' } }), six, true)).rejects.toThrow('ipFamilyPolicy')
   })
 
-  it('take no address when they are given another one: that is refused as a change', async () => {
+  it('allocate nothing for an update that changes the immutable cluster IP', async () => {
     const { access, services } = setUp()
     const old = service('web', { type: 'ClusterIP', ports: [{ port: 80 }] })
     await services.allocate(old, undefined, true)
@@ -227,7 +227,7 @@ describe('Services', () => {
     expect(access.lister(resources.ipAddresses).list()).toHaveLength(1)
   })
 
-  it('that prefer two stacks stay as they are until somebody changes the families', async () => {
+  it('with PreferDualStack keep their IP families until an update changes them', async () => {
     const before = service('web', {
       type: 'ClusterIP',
       clusterIP: '10.96.0.9',
@@ -246,7 +246,7 @@ describe('Services', () => {
 })
 
 describe('repair', () => {
-  it('frees what leaked, once it is sure, and marks what is in use', async () => {
+  it('releases confirmed leaks and records missing allocations', async () => {
     const { access, addresses, ports } = setUp()
     const clock = new VirtualClock(Date.UTC(2026, 0, 2))
     const repair = allocationRepair({ access, addresses, ports, clock, logger: silentLogger })

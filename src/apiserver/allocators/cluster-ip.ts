@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { type Cidr, contains, formatIp, type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
 
-/** Why an address could not be given; the words end up in the Service's fault. */
+/** An IP could not be allocated. The message becomes part of the Service's field error. */
 export class AddressUnavailable extends Error {
   override readonly name = 'AddressUnavailable'
 }
@@ -16,11 +16,11 @@ export interface Owner {
 }
 
 export interface ClusterIpAllocator {
-  /** Any free address of a family. `reserve: false` (dry run) gives the range's own address: no client must rely on it. */
+  /** Allocates a free IP. A dry run (`reserve: false`) returns the network address, so that clients cannot rely on it. */
   next(family: IpFamily, owner: Owner, reserve: boolean): Promise<string>
-  /** This very address. Throws AddressUnavailable when it is outside every ServiceCIDR or, where it is to be reserved, taken. */
+  /** Allocates a specific IP. Throws AddressUnavailable if it is outside every ServiceCIDR or, with `reserve`, already allocated. */
   take(address: string, owner: Owner, reserve: boolean): Promise<void>
-  /** Gives an address back, if it is still this Service's. */
+  /** Releases an IP if the Service still owns it. */
   release(address: string, owner: Owner): Promise<void>
   /** The families that Services may have, the default one first. */
   readonly families: readonly IpFamily[]
@@ -30,8 +30,8 @@ const triesMax = 1024
 const managedBy = 'ipallocator.k8s.io'
 
 /**
- * Cluster IPs through IPAddress objects (KEP-1880): creating the object of that name is the allocation, so any number of
- * API servers may allocate at once. Dynamic addresses come from the upper band of a range first (KEP-3070).
+ * Allocates cluster IPs by creating IPAddress objects (KEP-1880), which is safe with concurrent API servers. Dynamic allocation prefers the
+ * upper band of a range (KEP-3070).
  */
 export function clusterIpAllocator(
   access: ServerAccess,
@@ -51,7 +51,7 @@ export function clusterIpAllocator(
     const all = [...own, ...added].filter((range) => range.family === family)
     return all.filter((range, index) => all.findIndex((other) => other.first === range.first && other.last === range.last) === index)
   }
-  /** False when somebody else has it. */
+  /** Returns false if the IP is already allocated. */
   const reserveAddress = async (address: string, owner: Owner): Promise<boolean> => {
     try {
       await client.create(ipAddressObject(address, owner))
@@ -126,19 +126,19 @@ function isReady(cidr: ServiceCIDR): boolean {
   return cidr.status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false
 }
 
-/** Network addresses of both families and IPv4 broadcast are nobody's. */
+/** Returns false for the network address and for the IPv4 broadcast address. */
 function usable(range: Cidr, value: bigint): boolean {
   return value > range.first && (range.family === 'IPv6' || value < range.last)
 }
 
-/** min(max(16, size/16), 256): the band that is left to addresses people choose (KEP-3070). */
+/** Returns the size of the band for static allocation, which is min(max(16, size/16), 256) (KEP-3070). */
 export function staticBandSize(size: bigint): bigint {
   if (size <= 16n) return 0n
   const share = size / 16n
   return share < 16n ? 16n : share > 256n ? 256n : share
 }
 
-/** Every usable address once: the upper band from a random place on, then the lower band likewise. */
+/** Yields every usable IP in the upper band and then in the lower band. Each band starts at a random offset. */
 function* candidates(range: Cidr, random: Random): Generator<bigint> {
   const first = range.first + 1n
   const end = range.family === 'IPv4' ? range.last : range.last + 1n

@@ -8,18 +8,18 @@ export { PortUnavailable }
 export interface NodePortAllocator {
   readonly first: number
   readonly last: number
-  /** Any free port. */
+  /** Allocates a free port. */
   next(): Promise<number>
-  /** These very ports, all or none. Throws PortUnavailable with the first that is taken. `reserve: false` (dry run) only looks. */
+  /** Allocates all of the ports or none, and throws PortUnavailable on failure. A dry run (`reserve: false`) only checks them. */
   take(ports: readonly number[], reserve: boolean): Promise<void>
   release(ports: readonly number[]): Promise<void>
-  /** Replaces the whole set by `keep(current)`: the repair loop. Returns what was freed and what was added. */
+  /** Replaces the allocated set with `keep(current)`, for the repair loop. Returns the freed and the added ports. */
   repair(keep: (taken: ReadonlySet<number>) => ReadonlySet<number>): Promise<{ freed: number[]; added: number[] }>
 }
 
 /**
- * Node ports and health-check node ports: one bitmap in the store, changed by compare-and-swap, so it holds with any
- * number of API servers.
+ * Allocates node ports, including health check node ports, from a stored bitmap. Compare-and-swap makes this safe with concurrent API
+ * servers.
  */
 export function nodePortAllocator(
   store: Store,
@@ -38,7 +38,7 @@ export function nodePortAllocator(
   const takeAll = (ports: readonly number[], reserve: boolean) => (bits: Uint8Array) => {
     for (const port of ports) {
       const isOutside = port < first || port > last
-      // Only who reserves a port is told of the range, as upstream does.
+      // As upstream, a dry run does not check the range.
       if (isOutside && !reserve) continue
       if (isOutside) throw new PortUnavailable(`provided port is not in the valid range. The range of valid ports is ${first}-${last}`)
       if (getBit(bits, port - first)) throw new PortUnavailable('provided port is already allocated')
@@ -68,7 +68,7 @@ export function nodePortAllocator(
   }
 }
 
-/** A random free place above the static band (KEP-3668), else one in it. */
+/** Returns a random free index, and uses the static band only if the rest is full (KEP-3668). */
 function freeIndex(bits: Uint8Array, size: number, random: Random): number | undefined {
   const band = size <= 16 ? 0 : Math.min(Math.max(16, Math.floor(size / 32)), 128)
   for (const [from, count] of [

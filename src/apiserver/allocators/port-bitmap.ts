@@ -1,4 +1,4 @@
-/** A set of ports as one bit each, and its form in the store. Pure. */
+/** A bitmap of allocated ports, and its storage format. */
 
 export function getBit(bits: Uint8Array, index: number): boolean {
   return ((bits[index >> 3] ?? 0) & (1 << (index & 7))) !== 0
@@ -13,7 +13,7 @@ export function sameBits(a: Uint8Array, b: Uint8Array): boolean {
   return a.every((byte, index) => byte === b[index])
 }
 
-/** A core/v1 RangeAllocation, so that `etcdctl get` shows something known. */
+/** Encodes the bitmap as a core/v1 RangeAllocation, so that it looks familiar in `etcdctl get`. */
 export function encode(bits: Uint8Array, { first, last }: { first: number; last: number }): Uint8Array {
   const data = btoa(String.fromCharCode(...bits))
   return new TextEncoder().encode(
@@ -21,7 +21,7 @@ export function encode(bits: Uint8Array, { first, last }: { first: number; last:
   )
 }
 
-/** What cannot be read counts as empty: the repair loop fills it from the Services. */
+/** Decodes the bitmap. An unreadable value counts as empty, and the repair loop rebuilds it from the Services. */
 export function decode(value: Uint8Array | undefined, size: number): Uint8Array {
   const bits = new Uint8Array(Math.ceil(size / 8))
   if (!value) return bits

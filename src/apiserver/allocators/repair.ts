@@ -18,14 +18,14 @@ export interface RepairDeps {
   readonly logger: Logger
 }
 
-/** Between two passes; long enough for a write that is under way to end. */
+/** The time between repair passes. It is long enough for any write in progress to finish. */
 export const repairIntervalMs = 180_000
 /** An address younger than this may belong to a Service that is being written. */
 const graceMs = 60_000
 
 /**
- * Brings allocations in line with the Services there are: what a crash between two writes leaked is freed, what is in use
- * and not marked is marked. A port is freed when two passes in a row find it unused.
+ * Reconciles allocations with the existing Services. It releases allocations that a crash leaked and records missing ones. A port is
+ * released only after two consecutive passes find it unused.
  */
 export function allocationRepair(deps: RepairDeps): { pass(): Promise<void> } {
   let suspects: ReadonlySet<number> = new Set()

@@ -8,18 +8,18 @@ import type { IpFamily } from '../../api/ip.js'
 import { type NodePortAllocator, PortUnavailable } from './node-port.js'
 import { fillFamilies } from './service-families.js'
 
-/** What a Service write took, to be given back when it fails; and what it leaves behind, to be given back when it succeeds. */
+/** Call `undo` after a failed write to release the new IPs and ports, or `done` after a successful one to release the dropped ones. */
 export interface Allocation {
   undo(): Promise<void>
   done(): Promise<void>
 }
 
 export interface ServiceAllocator {
-  /** Settles which address families `service` has: before anything else of it is judged. Throws StatusError Invalid. */
+  /** Sets the Service's IP families, before the rest of validation. Throws an Invalid StatusError. */
   settleFamilies(service: Service, old: Service | undefined): void
-  /** Fills `service` with addresses of its families and ports. Throws StatusError Invalid. With `reserve` false nothing is taken. */
+  /** Assigns cluster IPs and node ports, and reserves them if `reserve` is true. Throws an Invalid StatusError. */
   allocate(service: Service, old: Service | undefined, reserve: boolean): Promise<Allocation>
-  /** Gives back all that a deleted Service had. */
+  /** Releases the IPs and ports of a deleted Service. */
   releaseAll(service: Service): Promise<void>
 }
 
@@ -81,7 +81,7 @@ export function addressesOf(spec: ServiceSpec | undefined): string[] {
   return needsClusterIp(spec) ? (spec?.clusterIPs ?? []).filter((address) => address !== '' && address !== 'None') : []
 }
 
-/** Every node port of a Service once: one number may serve TCP and UDP. */
+/** Returns the distinct node ports of a Service. TCP and UDP can share a number. */
 export function portsOf(spec: ServiceSpec | undefined): number[] {
   if (!mayHaveNodePorts(spec)) return []
   const numbers = (spec?.ports ?? []).map((port) => port.nodePort ?? 0)
@@ -101,9 +101,9 @@ async function allocateAddresses(
 ): Promise<FieldError[]> {
   const spec = service.spec ?? {}
   if (!needsClusterIp(spec) || isHeadless(spec)) return []
-  // A headless Service stays so: that is for validation to say.
+  // Validation rejects a cluster IP on a Service that was headless.
   if (needsClusterIp(old?.spec) && isHeadless(old?.spec)) return []
-  // What it has it keeps: only what comes to it is taken.
+  // Existing IPs are kept, and only additional ones are allocated.
   const had = addressesOf(old?.spec).length
   const owner = ownerOf(service)
   const refused = (detail: string): FieldError[] => [
@@ -124,7 +124,7 @@ async function allocateAddresses(
       chosen.push(address)
     } catch (error) {
       if (!(error instanceof AddressUnavailable)) throw error
-      // That there is none left is not the Service's fault.
+      // An exhausted range is a server error instead of a validation error.
       if (asked === '') throw internalError(`failed to allocate a serviceIP for Service ${JSON.stringify(owner.name)}: ${error.message}`)
       return refused(`failed to allocate IP ${asked}: ${error.message}`)
     }
@@ -138,11 +138,11 @@ interface PortDeps {
   readonly ports: NodePortAllocator
   readonly reserve: boolean
   readonly undos: (() => Promise<void>)[]
-  /** What this write has taken. */
+  /** The ports that this write has allocated. */
   readonly taken: { readonly ports: Set<number>; highest: number }
 }
 
-/** What is only tried is given no port that a server has: no client must rely on it. */
+/** A dry run gets ports outside the default range, so that clients cannot rely on them. */
 const triedPortFirst = 32769
 const triedPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 1 : triedPortFirst)
 
@@ -151,7 +151,7 @@ async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, de
     const fault = old ? await changePorts(spec, new Set(portsOf(old)), deps) : await firstPorts(spec, deps)
     if (fault) return [fault]
   }
-  // One that it has stays: validation sees to that.
+  // Validation ensures that an existing health check node port does not change.
   if (!needsHealthCheckPort(spec) || needsHealthCheckPort(old)) return []
   const health = await takePort(spec.healthCheckNodePort ?? 0, deps)
   if (typeof health !== 'number') return [portFault('spec.healthCheckNodePort', spec.healthCheckNodePort ?? 0, health)]
@@ -159,7 +159,7 @@ async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, de
   return []
 }
 
-/** A port of two protocols has one node port for both, as DNS wants it. */
+/** Allocates the node ports of a new Service. Ports with the same number share a node port across protocols, as DNS needs. */
 async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<FieldError | undefined> {
   const ports = spec.ports ?? []
   const nodePorts = new Map<number, number>()

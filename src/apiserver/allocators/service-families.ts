@@ -9,8 +9,8 @@ const policyPath = 'spec.ipFamilyPolicy'
 const isSelectorless = (spec: ServiceSpec) => spec.clusterIP === 'None' && Object.keys(spec.selector ?? {}).length === 0
 
 /**
- * Fills ipFamilyPolicy and ipFamilies from what is given (KEP-563): policy, families, addresses, what there was before, and what
- * the server has. Adds faults for what this server cannot do. Pure but for the Service it fills. Not for ExternalName.
+ * Defaults ipFamilyPolicy and ipFamilies from the spec, the old Service and the cluster's IP families (KEP-563). Adds a field error for any
+ * configuration that the cluster cannot provide. ExternalName Services are skipped.
  */
 export function fillFamilies(faults: FieldErrors, service: Service, old: Service | undefined, available: readonly IpFamily[]): void {
   const spec = (service.spec ??= {})
@@ -37,7 +37,7 @@ export function fillFamilies(faults: FieldErrors, service: Service, old: Service
     if (available.includes(family)) families.push(family)
     else faults.invalid(`spec.clusterIPs[${index}]`, spec.clusterIPs, `${family} is not configured on this cluster`)
   }
-  // Without a selector nothing but the owner knows the endpoints' families: both are let through.
+  // A headless Service without a selector can have endpoints of any family, so both are allowed.
   if (!isSelectorless(spec)) mustBeAvailable(faults, spec, families, available)
   if (faults.count > 0) return
   const isDual = spec.ipFamilyPolicy !== 'SingleStack' && (isSelectorless(spec) || available.length > 1)
@@ -46,7 +46,7 @@ export function fillFamilies(faults: FieldErrors, service: Service, old: Service
   else spec.ipFamilies = isDual ? [first, first === 'IPv4' ? 'IPv6' : 'IPv4'] : [first]
 }
 
-/** A Service that prefers two stacks keeps what it has when the cluster gains or loses one, until somebody changes it. */
+/** Returns true for an unchanged PreferDualStack Service, which keeps its families even if the cluster's families change. */
 function isSettled(spec: ServiceSpec, old: ServiceSpec): boolean {
   return (
     spec.type === old.type &&
@@ -57,7 +57,7 @@ function isSettled(spec: ServiceSpec, old: ServiceSpec): boolean {
   )
 }
 
-/** A second address or family goes by the policy SingleStack alone, not by being left out. */
+/** Removes the secondary IP and family if the policy is SingleStack. Omitting them with any other policy is an error. */
 function shrink(faults: FieldErrors, spec: ServiceSpec, old: ServiceSpec): void {
   if (spec.ipFamilyPolicy === 'SingleStack') {
     if (sameList(spec.clusterIPs, old.clusterIPs)) spec.clusterIPs?.splice(1)

@@ -6,9 +6,9 @@ export class PortUnavailable extends Error {
 }
 
 export interface SharedBitmap {
-  /** Applies `change` to a copy of the bitmap until the store takes it; gives what `change` gave last. */
+  /** Applies `change` to a copy of the bitmap and commits it, retrying on conflicts. Returns the last result of `change`. */
   edit<T>(change: (bits: Uint8Array) => T): Promise<T>
-  /** Reads what is in the store now; changes made by `read` are forgotten. */
+  /** Passes a fresh copy of the stored bitmap to `read`, and discards any changes. */
   look<T>(read: (bits: Uint8Array) => T): Promise<T>
 }
 
@@ -16,8 +16,8 @@ const key = '/registry/ranges/servicenodeports'
 const triesMax = 50
 
 /**
- * The bitmap of a port range in the store, shared by every API server. Changes of one server go one after another, to
- * keep it from conflicting with itself; those of others show as conflicts and are taken in.
+ * Returns the stored port bitmap that all API servers share. This server's edits are serialized, and conflicts with other servers are
+ * retried.
  */
 export function sharedBitmap(store: Store, range: { readonly first: number; readonly last: number }): SharedBitmap {
   const size = range.last - range.first + 1
@@ -39,7 +39,7 @@ export function sharedBitmap(store: Store, range: { readonly first: number; read
         try {
           result = change(bits)
         } catch (error) {
-          // Another server may have freed the port since: a refusal counts only against what is in the store now.
+          // Another server may have freed the port, so retry with a fresh bitmap before failing.
           if (fresh || !(error instanceof PortUnavailable)) throw error
           cached = undefined
           continue
@@ -56,7 +56,7 @@ export function sharedBitmap(store: Store, range: { readonly first: number; read
     }
     const result = queue.then(run, run)
     queue = result.catch(() => {
-      // A cached state that led to an error may be the cause of it.
+      // A stale cache may have caused the error.
       cached = undefined
     })
     return result

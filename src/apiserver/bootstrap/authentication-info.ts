@@ -4,7 +4,7 @@ import { pemCertificates } from '../../base/pem.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 
-/** What extension API servers need to know to authenticate as this server does (kube-system/extension-apiserver-authentication). */
+/** The authentication settings that extension API servers read from the ConfigMap kube-system/extension-apiserver-authentication. */
 export interface AuthenticationInfo {
   /** PEM of --client-ca-file. */
   readonly clientCa?: string
@@ -21,7 +21,7 @@ export interface AuthenticationInfo {
 const namespace = 'kube-system'
 const name = 'extension-apiserver-authentication'
 
-/** Creates or completes the ConfigMap. Certificates of other servers are kept: during a rotation they differ. */
+/** Creates or updates the ConfigMap. It keeps the CAs of other API servers, which differ during a CA rotation. */
 export async function publishAuthenticationInfo(access: ServerAccess, info: AuthenticationInfo): Promise<void> {
   if (!info.clientCa && !info.requestHeader) return
   const client = access.client.resource<ConfigMap>(resources.configMaps)
@@ -59,7 +59,7 @@ function dataOf(
   return data
 }
 
-/** Both bundles, each certificate once. */
+/** Merges two PEM bundles without duplicates. */
 function joinPem(old: string | undefined, added: string): string {
   const all = new Set([...pemCertificates(old ?? ''), ...pemCertificates(added)])
   return all.size === 0 ? added : `${[...all].join('\n')}\n`

@@ -28,7 +28,7 @@ describe('bootstrap', () => {
     expect(access.writes).toHaveLength(count)
   })
 
-  it('mends default roles and bindings but keeps what people added', async () => {
+  it('repairs default roles and bindings but keeps user additions', async () => {
     const access = new FakeAccess()
     await bootstrap(access, silentLogger)
     const roles = access.client.resource<ClusterRole>(resources.clusterRoles)
@@ -49,7 +49,7 @@ describe('bootstrap', () => {
     expect((await bindings.get('', 'system:node-proxier')).roleRef.name).toBe('system:node-proxier')
   })
 
-  it('leaves a role alone that says so', async () => {
+  it('skips a role whose autoupdate annotation is false', async () => {
     const access = new FakeAccess()
     await bootstrap(access, silentLogger)
     const roles = access.client.resource<ClusterRole>(resources.clusterRoles)
@@ -79,7 +79,7 @@ describe('the kubernetes Service', () => {
     })
   })
 
-  it('tells extension servers how to authenticate, keeping the certificates of others', async () => {
+  it('publishes the authentication settings and keeps the CAs of other servers', async () => {
     const access = new FakeAccess()
     const pem = (text: string) => `-----BEGIN CERTIFICATE-----\n${btoa(text)}\n-----END CERTIFICATE-----\n`
     await publishAuthenticationInfo(access, { clientCa: pem('A') })
@@ -92,8 +92,8 @@ describe('the kubernetes Service', () => {
   })
 })
 
-describe('tokens out of Secrets', () => {
-  it('are tracked since a day that stays', async () => {
+describe('legacy tokens', () => {
+  it('have a tracking start date that changes only if it is invalid or deleted', async () => {
     const [access, clock] = [new FakeAccess(), new VirtualClock()]
     const maps = access.client.resource<ConfigMap>(resources.configMaps)
     const since = () => access.lister<ConfigMap>(resources.configMaps).get(`kube-system/${name}`)?.data?.['since']
@@ -143,7 +143,7 @@ describe('endpoints of the API servers', () => {
     ])
   })
 
-  it('know servers by address and port, of both families', () => {
+  it('round-trip IPv4 and IPv6 server addresses', () => {
     for (const server of [
       { ip: '10.0.0.1', port: 6443 },
       { ip: 'fd00::1', port: 6443 },
@@ -151,7 +151,7 @@ describe('endpoints of the API servers', () => {
       expect(parseServer(formatServer(server))).toEqual(server)
   })
 
-  it('list every live server; a dead one drops out with its lease, a stopping one at once', async () => {
+  it('drop a crashed server when its lease expires, and a stopping server immediately', async () => {
     const [access, store, clock] = [new FakeAccess(), fakeStore(), new VirtualClock()]
     const start = async (port: number) => {
       const reconciler = endpointReconciler({ access, store, clock, logger: silentLogger, self: { ip: '192.0.2.1', port } })
@@ -184,7 +184,7 @@ describe('endpoints of the API servers', () => {
     expect(ports()).toBeUndefined()
   })
 
-  it('gain a server that started while the store took no writes, as soon as it does', async () => {
+  it('add a server that started with a read-only store once writes succeed', async () => {
     const [access, store, clock] = [new FakeAccess(), fakeStore(), new VirtualClock()]
     const grant = store.grantLease.bind(store)
     store.grantLease = () => Promise.reject(new Error('database space exceeded'))

@@ -8,16 +8,16 @@ import { type BootstrapSet, bootstrapSets, namespaceSet } from './objects.js'
 const triesMax = 5
 
 /**
- * Writes what every cluster has and is missing here: one list a resource, then the missing objects all at once. Several
- * servers may do so at the same moment: whoever comes second finds it done. Idempotent.
+ * Creates the missing default objects, with one list per resource and concurrent writes. It is idempotent, so several API servers can run
+ * it at the same time.
  */
 export async function bootstrap(access: ServerAccess, logger: Logger): Promise<void> {
-  // Namespaces first: the others live in them.
+  // Namespaces must exist before the objects in them.
   await ensureSet(access, namespaceSet, logger)
   await Promise.all(bootstrapSets.map((set) => ensureSet(access, set, logger)))
 }
 
-/** The namespaces alone: what others that start at the same time wait for. */
+/** Creates only the system namespaces, which the other post-start hooks wait for. */
 export function bootstrapNamespaces(access: ServerAccess, logger: Logger): Promise<void> {
   return ensureSet(access, namespaceSet, logger)
 }
@@ -63,7 +63,7 @@ async function ensureObject(
     } catch (error) {
       const raced = hasReason(error, 'AlreadyExists') || hasReason(error, 'Conflict') || hasReason(error, 'NotFound')
       if (!raced || tries >= triesMax) throw error
-      // Another server got there first: look at what it wrote.
+      // Another API server won the race, so read its version.
       existing = await client.get(namespace, name).catch((failure: unknown) => {
         if (hasReason(failure, 'NotFound')) return undefined
         throw failure

@@ -12,14 +12,17 @@ export interface EndpointReconcilerOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly self: ServerAddress
-  /** A server that has not renewed for so long is dead. Default 15. */
+  /** The time without a renewal after which a server counts as dead. Defaults to 15. */
   readonly ttlSeconds?: number
 }
 
 export interface EndpointReconciler {
-  /** Says that this server lives and lists it; goes on until stopped. Resolves after the first try: a store that is full can be read. */
+  /**
+   * Registers this server and keeps renewing its lease. Resolves after the first attempt even if it fails, because a full store can still
+   * serve reads.
+   */
   start(): Promise<void>
-  /** Takes this server off the list at once; with `crash` it just falls silent. */
+  /** Removes this server from the endpoints. With `crash`, it only stops renewing the lease. */
   stop(how?: { crash?: boolean }): Promise<void>
 }
 
@@ -27,8 +30,8 @@ const prefix = '/registry/masterleases/'
 const retryMs = 500
 
 /**
- * Keeps default/kubernetes listing every live API server. Each server renews a key under a store lease; whoever sees a key
- * come or go writes the same list, so that a dead server is off it when its lease ends, whatever died with it.
+ * Keeps every live API server in the endpoints of default/kubernetes. Each server renews a key with a store lease and rewrites the
+ * endpoints when any key appears or expires, so any survivor removes a dead server.
  */
 export function endpointReconciler(options: EndpointReconcilerOptions): EndpointReconciler {
   const { access, store, clock, logger, self } = options
@@ -63,7 +66,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
     }
     if (!ending.signal.aborted) schedule(nextMs)
   }
-  /** Other servers' keys come and go between two ticks. */
+  /** Watches the keys of other servers, to react between ticks. */
   const follow = async () => {
     while (!ending.signal.aborted) {
       try {
@@ -99,7 +102,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
         await store.commit({ key: ownKey, expect: 'any' })
         await publish()
       } catch (error) {
-        // The lease ends by itself; stopping must not hang on a store that is gone.
+        // The lease expires anyway, so an unavailable store must not block shutdown.
         logger.warn('Failed to remove this API server from the endpoints of the kubernetes Service', { error: messageOf(error) })
       }
     },

@@ -9,7 +9,7 @@ import { endpointSlicesOf, endpointsOf, type ServerAddress } from './server-endp
 
 const triesMax = 5
 
-/** Writes Endpoints and EndpointSlices of default/kubernetes where they differ, and deletes slices that are no more. */
+/** Updates the Endpoints and EndpointSlices of default/kubernetes, and deletes stale slices. */
 export async function writeEndpoints(access: ServerAccess, servers: readonly ServerAddress[]): Promise<void> {
   const slices = endpointSlicesOf(servers)
   await Promise.all([
@@ -25,7 +25,7 @@ export async function writeEndpoints(access: ServerAccess, servers: readonly Ser
   }
 }
 
-/** Creates the object or replaces what of it differs. Servers write the same, so losing a race is no failure. */
+/** Creates or updates the object. All servers write the same content, so losing a race is harmless. */
 async function ensure<T extends KubeObject>(access: ServerAccess, resource: GroupVersionResource, wanted: T): Promise<void> {
   const client = access.client.resource<T>(resource)
   const { namespace = '', name = '' } = wanted.metadata

@@ -24,20 +24,20 @@ export interface HookDeps {
   readonly ports: NodePortAllocator
   /** --service-cluster-ip-range. */
   readonly serviceCidrs: readonly string[]
-  /** How others reach this server (--advertise-address and port). */
+  /** This server's --advertise-address and port. */
   readonly self: ServerAddress
   readonly authenticationInfo: AuthenticationInfo
-  /** --endpoint-reconciler-type=none leaves default/kubernetes' endpoints to somebody else. */
+  /** Is false with --endpoint-reconciler-type=none, which leaves the endpoints of default/kubernetes unmanaged. */
   readonly reconcileEndpoints?: boolean
-  /** Name for the server's own Lease ("apiserver-cp-1"), and its host's; without it there is none. */
+  /** The name of the identity Lease, such as "apiserver-cp-1", and the hostname. If it is undefined, no Lease is created. */
   readonly identity?: { readonly name: string; readonly hostname: string }
 }
 
-/** How soon upstream's loops mend what somebody deletes or spoils. */
+/** How often deleted or modified default objects are restored. The intervals match upstream's. */
 const mendedEveryMs = 60_000
 const serviceMendedEveryMs = 10_000
 
-/** The hooks of every server, under upstream's names. They start together; each waits for the namespaces itself. */
+/** Returns the post-start hooks, with upstream's names. They start concurrently and wait for the system namespaces as needed. */
 export function postStartHooks(deps: HookDeps): PostStartHook[] {
   const { access, clock, logger, identity } = deps
   let namespaces: Promise<void> | undefined
@@ -84,13 +84,13 @@ interface Repeated {
   readonly everyMs: number
   readonly signal: AbortSignal
   readonly work: () => Promise<unknown>
-  /** Said when it fails: the next time it may not. */
+  /** The message to log when a run fails. */
   readonly failure: string
 }
 
-/** From one interval on until the signal. */
+/** Runs `work` after each interval until the signal aborts. */
 function repeat({ clock, logger }: Pick<HookDeps, 'clock' | 'logger'>, { everyMs, signal, work, failure }: Repeated): void {
-  // One of its own: node warns of many who listen to the same, as it may be a leak.
+  // Derive a separate signal, because Node.js warns about a leak if one signal has many listeners.
   const ended = AbortSignal.any([signal])
   const loop = async () => {
     for (;;) {
@@ -98,11 +98,11 @@ function repeat({ clock, logger }: Pick<HookDeps, 'clock' | 'logger'>, { everyMs
       await work().catch((error: unknown) => logger.warn(failure, { error: messageOf(error) }))
     }
   }
-  // Ends by the signal alone.
+  // The loop rejects only when the signal aborts.
   loop().catch(() => undefined)
 }
 
-/** A hook whose objects are looked after for as long as the server runs. */
+/** Wraps a hook so that it also runs periodically. */
 function kept(deps: HookDeps, { name, start }: PostStartHook): PostStartHook {
   return {
     name,
@@ -142,7 +142,7 @@ function kubernetesServiceHook(deps: HookDeps, inNamespaces: InNamespaces): Post
   }
 }
 
-/** Runs beside everything else: a start does not wait for a pass over all Services. */
+/** Repairs allocations in the background, so that startup does not wait for a pass over all Services. */
 function repairHook(deps: HookDeps): PostStartHook {
   const repair = allocationRepair(deps)
   const work = () => repair.pass()

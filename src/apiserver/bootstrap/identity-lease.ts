@@ -19,7 +19,7 @@ export interface IdentityLeaseOptions {
   readonly hostname: string
 }
 
-/** A Lease in kube-system for each API server (KEP-1965), by which people and tools see who is there. */
+/** Maintains this API server's identity Lease in kube-system (KEP-1965). */
 export function identityLeaseHook({ access, clock, logger, identity, hostname }: IdentityLeaseOptions): PostStartHook {
   const client = access.client.resource<Lease>(resources.leases)
   let cancel: Cancel = () => {}
@@ -61,7 +61,7 @@ export function identityLeaseHook({ access, clock, logger, identity, hostname }:
         stopped = true
         cancel()
       })
-      // The namespace may be a moment away: the next round finds it.
+      // If the namespace does not exist yet, the next tick retries.
       await tick()
     },
     async stop(how) {

@@ -17,10 +17,10 @@ export interface KubernetesServiceOptions {
 
 const retryMs = 200
 const triesMax = 50
-/** An address this old whose Service is not there belongs to a server that died between the two writes. */
+/** An IPAddress of this age without a Service was leaked by a server that crashed between the two writes. */
 const leakedAfterMs = 10_000
 
-/** default/kubernetes, at the first address of the range, by which pods find the API servers. */
+/** Creates the default/kubernetes Service at the first IP of the Service CIDR. */
 export async function ensureKubernetesService(access: ServerAccess, options: KubernetesServiceOptions): Promise<void> {
   const { clock, signal, port } = options
   const [cidr] = options.cidrs.flatMap((text) => parseCidr(text) ?? [])
@@ -74,7 +74,7 @@ async function freeLeakedAddress(access: ServerAccess, address: string, clock: C
   }
 }
 
-/** ServiceCIDR "kubernetes": the flag's ranges as an object (KEP-1880). Ready at once, as the server itself serves it. */
+/** Creates the "kubernetes" ServiceCIDR from --service-cluster-ip-range (KEP-1880) and marks it Ready immediately. */
 export async function ensureServiceCidr(
   access: ServerAccess,
   { cidrs, clock }: Pick<KubernetesServiceOptions, 'cidrs' | 'clock'>,

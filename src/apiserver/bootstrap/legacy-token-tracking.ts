@@ -9,7 +9,7 @@ import type { PostStartHook } from './post-start-hook.js'
 
 const namespace = 'kube-system'
 const name = 'kube-apiserver-legacy-service-account-token-tracking'
-/** A server that does not track tokens deletes the date: the two shall not fight over it. */
+/** Limits how often the ConfigMap is recreated, because an API server that does not track tokens deletes it. */
 const createEveryMs = 30 * 60_000
 
 export interface LegacyTokenTrackingOptions {
@@ -18,7 +18,7 @@ export interface LegacyTokenTrackingOptions {
   readonly logger: Logger
 }
 
-/** Says since when uses of tokens out of Secrets are noted (KEP-2799): of a time before, nobody can tell which were used. */
+/** Records the date on which the tracking of legacy tokens began (KEP-2799). Usage before that date is unknown. */
 export function legacyTokenTracking({ access, clock, logger }: LegacyTokenTrackingOptions): PostStartHook {
   const client = access.client.resource<ConfigMap>(resources.configMaps)
   let createdMs = Number.NEGATIVE_INFINITY
@@ -40,7 +40,7 @@ export function legacyTokenTracking({ access, clock, logger }: LegacyTokenTracki
   return {
     name: 'start-legacy-token-tracking-controller',
     async start() {
-      // Not before: who watches from a time before there was anything is told so.
+      // Open the lister only now, so that a watch from an earlier revision gets 410 Expired.
       const lister = access.lister<ConfigMap>(resources.configMaps)
       await lister.synced()
       end = lister.onChange((key, found) => {

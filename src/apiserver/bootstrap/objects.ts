@@ -18,9 +18,9 @@ export interface BootstrapSet {
   readonly resource: GroupVersionResource
   readonly kind: string
   readonly objects: readonly KubeObject[]
-  /** Who their fields belong to, where it is a part of the server with a name of its own. */
+  /** The field manager, if the objects belong to a named controller in the API server. */
   readonly fieldManager?: string
-  /** What an existing object must become; undefined: it is fine. Without it, existing objects are left alone. */
+  /** Returns the repaired object, or undefined if it needs no change. Without this function, existing objects are left alone. */
   readonly reconcile?: (existing: KubeObject, wanted: KubeObject) => KubeObject | 'recreate' | undefined
 }
 
@@ -29,7 +29,7 @@ const flowcontrol = (resource: string): GroupVersionResource => ({ group: 'flowc
 
 export const namespaceSet: BootstrapSet = { resource: resources.namespaces, kind: 'Namespace', objects: namespaces }
 
-/** In no particular order: none refers to another when it is written. */
+/** The order does not matter, because no write depends on another. */
 export const bootstrapSets: readonly BootstrapSet[] = [
   { resource: resources.clusterRoles, kind: 'ClusterRole', objects: clusterRoles as unknown as KubeObject[], reconcile: reconcileRole },
   { resource: resources.clusterRoleBindings, kind: 'ClusterRoleBinding', objects: clusterRoleBindings, reconcile: reconcileBinding },
@@ -53,7 +53,7 @@ export const bootstrapSets: readonly BootstrapSet[] = [
   { resource: { group: 'apiregistration.k8s.io', version: 'v1', resource: 'apiservices' }, kind: 'APIService', objects: apiServices },
 ]
 
-/** Priority and fairness before anything is stored, and what of it is in force even when somebody deletes it. */
+/** The default API Priority and Fairness objects. Each applies unless a stored object has the same name. */
 export const flowControlObjects = {
   schemas: flowSchemas as FlowSchema[],
   levels: priorityLevels as PriorityLevelConfiguration[],

@@ -1,11 +1,11 @@
-/** Work that begins once the server answers. /readyz lists each as poststarthook/<name> until `start` has resolved. */
+/** A task that starts once the server is serving. /readyz reports poststarthook/<name> as failing until `start` resolves. */
 export interface PostStartHook {
   readonly name: string
   /**
-   * Resolves when the first round is done; what goes on ends with the signal.
-   * Rejecting stops the server's start, unless the store was away: then it is called again.
+   * Resolves after the first run. Background work continues until the signal aborts. A rejection fails the server's startup, unless the
+   * store was unavailable, in which case the call is retried.
    */
   start(signal: AbortSignal): Promise<void>
-  /** On the way down, while the server still answers. With `crash` nothing is released. */
+  /** Called during shutdown, while the server is still serving. With `crash`, it must not release anything. */
   stop?(how?: { crash?: boolean }): Promise<void>
 }

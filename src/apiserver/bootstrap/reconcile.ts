@@ -4,8 +4,8 @@ import { uncovered } from '../authz/rbac/covers.js'
 import { sameJson } from '../../api/same-json.js'
 
 /**
- * Default roles and bindings are mended at every start, so that an upgrade or a mishap leaves no component without its
- * rights. What people added stays; rbac.authorization.kubernetes.io/autoupdate: "false" on an object leaves it alone. Pure.
+ * Repairs the default roles and bindings at startup, so that components keep their permissions after an upgrade or a mistake. User
+ * additions are preserved. Objects with the annotation rbac.authorization.kubernetes.io/autoupdate: "false" are skipped.
  */
 const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate'
 
@@ -13,7 +13,7 @@ export function reconcileRole(existing: KubeObject, wanted: KubeObject): KubeObj
   if (existing.metadata.annotations?.[autoUpdate] === 'false') return undefined
   const role = existing as ClusterRole
   const target = wanted as ClusterRole
-  // An aggregated role's rules are the aggregation controller's.
+  // The aggregation controller manages the rules of an aggregated role.
   const missing = target.aggregationRule ? [] : missingRules(role.rules ?? [], target.rules ?? [])
   const selectors = target.aggregationRule?.clusterRoleSelectors ?? []
   const has = role.aggregationRule?.clusterRoleSelectors ?? []
@@ -28,7 +28,7 @@ export function reconcileRole(existing: KubeObject, wanted: KubeObject): KubeObj
   } as ClusterRole
 }
 
-/** Whole rules where nothing of them is there, single permissions else. */
+/** Returns a wanted rule as it is if it is entirely missing, and otherwise its missing permissions. */
 function missingRules(rules: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
   return wanted.flatMap((rule) => {
     const missing = uncovered(rules, [rule])
@@ -40,7 +40,7 @@ export function reconcileBinding(existing: KubeObject, wanted: KubeObject): Kube
   if (existing.metadata.annotations?.[autoUpdate] === 'false') return undefined
   const binding = existing as RoleBinding
   const target = wanted as RoleBinding
-  // roleRef never changes: such a binding is replaced.
+  // roleRef is immutable.
   if (!sameJson(binding.roleRef, target.roleRef)) return 'recreate'
   const same = (a: Subject, b: Subject) => a.kind === b.kind && a.name === b.name && (a.namespace ?? '') === (b.namespace ?? '')
   const missing = (target.subjects ?? []).filter((subject) => !binding.subjects?.some((known) => same(known, subject)))
@@ -50,14 +50,14 @@ export function reconcileBinding(existing: KubeObject, wanted: KubeObject): Kube
   return next
 }
 
-/** Flow schemas and priority levels whose annotation says that the server keeps their spec. */
+/** Restores the spec of a FlowSchema or PriorityLevelConfiguration whose autoupdate-spec annotation is true. */
 export function reconcileSpec(existing: KubeObject, wanted: KubeObject): KubeObject | undefined {
   if (existing.metadata.annotations?.['apf.kubernetes.io/autoupdate-spec'] !== 'true') return undefined
   const spec = (object: KubeObject) => (object as { spec?: unknown }).spec
   return contains(spec(existing), spec(wanted)) ? undefined : ({ ...existing, spec: spec(wanted) } as KubeObject)
 }
 
-/** True when everything in `wanted` is in `actual`: defaults that the server filled in are no difference. */
+/** Returns true if `actual` contains everything in `wanted`. This ignores defaulted fields. */
 function contains(actual: unknown, wanted: unknown): boolean {
   if (Array.isArray(wanted))
     return Array.isArray(actual) && actual.length === wanted.length && wanted.every((item, index) => contains(actual[index], item))
@@ -67,7 +67,7 @@ function contains(actual: unknown, wanted: unknown): boolean {
   return Object.entries(wanted).every(([key, value]) => contains(fields[key], value))
 }
 
-/** The metadata with the labels and annotations of `wanted` that are missing; undefined when none is. */
+/** Returns the metadata with any missing labels and annotations added, or undefined if none is missing. */
 function withMissingMarks(existing: KubeObject, wanted: KubeObject): KubeObject['metadata'] | undefined {
   const merged = (field: 'labels' | 'annotations') => ({ ...wanted.metadata[field], ...existing.metadata[field] })
   const [labels, annotations] = [merged('labels'), merged('annotations')]

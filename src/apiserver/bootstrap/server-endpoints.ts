@@ -1,7 +1,7 @@
 import type { Endpoints } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 
-/** One API server as clients reach it. */
+/** The advertised address of an API server. */
 export interface ServerAddress {
   readonly ip: string
   readonly port: number
@@ -11,8 +11,8 @@ const portName = 'https'
 const meta = (labels: Record<string, string>, name = 'kubernetes') => ({ name, namespace: 'default', labels })
 
 /**
- * The Endpoints of default/kubernetes that list these servers. Servers on one address with different ports (a cluster on
- * a laptop) are several subsets. Pure, and the same on every server.
+ * Builds the Endpoints of default/kubernetes deterministically. Each port gets a subset, because the servers of a local cluster share one
+ * IP.
  */
 export function endpointsOf(servers: readonly ServerAddress[]): Endpoints {
   const subsets = byPort(servers).map(([port, ips]) => ({
@@ -27,7 +27,7 @@ export function endpointsOf(servers: readonly ServerAddress[]): Endpoints {
   }
 }
 
-/** The slices of default/kubernetes: a slice has one list of ports, so each further port has a slice of its own. */
+/** Builds the EndpointSlices of default/kubernetes, one for each port and IP family. */
 export function endpointSlicesOf(servers: readonly ServerAddress[]): EndpointSlice[] {
   const groups = byPort(servers).flatMap(([port, ips]) =>
     (['IPv4', 'IPv6'] as const).flatMap((family) => {
@@ -50,7 +50,7 @@ export function endpointSlicesOf(servers: readonly ServerAddress[]): EndpointSli
 
 function byPort(servers: readonly ServerAddress[]): [port: number, ips: string[]][] {
   const ports = new Map<number, Set<string>>()
-  // A loopback address is every machine's own: it is no endpoint.
+  // A loopback address is not a valid endpoint.
   const reachable = servers.filter(({ ip }) => ip !== '::1' && !ip.startsWith('127.'))
   for (const { ip, port } of reachable) ports.set(port, (ports.get(port) ?? new Set()).add(ip))
   return [...ports].sort(([a], [b]) => a - b).map(([port, ips]) => [port, [...ips].sort()])
@@ -58,7 +58,7 @@ function byPort(servers: readonly ServerAddress[]): [port: number, ips: string[]
 
 const key = /^(.*):(\d{1,5})$/
 
-/** "10.0.0.1:6443", "[fd00::1]:6443". */
+/** Formats an address as "10.0.0.1:6443" or "[fd00::1]:6443". */
 export function formatServer({ ip, port }: ServerAddress): string {
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`
 }

@@ -13,10 +13,10 @@ export interface AuthenticationInfo {
 }
 
 const retryMs = 5_000
-/** Authorities are rotated once in years; a watch for each component would cost more than asking now and then. */
+/** CAs rarely rotate, so polling is cheaper than a watch for each component. */
 const refreshMs = 600_000
 
-/** Tells of the published authorities, first and whenever they change, until the signal is aborted. Never rejects. */
+/** Reports the published CAs initially and after each change, until the signal aborts. It never rejects. */
 export async function followAuthenticationInfo(
   client: Client,
   { clock, logger }: ComponentDeps,

@@ -16,9 +16,9 @@ import type { Attributes } from '../authz/authorizer.js'
 
 export interface DelegatedAuthOptions {
   readonly clock: Clock
-  /** Asks for TokenReviews; without one tokens are refused. */
+  /** The client for TokenReviews. Without it, no token is accepted. */
   readonly authenticationClient?: Client
-  /** Asks for SubjectAccessReviews; without one only `system:masters` and the paths below may. */
+  /** The client for SubjectAccessReviews. Without it, only system:masters and `alwaysAllowPaths` are allowed. */
   readonly authorizationClient?: Client
   readonly anonymous: boolean
   readonly requestHeader?: RequestHeaderOptions
@@ -30,7 +30,7 @@ export interface DelegatedAuthOptions {
 }
 
 export interface DelegatedAuth {
-  /** undefined: nobody that is known. Throws StatusError Unauthorized for wrong credentials. */
+  /** Returns the user, or undefined if the request is unauthenticated. Throws an Unauthorized StatusError for invalid credentials. */
   authenticate(credentials: Credentials): Promise<UserInfo | undefined>
   authorize(asked: Attributes): Promise<boolean>
 }
@@ -63,7 +63,7 @@ export function delegatedAuth(options: DelegatedAuthOptions): DelegatedAuth {
   }
 }
 
-/** A cache whose entries last for a time that differs; on a clock that is passed in. */
+/** An LRU cache with a TTL per entry and an injected clock. */
 class Remembered<V extends object> {
   readonly #entries = new LRUCache<string, { readonly value: V; readonly untilMs: number }>({ max: cacheMax })
   readonly #clock: Clock

@@ -15,7 +15,7 @@ const names = { commonName: 'kube-test', dnsNames: ['localhost'], ipAddresses: [
 const open = (where = directory) =>
   ownCertificate({ directory: where, name: 'kube-test', names, nowMs: Date.parse('2026-01-01T00:00:00Z') })
 
-test('is made once and kept, in files that a client can be given and nobody else read the key of', async () => {
+test('is generated once, with a readable certificate bundle and a private key file', async () => {
   const made = await open()
   expect(await open()).toEqual(made)
   expect((await open('')).cert).not.toBe(made.cert)
@@ -25,7 +25,7 @@ test('is made once and kept, in files that a client can be given and nobody else
   expect(leaf?.checkIP('127.0.0.1')).toBe('127.0.0.1')
 })
 
-test('half of a pair is an error, never written over', async () => {
+test('reports an incomplete pair instead of overwriting it', async () => {
   await open()
   rmSync(join(directory, 'kube-test.key'))
   await expect(open()).rejects.toMatchObject({ code: 'CertificateIncomplete' })

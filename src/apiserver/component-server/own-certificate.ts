@@ -10,15 +10,15 @@ import { readTextFileIfPresent } from '../../base/node/text-file.js'
 import { createAuthority, createLeaf, type KeyPair, type LeafOptions } from '../../pki/certificates.js'
 
 export interface OwnCertificate {
-  /** --cert-dir as a path of this machine; '': a new one each time, kept nowhere. */
+  /** The host path of --cert-dir. If it is empty, the certificate is not saved. */
   readonly directory: string
-  /** Upstream's name of the pair. */
+  /** The base name of both files, as upstream has it. */
   readonly name: string
   readonly names: Pick<LeafOptions, 'commonName' | 'dnsNames' | 'ipAddresses'>
   readonly nowMs: number
 }
 
-/** Throws QuorateError when only one of the two files is there, or they cannot be read or written. */
+/** Loads or generates the pair. Throws a QuorateError if only one file exists or if file access fails. */
 export async function ownCertificate({ directory, name, names, nowMs }: OwnCertificate): Promise<KeyPair> {
   const [certFile, keyFile] = ['crt', 'key'].map((ending) => join(directory, `${name}.${ending}`)) as [string, string]
   if (directory !== '' && (existsSync(certFile) || existsSync(keyFile))) {

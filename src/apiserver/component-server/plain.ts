@@ -8,7 +8,7 @@ import type { Health } from '../health.js'
 export interface PlainOptions {
   readonly component: string
   readonly host: string
-  /** 0: any free one. */
+  /** Zero selects a free port. */
   readonly port: number
   /** The flag that the address came from. */
   readonly flag: string

@@ -66,14 +66,14 @@ describe('the server of a component', () => {
   const leaf = async (authority: KeyPair, commonName: string, ...organizations: string[]) =>
     createLeaf(authority, { commonName, organizations, usages: ['client'], nowMs: clock.now() })
 
-  it('tells everybody whether it is well', async () => {
+  it('serves health checks without authentication', async () => {
     expect(await ask('/healthz')).toEqual({ status: 200, text: 'ok' })
     live = false
     expect((await ask('/healthz')).status).toBe(500)
     live = true
   })
 
-  it('shows metrics and configuration to nobody that is unknown or not allowed', async () => {
+  it('denies metrics and configuration to anonymous and unauthorized users', async () => {
     expect(await ask('/metrics')).toMatchObject({ status: 403 })
     expect((await ask('/metrics')).text).toContain('User \\"system:anonymous\\" cannot get path \\"/metrics\\"')
     expect((await ask('/metrics', {}, { authorization: 'Bearer nonsense' })).status).toBe(401)
@@ -81,7 +81,7 @@ describe('the server of a component', () => {
     expect((await ask('/configz', user)).status).toBe(403)
   })
 
-  it('shows them to a client certificate that the cluster allows', async () => {
+  it('serves metrics and configuration to an authorized client certificate', async () => {
     const admin = await leaf(ca, 'admin', 'system:masters')
     expect((await ask('/metrics', admin)).text).toContain('test_total 1')
     expect((await ask('/metrics/slis', admin)).text).toContain('# TYPE kubernetes_healthcheck gauge')
@@ -90,13 +90,13 @@ describe('the server of a component', () => {
     expect(JSON.parse((await ask('/configz', admin)).text)).toEqual({ 'kubetest.config.k8s.io': { leaderElect: true } })
   })
 
-  it('believes no certificate of another authority', async () => {
+  it('rejects a certificate from another CA', async () => {
     const stranger = await leaf(await createAuthority('other', { nowMs: clock.now() }), 'admin', 'system:masters')
-    // A credential that is wrong is worse than none (upstream: 401, not anonymous).
+    // As upstream, an invalid credential gets 401 instead of anonymous access.
     expect((await ask('/metrics', stranger)).status).toBe(401)
   })
 
-  it('believes a front proxy of the allowed name about who asks, and its certificate proves nothing else', async () => {
+  it('trusts the headers of an allowed front proxy, but not its certificate as a user', async () => {
     const headers = { 'x-remote-user': 'scraper', 'x-remote-group': 'system:masters' }
     expect((await ask('/metrics', await leaf(proxyCa, 'proxy'), headers)).status).toBe(200)
     expect((await ask('/metrics', await leaf(proxyCa, 'another'), headers)).status).toBe(403)
@@ -104,7 +104,7 @@ describe('the server of a component', () => {
     expect((await ask('/metrics', await leaf(ca, 'proxy'), headers)).status).toBe(403)
   })
 
-  it('answers 404 to other paths', async () => {
+  it('responds with 404 to other paths', async () => {
     expect((await ask('/nothing', await leaf(ca, 'admin', 'system:masters'))).status).toBe(404)
   })
 })

@@ -24,14 +24,14 @@ export type TlsLimits = Pick<ListenOptions, 'minVersion' | 'ciphers'>
 export interface ServeOptions {
   readonly component: string
   readonly host: string
-  /** 0: any free one. */
+  /** Zero selects a free port. */
   readonly port: number
-  /** PEM; made for the occasion when left out. */
+  /** The serving certificate in PEM format. If it is omitted, one is generated. */
   readonly cert?: string
   readonly key?: string
-  /** Where a certificate that is made is kept: --cert-dir as a path of this machine. */
+  /** The host path of --cert-dir, where a generated certificate is saved. */
   readonly certDir?: string
-  /** Further names of a certificate that is made. */
+  /** Additional IP SANs for a generated certificate. */
   readonly ipAddresses?: readonly string[]
   /** PEM of --client-ca-file and --requestheader-client-ca-file. */
   readonly clientCa?: string
@@ -39,25 +39,25 @@ export interface ServeOptions {
   readonly maxStreams?: number
   readonly tls?: TlsLimits
   readonly auth: Omit<DelegatedAuthOptions, 'clock'>
-  /** Authorities that are not given are taken from the cluster (kube-system/extension-apiserver-authentication). */
+  /** Whether to read unspecified CAs from the ConfigMap kube-system/extension-apiserver-authentication. */
   readonly lookupAuthorities?: boolean
   readonly deps: HostedDeps
   readonly health: Health
-  /** What /metrics shows. */
+  /** The source of /metrics. */
   readonly metrics: { text(): string | Promise<string> }
-  /** Told of each request; what it gives is called when that is over. */
+  /** Called when a request starts. The returned function is called when it ends. */
   observed?(request: ApiRequest): () => void
-  /** What /configz shows: component configurations by name. */
+  /** Returns the component configurations for /configz, by name. */
   configz?(): Readonly<Record<string, unknown>>
-  /** Further paths. False: not one of mine. Errors are answered as Status. */
+  /** Serves additional paths, and returns false for an unknown one. A thrown StatusError becomes the response. */
   handle?(request: ApiRequest, responder: Responder, user: UserInfo): boolean | Promise<boolean>
-  /** What a request is, for authorization; the path when left out or undefined (the kubelet's are subresources of its node). */
+  /** Returns the authorization attributes, which default to the method and path. The kubelet maps its paths to Node subresources. */
   attributesOf?(request: ApiRequest): Omit<Attributes, 'user'> | undefined
 }
 
 export interface Serving {
   readonly port: number
-  /** New serving certificate, for new connections. */
+  /** Replaces the serving certificate for new connections. */
   setCertificate(cert: string, key: string): void
   close(how?: { crash?: boolean }): Promise<void>
 }
@@ -73,7 +73,7 @@ const metricsHeaders = { 'content-type': 'text/plain; version=0.0.4; charset=utf
 
 type Place = Pick<ServeOptions, 'component' | 'host' | 'port'>
 
-/** For a component that must not touch anything before it knows that it can serve. Throws what `serve` would. */
+/** Throws the same error as `serve` if the port is in use, so that a component can fail before it changes anything. */
 export async function assertPortFree(place: Place): Promise<void> {
   const server = createServer()
   await new Promise<void>((resolve, reject) => {
@@ -135,7 +135,7 @@ function certificatesOf({ clientCa, frontProxyCa }: { clientCa?: string; frontPr
   })
 }
 
-/** The serving certificate that was given, or the component's own. */
+/** Returns the configured serving certificate, or a generated one. */
 async function pairOf({
   cert,
   key,
@@ -168,7 +168,7 @@ class ComponentServer {
     this.#auth = delegatedAuth({ ...auth, clock: deps.clock, ...(requestHeader ? { requestHeader } : {}) })
   }
 
-  /** Never rejects: every failure is an answer. */
+  /** Handles a request. It never rejects, because every error becomes a response. */
   async answer(request: ApiRequest, responder: Responder): Promise<void> {
     const over = this.#options.observed?.(request)
     try {
@@ -179,12 +179,12 @@ class ComponentServer {
     over?.()
   }
 
-  /** Everybody may ask how a component is. */
+  /** Returns the status code of a health endpoint, which needs no authorization. */
   async healthStatus(path: string): Promise<number> {
     return (await this.#options.health.answer(path, new URLSearchParams()))?.status ?? 404
   }
 
-  /** The user, if it may ask this; throws StatusError. */
+  /** Authenticates and authorizes the request, and returns its user. Throws a StatusError on failure. */
   async #admit(request: ApiRequest): Promise<UserInfo> {
     const user = await this.#auth.authenticate(request.credentials)
     if (!user) throw unauthorized()

@@ -1,4 +1,4 @@
-/** Configuration files of the API server (--audit-policy-file and the like): YAML or JSON of one kind, read strictly. */
+/** Strictly parses the API server's YAML or JSON configuration files, such as --audit-policy-file. */
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { describeFieldError } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
@@ -6,18 +6,18 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Reader } from './shape.js'
 
 export interface ConfigKind<T> {
-  /** The first is the present one, the others are older names of the same shape. */
+  /** The current version, followed by older versions with the same shape. */
   readonly apiVersions: readonly string[]
   readonly kind: string
-  /** Without apiVersion and kind, which are read before. */
+  /** Reads all fields except apiVersion and kind. */
   readonly read: Reader<T>
-  /** What no shape says; only asked of what has its shape. */
+  /** Runs additional checks, but only if the shape is valid. */
   readonly validate?: (value: T, faults: FieldErrors) => void
 }
 
 /**
- * The file's value. Throws QuorateError BadConfiguration with every fault and its path; `source` names the file and its flag.
- * Values of members are never repeated where a reader leaves them out: a file may hold keys.
+ * Parses and validates a file. Throws a BadConfiguration QuorateError that lists every field error. `source` names the file and its flag.
+ * Type errors omit the value, because a file can hold secret keys.
  */
 export function readConfigFile<T>(textOfFile: string, source: string, { apiVersions, kind, read, validate }: ConfigKind<T>): T {
   const remedy = `Correct the file. It must contain a valid ${kind} with apiVersion ${apiVersions[0]}.`

@@ -1,4 +1,4 @@
-/** apiserver.config.k8s.io/v1 EncryptionConfiguration: which resources are encrypted, and by what. */
+/** Parses an EncryptionConfiguration, which selects the encryption providers for each resource. */
 import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
 import { durationMs, list, object, optional, type Reader, text, type ValueOf, wholeNumber } from '../config-file/shape.js'
@@ -35,12 +35,12 @@ const kind: ConfigKind<EncryptionConfiguration> = {
   validate,
 }
 
-/** Throws QuorateError for a file that is none, without a word of its secrets. */
+/** Throws a QuorateError if the file is invalid. The error never includes a secret. */
 export function readEncryptionConfiguration(textOfFile: string, source: string): EncryptionConfiguration {
   return readConfigFile(textOfFile, source, kind)
 }
 
-/** "secrets", "deployments.apps", "*.apps", "*." (core) and "*.*" of a configuration, for "secrets" or "deployments.apps". */
+/** Matches a resource such as "deployments.apps" against an exact name, "*.apps", "*." (the core group) or "*.*". */
 export function coversResource(pattern: string, resource: string): boolean {
   if (pattern === resource || pattern === '*.*') return true
   return pattern.startsWith('*.') && groupOf(resource) === pattern.slice(2)
@@ -116,7 +116,7 @@ function keyFaults(faults: FieldErrors, path: string, given: ValueOf<typeof keys
   }
 }
 
-/** undefined: it is no base64, or empty. */
+/** Decodes a key. Returns undefined if it is empty or not base64. */
 export function keyBytes(secret: string): Uint8Array | undefined {
   const plain = secret.trim()
   if (plain === '' || plain.length % 4 !== 0 || !/^[A-Za-z0-9+/]+={0,2}$/.test(plain)) return undefined

@@ -7,7 +7,7 @@ import { firesOn, firingsMax } from './selection.js'
 
 const writeErrorLengthMax = 1024
 
-/** A rule that exists. Its counts are in its status, so that "the third request" means the same on every API server. */
+/** A FaultRule in effect. Its counts are stored in its status, so that all API servers number requests in the same way. */
 export class ActiveRule {
   readonly name: string
   readonly spec: FaultRuleSpec

@@ -39,7 +39,7 @@ const isForWatches = ({ spec }: ActiveRule): boolean => spec.effect.endsWith('Wa
 
 export class FaultInjector {
   readonly #deps: InjectorDeps
-  /** By UID, in the order in which they apply. */
+  /** The rules by UID, in the order in which they apply. */
   readonly #rules = new Map<string, ActiveRule>()
   readonly #watches = new Map<FaultyWatch, FaultTarget>()
   #loading: Promise<void> = Promise.resolve()

@@ -17,12 +17,12 @@ describe('priority and fairness in an API server', () => {
     return [headers['x-kubernetes-pf-flowschema-uid'], headers['x-kubernetes-pf-prioritylevel-uid']]
   }
 
-  it('names the schema and level of every answer by their uids, refusals included', async () => {
+  it('sends the FlowSchema and priority level UIDs with every response, including errors', async () => {
     const standard = [await uid('flowschemas', 'global-default'), await uid('prioritylevelconfigurations', 'global-default')]
     await vi.waitFor(async () => expect(await headersFor('jane')).toEqual(standard))
   })
 
-  it('follows objects as they come, and says which schema names no level', async () => {
+  it('applies new objects and marks dangling FlowSchemas', async () => {
     const schemas = api.client.resource<FlowSchema>(of('flowschemas'))
     const subjects = [{ kind: 'User', user: { name: 'jane' } }]
     const rules = [{ subjects, resourceRules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], namespaces: ['*'] }] }]
@@ -40,7 +40,7 @@ describe('priority and fairness in an API server', () => {
     await vi.waitFor(async () => expect(await dangling()).toMatchObject({ status: 'False', reason: 'Found' }), 15_000)
   })
 
-  it('shows its state to those who look', async () => {
+  it('serves the debug endpoints', async () => {
     const { body } = await api.transport.request({ method: 'GET', path: '/debug/api_priority_and_fairness/dump_priority_levels' })
     expect(new TextDecoder().decode(body)).toMatch(/^PriorityLevelName, +ActiveQueues, .*\ncatch-all, +0, +true, +false, /)
   })

@@ -1,6 +1,6 @@
 /**
- * Keeps priority and fairness in step with the cluster's FlowSchemas and PriorityLevelConfigurations, shares out the seats every ten
- * seconds, and says on each schema whether its level exists (condition Dangling).
+ * Applies the cluster's FlowSchemas and PriorityLevelConfigurations, redistributes seats every ten seconds, and maintains each FlowSchema's
+ * Dangling condition.
  */
 import type { FlowSchema, FlowSchemaCondition, PriorityLevelConfiguration } from '../../api/types/flowcontrol-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
@@ -21,9 +21,9 @@ export interface ConfigConsumerDeps {
 
 const resource = (name: string) => ({ group: 'flowcontrol.apiserver.k8s.io', version: 'v1', resource: name })
 const adjustEveryMs = 10_000
-/** Several objects change together: they are taken together. */
+/** Batches changes that arrive together. */
 const settleMs = 20
-/** Several servers say the same: whoever comes first leaves the others nothing to do. */
+/** A random delay lets one API server write the status before the others try. */
 const statusAfterMs = { least: 1_000, spread: 4_000 }
 const fieldManager = 'api-priority-and-fairness-config-consumer-v1'
 
@@ -54,7 +54,7 @@ export function configConsumer({ access, clock, random, logger, flowControl }: C
         return () => {
           if (isDue || signal.aborted) return
           isDue = true
-          // Ended by the signal: what still waits would hold the process.
+          // Cancel the timer on shutdown, or it would keep the process alive.
           clock.sleep(afterMs(), signal).then(
             () => {
               isDue = false
@@ -84,7 +84,7 @@ async function adjustRegularly(flowControl: PriorityAndFairness, clock: Clock, s
   }
 }
 
-/** What the schema's condition must become; undefined: it is so already. */
+/** Returns the new Dangling condition, or undefined if it is up to date. */
 export function danglingCondition(
   { spec, status }: FlowSchema,
   levels: { get(key: string): unknown },

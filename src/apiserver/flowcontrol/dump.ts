@@ -1,4 +1,4 @@
-/** /debug/api_priority_and_fairness/dump_*: the state of levels, queues and waiting requests as upstream's tables. */
+/** Serves /debug/api_priority_and_fairness/dump_* in upstream's table format. */
 import type { Clock } from '../../base/clock.js'
 import type { PriorityAndFairness, Visit } from './priority-and-fairness.js'
 
@@ -11,7 +11,7 @@ const queueHead =
 const requestHead =
   'PriorityLevelName,FlowSchemaName,QueueIndex,RequestIndexInQueue,FlowDistingsher,ArriveTime,InitialSeats,FinalSeats,AdditionalLatency,UserName,Verb,APIPath,Namespace,Name,APIVersion,Resource,SubResource'
 
-/** Path → the text that it shows. */
+/** Maps each path to the function that renders it. */
 export function dumpPages(flowControl: PriorityAndFairness, clock: Clock): ReadonlyMap<string, () => string> {
   const levels = () => flowControl.levels.map(({ level }) => level).toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const priorityLevels = () =>
@@ -66,7 +66,7 @@ function requestRow(visit: Visit, clock: Clock): Row {
   ]
 }
 
-/** Values with commas, in columns. */
+/** Formats rows as aligned, comma-separated columns. */
 function table(rows: readonly Row[]): string {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => String(row[column]).length)))
   const line = (row: Row) =>

@@ -35,10 +35,10 @@ interface Chosen {
   readonly pages: ReadonlyMap<string, () => string>
 }
 
-/** What bounds the requests of a server: priority and fairness, or two plain limits. */
+/** Chooses between API Priority and Fairness and the plain max-in-flight limits. */
 export function flowControlOf(deps: Deps, limits: Limits): Chosen {
   const { maxRequestsInFlight: readOnly, maxMutatingRequestsInFlight: mutating, requestTimeoutMs } = limits
-  // Without any limit there is nothing to share out.
+  // Without a limit, there are no seats to distribute.
   if (limits.priorityAndFairness === false || readOnly + mutating === 0)
     return { control: new InFlight({ readOnly, mutating }), hooks: [], pages: new Map() }
   const control = new PriorityAndFairness({

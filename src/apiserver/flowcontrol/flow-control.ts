@@ -3,28 +3,28 @@ import type { UserInfo } from '../authn/authenticator.js'
 import type { RequestInfo } from '../request-info.js'
 import type { Stored } from './work.js'
 
-/** A request that asks to be let in. */
+/** A request that arrives at flow control. */
 export interface Arrival {
   readonly request: ApiRequest
   readonly info: RequestInfo
   readonly user: UserInfo
-  /** undefined for what this server does not keep. */
+  /** Is undefined if this server does not store the resource. */
   readonly stored: Stored | undefined
 }
 
-/** Bounds how many requests run at once. Watches take part until they have begun; other requests without an end do not at all. */
+/** Limits concurrent requests. A watch counts only until it is established, and other long-running requests never count. */
 export interface FlowControl {
   classify(arrival: Arrival): Place
   readonly counts: { readonly readOnly: number; readonly mutating: number }
-  /** Resolves when no request is under way. */
+  /** Resolves when no request is in flight. */
   idle(): Promise<void>
 }
 
-/** What awaits a request, before it is let in. */
+/** The flow control classification of a request. */
 export interface Place {
-  /** Headers of an answer, with what is said of the request's class. */
+  /** Adds the FlowSchema and priority level UIDs to the response headers. */
   marked(headers: Headers): Headers
-  /** Lets it in; the result gives the place back. Throws or rejects with TooManyRequests. A promise: it has to wait. */
+  /** Acquires the request's seats, which `leave` releases. Returns a promise if the request is queued. Fails with TooManyRequests. */
   enter(): Admitted | Promise<Admitted>
 }
 

@@ -1,4 +1,4 @@
-/** What priority levels and flows tell of themselves, under upstream's names. */
+/** The API Priority and Fairness metrics, under upstream's names. */
 import type { Counter, Histogram, Metrics } from '../../base/metrics.js'
 import type { LevelState } from './priority-and-fairness.js'
 import type { Refusal } from './priority-level.js'
@@ -8,9 +8,9 @@ const executionBuckets = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 
 const lengthBuckets = [0, 10, 25, 50, 100, 250, 500, 1000]
 const seatBuckets = [1, 2, 4, 10]
 
-/** One flow schema's figures. A request that does not wait costs additions. */
+/** Records the metrics of one FlowSchema. For a request that is not queued, this costs only a few additions. */
 export interface FlowMeasures {
-  /** Seats of a request that begins to wait; negative when it stops. `length`: how many wait at the level then. */
+  /** Records an enqueue, or a dequeue if `seats` is negative. `length` is the number of requests waiting at the level. */
   queued(seats: number, length?: number): void
   began(seats: number, waitedSeconds: number): void
   ended(seats: number, seconds: number, isWatch: boolean): void
@@ -121,7 +121,7 @@ export class FlowMetrics {
     this.#seats = histogram('work_estimated_seats', 'Estimated number of seats that a request needs.', flowLabels, seatBuckets)
   }
 
-  /** The figures of a flow schema at a level: the same ones when its objects change. */
+  /** Returns the recorder for a FlowSchema and priority level. Its counts survive configuration changes. */
   of(schema: string, level: string): FlowMeasures {
     const labels = [schema, level] as const
     const key = labels.join('\0')

@@ -1,6 +1,6 @@
 /**
- * Which FlowSchema a request belongs to (KEP-1040): the matching one with the lowest matchingPrecedence, among equals the first by
- * name. Compiled, because it is asked for every request. Pure.
+ * Matches requests to FlowSchemas (KEP-1040). The lowest matchingPrecedence wins, and names break ties. Schemas are compiled because
+ * matching runs for every request.
  */
 import type {
   FlowSchema,
@@ -16,9 +16,9 @@ export type Test<T> = (of: T) => boolean
 
 export interface CompiledSchema {
   readonly schema: FlowSchema
-  /** Which requests of this user it is for; undefined: none. It depends on his name and groups alone. */
+  /** Returns the matcher for a user's requests, or undefined if no rule names the user. It depends only on the name and groups. */
   of(user: UserInfo): Test<RequestInfo> | undefined
-  /** What tells its flows apart; '' when all its requests are one flow. */
+  /** Returns the flow distinguisher, which is empty if all requests form one flow. */
   distinguish(user: UserInfo, info: RequestInfo): string
 }
 
@@ -65,7 +65,7 @@ function compileSubjects(subjects: readonly Subject[]): Test<UserInfo> {
     namespaces.some((prefix) => name.startsWith(prefix))
 }
 
-/** The user that a subject names, when it names one. */
+/** Returns the username of a subject, or undefined for a group or a ServiceAccount wildcard. */
 function nameOf({ kind, user, serviceAccount }: Subject): string | undefined {
   if (kind === 'User') return user?.name
   if (kind !== 'ServiceAccount' || !serviceAccount || serviceAccount.name === '*') return undefined

@@ -4,9 +4,8 @@ import type { Admitted, Arrival, FlowControl, Place } from './flow-control.js'
 import { Running, isMutating } from './running.js'
 
 /**
- * Bounds how many requests run at once, reads and writes apart (--max-requests-inflight, --max-mutating-requests-inflight): what
- * there is with --enable-priority-and-fairness=false. What is over the bound is refused at once with 429 and Retry-After: clients
- * know to come again. Cluster admins, health checks and watches are never refused. 0 means no bound.
+ * Enforces --max-requests-inflight and --max-mutating-requests-inflight when API Priority and Fairness is disabled. Excess requests
+ * immediately get 429 with Retry-After. system:masters, health checks and watches are exempt. Zero means no limit.
  */
 export class InFlight implements FlowControl {
   readonly #limits: { readonly readOnly: number; readonly mutating: number }

@@ -1,19 +1,18 @@
 /**
- * How many seats each priority level has (KEP-1040). Seats are the server's bound on requests that run at once, shared out by
- * nominalConcurrencyShares; what a level does not need it lends, within its lendablePercent, to those that want more, within their
- * borrowingLimitPercent. Pure.
+ * Computes the seats of each priority level (KEP-1040). The server's concurrency limit is divided by nominalConcurrencyShares. A level can
+ * lend unused seats up to its lendablePercent and borrow up to its borrowingLimitPercent.
  */
 export interface LevelShares {
   readonly shares: number
   readonly lendablePercent: number
-  /** undefined: as much as there is. */
+  /** Undefined means no limit. */
   readonly borrowingLimitPercent?: number | undefined
   readonly isExempt: boolean
 }
 
 export interface SeatLimits {
   readonly nominal: number
-  /** What is left after everything that may be lent is. */
+  /** The nominal seats minus the lendable seats. */
   readonly least: number
   readonly most: number
 }
@@ -31,17 +30,17 @@ export function seatLimits(levels: readonly LevelShares[], serverSeats: number):
   })
 }
 
-/** What a level wanted during the last period: seats of requests that ran or waited. */
+/** The seats that a level's executing and waiting requests needed during the last period. */
 export interface Demand {
   readonly peak: number
   /** See `smoothed`. */
   readonly smoothed: number
 }
 
-/** How much of the last periods' demand is remembered: a burst lends its seats for some minutes. */
+/** The weight of past demand. With this value, a burst affects the limits for several minutes. */
 const memory = 0.977
 
-/** Follows a rising demand at once and a falling one slowly. */
+/** Returns the smoothed demand, which rises immediately and decays slowly. */
 export function smoothed(before: number, { average, deviation }: { readonly average: number; readonly deviation: number }): number {
   const envelope = average + deviation
   return Math.max(envelope, memory * before + (1 - memory) * envelope)
@@ -52,8 +51,8 @@ export interface Borrower extends SeatLimits, Demand {
 }
 
 /**
- * The seats of each level for the next period. Exempt levels take what they use; among the others everyone has what he needs up to
- * his nominal seats, and the rest goes to each in proportion to his demand (max-min fairness).
+ * Computes each level's seats for the next period. Exempt levels get their peak demand. Other levels get their demand up to their nominal
+ * limit, and share the remainder in proportion to demand (max-min fairness).
  */
 export function currentSeats(levels: readonly Borrower[]): { readonly seats: number[]; readonly fairFraction: number } {
   const floors = levels.map(({ isExempt, least, nominal, peak }) => Math.max(least, isExempt ? peak : Math.min(nominal, peak)))
@@ -77,7 +76,9 @@ export function currentSeats(levels: readonly Borrower[]): { readonly seats: num
 
 const halvings = 50
 
-/** Where a rising function crosses zero; a large number when it never does (nobody wants what is left). */
+/**
+ * Finds the root of an increasing function by bisection. Returns a large number if there is none, as when no level needs the spare seats.
+ */
 function rootOf(rising: (value: number) => number): number {
   let high = 1
   while (rising(high) < 0 && high < 1e6) high *= 2

@@ -49,7 +49,7 @@ describe('priority and fairness', () => {
   const tenant = (name: string) => `system:serviceaccount:tenants:${name}`
   const pods = '/api/v1/namespaces/x/pods/a'
 
-  it('classifies by subject, resource and precedence, and by what every cluster has else', () => {
+  it('classifies by subject, resource and precedence, and falls back to the default schemas', () => {
     control.configure([schema], [level({ limitResponse: { type: 'Reject' } })])
     expect(arrive(tenant('a'), pods).schema).toBe('tenants')
     expect(arrive(tenant('a'), `${pods}/log`).schema).toBe('global-default')
@@ -69,7 +69,7 @@ describe('priority and fairness', () => {
     expect(arrive(tenant('a'), pods).schema).toBe('global-default')
   })
 
-  it('refuses what finds no seat at a level that does not queue', () => {
+  it('rejects a request without a free seat at a level that does not queue', () => {
     control.configure([schema], [level({ limitResponse: { type: 'Reject' } })])
     const [first, second] = [arrive(tenant('a'), pods).enter() as Admitted, arrive(tenant('a'), pods).enter()]
     expect(second).toBeDefined()
@@ -77,11 +77,11 @@ describe('priority and fairness', () => {
     first.leave()
     expect(arrive(tenant('b'), pods).enter()).not.toBeInstanceOf(Promise)
     expect(metrics.text()).toContain('rejected_requests_total{flow_schema="tenants",priority_level="small",reason="concurrency-limit"} 1')
-    // Cluster administrators are never refused.
+    // Cluster administrators are exempt.
     for (let i = 0; i < 10; i++) void arrive('root', pods, { groups: ['system:masters'] }).enter()
   })
 
-  it('lets others wait in turn, a quarter of the request timeout at most', async () => {
+  it('queues requests for at most a quarter of the request timeout', async () => {
     const queuing = { queues: 8, handSize: 1, queueLengthLimit: 10 }
     control.configure([schema], [level({ limitResponse: { type: 'Queue', queuing } })])
     const running = [arrive(tenant('a'), pods), arrive(tenant('a'), pods)].map((visit) => visit.enter() as Admitted)
@@ -112,7 +112,7 @@ describe('priority and fairness', () => {
     expect(control.counts.readOnly).toBe(Math.min(60, nodeHigh()))
   })
 
-  it('gives long lists more seats, and writes that wake many watches a while after their answer', () => {
+  it('gives more seats to large lists, and final seats to writes with many watchers', () => {
     control = new PriorityAndFairness({ clock, metrics: new Metrics(), seats: 600, waitMsMax: 15_000, mandatory: flowControlObjects })
     expect(arrive('jane', '/api/v1/pods', { stored: { size: 450, watcherCount: 0 } }).work.seats).toBe(5)
     expect(arrive('jane', '/api/v1/pods', { stored: { size: 50_000, watcherCount: 0 } }).work.seats).toBe(7)

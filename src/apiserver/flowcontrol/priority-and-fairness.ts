@@ -1,7 +1,6 @@
 /**
- * API priority and fairness (KEP-1040): every request belongs to a FlowSchema, and with it to a priority level that has seats of its
- * own, so that no client can take the server from the others. Begins with the objects that every cluster has; `configure` takes what
- * the cluster's own say.
+ * Implements API Priority and Fairness (KEP-1040). A FlowSchema assigns each request to a priority level with its own seats, so that one
+ * client cannot starve the others. The default objects apply until `configure` supplies the cluster's.
  */
 import { tooManyRequests } from '../../api/status.js'
 import type { FlowSchema, PriorityLevelConfiguration } from '../../api/types/flowcontrol-v1.js'
@@ -21,7 +20,7 @@ import { type Work, workOf } from './work.js'
 export interface PriorityAndFairnessOptions {
   readonly clock: Clock
   readonly metrics: Metrics
-  /** --max-requests-inflight and --max-mutating-requests-inflight together. */
+  /** The sum of --max-requests-inflight and --max-mutating-requests-inflight. */
   readonly seats: number
   /** How long a request may wait: a quarter of --request-timeout. */
   readonly waitMsMax: number
@@ -29,7 +28,7 @@ export interface PriorityAndFairnessOptions {
   readonly mandatory: { readonly schemas: readonly FlowSchema[]; readonly levels: readonly PriorityLevelConfiguration[] }
 }
 
-/** How much of its level one request may take. */
+/** The largest fraction of a level's seats that one request can occupy. */
 const shareOfOne = 0.15
 
 export interface LevelState extends LevelShares, SeatLimits {
@@ -38,13 +37,13 @@ export interface LevelState extends LevelShares, SeatLimits {
   lastDemand: { average: number; deviation: number; peak: number }
 }
 
-/** A schema with its level, as requests find it. */
+/** A compiled FlowSchema and its priority level. */
 interface Flow {
   readonly compiled: CompiledSchema
   readonly state: LevelState
   readonly measures: FlowMeasures
   readonly uids: Headers
-  /** Headers that answers share, with the flow's own added once. */
+  /** Caches shared response headers with this flow's UIDs added. */
   readonly marked: WeakMap<Headers, Headers>
 }
 
@@ -54,7 +53,7 @@ interface Candidate {
   readonly matches: Test<RequestInfo>
 }
 
-/** Users whose candidates are remembered. */
+/** The size limit of the per-user cache of candidate flows. */
 const usersMax = 1_000
 
 export class PriorityAndFairness implements FlowControl {
@@ -87,7 +86,7 @@ export class PriorityAndFairness implements FlowControl {
     return this.#running.idle()
   }
 
-  /** Puts these objects in force. Requests under way end where they began. */
+  /** Applies a new configuration. Requests in flight finish at their original level. */
   configure(schemas: readonly FlowSchema[], configurations: readonly PriorityLevelConfiguration[]): void {
     const { mandatory, seats } = this.#options
     const levels = withMandatory(configurations, mandatory.levels)
@@ -99,7 +98,7 @@ export class PriorityAndFairness implements FlowControl {
     this.#flows = inPrecedence(withMandatory(schemas, mandatory.schemas)).flatMap((schema) => {
       const name = schema.spec?.priorityLevelConfiguration.name ?? ''
       const state = this.#levels.get(name)
-      // A schema that names no level is as if it were not there; its status says so.
+      // A dangling FlowSchema is ignored.
       return state ? [this.#flow(schema, state, uids.get(name) ?? '')] : []
     })
   }
@@ -111,7 +110,7 @@ export class PriorityAndFairness implements FlowControl {
     return new Visit(this, this.#running, flow, arrival, this.#options.clock)
   }
 
-  /** The flows of whose subjects this user is one. The same few users ask again and again. */
+  /** Returns the flows whose subjects include the user. The result is cached, because a few users send most requests. */
   #candidates(user: UserInfo): readonly Candidate[] {
     const known = this.#ofUsers.get(user.name)
     if (known && sameGroups(known.groups, user.groups)) return known.flows
@@ -124,7 +123,7 @@ export class PriorityAndFairness implements FlowControl {
     return flows
   }
 
-  /** Shares the seats out anew by what each level wanted since the last time. */
+  /** Redistributes the seats by each level's demand since the last adjustment. */
   adjust(): void {
     const nowMs = this.#options.clock.monotonic()
     const levels = this.levels
@@ -167,7 +166,7 @@ export class PriorityAndFairness implements FlowControl {
   }
 }
 
-/** One request on its way through its level. */
+/** Tracks one request from its classification until it releases its seats. */
 export class Visit implements Place, Admitted, Occupant {
   readonly work: Work
   readonly arrival: Arrival

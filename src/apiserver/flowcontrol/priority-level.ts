@@ -1,6 +1,6 @@
 /**
- * One priority level: lets requests in as long as it has seats, makes the others wait in its queues, and turns away what waits too
- * long or finds its queue full. Nothing is worked out for queues while nobody waits.
+ * A priority level executes requests while it has free seats and queues the rest. It rejects a request that waits too long or whose queue
+ * is full. Fair queuing costs nothing while no request is waiting.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import { type QueueOptions, expectedSeconds, type Queue, Queues } from './queues.js'
@@ -9,20 +9,20 @@ import type { Work } from './work.js'
 
 export interface LevelOptions {
   readonly isExempt: boolean
-  /** undefined: what finds no seat is refused at once (limitResponse Reject). */
+  /** Is undefined for the limitResponse Reject, which rejects a request immediately if no seat is free. */
   readonly queuing: QueueOptions | undefined
 }
 
 export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled'
 
-/** A request at its level. */
+/** The view of a request that a priority level needs. */
 export interface Occupant {
   readonly work: Work
-  /** By the monotonic clock. */
+  /** The arrival time on the monotonic clock. */
   readonly arrivedMs: number
-  /** Names its flow; asked only when somebody waits. */
+  /** Returns the flow's identifier. It is called only when requests are queuing. */
   flow(): string
-  /** It has a seat from now on. */
+  /** Called when the request gets its seats. */
   begin(nowMs: number): void
   refuse(why: Refusal): void
 }
@@ -37,7 +37,7 @@ export class PriorityLevel {
   readonly name: string
   readonly demand: SeatDemand
   readonly counts = { dispatched: 0, refused: 0, timedOut: 0, cancelled: 0 }
-  /** Seats that it has now, with what it borrowed and lent. */
+  /** The current number of seats, after borrowing and lending. */
   limit = 0
   executing = 0
   seatsInUse = 0
@@ -78,13 +78,13 @@ export class PriorityLevel {
     else this.#queues = new Queues(options.queuing)
   }
 
-  /** Changes the seats; those that wait may come in. */
+  /** Sets the limit and dispatches any waiting requests that now fit. */
   resize(limit: number): void {
     this.limit = limit
     this.#dispatch()
   }
 
-  /** Either calls `begin` at once, or makes it wait and returns how it gives up, or refuses it. */
+  /** Starts, queues or rejects a request. For a queued request, it returns a function that cancels the wait. */
   enter(occupant: Occupant): Cancel | undefined {
     const { seats, finalSeats } = occupant.work
     const width = Math.max(seats, finalSeats)
@@ -112,20 +112,20 @@ export class PriorityLevel {
       waiter.cancel()
       this.demand.add(-width, this.#clock.monotonic())
       this.#refuse(occupant, why)
-      // It may have been too wide for the seats that others behind it fit on.
+      // A wide request may have been blocking narrower ones behind it.
       this.#dispatch()
     }
     waiter.cancel = this.#clock.timer(this.#waitMsMax, () => giveUp('time-out'))
     return () => giveUp('cancelled')
   }
 
-  /** The answer has been given; what the request leaves to do keeps its seats a little longer. */
+  /** Releases a request's seats after its response. Its final seats stay occupied for `finalMs` longer. */
   leave(occupant: Occupant, seconds: number, nowMs: number): void {
     const { seats, finalSeats, finalMs } = occupant.work
     const width = Math.max(seats, finalSeats)
     this.executing--
     if (this.waiting > 0) this.#queues?.charge(occupant.flow(), width * Math.max(0, seconds - expectedSeconds))
-    // Where there is room for as much again nobody would notice.
+    // Skip the timer if the level is at most half full, because holding the seats would have no effect.
     if (finalSeats === 0 || this.#options.isExempt || this.seatsInUse * 2 <= this.limit) this.#free(width, nowMs)
     else {
       this.#free(width - finalSeats, nowMs)
@@ -139,7 +139,7 @@ export class PriorityLevel {
     if (this.waiting > 0) this.#dispatch()
   }
 
-  /** A request that is wider than the level runs when it has the level for itself. */
+  /** Returns true if enough seats are free. A request that is wider than the limit runs when the level is idle. */
   #fits(seats: number): boolean {
     return this.seatsInUse + seats <= this.limit || (this.seatsInUse === 0 && seats > this.limit)
   }

@@ -1,9 +1,9 @@
 /**
- * Fair queuing of the requests that wait at one priority level (KEP-1040). A flow is dealt a hand of queues and waits in the emptiest
- * of them, so that a flow that floods its own hand leaves most others alone (shuffle sharding). Served next is the queue whose first
- * request would finish earliest if every queue got the same share of seats: each queue has a virtual time that moves on by the work
- * done for it. A queue that was empty begins at the time that the others have reached (start-time fair queuing), so that nobody saves
- * up turns by being quiet. Pure.
+ * Implements fair queuing for one priority level (KEP-1040).
+ *
+ * With shuffle sharding, each flow gets a hand of queues and uses the shortest, so a flooding flow affects few others. Each queue has a
+ * virtual time that advances with the work done for it, and the request with the earliest virtual finish time runs next. An empty queue
+ * restarts at the current virtual time (start-time fair queuing), so an idle flow cannot accumulate credit.
  */
 import { fingerprint } from '../../base/fingerprint.js'
 
@@ -20,18 +20,18 @@ export interface Waiting {
 export interface Queue<W> {
   /** In seat-seconds. */
   virtualTime: number
-  /** Its turn among queues that are equal otherwise. */
+  /** Breaks ties between queues. The lowest value goes first. */
   turn: number
   readonly waiting: W[]
 }
 
-/** What a request is taken to last until it has ended, in seconds. */
+/** The estimated duration of a request, used until its actual duration is known. */
 export const expectedSeconds = 0.003
 
 export class Queues<W extends Waiting> {
   #options: QueueOptions
   readonly #queues: Queue<W>[] = []
-  /** That of the queue that was served last. */
+  /** The virtual time of the queue that was served last. */
   #virtualTime = 0
   #length = 0
   #turn = 0
@@ -53,13 +53,13 @@ export class Queues<W extends Waiting> {
     return this.#queues
   }
 
-  /** Whoever waits stays where he is: queues that are too many get nobody new. */
+  /** Applies new options. Surplus queues keep their waiting requests but get no new ones. */
   configure(options: QueueOptions): void {
     this.#options = options
     while (this.#queues.length < options.queues) this.#queues.push({ virtualTime: 0, turn: 0, waiting: [] })
   }
 
-  /** The queue in which a request of this flow waits; undefined: it is full. */
+  /** Adds a request and returns its queue, or undefined if that queue is full. */
   enqueue(flow: string, request: W): Queue<W> | undefined {
     const queue = this.#emptiest(flow)
     if (queue.waiting.length >= this.#options.queueLengthLimit) return undefined
@@ -72,7 +72,7 @@ export class Queues<W extends Waiting> {
     return queue
   }
 
-  /** Who is next; he stays until he is taken. */
+  /** Returns the queue to serve next, without dequeuing. */
   next(): Queue<W> | undefined {
     let best: Queue<W> | undefined
     let earliest = Number.POSITIVE_INFINITY
@@ -96,7 +96,7 @@ export class Queues<W extends Waiting> {
     return first
   }
 
-  /** Somebody gives up. */
+  /** Removes a canceled or timed-out request. */
   drop(queue: Queue<W>, request: W): void {
     const at = queue.waiting.indexOf(request)
     if (at < 0) return
@@ -104,7 +104,7 @@ export class Queues<W extends Waiting> {
     this.#length--
   }
 
-  /** Charges the queue of a flow that runs requests without having waited. */
+  /** Charges additional work to a flow's shortest queue. */
   charge(flow: string, seatSeconds: number): void {
     const queue = this.#emptiest(flow)
     queue.virtualTime = Math.max(queue.virtualTime, this.#virtualTime) + seatSeconds
@@ -122,14 +122,14 @@ export class Queues<W extends Waiting> {
   }
 }
 
-/** `size` different numbers below `deck`, the same for the same text. */
+/** Derives `size` distinct numbers below `deck` from a hash of `text`. */
 export function deal(text: string, deck: number, size: number): number[] {
   let entropy = BigInt(`0x${fingerprint(text)}`)
   const hand: number[] = []
   for (let left = deck; hand.length < Math.min(size, deck); left--) {
     let card = Number(entropy % BigInt(left))
     entropy /= BigInt(left)
-    // The n-th of those that are still in the deck.
+    // Skip the cards that were already dealt.
     for (const taken of hand.toSorted((a, b) => a - b)) if (card >= taken) card++
     hand.push(card)
   }

@@ -17,7 +17,7 @@ export class Running {
     if (this.#onIdle.length > 0 && this.readOnly + this.mutating === 0) for (const tell of this.#onIdle.splice(0)) tell()
   }
 
-  /** Resolves when there is none. */
+  /** Resolves when no request is running. */
   idle(): Promise<void> {
     if (this.readOnly + this.mutating === 0) return Promise.resolve()
     return new Promise((resolve) => this.#onIdle.push(resolve))

@@ -1,4 +1,4 @@
-/** Mean, deviation and peak of a number over time, weighted by how long it had each value. */
+/** Tracks the time-weighted mean, standard deviation and peak of seat demand. */
 export class SeatDemand {
   #value = 0
   #sinceMs: number
@@ -18,7 +18,7 @@ export class SeatDemand {
     if (this.#value > this.#peak) this.#peak = this.#value
   }
 
-  /** Of the time since it was asked last. */
+  /** Returns the statistics since the last call and starts a new period. */
   period(nowMs: number): { average: number; deviation: number; peak: number } {
     this.#pass(nowMs)
     const elapsed = nowMs - this.#startedMs

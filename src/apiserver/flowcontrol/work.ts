@@ -1,17 +1,17 @@
 /**
- * How many seats a request takes (KEP-1040, work estimation): lists by the objects that are looked at, writes by the watches that
- * they wake, which goes on for a moment after the answer. Pure.
+ * Estimates the seats that a request needs (KEP-1040). A list costs more with more objects. A write costs more with more watchers, which
+ * are notified after the response.
  */
 import type { RequestInfo } from '../request-info.js'
 
 export interface Work {
   readonly seats: number
-  /** Seats that stay taken after the answer, and for how long. */
+  /** The seats that stay occupied for `finalMs` after the response. */
   readonly finalSeats: number
   readonly finalMs: number
 }
 
-/** What this server keeps of a resource. */
+/** The object and watcher counts of a resource's watch cache. */
 export interface Stored {
   readonly size: number
   readonly watcherCount: number
@@ -25,7 +25,7 @@ const writes = new Set(['create', 'update', 'patch', 'delete', 'deletecollection
 
 const single: Work = { seats: 1, finalSeats: 0, finalMs: 0 }
 
-/** `most`: the seats that one request may take of its level. `stored`: undefined for what this server does not keep. */
+/** `most` limits the seats of one request. `stored` is undefined if this server does not store the resource. */
 export function workOf(info: RequestInfo, stored: Stored | undefined, most: number, sendsInitialEvents = false): Work {
   if (!stored) return single
   const bound = Math.min(most, seatsMax)

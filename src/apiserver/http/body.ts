@@ -2,10 +2,10 @@ import type { Readable } from 'node:stream'
 import { badRequest, tooLarge } from '../../api/status.js'
 import { Turnstile } from './turnstile.js'
 
-/** One for the process, as its event loop is. */
+/** All servers in the process share one turnstile, because they share the event loop. */
 const turnstile = new Turnstile()
 
-/** The whole body. Rejects as soon as it is known to be larger than allowed; what is not read is thrown away. */
+/** Reads the whole body. As soon as it exceeds `maxBytes`, this rejects and discards the rest. */
 export function readBody(stream: Readable, maxBytes: number): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []

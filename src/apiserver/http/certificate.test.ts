@@ -11,7 +11,7 @@ import { listen } from './listen.js'
 const clock = realClock()
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
 
-/** The authority of a cluster as companies make them: signed by another one, which nobody here has. */
+/** Creates an intermediate CA whose root is unavailable, as is common with a corporate PKI. */
 async function intermediateAuthority(validDays: number): Promise<KeyPair> {
   const [root, own] = await Promise.all([1, 2].map(() => webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])))
   const { privateKey, publicKey } = own as webcrypto.CryptoKeyPair
@@ -33,7 +33,7 @@ async function intermediateAuthority(validDays: number): Promise<KeyPair> {
   return { cert: certificate.toString('pem'), key: `-----BEGIN PRIVATE KEY-----\n${der}\n-----END PRIVATE KEY-----\n` }
 }
 
-/** Who a client is to a server when both trust just this authority. */
+/** Returns the identity that the server sees when client and server trust only this CA. */
 async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = authority): Promise<string | undefined> {
   const nowMs = clock.now()
   const serving = await createLeaf(authority, { commonName: 'server', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
@@ -57,13 +57,13 @@ async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = a
   }
 }
 
-test('an intermediate authority in a CA file is trusted by client and server, as it is by Go', async () => {
+test('client and server trust an intermediate CA in a CA file, as Go does', async () => {
   const authority = await intermediateAuthority(30)
   expect(await seenAs(authority, 'client')).toBe('jane')
   expect(await seenAs(authority, 'server')).toBe('a stranger')
   expect(await seenAs(authority, 'client', await intermediateAuthority(30))).toBe('a stranger')
 })
 
-test('one that has expired is not', async () => {
+test('an expired intermediate CA is not trusted', async () => {
   await expect(seenAs(await intermediateAuthority(-1), 'client')).rejects.toThrow(/expired/)
 })

@@ -1,7 +1,7 @@
 /**
- * Who a client certificate stands for. On a connection TLS has checked the chain; which of the two authorities it leads to
- * (--client-ca-file, --requestheader-client-ca-file) decides whether it is a user or a front proxy. A certificate that comes
- * without a connection, from a component of the same process, is checked here by the same authorities.
+ * Maps client certificates to identities. A chain that leads to --client-ca-file identifies a user, and one that leads to
+ * --requestheader-client-ca-file identifies a front proxy. In-process components have no TLS connection, so their certificates are verified
+ * here.
  */
 import { X509Certificate } from 'node:crypto'
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls'
@@ -27,9 +27,9 @@ export class ClientCertificates {
   readonly #clock: Pick<Clock, 'now'>
   readonly #users: readonly X509Certificate[]
   readonly #frontProxies: readonly X509Certificate[]
-  /** Of each connection once: a parsed certificate costs more than the request it comes with. */
+  /** Caches the identity per connection, because parsing a certificate costs more than a typical request. */
   readonly #known = new WeakMap<TLSSocket, ClientIdentity>()
-  /** What TLS checks chains against; undefined: it does not ask for certificates. */
+  /** The CA bundle for TLS. If it is undefined, the server does not request client certificates. */
   readonly bundle: string | undefined
 
   constructor({ clock, users, frontProxies }: ClientAuthorities) {
@@ -39,14 +39,14 @@ export class ClientCertificates {
     this.bundle = users || frontProxies ? `${users ?? ''}\n${frontProxies ?? ''}` : undefined
   }
 
-  /** Of a connection; nobody when it has no certificate. */
+  /** Returns a connection's identity, which is empty if the client sent no certificate. */
   ofSocket(socket: TLSSocket): ClientIdentity {
     let identity = this.#known.get(socket)
     if (!identity) this.#known.set(socket, (identity = this.#read(socket)))
     return identity
   }
 
-  /** Of a certificate in PEM (its chain may follow it); undefined when no authority of users signed it or it is out of date. */
+  /** Returns the identity in a PEM certificate chain, or undefined if no client CA signed it or it is not currently valid. */
   ofPem(pem: string): ClientIdentity | undefined {
     const [leaf, ...chain] = certificatesOf(pem)
     if (!leaf || !isValidAt(leaf, this.#clock.now())) return undefined
@@ -99,10 +99,7 @@ function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): Vouching {
   return (ca) => chain.some(({ fingerprint256 }) => fingerprint256 === ca.fingerprint256) || chain.some((link) => issued(ca, link))
 }
 
-/**
- * An intermediate authority in a CA file is trusted as it is, as Go's programs do, and Node's servers cannot be told to: what it has issued
- * itself is checked here.
- */
+/** Verifies a leaf directly against a CA. Go trusts an intermediate CA in a CA file without its root, but a Node.js TLS server cannot. */
 function isIssuerOf(peer: DetailedPeerCertificate, nowMs: number): Vouching {
   const leaf = new X509Certificate(peer.raw)
   const isForClients = leaf.keyUsage === undefined || leaf.keyUsage.includes(oids.client)
@@ -114,7 +111,7 @@ function isValidAt({ validFrom, validTo }: X509Certificate, nowMs: number): bool
 }
 
 function userOf(peer: DetailedPeerCertificate): NonNullable<Credentials['certificate']> {
-  // Several organizations are several O entries; node gives one as text and several as a list.
+  // Node.js returns a string for one organization and an array for several.
   const { O } = peer.subject as unknown as { O?: string | string[] }
   return {
     commonName: lastOf(peer.subject.CN),

@@ -1,7 +1,7 @@
 /** The size of one write of a long response. It is also about what a stalled client keeps in memory. */
 const pieceBytes = 512 * 1024
 
-/** Equal lists share their chunks, and so can share the joined pieces until those are collected. By index of the first chunk. */
+/** Weakly caches joined pieces by the index of their first chunk, because identical list responses share their chunks. */
 const joinedPieces = new WeakMap<readonly Uint8Array[], Map<number, WeakRef<Uint8Array>>>()
 
 /** Joins small chunks into pieces that are worth a write, one piece at a time. Large chunks are passed on without a copy. */

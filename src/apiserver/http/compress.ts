@@ -1,10 +1,10 @@
-/** Long answers are compressed for readers who take gzip (upstream's APIResponseCompression). Streams are not: each piece counts. */
+/** Compresses large responses with gzip, like upstream's APIResponseCompression. Streams are not compressed, to avoid delaying events. */
 import { Readable } from 'node:stream'
 import { createGzip } from 'node:zlib'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
 import { coalesced } from './coalesced.js'
 
-/** Below it, compressing costs more than it saves. */
+/** Below this size, compression costs more than it saves. */
 const bytesMin = 128 * 1024
 const bareGzip = /(?:^|,)\s*gzip\s*(?:,|$)/
 
@@ -20,7 +20,7 @@ export function compressing(responder: Responder, method: string, acceptEncoding
   }
 }
 
-/** Only by its bare name: who gives it a weight gets the answer as it is, as from upstream. */
+/** As upstream, only a bare "gzip" counts. A value with a q weight disables compression. */
 function takesGzip(acceptEncoding: string | string[] | undefined): boolean {
   return acceptEncoding !== undefined && bareGzip.test(String(acceptEncoding))
 }

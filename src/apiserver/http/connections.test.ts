@@ -11,7 +11,7 @@ import type { Responder } from '../handler.js'
 import { ClientCertificates } from './certificate.js'
 import { type Listening, listen } from './listen.js'
 
-describe('a server that leaves', () => {
+describe('a server that shuts down', () => {
   let listening: Listening
   let waiting: Responder[]
   let arrived: () => void
@@ -38,7 +38,7 @@ describe('a server that leaves', () => {
       arrived = resolve
     })
 
-  it('tells HTTP/2 clients by GOAWAY and finishes what they have asked for (RFC 9113, 6.8)', async () => {
+  it('sends GOAWAY to HTTP/2 clients and finishes their requests (RFC 9113, 6.8)', async () => {
     const session = connect(`https://127.0.0.1:${listening.port}`, { rejectUnauthorized: false })
     const stream = session.request({ ':path': '/slow' })
     await slowArrived()
@@ -52,7 +52,7 @@ describe('a server that leaves', () => {
     await closed
   })
 
-  it('tells HTTP/1.1 clients on their next answer, also on a connection that was idle (RFC 9112, 9.6)', async () => {
+  it('sends Connection: close in the next HTTP/1.1 response, even on an idle connection (RFC 9112, 9.6)', async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false })
     const ask = async (path: string) => {
       const [answer] = (await once(get({ port: listening.port, host: '127.0.0.1', path, agent }), 'response')) as [IncomingMessage]
@@ -68,7 +68,7 @@ describe('a server that leaves', () => {
     agent.destroy()
   })
 
-  it('takes new connections as long as it is to, each for what it came for', async () => {
+  it('serves one request on each new connection while it still accepts them', async () => {
     listening.leave({ accept: true })
     const session = connect(`https://127.0.0.1:${listening.port}`, { rejectUnauthorized: false })
     const told = once(session, 'goaway')
@@ -79,7 +79,7 @@ describe('a server that leaves', () => {
   })
 })
 
-describe('a server that learns whom to trust', () => {
+describe('a server whose client CAs change', () => {
   let listening: Listening
   let clientCertificates: ClientCertificates
   let identity: { cert: string; key: string }
@@ -115,7 +115,7 @@ describe('a server that learns whom to trust', () => {
     return answer.headers
   }
 
-  it('knows the certificate of who was connected before, once he comes again', async () => {
+  it('makes existing clients reconnect and then accepts their certificates', async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1, ...identity })
     const session = connect(`https://127.0.0.1:${listening.port}`, { rejectUnauthorized: false })
     await once(session, 'remoteSettings')
@@ -128,10 +128,10 @@ describe('a server that learns whom to trust', () => {
     agent.destroy()
   })
 
-  it('does so for who was being greeted meanwhile', async () => {
+  it('also closes a connection whose handshake was in progress', async () => {
     const early = connectTcp(address())
     await once(early, 'connect')
-    // Connections are taken in their order: with this one the other has been, too.
+    // Connections are accepted in order, so this ensures that the earlier one has been accepted.
     await ask(new Agent())
     listening.setClientCertificates(clientCertificates)
     const socket = connectTls({ socket: early, rejectUnauthorized: false, ...identity })
@@ -139,7 +139,7 @@ describe('a server that learns whom to trust', () => {
     expect(await ask(agent)).toMatchObject({ user: 'jane', connection: 'close' })
   })
 
-  it('leaves alone what was taken over, and ends what is idle', async () => {
+  it('keeps upgraded connections and closes idle ones', async () => {
     const idle = connectTls(address()).resume()
     await once(idle, 'secureConnect')
     const headers = { connection: 'upgrade', upgrade: 'echo' }

@@ -1,8 +1,7 @@
 /**
- * The connections of a listening server, and how they come to their end without a request being lost. An HTTP/2 client is told by
- * GOAWAY which of its requests were taken up; the others it sends again elsewhere (RFC 9113, 6.8). An HTTP/1.1 client is told so by
- * `Connection: close` on its next answer (RFC 9112, 9.6): an idle connection is therefore left open for a moment, because a request
- * may be on its way on it already.
+ * Tracks a server's connections and closes them without losing requests. An HTTP/2 client learns from GOAWAY which requests to retry (RFC
+ * 9113, 6.8). An HTTP/1.1 client gets `Connection: close` in its next response (RFC 9112, 9.6). An idle HTTP/1.1 connection stays open
+ * briefly, because a request may already be in transit.
  */
 import type { ServerHttp2Session } from 'node:http2'
 import type { ServerResponse } from 'node:http'
@@ -10,7 +9,7 @@ import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 
-/** How long an idle HTTP/1.1 connection may still bring a request. */
+/** How long an idle HTTP/1.1 connection stays open during a drain. */
 const lingerMs = 300
 
 export class Connections {
@@ -18,16 +17,16 @@ export class Connections {
   readonly #sockets = new Set<TLSSocket>()
   /** HTTP/1.1 connections with a request under way. */
   readonly #busy = new Set<Duplex>()
-  /** HTTP/1.1 connections that end with their next answer. */
+  /** HTTP/1.1 connections that close after their next response. */
   readonly #outdated = new WeakSet<Duplex>()
-  /** Those that speak another protocol by now (exec, port-forward): who uses them was asked who he is when they began. */
+  /** Upgraded connections (exec, port-forward). They were authenticated at the start, so `renew` keeps them. */
   readonly #upgraded = new WeakSet<Duplex>()
-  /** Clients whose handshake is under way, and those of them that were greeted before `renew`. */
+  /** Clients whose TLS handshake is in progress. `#late` holds those that connected before the last `renew`. */
   readonly #greeting = new Set<string>()
   readonly #late = new Set<string>()
   #isLeaving = false
 
-  /** A client has come; what he shows is judged by what is trusted at this moment. */
+  /** Records a new TCP connection, whose handshake uses the CAs that are trusted now. */
   greet(socket: Socket): void {
     const client = clientOf(socket)
     this.#greeting.add(client)
@@ -47,7 +46,7 @@ export class Connections {
   addSession(session: ServerHttp2Session): void {
     this.#sessions.add(session)
     session.once('close', () => this.#sessions.delete(session))
-    // It was on its way when the others were told: what it came for is served.
+    // This session was still connecting when the others were closed. Serve its first request and then close it.
     if (this.#isLeaving || this.#late.has(clientOf(session.socket))) session.once('stream', () => session.close())
   }
 
@@ -62,7 +61,7 @@ export class Connections {
     this.#upgraded.add(socket)
   }
 
-  /** Who is connected is to connect anew: what TLS has found out about him counts no more. */
+  /** Makes all clients reconnect, so that their certificates are verified again. */
   renew(): void {
     for (const client of this.#greeting) this.#late.add(client)
     for (const session of this.#sessions) session.close()
@@ -71,14 +70,14 @@ export class Connections {
     setTimeout(() => this.#endIdle(sockets.filter((socket) => !this.#upgraded.has(socket))), lingerMs).unref()
   }
 
-  /** Every client is told to go on elsewhere. What runs is finished. */
+  /** Starts draining all connections. Requests in flight can finish. */
   leave(): void {
     if (this.#isLeaving) return
     this.#isLeaving = true
     for (const session of this.#sessions) session.close()
   }
 
-  /** Ends what is idle after a moment; resolves with `closed`, or after `graceMs` when something still runs. */
+  /** Drains the connections and closes idle ones after a short delay. Resolves when `closed` does, or after `graceMs`. */
   async end(closed: Promise<void>, graceMs: number): Promise<void> {
     this.leave()
     const linger = setTimeout(() => this.#endIdle(), Math.min(lingerMs, graceMs))

@@ -1,4 +1,4 @@
-/** --cors-allowed-origins: pages of other origins that may read answers (Fetch Standard, 3.2), as upstream lets them. */
+/** Implements --cors-allowed-origins with upstream's headers (Fetch Standard, section 3.2). */
 import { patternOf } from '../../api/cel/patterns.js'
 import type { ApiRequest, Responder } from '../handler.js'
 
@@ -7,7 +7,7 @@ const headers = 'Content-Type, Content-Length, Accept-Encoding, X-CSRF-Token, Au
 
 type Handle = (request: ApiRequest, responder: Responder) => void
 
-/** What is wrong with a pattern; a host that is not pinned at both ends lets others in whose names contain it (CVE-2022-1996). */
+/** Returns an error message for an invalid pattern. The host must be anchored at both ends, or longer names would match (CVE-2022-1996). */
 export function originPatternFault(pattern: string): string | undefined {
   const compiled = patternOf(pattern)
   if (typeof compiled === 'string') return compiled
@@ -15,7 +15,7 @@ export function originPatternFault(pattern: string): string | undefined {
   return isPinned ? undefined : 'regular expression does not pin to start/end of host in the origin header'
 }
 
-/** The same handler for requests of pages; a preflight request of an allowed origin is answered here. */
+/** Wraps a handler to add CORS headers for allowed origins and to respond to their preflight requests. */
 export function allowingOrigins(patterns: readonly string[], handle: Handle): Handle {
   const allowed = patterns.map(patternOf)
   return (request, responder) => {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createAuthority, createLeaf } from '../../pki/certificates.js'
 import { type Listening, listen } from './listen.js'
 
-describe('what comes before a body', () => {
+describe('the request head', () => {
   let listening: Listening
   let groups: readonly string[] = []
   beforeAll(async () => {
@@ -37,7 +37,7 @@ describe('what comes before a body', () => {
     audits.push(answer.headers['audit-id'])
     return { status: answer.statusCode, size: answer.headers.size }
   }
-  /** status undefined: the stream or connection was refused. */
+  /** `status` is undefined if the server reset the stream or connection. */
   const two = async (path: string, headers: Record<string, string> = {}): Promise<Answer> => {
     const session = connect(origin(), { rejectUnauthorized: false, maxSendHeaderBlockLength: 4 * 2 ** 20 })
     session.on('error', () => undefined)
@@ -56,7 +56,7 @@ describe('what comes before a body', () => {
   const headers = (count: number, length: number) =>
     Object.fromEntries(Array.from({ length: count }, (_, i) => [`x-${i}`, 'a'.repeat(length)]))
 
-  it('may be a megabyte in HTTP/1.1, as for Go: a selector of many names is long', async () => {
+  it('can be 1 MiB in HTTP/1.1, as in Go, to fit long selectors', async () => {
     expect(await one(selector(900_000))).toEqual({ status: 200, size: '900000' })
     expect((await one(selector(1_100_000))).status).toBe(431)
     expect((await one('/', headers(20, 100_000))).status).toBe(431)
@@ -65,14 +65,14 @@ describe('what comes before a body', () => {
     expect((await one('/', { ...headers(3_000, 10), 'Impersonate-Group': ['a,b', 'c'] })).status).toBe(200)
     expect(groups).toEqual(['a,b', 'c'])
   })
-  it('may be 64 KiB in HTTP/2, and what is more ends no more than its connection', async () => {
+  it('can be 64 KiB in HTTP/2, and a larger one closes only its connection', async () => {
     expect(await two(selector(60_000))).toEqual({ status: 200, size: '60000' })
     expect((await two(selector(200_000))).status).toBeUndefined()
     expect((await two('/', headers(3_000, 10))).status).toBeUndefined()
     expect((await two('/', headers(100, 10))).status).toBe(200)
   })
 
-  it('every answer has an Audit-ID: the one of the request, or one of its own', async () => {
+  it('can supply the Audit-ID of the response, which is generated otherwise', async () => {
     audits.length = 0
     for (const ask of [one, two]) {
       await ask('/', { 'audit-id': 'mine' })

@@ -4,7 +4,7 @@ import { Indent, indenting } from './indent.js'
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-it('sets out JSON as JSON.stringify would, wherever its pieces end', () => {
+it('indents JSON like JSON.stringify for any chunk boundary', () => {
   const value = { a: [], b: {}, c: [1, { d: 'x "{,:[" \\', e: null }], 'ü\\"': [[true], [{}]] }
   const bytes = encoder.encode(`${JSON.stringify(value)}\n`)
   for (let cut = 0; cut < bytes.length; cut++) {
@@ -38,7 +38,7 @@ it.each([
   ['pretty=false', 'curl/8.5.0', '{"a":1}'],
   ['pretty', 'kubectl/v1.36', '{"a":1}'],
   ['', undefined, '{"a":1}'],
-])('does so for ?%s of %s', (query, agent, text) => {
+])('decides whether to indent for ?%s from %s', (query, agent, text) => {
   expect(answer(query, agent)).toBe(text)
 })
 

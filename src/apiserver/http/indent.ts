@@ -1,16 +1,15 @@
 /**
- * JSON set out in lines, for people: whoever asks with `?pretty=true`, and command-line tools and browsers without being asked
- * (API server's isPrettyPrint). Streams stay as they are.
+ * Pretty-prints JSON for `?pretty=true`, and by default for curl, Wget and browsers, like upstream's isPrettyPrint. Streams are unchanged.
  */
 import { nextTurn } from '../../base/next-turn.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { type ByteSink, type Responder, sizeOf } from '../handler.js'
 import { coalesced } from './coalesced.js'
 
-/** Longer answers are set out piece by piece, so that others are served in between. */
+/** Larger responses are indented in chunks, so that they do not block other requests. */
 const atOnceMax = 512 * 1024
 const humans = /^(?:curl|Wget|Mozilla\/5\.0)/
-/** Documents for programs, whoever fetches them. */
+/** These machine-readable documents are never indented. */
 const documents = ['/openapi/', '/.well-known/']
 
 export interface Asking {
@@ -53,7 +52,7 @@ async function send(chunks: readonly Uint8Array[], indent: Indent, sink: ByteSin
         await nextTurn()
       }
   } catch {
-    // The reader has gone.
+    // The client has disconnected.
   }
   sink.end()
 }
@@ -62,12 +61,12 @@ const [quote, backslash, comma, colon, space, newline] = [0x22, 0x5c, 0x2c, 0x3a
 const opens = (byte: number) => byte === 0x7b || byte === 0x5b
 const closes = (byte: number) => byte === 0x7d || byte === 0x5d
 
-/** Sets out a text that comes in pieces. */
+/** Indents JSON that arrives in chunks. */
 export class Indent {
   #depth = 0
   #inString = false
   #escaped = false
-  /** Something has been opened, and nothing is in it yet. */
+  /** Whether the last token opened an object or array. */
   #opened = false
   #out = new Uint8Array(0)
   #at = 0

@@ -1,9 +1,8 @@
 /**
- * The API server on the network: HTTPS with HTTP/2 and HTTP/1.1 on one port. HTTP/2 goes by node's stream interface, which
- * costs half of what its request objects do; HTTP/1.1 by request objects.
+ * Serves HTTP/2 and HTTP/1.1 over TLS on one port. HTTP/2 uses the stream API of Node.js, which costs half as much as request objects.
  *
- * Client certificates are asked for, never demanded: a request without one has a token or is anonymous. A certificate that the
- * CA did not sign does not end the connection: with a good token beside it the request is served, else it is Unauthorized.
+ * Client certificates are requested but not required. An untrusted certificate does not close the connection. Its requests get 401 unless
+ * they also have a valid token.
  */
 import { createSecureServer, type IncomingHttpHeaders, type ServerHttp2Stream, type SecureServerOptions } from 'node:http2'
 import { type IncomingMessage, ServerResponse } from 'node:http'
@@ -22,51 +21,51 @@ import { httpOneResponder, streamResponder, upgradeResponder } from './responder
 
 export interface ListenOptions {
   readonly host: string
-  /** 0: any free one. */
+  /** Zero selects a free port. */
   readonly port: number
   readonly cert: string | Buffer
   readonly key: string | Buffer
-  /** --tls-sni-cert-key: shown instead to clients that ask for one of their names. */
+  /** Certificates for clients that request a matching server name (--tls-sni-cert-key). */
   readonly namedCertificates?: readonly NamedCertificate[]
-  /** What client certificates are checked against; without it none is asked for. */
+  /** Verifies client certificates. Without it, the server does not request any. */
   readonly clientCertificates?: ClientCertificates
-  /** Ask for client certificates although what to check them against comes later (`setClientCertificates`). */
+  /** Requests client certificates even before `setClientCertificates` has supplied the CAs. */
   readonly askForCertificates?: boolean
   readonly maxRequestBytes: number
   /** --http2-max-streams-per-connection */
   readonly maxStreams?: number
-  /** --tls-min-version; 1.2 when left out. */
+  /** The value of --tls-min-version. Defaults to TLS 1.2. */
   readonly minVersion?: 'TLSv1.2' | 'TLSv1.3'
-  /** --tls-cipher-suites, as OpenSSL has them. */
+  /** The value of --tls-cipher-suites, in OpenSSL's format. */
   readonly ciphers?: string
-  /** Whether long answers are compressed for those who take that; left out: they are. */
+  /** Whether to compress large responses for clients that accept gzip. Defaults to true. */
   readonly compresses?: boolean
-  /** --goaway-chance: how likely a request makes its HTTP/2 client connect anew, so that load spreads over the servers again. */
+  /** The probability of sending GOAWAY after an HTTP/2 request, which rebalances clients across servers (--goaway-chance). */
   readonly goawayChance?: { readonly chance: number; readonly random: Random }
   handle(request: ApiRequest, responder: Responder): void
 }
 
 export interface Listening {
   readonly port: number
-  /** Tells every client to go on elsewhere once what it has asked for is answered. `accept`: new connections are still taken. */
+  /** Starts draining the connections. With `accept`, the server still accepts new ones. */
   leave(how: { accept: boolean }): void
-  /** Leaves and waits for running requests, at most so long. With 0 connections are cut at once. */
+  /** Drains the connections for up to `graceMs` and then destroys the rest. */
   close(graceMs: number): Promise<void>
-  /** New certificates for new connections. */
+  /** Replaces the serving certificate for new connections. */
   setCertificate(cert: string | Buffer, key: string | Buffer): void
-  /** What client certificates are checked against. Who is connected is asked to connect anew. */
+  /** Replaces the client CAs and makes existing clients reconnect. */
   setClientCertificates(clientCertificates: ClientCertificates): void
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
-/** Large windows: a list of thousands of objects or a busy watch must not wait for the peer's permission every 64 KiB. */
+/** The HTTP/2 flow control window. With the default of 64 KiB, large lists and busy watches would keep waiting for window updates. */
 const windowBytes = 8 * 2 ** 20
 const keepAliveMs = 30_000
-/** Of HTTP/1.1: as Go's servers take it; a selector may be long. One header of HTTP/2 has 64 KiB at most, by Node's own library. */
+/** The HTTP/1.1 header limit, which matches Go's and fits long selectors. Node.js limits an HTTP/2 header to 64 KiB. */
 const headerBytesMax = 2 ** 20
 
-/** Node's own ciphers, but AES of 128 bits first, as Go's servers have it: a busy watch spends a quarter of its time on encryption. */
+/** Prefers AES-128, as Go does, because a busy watch spends a quarter of its time on encryption. */
 const ciphers = `TLS_AES_128_GCM_SHA256:${DEFAULT_CIPHERS}`
 
 export function listen(given: ListenOptions): Promise<Listening> {
@@ -77,7 +76,7 @@ export function listen(given: ListenOptions): Promise<Listening> {
     key: options.key,
     minVersion: options.minVersion ?? 'TLSv1.2',
     ciphers: options.ciphers ?? ciphers,
-    // Without a list Node reads every public authority, and none of them vouches for a client here.
+    // Without a list, Node.js would load the public root CAs, which must not authenticate clients.
     ca: clientCa ?? [],
     ...(clientCa || options.askForCertificates ? { requestCert: true, rejectUnauthorized: false } : {}),
     allowHTTP1: true,
@@ -93,7 +92,7 @@ export function listen(given: ListenOptions): Promise<Listening> {
   server.on('session', (session) => {
     session.setLocalWindowSize(windowBytes)
     session.on('error', () => session.destroy())
-    // A session's socket is a proxy, and dear to ask.
+    // Read the peer once, because `session.socket` is a proxy with slow property access.
     const peer = peerOf(session.socket)
     session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, rawHeaders: readonly string[]) =>
       onStream(options, peer, stream, headers, rawHeaders),
@@ -116,14 +115,14 @@ export function listen(given: ListenOptions): Promise<Listening> {
   server.on('request', (request, response) => {
     onRequest(options, connections, request as unknown as IncomingMessage, response as unknown as ServerResponse)
   })
-  // Whoever listens for requests is also told of every HTTP/2 stream as one, through two more objects a stream: nobody needs those.
+  // A 'request' listener makes Node.js create two compatibility objects for every HTTP/2 stream. Remove that unneeded adapter.
   server.removeAllListeners('stream')
   server.on('upgrade', (raw: IncomingMessage, socket: Duplex, head: Buffer) => {
     connections.upgrade(socket)
     void onUpgrade(options, raw, socket, head)
   })
   let ending: Promise<void> | undefined
-  // Not the server's own close: that ends idle HTTP/1.1 connections although a request may be on its way on one of them.
+  // The HTTP server's own `close` would end idle HTTP/1.1 connections, although a request may be in transit.
   const endListening = () => (ending ??= new Promise((resolve) => void Server.prototype.close.call(server, () => resolve())))
   return new Promise((resolve, reject) => {
     server.once('error', reject)
@@ -141,14 +140,14 @@ export function listen(given: ListenOptions): Promise<Listening> {
           connections.cut()
           for (const socket of accepted) socket.destroy()
           await ended
-          // What node's HTTP/1.1 side keeps besides the connections.
+          // Release the remaining HTTP/1.1 resources of Node.js.
           server.close(() => undefined)
         },
         setCertificate: (cert, key) => server.setSecureContext(Object.assign(tls, { cert, key })),
         setClientCertificates(clientCertificates) {
           options.clientCertificates = clientCertificates
           server.setSecureContext(Object.assign(tls, { ca: clientCertificates.bundle }))
-          // Whose certificate nobody knew yet would be a stranger for as long as he stays.
+          // Otherwise, a certificate that was untrusted would stay so for the life of its connection.
           connections.renew()
         },
       })
@@ -166,7 +165,7 @@ function onStream(
   rawHeaders: readonly string[],
 ): void {
   stream.on('error', ignore)
-  // Its connection has ended with what brought it: nobody can be asked for a certificate, or answered.
+  // The connection has already closed, so there is no certificate to read and no way to respond.
   if (stream.destroyed) return
   const { ':method': method = 'GET', ':path': target = '/' } = headers
   const request = new HttpRequest(options, { method, target, headers, rawHeaders, peer, body: stream, answer: stream })
@@ -175,7 +174,7 @@ function onStream(
   if (goawayChance && goawayChance.random.next() < goawayChance.chance) stream.session?.close()
 }
 
-/** Answers in the shape that the client likes: compressed, set out in lines. */
+/** Wraps a responder with the compression and pretty-printing that the client requests. */
 function shaping(
   { compresses = true }: ListenOptions,
   responder: Responder,
@@ -192,7 +191,7 @@ function onRequest(options: ListenOptions, connections: Connections, message: In
   options.handle(request, shaping(options, httpOneResponder(message, response), request, message.headers))
 }
 
-/** A request to change the protocol (exec, attach, port-forward): whoever serves it may take the connection over. */
+/** Handles a protocol upgrade (exec, attach, port-forward). The handler can take over the connection. */
 async function onUpgrade(options: ListenOptions, message: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
   const response = new ServerResponse(message)
   const webSockets = message.headers.upgrade?.toLowerCase() === 'websocket' ? (await import('ws')).WebSocketServer : undefined

@@ -1,6 +1,6 @@
 /**
- * Answers that go on, for clients that can read them from a WebSocket alone, as browsers do: each JSON event of a watch is a text message; a
- * log comes as bytes, or in base64 for those who ask for that. What the client says is not listened to.
+ * Streams a response over WebSocket, for clients such as browsers. Each watch event is a text message. Logs are binary or base64, depending
+ * on the subprotocol. Messages from the client are ignored.
  */
 import type { WebSocket, WebSocketServer } from 'ws'
 import { webSocketTokenPrefix } from '../authn/token-authenticator.js'
@@ -12,7 +12,7 @@ const base64Protocol = 'base64.binary.k8s.io'
 const logProtocols = ['binary.k8s.io', base64Protocol]
 const newline = 0x0a
 
-/** Undefined: the client's subprotocols are not for this, so that it is answered as if it had not asked for a WebSocket. */
+/** Returns undefined if no requested subprotocol is supported. The client then gets a plain HTTP response. */
 export function messageSink(Server: typeof WebSocketServer, connection: UpgradeConnection, headers: Headers): ByteSink | undefined {
   const { socket, head, message } = connection
   const isWatch = headers['content-type'] === 'application/json'
@@ -21,7 +21,7 @@ export function messageSink(Server: typeof WebSocketServer, connection: UpgradeC
   if (protocol === undefined && asked.length > 0) return undefined
   const server = new Server({ noServer: true, perMessageDeflate: false, handleProtocols: () => protocol ?? false })
   let client: WebSocket | undefined
-  // It answers at once, also a handshake that is not one: then nobody is there.
+  // `handleUpgrade` is synchronous. After an invalid handshake, `client` stays undefined.
   server.handleUpgrade(message, socket, Buffer.from(head), (opened) => (client = opened))
   client?.on('error', () => client?.terminate())
   const messages = isWatch ? lines : (chunk: Uint8Array) => [protocol === base64Protocol ? Buffer.from(chunk).toString('base64') : chunk]
@@ -40,7 +40,7 @@ export function messageSink(Server: typeof WebSocketServer, connection: UpgradeC
   }
 }
 
-/** JSON has no newline of its own inside: one ends each event, and several events may be written at once. */
+/** Splits a chunk into events. Each ends with a newline, which compact JSON cannot otherwise contain. */
 function lines(chunk: Uint8Array): string[] {
   const found: string[] = []
   for (let from = 0; from < chunk.length; ) {

@@ -1,4 +1,4 @@
-/** --tls-sni-cert-key: which certificate a client is shown, by the name that it asks for. */
+/** Selects the serving certificate by SNI (--tls-sni-cert-key). */
 import { X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 import { readCertificateNames } from '../../pki/certificate-names.js'
@@ -6,11 +6,14 @@ import { readCertificateNames } from '../../pki/certificate-names.js'
 export interface NamedCertificate {
   readonly cert: string
   readonly key: string
-  /** "a.example.com" or "*.example.com"; left out: those of the certificate itself. */
+  /** Names such as "a.example.com" or "*.example.com". Defaults to the names in the certificate. */
   readonly names?: readonly string[]
 }
 
-/** Names that were given come before those of certificates, whole ones before patterns, earlier certificates before later ones. */
+/**
+ * Returns a lookup by server name. It prefers exact names to wildcards, then explicit names to those in certificates, then earlier
+ * certificates.
+ */
 export function certificateByName(certificates: readonly NamedCertificate[]): (name: string) => NamedCertificate | undefined {
   const byName = new Map<string, NamedCertificate>()
   const add = (names: readonly string[], certificate: NamedCertificate) => {
@@ -24,13 +27,13 @@ export function certificateByName(certificates: readonly NamedCertificate[]): (n
   }
 }
 
-/** The common name counts where it reads like a host's; addresses do not, since nobody asks for one by SNI (RFC 6066, 3). */
+/** Returns the DNS names, and the common name if it looks like a hostname. SNI cannot carry IP addresses (RFC 6066, section 3). */
 function namesOf(pem: string): string[] {
   const { commonName, dnsNames } = readCertificateNames(new X509Certificate(pem))
   return /^(\*|(\*\.)?[a-z0-9.-]+)$/.test(commonName) ? [commonName, ...dnsNames] : [...dnsNames]
 }
 
-/** For node's option SNICallback. `common` is what all connections share; without a certificate of the name they get the server's own. */
+/** Returns an SNICallback. `common` holds the shared TLS options. An unknown name gets the default certificate. */
 export function contextByName(certificates: readonly NamedCertificate[], common: SecureContextOptions) {
   const certificateOf = certificateByName(certificates)
   const makeContexts = () => new Map(certificates.map((one) => [one, createSecureContext({ ...common, cert: one.cert, key: one.key })]))
@@ -38,7 +41,7 @@ export function contextByName(certificates: readonly NamedCertificate[], common:
   let contexts = makeContexts()
   return (name: string, done: (error: Error | null, context?: SecureContext) => void): void => {
     if (common.ca !== ca) {
-      // Other authorities of clients since.
+      // The client CAs have changed.
       contexts = makeContexts()
       ca = common.ca
     }

@@ -1,4 +1,4 @@
-/** A request that has come over the network, by either version of HTTP. What only some handlers look at is worked out when they do. */
+/** Adapts an HTTP/1.1 or HTTP/2 request to ApiRequest. Rarely used values are computed lazily. */
 import type { IncomingHttpHeaders } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
@@ -27,11 +27,11 @@ interface Parts {
   readonly method: string
   readonly target: string
   readonly headers: IncomingHttpHeaders
-  /** Names and values in turn: `headers` has joined those of the same name. */
+  /** Alternating names and values. Unlike `headers`, this keeps repeated headers separate. */
   readonly rawHeaders: readonly string[]
   readonly peer: Peer
   readonly body: Readable
-  /** Closes when the caller has gone. */
+  /** The response stream, which closes when the client disconnects. */
   readonly answer: Writable
 }
 
@@ -70,7 +70,7 @@ export class HttpRequest implements ApiRequest, Credentials {
     return this.#parts.target
   }
 
-  /** Most requests never ask, and a signal costs more than the rest of a read. */
+  /** Created lazily, because most requests never use it and a signal costs more than a cached read. */
   get signal(): AbortSignal {
     return (this.#signal ??= abortedOnClose(this.#parts.answer))
   }

@@ -3,14 +3,14 @@ import { PassThrough } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { streamResponder } from './responders.js'
 
-describe('a response that goes on', () => {
+describe('a streaming response', () => {
   const large = new Uint8Array(2 ** 20)
   const begin = () => {
     const stream = Object.assign(new PassThrough(), { respond: () => undefined })
     return { stream, sink: streamResponder(stream as unknown as ServerHttp2Stream, 'id').stream(200, {}) }
   }
 
-  it('waits for a reader who is far behind, not for one who has a few objects to read', async () => {
+  it('applies backpressure only when the client is far behind', async () => {
     const { stream, sink } = begin()
     expect(sink.write(large.subarray(0, 2 ** 17))).toBe(true)
     expect(sink.write(large)).toBe(false)
@@ -34,7 +34,7 @@ describe('a response that goes on', () => {
     expect(listeners()).toBe(before)
   })
 
-  it('tells who waits that the reader has gone', async () => {
+  it('rejects drained() when the client disconnects', async () => {
     const { stream, sink } = begin()
     expect(sink.write(large)).toBe(false)
     const drained = sink.drained()

@@ -9,12 +9,12 @@ import { messageSink } from './message-sink.js'
 import { drained, type Sink, write } from './sink.js'
 import type { UpgradeConnection } from './upgrade-connection.js'
 
-/** Every answer names its request: as the client does, or by a new id. Where there is an audit policy the audit's own id comes later. */
+/** Returns the client's Audit-ID or a new one. With an audit policy, the auditor's ID overrides it. */
 function auditId(given: string | string[] | undefined): string {
   return (Array.isArray(given) ? given[0] : given) || randomUUID()
 }
 
-/** Answers on an HTTP/2 stream. Writing to one that the client has left is no error. `id` is the request's header Audit-ID. */
+/** Returns the responder for an HTTP/2 stream. Writes to a closed stream are ignored. `id` is the request's Audit-ID header. */
 export function streamResponder(stream: ServerHttp2Stream, id: string | string[] | undefined): Responder {
   const isGone = () => stream.destroyed || stream.closed || stream.headersSent
   return {
@@ -44,14 +44,14 @@ export function streamResponder(stream: ServerHttp2Stream, id: string | string[]
   }
 }
 
-/** Answers to an HTTP/1.1 request. */
+/** Returns the responder for an HTTP/1.1 request. */
 export function httpOneResponder(message: IncomingMessage, response: ServerResponse): Responder {
   const id = message.headers['audit-id']
   return {
     respond(status, headers, chunks) {
       if (response.headersSent || response.destroyed) return
       const length = sizeOf(chunks)
-      // A body that was not read would be taken for the next request.
+      // Close the connection, because an unread body could be parsed as the next request.
       const unread = message.method !== 'GET' && !message.complete
       response.writeHead(status, {
         'audit-id': auditId(id),
@@ -81,8 +81,8 @@ export function httpOneResponder(message: IncomingMessage, response: ServerRespo
 }
 
 /**
- * Answers to an HTTP/1.1 request that asks for another protocol: whoever serves it may take the connection, or answer as ever. With
- * `webSockets` the client has asked for a WebSocket, and an answer that goes on comes in one.
+ * Returns the responder for an upgrade request. The handler can take over the connection or respond normally. If `webSockets` is set, a
+ * streaming response is sent over WebSocket.
  */
 export function upgradeResponder(connection: UpgradeConnection, response: ServerResponse, webSockets?: typeof WebSocketServer): Responder {
   const { message, socket } = connection
@@ -105,7 +105,7 @@ function plain(headers: Headers): Record<string, string | string[]> {
   return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, typeof value === 'string' ? value : [...value]]))
 }
 
-/** Writes piece by piece as the reader takes them, so that a long list does not lie in memory twice. */
+/** Writes with backpressure, so that a large list is not held in memory twice. */
 function writeAll(sink: Sink, chunks: readonly Uint8Array[]): void {
   const pieces = coalesced(chunks)
   let left = sizeOf(chunks)

@@ -8,14 +8,14 @@ export interface Sink {
   readonly writableLength: number
 }
 
-/** What may be on its way to a reader before he counts as slow. By node's own mark, 16 KiB, every write of a busy watch is waited for. */
+/** The buffered bytes at which a client counts as slow. With the Node.js default of 16 KiB, a busy watch would wait after every write. */
 export const aheadBytesMax = 512 * 1024
 
 export function write(sink: Sink, chunk: Uint8Array): boolean {
   return sink.destroyed || sink.writableEnded || sink.write(chunk) || sink.writableLength < aheadBytesMax
 }
 
-/** Rejects when the reader goes instead. Leaves no listener behind: a busy watch waits thousands of times. */
+/** Resolves on 'drain' and rejects on 'close'. It removes both listeners, because a busy watch waits thousands of times. */
 export function drained(sink: Sink): Promise<void> {
   return new Promise((resolve, reject) => {
     const onDrain = () => {

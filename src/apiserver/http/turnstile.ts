@@ -1,8 +1,8 @@
 /**
- * Lets a few requests through in each turn of the event loop, in their order.
+ * Admits a few requests per turn of the event loop, in arrival order.
  *
- * What is read at once from a busy connection is dozens of requests, and promises would take them all forward step by step: the store
- * would hear of none until all are judged, and then of all, while this process waits. Measured with 64 writers: a seventh more writes.
+ * One read from a busy connection can deliver dozens of requests. Their promises would advance in lockstep, so the store would be idle
+ * during validation and this process would be idle during the commits. With 64 writers, this limit raised write throughput by a seventh.
  */
 const perTurn = 8
 /**

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 
-/** A connection that whoever serves the request has taken over: nothing has been written on it. */
+/** A connection that a handler has taken over. No response has been written to it yet. */
 export interface UpgradeConnection {
   readonly socket: Duplex
-  /** What the client has sent behind its request. */
+  /** The bytes that the client sent after the request headers. */
   readonly head: Uint8Array
   readonly message: IncomingMessage
 }

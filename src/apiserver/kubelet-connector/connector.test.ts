@@ -132,7 +132,7 @@ describe('kubelet connector', () => {
     })
   const api = (path: string) => `/api/v1/namespaces/default/pods/${path}`
 
-  it("hands a container's log through, as the API server to the kubelet, with every option", async () => {
+  it("proxies a container's log with all options, using the API server's credentials", async () => {
     const answer = await get(api('web/log?tailLines=2&follow=true&timestamps=true'))
     expect(answer).toEqual({ status: 200, text: 'line 1\nline 2\n' })
     expect(seen[0]).toMatchObject({
@@ -143,11 +143,11 @@ describe('kubelet connector', () => {
     expect(seen[0]?.headers.authorization).toBeUndefined()
   })
 
-  it('says what is wrong with a log request before any kubelet is asked', async () => {
+  it('rejects an invalid log request without calling the kubelet', async () => {
     expect(await get(api('two/log'))).toMatchObject({ status: 400, text: expect.stringContaining('choose one of: [app gone]') as string })
     expect(await get(api('web/log?container=ghost'))).toMatchObject({ status: 400 })
     expect(await get(api('nowhere/log'))).toEqual({ status: 204, text: '' })
-    // Also where the request is none for a stream.
+    // This also applies to a request without an upgrade.
     for (const what of ['log', 'portforward'])
       expect(await get(api(`lost/${what}`))).toMatchObject({
         status: 404,
@@ -160,7 +160,7 @@ describe('kubelet connector', () => {
     })
   })
 
-  it('asks the admission plugins first, with what the connection is to be', async () => {
+  it('runs admission with the connect options first', async () => {
     const client = restClient(server.transport({ name: 'admin', groups: ['system:masters'] }))
     const rule = { operations: ['CONNECT'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods/exec', 'pods/proxy'] }
     const expression = "has(object.command) ? object.command != ['sh', '-i'] || !object.tty : object.path != '/secret'"
@@ -230,7 +230,7 @@ describe('kubelet connector', () => {
     await closed
   })
 
-  it('sends logs and watches as messages to those who ask for a WebSocket', async () => {
+  it('sends logs and watches as WebSocket messages on request', async () => {
     const open = (path: string, protocols: string[]) => {
       const socket = new WebSocket(`wss://127.0.0.1:${listening.port}${path}`, protocols, { headers, rejectUnauthorized: false })
       const heard: (string | Buffer)[] = []
@@ -249,7 +249,7 @@ describe('kubelet connector', () => {
     expect(watch.heard.map((each) => JSON.parse(String(each)).object.metadata.name)).toEqual(['lost', 'nowhere', 'two', 'web'])
   })
 
-  it('refuses an exec as any other request: on the same connection, with a Status', async () => {
+  it('rejects an invalid exec with a Status on the same connection', async () => {
     const open = (token: string, path: string) =>
       new Promise<number | undefined>((resolve) => {
         const socket = new WebSocket(`wss://127.0.0.1:${listening.port}${path}`, {
@@ -273,7 +273,7 @@ describe('kubelet connector', () => {
     expect(seen[0]).toMatchObject({ url: '/stats/summary?only_cpu_and_memory=true', user: 'apiserver-kubelet-client' })
   })
 
-  it('leads a browser on through the proxy: by links, by redirects, and from the bare name to what lies below it', async () => {
+  it('rewrites links and redirects, and adds a missing trailing slash', async () => {
     const proxy = '/api/v1/nodes/n1/proxy'
     expect(await get(`${proxy}/page`)).toEqual({ status: 200, text: `<a href="${proxy}/next">` })
     expect(await get(`${proxy}/moved`)).toMatchObject({ status: 302, location: `${proxy}/next` })
@@ -283,7 +283,7 @@ describe('kubelet connector', () => {
   })
 })
 
-describe('where a kubelet is', () => {
+describe("the kubelet's address", () => {
   const node = (annotations: Record<string, string>) => ({
     metadata: { name: 'n1', annotations },
     status: {
@@ -297,7 +297,7 @@ describe('where a kubelet is', () => {
     expect(endpointOfNode(node({}), ['ExternalIP', 'InternalIP', 'Hostname'])).toMatchObject({ host: '192.0.2.7', port: 10250 })
     expect(() => endpointOfNode(node({}), ['ExternalIP'])).toThrow(/no preferred addresses/)
   })
-  it('is where its annotation says, but on this machine only', () => {
+  it('comes from the annotation only if that is a loopback address', () => {
     const at = (value: string) => endpointOfNode(node({ 'quorate.dev/kubelet-endpoint': value }), ['InternalIP']).host
     expect(at('127.0.0.1:4000')).toBe('127.0.0.1')
     expect(at('198.51.100.1:4000')).toBe('192.0.2.7')
@@ -306,7 +306,7 @@ describe('where a kubelet is', () => {
 })
 
 describe('options and names', () => {
-  it('refuses every log option that is out of range, all at once', () => {
+  it('reports all invalid log options together', () => {
     const query = new URLSearchParams('tailLines=-1&limitBytes=0&sinceSeconds=1&sinceTime=2026-01-01T00:00:00Z&stream=All')
     expect(() => logQuery('web', query)).toThrow(/tailLines[\s\S]*limitBytes[\s\S]*at most one of[\s\S]*stream/)
     expect(logQuery('web', new URLSearchParams('container=a&pretty=true'))).toBe('')

@@ -1,9 +1,8 @@
 /**
- * The way from the API server to the kubelets and to what runs behind them: logs, exec, attach, port-forward, and the proxy
- * subresources of pods, nodes and services.
+ * Serves logs, exec, attach, port-forward and the proxy subresources of pods, Nodes and Services.
  *
- * exec, attach and port-forward change the protocol: both connections are spliced, so that the subprotocol (WebSocket
- * v5/v4.channel.k8s.io, SPDY) is an agreement between client and kubelet. Everything else is an HTTP request in the caller's name.
+ * For exec, attach and port-forward, the two connections are spliced, so the client negotiates the subprotocol (WebSocket
+ * v5/v4.channel.k8s.io, or SPDY) directly with the kubelet. Other requests are proxied as plain HTTP.
  */
 import type { Pod } from '../../api/types/core-v1.js'
 import { badRequest, methodNotSupported } from '../../api/status.js'
@@ -70,7 +69,7 @@ async function serveLog(rest: RestRequest, deps: ConnectorDeps): Promise<void> {
   const pod = await deps.access.client.resource<Pod>(resources.pods).get(info.namespace, info.name)
   const container = requestedContainer(pod, request.query.get('container') ?? '')
   const node = pod.spec?.nodeName
-  // A pod that is nowhere has said nothing yet.
+  // An unscheduled pod has no logs.
   if (!node) return responder.respond(204, { 'cache-control': 'no-cache, private' }, [])
   const path = `/containerLogs/${info.namespace}/${info.name}/${container}${query}`
   const insecure = request.query.get('insecureSkipTLSVerifyBackend') === 'true'
@@ -84,7 +83,7 @@ async function serveLog(rest: RestRequest, deps: ConnectorDeps): Promise<void> {
 function execPath(kind: 'exec' | 'attach', pod: Pod, options: ConnectOptions): string {
   const container = requestedContainer(pod, options.container ?? '')
   const sent = new URLSearchParams()
-  // The kubelet's words for the same things.
+  // The kubelet uses different parameter names.
   const flags = { input: options.stdin, output: options.stdout, error: options.stderr, tty: options.tty }
   for (const [name, isSet] of Object.entries(flags)) if (isSet) sent.append(name, '1')
   for (const word of options.command ?? []) sent.append('command', word)
@@ -92,7 +91,7 @@ function execPath(kind: 'exec' | 'attach', pod: Pod, options: ConnectOptions): s
 }
 
 function portForwardPath({ metadata }: Pod, { ports = [] }: ConnectOptions): string {
-  // SPDY streams, alone or in a WebSocket, name their ports themselves.
+  // With SPDY, including SPDY over WebSocket, each stream names its own port.
   const sent = new URLSearchParams(ports.length > 0 ? { port: ports.join(',') } : {})
   return `/portForward/${metadata.namespace}/${metadata.name}${sent.size > 0 ? `?${sent.toString()}` : ''}`
 }

@@ -1,7 +1,7 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import { badRequest } from '../../api/status.js'
 
-/** The container of a pod that a request means. Throws BadRequest when it names none and there are several, or one that is not there. */
+/** Returns the container that a request targets. Throws BadRequest if the name is unknown, or omitted for a pod with several containers. */
 export function requestedContainer({ metadata, spec }: Pod, asked: string): string {
   const names = (containers: readonly { name: string }[] = []) => containers.map(({ name }) => name)
   const regular = names(spec?.containers)

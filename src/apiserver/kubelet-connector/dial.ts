@@ -1,4 +1,4 @@
-/** Connections to kubelets and to what is proxied to. */
+/** Opens connections to kubelets and other proxy backends. */
 import { Agent as HttpAgent, type ClientRequest, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { connect as tcpConnect, isIP, type Socket } from 'node:net'
@@ -8,10 +8,10 @@ import { trustingEach } from '../../base/node/trust.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 
 export interface DialOptions {
-  /** --kubelet-client-certificate and --kubelet-client-key: PEM. */
+  /** The PEM contents of --kubelet-client-certificate and --kubelet-client-key. */
   readonly clientCertificate?: string
   readonly clientKey?: string
-  /** --kubelet-certificate-authority: PEM. Without it a kubelet's certificate is taken as it is (as upstream does). */
+  /** The PEM contents of --kubelet-certificate-authority. Without it, kubelet certificates are not verified, as upstream. */
   readonly certificateAuthority?: string
   /** Maps a host to the one to dial. */
   route?(host: string): string
@@ -23,11 +23,11 @@ export interface Endpoint {
   readonly scheme: 'http' | 'https'
   readonly host: string
   readonly port: number
-  /** A kubelet is shown the API server's client certificate; nobody else is. */
+  /** Whether this is a kubelet. Only kubelets receive the kubelet client certificate. */
   readonly kubelet?: boolean
   /** Do not check the other side's certificate. */
   readonly insecure?: boolean
-  /** A server that is known by another name than its host's, by its own authority. */
+  /** The TLS settings for a backend with its own CA and a server name that differs from `host`. */
   readonly identity?: { readonly secureContext: SecureContext; readonly serverName: string }
 }
 
@@ -35,13 +35,13 @@ export type SentHeaders = Readonly<Record<string, string | string[]>>
 
 export interface Dialer {
   request(endpoint: Endpoint, options: { method: string; path: string; headers: SentHeaders }): ClientRequest
-  /** A connection of its own. Rejects when there is none within the time limit. */
+  /** Opens a dedicated connection. Rejects on a timeout. */
   connect(endpoint: Endpoint): Promise<Socket>
   /** "host:port" for the Host header. */
   authority(endpoint: Endpoint): string
 }
 
-/** Connections that idle are kept for the next request so long. */
+/** How long an idle connection is kept for reuse. */
 const idleMs = 30_000
 const connectTimeoutMs = 10_000
 
@@ -61,7 +61,7 @@ export function dialer(options: DialOptions): Dialer {
       ...(secureContext ? { secureContext } : {}),
       rejectUnauthorized: kubelet === true && ca !== undefined && insecure !== true,
       ...(isIP(host) ? {} : { servername: host }),
-      // The name in the certificate is the node's, wherever it is dialled.
+      // Verify the node's address, even if `route` dials another one.
       checkServerIdentity: identityCheck(host),
       ALPNProtocols: ['http/1.1'],
     }

@@ -1,4 +1,4 @@
-/** One HTTP request to a kubelet or a proxied server; the answer flows to the caller as it comes. */
+/** Sends one HTTP request to a kubelet or another backend, and streams the response to the client. */
 import type { IncomingMessage } from 'node:http'
 import { StatusError, serviceUnavailable } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
@@ -11,9 +11,9 @@ export interface Exchange {
   readonly method: string
   readonly path: string
   readonly headers: SentHeaders
-  /** A refusal becomes a Status (logs); a proxy hands it through as it is. */
+  /** Whether to convert an error response to a Status, as for logs. A proxy passes it through unchanged. */
   readonly refusalsAsStatus: boolean
-  /** What is done to links of pages and redirects. */
+  /** Rewrites the links in HTML pages and redirects. */
   readonly relink?: Relink
 }
 
@@ -82,12 +82,12 @@ export async function relayResponse(answer: IncomingMessage, { request, responde
     for await (const chunk of isPage ? relinked(answer, relink) : (answer as AsyncIterable<Buffer>))
       if (!sink.write(chunk)) await sink.drained()
   } catch {
-    // One of the two ends has gone: what has been sent stands.
+    // One side disconnected, and it is too late to send an error.
   }
   sink.end()
 }
 
-/** A page is held until all of it is there; one that is longer goes on as it is. */
+/** Buffers a page and rewrites its links. A page over `pageBytesMax` passes through unchanged. */
 async function* relinked(answer: AsyncIterable<Buffer>, relink: Relink): AsyncIterable<Buffer> {
   const held: Buffer[] = []
   let size = 0
@@ -101,7 +101,7 @@ async function* relinked(answer: AsyncIterable<Buffer>, relink: Relink): AsyncIt
   if (size <= pageBytesMax) yield Buffer.from(relinkPage(Buffer.concat(held).toString('latin1'), relink), 'latin1')
 }
 
-/** Of the other hop alone. And who may read answers in a browser is not said by what is behind this server. */
+/** Hop-by-hop headers, and the CORS headers that a backend must not control. */
 const hopHeaders = new Set([
   'connection',
   'keep-alive',

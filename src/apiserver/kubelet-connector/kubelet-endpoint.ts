@@ -1,4 +1,4 @@
-/** Where a node's kubelet listens: from its Node, as upstream's NodeConnectionInfoGetter reads it. */
+/** Reads a kubelet's address from its Node, like upstream's NodeConnectionInfoGetter. */
 import type { Node } from '../../api/types/core-v1.js'
 import { hasReason, notFound, serviceUnavailable } from '../../api/status.js'
 import { kubeletEndpointAnnotation } from '../../api/well-known.js'
@@ -8,11 +8,11 @@ import type { Endpoint } from './dial.js'
 
 const kubeletPort = 10250
 
-/** Of the node that a pod is bound to. */
+/** Returns the kubelet endpoint of a pod's node. */
 export async function kubeletEndpoint({ access, preferredAddressTypes }: ConnectorDeps, nodeName: string): Promise<Endpoint> {
   const nodes = access.client.resource<Node>(resources.nodes)
   const node = await nodes.get('', nodeName).catch((error: unknown) => {
-    // Upstream tells of the resource that was asked for, by the name that it has not found.
+    // Upstream's error combines the resource "pods" with the node's name.
     throw hasReason(error, 'NotFound') ? notFound(resources.pods, nodeName) : error
   })
   return endpointOfNode(node, preferredAddressTypes)
@@ -29,7 +29,7 @@ export function endpointOfNode(node: Node, preferredAddressTypes: readonly strin
   throw serviceUnavailable(`no preferred addresses found for node ${node.metadata.name}; known addresses: ${describe(node)}`)
 }
 
-/** Only a loopback host counts: whoever may annotate a Node must not turn the server's credentials elsewhere. */
+/** Accepts only loopback hosts, so that a user who can annotate a Node cannot redirect the API server's credentials. */
 function loopbackEndpoint(text: string): { host: string; port: number } | undefined {
   const match = /^(127(?:\.\d{1,3}){3}|\[::1\]|localhost):(\d{1,5})$/.exec(text)
   return match ? { host: (match[1] as string).replace(/^\[|\]$/g, ''), port: Number(match[2]) } : undefined

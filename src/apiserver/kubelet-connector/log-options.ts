@@ -3,11 +3,14 @@ import type { FieldError } from '../../api/status.js'
 import { badRequest, invalid } from '../../api/status.js'
 import { isFlagSet } from '../rest/queries.js'
 
-/** PodLogOptions that the kubelet is told, with the least value of those that are numbers. */
+/** The numeric PodLogOptions and their minimum values. */
 const numbers: Readonly<Record<string, number>> = { sinceSeconds: 1, tailLines: 0, limitBytes: 1 }
 const flags = ['follow', 'previous', 'timestamps'] as const
 
-/** The kubelet's query ('' or "?...") for the options of a log request. Throws BadRequest for what cannot be read, Invalid for what may not be. */
+/**
+ * Returns the query string for the kubelet, which is empty or starts with "?". Throws BadRequest for a malformed option and Invalid for a
+ * disallowed value.
+ */
 export function logQuery(pod: string, query: URLSearchParams): string {
   const faults: FieldError[] = []
   const sent = new URLSearchParams()
@@ -27,7 +30,7 @@ export function logQuery(pod: string, query: URLSearchParams): string {
       faults.push({ path: '[]', reason: 'FieldValueForbidden', detail: 'at most one of `sinceTime` or `sinceSeconds` may be specified' })
     sent.set('sinceTime', sinceTime)
   }
-  // For servers with the feature PodLogsQuerySplitStreams (KEP-3288), which is off by default.
+  // `stream` needs the feature PodLogsQuerySplitStreams (KEP-3288), which is off by default.
   if (query.get('stream')) faults.push({ path: 'stream', reason: 'FieldValueForbidden', detail: 'may not be specified' })
   if (faults.length > 0) throw invalid({ group: '', kind: 'PodLogOptions' }, pod, faults)
   return sent.size > 0 ? `?${sent.toString()}` : ''

@@ -4,14 +4,14 @@ import { relinkBelow, relinkPage } from './page-links.js'
 const proxy = '/api/v1/namespaces/a/services/web:80/proxy'
 const relink = relinkBelow(proxy, ['10.0.0.1:80'])
 
-test('absolute paths and URLs of the server itself go below the proxy; others stay', () => {
+test("prefixes only absolute paths and the backend's own URLs with the proxy path", () => {
   expect(relink('/x?y=/z#a')).toBe(`${proxy}/x?y=/z#a`)
   expect(relink('http://10.0.0.1:80/x')).toBe(`${proxy}/x`)
   for (const link of ['x/y', '?a=/b', '#top', '', 'https://example.com/x', '//example.com/x', 'data:,/x', `${proxy}/x`])
     expect(relink(link)).toBe(link)
 })
 
-test('links of a page are found in tags alone, however they are written', () => {
+test('rewrites links only inside tags, with any quoting style', () => {
   const cases = {
     '<a href="/x">/y</a>': `<a href="${proxy}/x">/y</a>`,
     "<IMG alt='/n' SRC = '/x' /><form action=/f>": `<IMG alt='/n' SRC = '${proxy}/x' /><form action=${proxy}/f>`,
@@ -21,12 +21,12 @@ test('links of a page are found in tags alone, however they are written', () => 
   for (const [page, wanted] of Object.entries(cases)) expect(relinkPage(page, relink)).toBe(wanted)
 })
 
-test('a page that ends anywhere stays whole', () => {
+test('preserves a page that is truncated at any position', () => {
   const page = '<p class="a"><a href="/x">text</a><!-- b --><style>c</style>'
   for (let length = 0; length < page.length; length++) expect(relinkPage(page.slice(0, length), (link) => link)).toBe(page.slice(0, length))
 })
 
-test('nothing in a page makes it slow', () => {
+test('handles large malformed pages', () => {
   let asked = 0
   for (const part of ['<a ', '<a href="', '<!--', '<a a=', '< ', '<script>', ' = ', "<a '"])
     relinkPage(part.repeat(200_000), (link) => {

@@ -1,10 +1,10 @@
 /**
- * Links of what is seen through a proxy subresource: a page that says `/style.css` means its own server, and the browser would ask the API
- * server. Absolute paths, and URLs of the server behind, are put below the proxy's own path; all else stays as it is, byte by byte.
+ * Rewrites the links in proxied pages. Otherwise, a browser would request `/style.css` from the API server instead of the backend. Absolute
+ * paths and the backend's own URLs get the proxy path as a prefix, and all other bytes stay the same.
  */
 export type Relink = (link: string) => string
 
-/** `prefix`: the proxy's path, up to and with "/proxy". `hosts`: as whom the server behind may name itself, each "host:port". */
+/** `prefix` is the path up to and including "/proxy". `hosts` lists the "host:port" values that refer to the backend. */
 export function relinkBelow(prefix: string, hosts: readonly string[]): Relink {
   return (link) => {
     const [, host, path = ''] = /^(?:(?:https?:)?\/\/([^/?#]*))?(.*)$/is.exec(link) ?? []
@@ -31,10 +31,10 @@ const linkAttributes = new Set([
   'src',
   'usemap',
 ])
-/** Elements whose content is text, whatever it looks like. */
+/** Elements whose content is raw text instead of markup. */
 const textElements = new Set(['iframe', 'noembed', 'noframes', 'script', 'style', 'textarea', 'title', 'xmp'])
 
-/** `page` has a character for each byte, so that no encoding is taken apart. Takes time in proportion to its length. */
+/** Rewrites a page in linear time. `page` must be decoded as Latin-1, which preserves the bytes of any encoding. */
 export function relinkPage(page: string, relink: Relink): string {
   const begin = /<!--|<([a-z][^\s/>]*)/gi
   let written = ''
@@ -74,7 +74,7 @@ export function relinkPage(page: string, relink: Relink): string {
   return written + page.slice(writtenTo)
 }
 
-/** Behind the next `text`; what does not end goes on to the end of the page. */
+/** Returns the index after the next `text`, or an index past the end if there is none. */
 function endOf(page: string, text: string, from: number): number {
   const at = page.indexOf(text, from)
   return at < 0 ? page.length + 1 : at + text.length

@@ -20,10 +20,10 @@ it.each([
   ['the only port without a word', { port: 80 }, 'https:web:'],
   ['a named port by its number', { name: 'api', port: 443 }, 'https:web:443'],
   ['a named port by its name', { name: 'api', port: 443 }, 'https:web:api'],
-])('a Service leads to its endpoint: %s', async (_, port, wanted) => {
+])('resolves a Service to its endpoint: %s', async (_, port, wanted) => {
   expect(await target(port, wanted)).toEqual({ scheme: 'https', host: '10.0.0.2', port: 8444 })
 })
 
-it('a number that is none of its ports leads nowhere', async () => {
+it('rejects a port number that the Service does not have', async () => {
   await expect(target({ port: 443 }, 'https:web:444')).rejects.toThrow('no service port 444 found for service "web"')
 })

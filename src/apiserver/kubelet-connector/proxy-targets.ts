@@ -1,4 +1,4 @@
-/** What the proxy subresources lead to. A name is [scheme:]name[:port], as in nodes/https:cp-1:10250/proxy. */
+/** Resolves the targets of the proxy subresources. A name has the form [scheme:]name[:port], as in nodes/https:cp-1:10250/proxy. */
 import type { Endpoints, Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { EndpointConditions, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { badRequest, hasReason, notFound, serviceUnavailable } from '../../api/status.js'
@@ -14,7 +14,7 @@ interface ProxyName {
   readonly port: string
 }
 
-/** Throws BadRequest. */
+/** Throws BadRequest for a malformed name. */
 export function parseProxyName(text: string): ProxyName {
   const parts = text.split(':')
   if (parts.length === 1) return { scheme: '', name: text, port: '' }
@@ -67,7 +67,7 @@ export async function serviceTarget(
   const labelSelector = `kubernetes.io/service-name=${name}`
   const { items } = await access.client.resource<EndpointSlice>(resources.endpointSlices).list({ namespace, labelSelector })
   const ready = items.length > 0 ? addressesIn(usable(items), portName) : await readyInEndpoints(access, namespace, name, portName)
-  // Nobody has said yet where the Service leads to.
+  // The Service has neither EndpointSlices nor Endpoints yet.
   if (!ready) throw notFound(resources.services, name)
   const chosen = ready[Math.floor(random.next() * ready.length)]
   if (!chosen) throw serviceUnavailable(`no endpoints available for service ${JSON.stringify(name)}`)
@@ -86,7 +86,7 @@ function addressesIn(slices: readonly EndpointSlice[], portName: string): Addres
   })
 }
 
-/** Where nobody has made slices of them. */
+/** Reads the ready addresses from Endpoints, for a Service without EndpointSlices. */
 async function readyInEndpoints(access: ServerAccess, namespace: string, name: string, portName: string): Promise<Address[] | undefined> {
   const found = await access.client
     .resource<Endpoints>(resources.endpoints)

@@ -20,7 +20,7 @@ function addressOf(spec: object | undefined, slices: object[] = [sliceOf('10.0.0
   return serviceAddress({ access, random: seededRandom(1) }, { namespace: 'ns', name: 'hook', port: 443 })
 }
 
-it('a Service with an address leads to one of its endpoints', async () => {
+it('resolves a Service with a cluster IP to one of its endpoints', async () => {
   expect(await addressOf({ type: 'ClusterIP', clusterIP: '10.96.0.7', ports: [{ port: 443 }] })).toMatchObject({
     host: '10.0.0.2',
     port: 8444,
@@ -44,7 +44,7 @@ it('uses the TCP port if a UDP port has the same number', async () => {
   expect(await addressOf({ clusterIP: '10.96.0.7', ports }, [slice])).toMatchObject({ port: 8444 })
 })
 
-it('an external name is dialled as it is, at the port that was asked for', async () => {
+it('dials an ExternalName directly at the requested port', async () => {
   expect(await addressOf({ type: 'ExternalName', externalName: 'laptop.example.com' })).toEqual({ host: 'laptop.example.com', port: 443 })
 })
 
@@ -52,6 +52,6 @@ it.each([
   ['without an address', { clusterIP: 'None', ports: [{ port: 443 }] }, 'cannot route to service with ClusterIP "None"'],
   ['that is not there', undefined, 'service "hook" not found'],
   ['without that port', { clusterIP: '10.96.0.7', ports: [{ port: 444 }] }, 'no service port 443 found for service "hook"'],
-])('a Service %s leads nowhere', async (_, spec, why) => {
+])('rejects a Service %s', async (_, spec, why) => {
   await expect(addressOf(spec)).rejects.toThrow(why)
 })

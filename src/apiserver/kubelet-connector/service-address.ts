@@ -15,7 +15,7 @@ export interface ServicePort {
   readonly port: number
 }
 
-/** Throws why there is none, in upstream's words. */
+/** Returns the address to dial, or throws with upstream's error message. */
 export async function serviceAddress(
   deps: Pick<ConnectorDeps, 'access' | 'random'>,
   { namespace, name, port }: ServicePort,
@@ -26,7 +26,7 @@ export async function serviceAddress(
     .catch((error: unknown) => {
       throw hasReason(error, 'NotFound') ? notFound({ group: '', resource: 'service' }, name) : error
     })
-  // A name outside of the cluster, as developers give one to their own machine. It has no ports to choose from.
+  // An ExternalName Service, which developers often point at their own host, has no port mapping.
   if (spec?.type === 'ExternalName') return { host: spec.externalName ?? '', port }
   if (spec?.clusterIP === 'None') throw new Error('cannot route to service with ClusterIP "None"')
   // A UDP port can have the same number.

@@ -69,7 +69,7 @@ function join(from: Duplex, to: Duplex): void {
   from.pipe(to)
   from.on('error', () => to.destroy())
   from.once('close', () => {
-    // What has been read is still on its way: end, do not cut.
+    // Use `end` instead of `destroy`, so that buffered data is still delivered.
     if (!to.writableEnded) to.end()
   })
 }

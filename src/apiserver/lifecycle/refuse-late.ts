@@ -4,8 +4,8 @@ const headers = { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-o
 const text = new TextEncoder().encode('The apiserver is shutting down, please try again later.\n')
 
 /**
- * Answers a request to a server that is shutting down (--shutdown-send-retry-after). False: it is one of those that are served to
- * the end, as health checks and the server's own requests are.
+ * Rejects a request with 429 during shutdown (--shutdown-send-retry-after). Returns false for health checks and the server's own requests,
+ * which are still served.
  */
 export function refuseLate(request: ApiRequest, responder: Responder): boolean {
   if (request.user || isHealthPath(request.path)) return false

@@ -4,7 +4,7 @@ import { testApiServer, type TestApiServer } from '../../client/testdata/api-ser
 import type { Listening } from '../http/listen.js'
 import { shutDown } from './shut-down.js'
 
-describe('an API server that is told to end', () => {
+describe('an API server that shuts down', () => {
   let clock: VirtualClock
   let api: TestApiServer
   let told: string[]
@@ -25,7 +25,7 @@ describe('an API server that is told to end', () => {
   }
   const options = { delayMs: 5_000, sendRetryAfter: false, finishMs: 60_000, graceMs: 1 }
 
-  it('says so by /readyz and serves as before for --shutdown-delay-duration; only then are clients sent elsewhere', async () => {
+  it('fails /readyz but keeps serving for --shutdown-delay-duration before it drains', async () => {
     const ended = shutDown({ server: api.server, listening, clock }, options)
     await clock.advance(4_000)
     expect([await statusOf('/readyz'), await statusOf('/livez'), await statusOf('/version')]).toEqual([500, 200, 200])
@@ -35,7 +35,7 @@ describe('an API server that is told to end', () => {
     expect(told).toEqual(['leave', 'close'])
   })
 
-  it('with --shutdown-send-retry-after goes on answering: come again', async () => {
+  it('responds with 429 and Retry-After with --shutdown-send-retry-after', async () => {
     const ended = shutDown({ server: api.server, listening, clock }, { ...options, delayMs: 0, sendRetryAfter: true })
     await ended
     expect(told).toEqual(['leave, accept', 'close'])

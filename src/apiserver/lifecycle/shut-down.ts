@@ -1,6 +1,6 @@
 /**
- * How an API server goes away without a request being lost, in upstream's order: it says that it is not ready, waits until load
- * balancers have seen that, sends its clients elsewhere, ends watches between two events, and finishes what runs.
+ * Shuts down gracefully in upstream's order. The server fails /readyz, waits for load balancers to notice, drains its connections, ends
+ * watches at an event boundary, and finishes the requests in flight.
  */
 import type { Clock } from '../../base/clock.js'
 import type { Listening } from '../http/listen.js'
@@ -9,11 +9,11 @@ import type { ApiServer } from '../server.js'
 export interface ShutDownOptions {
   /** --shutdown-delay-duration */
   readonly delayMs: number
-  /** --shutdown-send-retry-after: until running requests are done new ones are answered 429 instead of finding nobody. */
+  /** Whether to keep listening and reject new requests with 429 during the drain (--shutdown-send-retry-after). */
   readonly sendRetryAfter: boolean
   /** How long running requests may take (--request-timeout). */
   readonly finishMs: number
-  /** How long what has no end of its own (logs, exec) may go on after that, and watches that are slow to take their last events. */
+  /** The additional time for long-running requests (logs, exec) and for slow watchers to read their last events. */
   readonly graceMs: number
 }
 

@@ -5,7 +5,7 @@ import { alreadyExists, conflict, notFound } from '../../api/status.js'
 import type { Client, ResourceClient } from '../../client/client.js'
 import type { ServerAccess, ServerLister } from '../access.js'
 
-/** A cluster in memory for tests: what is written is in the listers at once. `lag` hides writes from listers until `catchUp`. */
+/** An in-memory ServerAccess for tests. Listers see writes immediately, unless `lag` hides them until `catchUp`. */
 export class FakeAccess implements ServerAccess {
   readonly #tables = new Map<string, Table<KubeObject>>()
   readonly writes: { verb: string; resource: string; key: string }[] = []
@@ -35,7 +35,7 @@ export class FakeAccess implements ServerAccess {
     }
   }
 
-  /** Puts objects there without counting as a write. */
+  /** Adds objects without recording a write. */
   add(resource: GroupVersionResource, ...objects: KubeObject[]): void {
     const table = this.#table(resource)
     for (const object of objects) this.#put(table, this.#complete(object))

@@ -1,6 +1,6 @@
 import type { Batch, Change, CommitResult, Entry, Store, StoreEvent } from '../../storage/store.js'
 
-/** The part of a store that allocators and the endpoint reconciler use, in memory. Leases end when a test says so. */
+/** A minimal in-memory store for the allocators and the endpoint reconciler. Leases expire only through `endLease`. */
 export interface FakeStore extends Store {
   endLease(id: string): void
 }

@@ -1,4 +1,4 @@
-/** A question to a webhook, wherever its configuration says that it is (admission webhooks and those that convert custom objects). */
+/** Calls an admission or conversion webhook at its URL or Service. */
 import type { Clock } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
 import type { ServerAccess } from '../access.js'
@@ -20,17 +20,17 @@ export class SkippedWebhook extends Error {
   override readonly name = 'SkippedWebhook'
 }
 
-/** As webhook configurations and definitions of custom resources have it. */
+/** The clientConfig of a webhook configuration or CRD. */
 export interface WebhookAddress {
   readonly url?: string
   readonly service?: { readonly name: string; readonly namespace: string; readonly port?: number; readonly path?: string }
-  /** What the webhook is told beside the question: how long it has. */
+  /** The query string, which passes the timeout to the webhook. */
   readonly query?: string
   /** PEM in base64. */
   readonly caBundle?: string
 }
 
-/** The text of the answer. Throws what went wrong, also when there is no answer in time. */
+/** Posts `body` and returns the response body. Throws on any failure, including a timeout. */
 export async function callWebhook(address: WebhookAddress, body: string, timeoutSeconds: number, deps: WebhookDeps): Promise<string> {
   const limit = new AbortController()
   const cancel = deps.clock.timer(timeoutSeconds * 1000, () => limit.abort(new Error('context deadline exceeded')))
@@ -51,14 +51,14 @@ export async function callWebhook(address: WebhookAddress, body: string, timeout
   }
 }
 
-/** As messages name it, whatever was dialled. */
+/** Returns the URL for error messages, which names the Service instead of the dialed endpoint. */
 function urlOf({ url, service, query }: WebhookAddress): string {
   const { name = '', namespace = '', port = 443, path } = service ?? {}
   const [, origin, ownPath] = /^([a-z]+:\/\/[^/]*)(.*)$/i.exec(url ?? `https://${name}.${namespace}.svc:${port}/${path ?? ''}`) ?? []
   return `${origin}${cleaned(ownPath)}${query ? `?${query}` : ''}`
 }
 
-/** As client-go joins paths: what has one slash too many leads to the same place. */
+/** Removes redundant slashes, as client-go does when it joins paths. */
 const cleaned = (path = '') => `/${path.split('/').filter(Boolean).join('/')}`
 
 async function targetOf({ url, service, caBundle, query }: WebhookAddress, deps: WebhookDeps): Promise<Omit<WebhookCall, 'body'>> {

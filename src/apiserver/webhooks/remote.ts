@@ -8,7 +8,7 @@ import { badKubeconfig } from '../../client/kubeconfig/config.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 
-/** Posts JSON; the text of the answer. Rejects with what went wrong, and when it takes too long. */
+/** Posts JSON and returns the response body. Rejects on any failure, including a timeout. */
 export type Remote = (body: string) => Promise<string>
 
 export interface RemoteOptions {
@@ -19,7 +19,7 @@ export interface RemoteOptions {
   resolvePath(path: string): string
 }
 
-/** Throws QuorateError for a file that is no kubeconfig. */
+/** Throws a QuorateError if the file is not a usable kubeconfig. */
 export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOptions): Remote {
   const access = readKubeconfig(resolvePath(file), resolvePath)
   const where = `${file}: context ${JSON.stringify(access.name)}`
@@ -48,7 +48,7 @@ export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOp
 
 const pageTimeoutMs = 30_000
 
-/** Pages over HTTPS, from servers that the given authorities vouch for ('': the machine's own). */
+/** Returns a factory of HTTPS fetchers that trust a PEM CA bundle. An empty string selects the system's trust roots. */
 export function pageFetcher({ clock, route }: HostedDeps): (authorities: string) => Fetch {
   const call = webhookCaller(route)
   return (authority) => async (url, bearerToken) => {

@@ -8,7 +8,7 @@ import { type WebhookCall, type WebhookCaller, WebhookRefusal } from '../admissi
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 
 const idleMs = 30_000
-/** An answer says little more than yes or no, or how an object changes. */
+/** Limits the size of a response, which normally holds only a decision or a patch. */
 const answerBytesMax = 10 * 2 ** 20
 
 /** `route` maps a host to the one to dial. */
@@ -55,7 +55,7 @@ export function webhookCaller(route: (host: string) => string = (host) => host, 
     })
 }
 
-/** Statuses that client-go has words of its own for. */
+/** client-go's messages for specific status codes. */
 const refusals: ReadonlyMap<number, string> = new Map([
   [400, 'the server rejected our request for an unknown reason'],
   [401, 'the server has asked for the client to provide credentials'],
@@ -65,7 +65,7 @@ const refusals: ReadonlyMap<number, string> = new Map([
   [503, 'the server is currently unable to handle the request'],
 ])
 
-/** What was answered is repeated where it is text for people. */
+/** Returns the message for an error response. It quotes the body only if that is text. */
 function refusalText(status: number, text: string, type = 'text/plain'): string {
   const known = refusals.get(status)
   if (known) return known
@@ -80,7 +80,7 @@ function tlsOptions({ host, serverName, authority, client, insecure }: WebhookCa
     ...client,
     ...(insecure ? { rejectUnauthorized: false } : {}),
     ...(isIP(name) ? {} : { servername: name }),
-    // The name in the certificate is that of the webhook, wherever it is dialled.
+    // Verify the webhook's name, regardless of the dialed address.
     checkServerIdentity: identityCheck(name),
     ALPNProtocols: ['http/1.1'],
   }

@@ -32,7 +32,7 @@ describe('admission webhooks', () => {
   let caBundle: string
   let port: number
   const reviews: Review[] = []
-  /** What the webhook at a path answers; a text instead of an object is sent as it is. */
+  /** The response for each path. A string is sent unchanged. */
   const answers = new Map<string, (review: Review) => object | string | undefined>()
 
   beforeEach(async () => {
@@ -100,9 +100,9 @@ describe('admission webhooks', () => {
     patch: Buffer.from(JSON.stringify(operations)).toString('base64'),
   })
 
-  it('are asked about what their rules name, and their no is the answer, with their code', async () => {
+  it('are called for matching requests, and deny with their own status code', async () => {
     answers.set('/no', () => ({ allowed: false, status: { code: 418, message: 'not today', reason: 'Teapot' } }))
-    // Test suites of controller-runtime join a host with a slash and a path with one.
+    // controller-runtime's test suites produce URLs with a double slash.
     await validating(webhookAt('/no', { clientConfig: { url: `https://127.0.0.1:${port}//no`, caBundle } }))
     await expect(make('a')).rejects.toMatchObject({
       code: 418,
@@ -114,7 +114,7 @@ describe('admission webhooks', () => {
     expect(reviews).toHaveLength(1)
   })
 
-  it('change the object, the later ones what the earlier made, and those that want it are asked again', async () => {
+  it('mutate in order, and are reinvoked if needed', async () => {
     answers.set('/first', ({ request }) =>
       request.object?.data?.late
         ? patch({ op: 'add', path: '/data/seen', value: 'yes' })
@@ -133,7 +133,7 @@ describe('admission webhooks', () => {
       'an answer to another question',
       () => JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid: 'x', allowed: true } }),
     ],
-  ])('that fail (%s) fail the request, or not, as their policy says', async (_, answer) => {
+  ])('follow their failurePolicy on failure (%s)', async (_, answer) => {
     answers.set('/odd', answer)
     await validating(webhookAt('/odd', { timeoutSeconds: 1 }))
     await expect(make('a')).rejects.toMatchObject({ code: 500, reason: 'InternalError' })
@@ -143,7 +143,7 @@ describe('admission webhooks', () => {
     await make('b')
   })
 
-  it('may change what is asked of an object, which stays what it is; they see the options, and nothing that is yet to be given', async () => {
+  it('can mutate a Binding, and see the options but no server-assigned fields', async () => {
     const onBindings = rules.map((rule) => ({ ...rule, resources: ['pods', 'pods/binding'] }))
     answers.set('/label', () => patch({ op: 'add', path: '/metadata/labels', value: { zone: 'a' } }))
     await mutating(webhookAt('/label', { rules: onBindings }))
@@ -165,7 +165,7 @@ describe('admission webhooks', () => {
     expect(pod).toMatchObject({ metadata: { labels: { zone: 'a' } }, spec: { nodeName: 'n' } })
   })
 
-  it('are only believed when their certificate is vouched for', async () => {
+  it('must have a certificate that the caBundle verifies', async () => {
     answers.set('/yes', () => ({ allowed: true }))
     const stranger = await createAuthority('stranger', { nowMs: realClock().now() })
     const { clientConfig, ...rest } = webhookAt('/yes')
@@ -174,7 +174,7 @@ describe('admission webhooks', () => {
     expect(reviews).toHaveLength(0)
   })
 
-  it('are spared what their conditions leave out, and warn whoever asked', async () => {
+  it('are skipped by matchConditions, and pass warnings to the client', async () => {
     answers.set('/warn', () => ({ allowed: true, warnings: ['careful'] }))
     await validating(webhookAt('/warn', { matchConditions: [{ name: 'big', expression: "object.metadata.name != 'small'" }] }))
     await make('small')
