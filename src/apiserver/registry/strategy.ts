@@ -6,7 +6,7 @@ import type { Random } from '../../base/random.js'
 import type { UserInfo } from '../authn/authenticator.js'
 
 /**
- * A Strategy adds one kind's behavior to the generic steps in object-store.ts. Strategies are defined in registry/GROUP/KIND.ts, and every
+ * A Strategy adds one kind's behavior to the generic steps of ObjectStore. Strategies are defined in registry/GROUP/KIND.ts, and every
  * member except `resource` is optional. By default, a change to the spec increments the generation, and a kind with a status subresource
  * accepts status changes only through that subresource.
  *

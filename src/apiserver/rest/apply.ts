@@ -5,7 +5,7 @@ import { isNothing, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { kindCodec } from '../../api/scheme.js'
 import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
-import type { Stored } from '../registry/object-store.js'
+import type { Stored } from '../registry/write-context.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration } from '../registry/server-side-apply.js'
 import { authorizeCreate } from './authorize-create.js'
 import { decodeObject, fieldValidationOf, UndecodableError } from './body.js'
@@ -24,16 +24,16 @@ const triesMax = 5
 export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served } = rest
   const answer = writeAnswer(rest, deps)
-  const { configuration, force, writer, judge } = await applyRequest(rest, deps)
+  const { configuration, force, writer, checkDuplicates } = await applyRequest(rest, deps)
   if (rest.pacer.isDue()) await rest.pacer.pause()
   assertKind(configuration, { apiVersion: apiVersionOf(served.info), kind: served.info.kind })
-  const stored = await applyOrCreate(rest, deps, { served, configuration, writer, force, judge })
+  const stored = await applyOrCreate(rest, deps, { served, configuration, writer, force, checkDuplicates })
   answer(stored.created ? 201 : 200, stored)
 }
 
 /** `checkDuplicates` warns about or rejects duplicate fields, according to fieldValidation. */
 export interface Application extends ApplyRequest {
-  judge(): void
+  checkDuplicates(): void
 }
 
 /** Parses and validates the options and body of an apply, before the target object is read. */
@@ -52,7 +52,7 @@ export async function applyRequest(rest: RestRequest, deps: RestDeps): Promise<O
     configuration,
     writer,
     force: isFlagSet(query.get('force')),
-    judge: () => judgeTwice(twice, validation, (message) => warnings.push(message)),
+    checkDuplicates: () => judgeTwice(twice, validation, (message) => warnings.push(message)),
   }
 }
 
@@ -95,7 +95,7 @@ async function decoded(rest: RestRequest, application: Application, old: Unknown
   try {
     const merged = applyConfiguration(application, old)
     applied = merged instanceof Promise ? await merged : merged
-    application.judge()
+    application.checkDuplicates()
   } catch (error) {
     if (error instanceof RangeError) throw badRequest('the configuration is nested too deeply')
     throw error
@@ -105,10 +105,10 @@ async function decoded(rest: RestRequest, application: Application, old: Unknown
   const { decodeApplied } = codec
   // `decodeApplied` works in place, so copy the merge result, which shares values with the stored object.
   const decode = decodeApplied ? (value: JsonValue) => decodeApplied(cloneJson(value)) : codec.decode
-  const judged = { info, codec: { decode, applyDefaults: codec.applyDefaults } }
+  const decodable = { info, codec: { decode, applyDefaults: codec.applyDefaults } }
   const { configuration } = application
   const narrow = withNarrowInts(kindCodec(info)?.schema, applied as unknown as JsonValue, configuration)
-  const object = asObject(configuration, () => decodeObject(judged, narrow, 'Ignore', () => undefined))
+  const object = asObject(configuration, () => decodeObject(decodable, narrow, 'Ignore', () => undefined))
   // Record explicitly empty metadata fields. Skip creationTimestamp, which is restored before the comparison.
   for (const [name, value] of decodeApplied ? Object.entries(applied.metadata) : [])
     if (name !== 'creationTimestamp' && isNothing(value)) noteEmptied(object.metadata, name)

@@ -127,17 +127,17 @@ async function createVirtual(rest: RestRequest, deps: RestDeps, special: Virtual
   const object = await decodeBodyAs(rest, of, special.formerVersions)
   trackCreated(of, object, fieldWriter(rest, deps))
   // Subresources of stored objects pass through admission, but reviews do not.
-  const judge = info.subresource ? await deps.objects.admitAction(write, object, of) : async () => undefined
+  const validateAdmission = info.subresource ? await deps.objects.admitAction(write, object, of) : async () => undefined
   const result = await special.create(object, {
     user,
     namespace: info.namespace,
     name: info.name,
     dryRun: write.dryRun,
-    judge,
+    validateAdmission,
     ...(rest.annotate ? { annotate: rest.annotate } : {}),
-    updateParent: async (change) => (await deps.objects.update({ ...write, subresource: 'status', isJudged: true }, change)).object,
+    updateParent: async (change) => (await deps.objects.update({ ...write, subresource: 'status', isAdmitted: true }, change)).object,
     deleteParent: async ({ dryRun = false, ...options }) => {
-      await deps.objects.delete({ ...write, subresource: '', dryRun, isJudged: true }, options)
+      await deps.objects.delete({ ...write, subresource: '', dryRun, isAdmitted: true }, options)
     },
   })
   answer(result)

@@ -11,7 +11,7 @@ import { FieldErrors } from '../../api/validation/field-errors.js'
 import { metadataFaults } from '../../api/validation/metadata.js'
 import { scaleVersion } from '../registry/field-ownership.js'
 import { setEntries, trackScale } from '../registry/field-tracking.js'
-import type { AdmittedForm } from '../registry/object-store.js'
+import type { AdmittedForm } from '../registry/write-context.js'
 import type { ServedResource } from '../registry/resource.js'
 import { parentEntries, replicasInScale, type ReplicasPath, scaleEntries } from '../registry/scale-fields.js'
 import { applyScale } from '../registry/server-side-apply.js'
@@ -145,7 +145,7 @@ async function applied(rest: RestRequest, deps: RestDeps): Promise<Change> {
     assertKind(request.configuration, { apiVersion: scaleVersion, kind: 'Scale' })
     if (isCustom && !present.metadata.managedFields) throw unsupported()
     const result = decodeScale(applyScale(request, present) as unknown as JsonValue, 'Ignore', () => undefined)
-    request.judge()
+    request.checkDuplicates()
     bindName(rest, result)
     if (isCustom && result.spec?.replicas !== present.spec?.replicas) throw unsupported()
     return result

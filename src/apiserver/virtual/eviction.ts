@@ -25,10 +25,10 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
     resource: resources.pods,
     subresource: 'eviction',
     formerVersions: ['policy/v1beta1'],
-    async create(object, { namespace, name, dryRun, judge, updateParent, deleteParent }) {
+    async create(object, { namespace, name, dryRun, validateAdmission, updateParent, deleteParent }) {
       if (object.metadata?.name !== name) throw badRequest('name in URL does not match name in Eviction object')
       const given = deleteOptions(object, dryRun)
-      await judge()
+      await validateAdmission()
       const end = async (options: DeleteOptions): Promise<UnknownObject> => {
         if (options.dryRun) {
           await deleteParent(options)

@@ -28,7 +28,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
   return {
     resource: resources.serviceAccounts,
     subresource: 'token',
-    async create(object, { namespace, name, judge, annotate }) {
+    async create(object, { namespace, name, validateAdmission, annotate }) {
       checkNames(object, namespace, name)
       const account = await accounts(namespace, name)
       if (!account) throw notFound(resources.serviceAccounts, name)
@@ -47,7 +47,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
         boundObjectRef: asked.boundObjectRef ?? null,
       }
       refuse(expirationFaults(spec.expirationSeconds))
-      await judge()
+      await validateAdmission()
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
       // Tokens are not stored, so a dry run issues one too.
       const { token, expirationTimestamp, id } = await issuer.issue({

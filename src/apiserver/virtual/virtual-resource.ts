@@ -24,7 +24,7 @@ export interface VirtualContext {
   readonly name: string
   readonly dryRun: boolean
   /** Runs validating admission. Call it after validating the body. */
-  judge(): Promise<void>
+  validateAdmission(): Promise<void>
   /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
   /** Updates the parent's status without admission or field tracking. */

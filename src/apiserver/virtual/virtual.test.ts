@@ -48,7 +48,7 @@ function setUp() {
       namespace: 'ns',
       name,
       dryRun: false,
-      judge: async () => undefined,
+      validateAdmission: async () => undefined,
       updateParent: async (change: (old: UnknownObject) => UnknownObject) => {
         beforeUpdate()
         return change((access.lister(resources.pods).get('ns/p') ?? { metadata: {} }) as UnknownObject)

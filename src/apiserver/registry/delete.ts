@@ -1,0 +1,90 @@
+/** Admits a deletion, and then removes the object or marks it as terminating. */
+import type { UnknownObject } from '../../api/object.js'
+import { sameJson } from '../../api/same-json.js'
+import { conflict, forbidden, notFound } from '../../api/status.js'
+import { encodeForStore } from '../cacher/cell.js'
+import { assertPreconditions, copyForDeletion, type DeletionOptions, markDeletion, withDeletionRevision } from './deletion.js'
+import { commit, conflictTriesMax, failCleanup, type Progress, readBack, readObject, written } from './persistence.js'
+import { objectKey } from './resource.js'
+import { admissionRequest, type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
+
+export async function deleteOrMark(
+  deps: ObjectStoreDeps,
+  request: WriteRequest,
+  options: DeletionOptions,
+): Promise<{ object: UnknownObject; gone: boolean }> {
+  let old = await readObject(request)
+  const progress: Progress = { mayHaveWritten: false }
+  for (let tries = 1; old && tries <= conflictTriesMax; tries++) {
+    let outcome: { object: UnknownObject; gone: boolean } | 'conflict'
+    try {
+      outcome = await tryDelete(deps, request, old, progress.marked ? { ...options, preconditions: undefined } : options, progress)
+    } catch (error) {
+      if (progress.mayHaveWritten) throw error
+      const fresh = await readObject(request, true)
+      if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
+      old = fresh
+      continue
+    }
+    if (outcome !== 'conflict') return outcome
+    old = await readObject(request, true)
+    // This request began the deletion, and another one completed it.
+    if (progress.marked && old?.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
+  }
+  if (!old) throw notFound(request.served.info, request.name)
+  throw conflict(request.served.info, request.name, 'too many concurrent updates to the object; try again')
+}
+
+async function tryDelete(
+  deps: ObjectStoreDeps,
+  request: WriteRequest,
+  old: UnknownObject,
+  options: DeletionOptions,
+  progress: Progress,
+): Promise<{ object: UnknownObject; gone: boolean } | 'conflict'> {
+  const { served, dryRun } = request
+  const { strategy } = served.stored
+  const { name = '' } = old.metadata
+  if (!request.ofCollection && strategy.undeletable?.names.has(name)) throw forbidden(served.info, name, strategy.undeletable.why)
+  // Use the storage version's group, so that errors for events.k8s.io name the core Event.
+  assertPreconditions(served.stored.info, old, options)
+  const admission = admissionRequest(request, 'DELETE', undefined, old)
+  if (!request.isAdmitted) {
+    await deps.admission.mutate(admission)
+    await deps.admission.validate(admission)
+  }
+  const object = copyForDeletion(old)
+  markDeletion(object, strategy, options, strategyContext(deps, request))
+  const key = served.stored.prefix + objectKey(served.info, old.metadata.namespace ?? '', old.metadata.name ?? '')
+  const expect = Number(old.metadata.resourceVersion)
+  const isOnlyMarked = strategy.isMarkedFirst && !old.metadata.deletionTimestamp
+  if (!isOnlyMarked && isReadyForRemoval(request, object)) {
+    // A kind without graceful deletion is returned without a deletionTimestamp.
+    const last = strategy.gracePeriod ? object : old
+    if (dryRun) return { object: last, gone: true }
+    // Write the deletionTimestamp first, so that watchers see the same events as for a graceful deletion.
+    const value = strategy.gracePeriod && !sameJson(object, old) ? encodeForStore(object) : undefined
+    const mark = value && (await commit(request, { key, expect, value }, progress))
+    if (mark?.ok === false) return 'conflict'
+    if (mark) progress.marked = written(request, { object: withDeletionRevision(object, mark.revision), old, value }, mark.revision).object
+    const result = await commit(request, { key, expect: mark?.revision ?? expect }, progress)
+    if (!result.ok) return 'conflict'
+    await strategy.afterDelete?.(object, strategyContext(deps, request)).catch(failCleanup)
+    return { object: withDeletionRevision(last, result.revision), gone: true }
+  }
+  if (sameJson(object, old)) return { object, gone: false }
+  const trip = served.stored.webhook && (await served.stored.webhook.roundTrip(object))
+  if (dryRun) return { object: trip?.read ?? object, gone: false }
+  const value = encodeForStore(trip?.stored ?? object)
+  const result = await commit(request, { key, expect, value }, progress)
+  if (!result.ok) return 'conflict'
+  return { object: written(request, { object, old, value, ...readBack(trip) }, result.revision).object, gone: false }
+}
+
+/** Returns true if a terminating object has no finalizers and no grace period left. */
+export function isReadyForRemoval(request: WriteRequest, object: UnknownObject): boolean {
+  const { metadata } = object
+  const { strategy } = request.served.stored
+  if (!metadata.deletionTimestamp || metadata.finalizers?.length || strategy.holdsDeletion?.(object)) return false
+  return (metadata.deletionGracePeriodSeconds ?? 0) === 0
+}

@@ -1,0 +1,19 @@
+/** Normalizes an object to the form in which it is stored. */
+import type { UnknownObject } from '../../api/object.js'
+import { kindCodec } from '../../api/scheme.js'
+import type { ServedResource } from './resource.js'
+
+/** The client or a mutator can have used another version, so a custom resource is pruned and defaulted for the storage version. */
+export function asStored({ stored }: ServedResource, object: UnknownObject): UnknownObject {
+  clearEmptyLists({ stored }, object)
+  if (!stored.defined || stored.defined.size === 1 || stored.webhook) return object
+  return stored.normalize?.(object) ?? object
+}
+
+export function defaultAgain({ stored }: ServedResource, object: UnknownObject): void {
+  if (stored.strategy.isDefaultedTwice) kindCodec(stored.info)?.applyDefaults(object)
+}
+
+export function clearEmptyLists({ stored }: Pick<ServedResource, 'stored'>, object: UnknownObject): void {
+  if (stored.info.typeId !== 'custom') kindCodec(stored.info)?.toStored?.(object)
+}

@@ -1,0 +1,56 @@
+/** Selects and runs the validation for a create or an update. */
+import type { UnknownObject } from '../../api/object.js'
+import { type FieldError, invalid } from '../../api/status.js'
+import { FieldErrors } from '../../api/validation/field-errors.js'
+import { metadataFaults } from '../../api/validation/metadata.js'
+import { type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
+
+/** Throws an Invalid error that lists every field error. `otherUid` is the UID that a patch tried to set. */
+export function assertValid(
+  deps: ObjectStoreDeps,
+  request: WriteRequest,
+  object: UnknownObject,
+  old: UnknownObject | undefined,
+  otherUid?: string,
+): void {
+  const faults = validateObject(deps, request, object, old, otherUid)
+  // Use the storage version's group, so that errors for events.k8s.io name the core Event.
+  const { info } = request.served.stored
+  if (faults.length > 0) throw invalid({ group: info.group, kind: info.kind }, object.metadata.name ?? '', faults)
+}
+
+function validateObject(
+  deps: ObjectStoreDeps,
+  request: WriteRequest,
+  object: UnknownObject,
+  old: UnknownObject | undefined,
+  otherUid?: string,
+): readonly FieldError[] {
+  const { served, subresource } = request
+  const { strategy } = served.stored
+  return FieldErrors.collect((faults) => {
+    metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
+    validateKind(faults, request, object, old)
+    if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
+    if (subresource === 'status') {
+      if (old) faults.addAll(strategy.validateStatus?.(object, old, strategyContext(deps, request)))
+    } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
+      // Actions are skipped because they validate their own changes, which an update may not make. For example, binding sets
+      // spec.nodeName.
+      const special = old && strategy.subresources?.[subresource]?.validate
+      const context = strategyContext(deps, request)
+      faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
+    }
+  })
+}
+
+function validateKind(faults: FieldErrors, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
+  const { subresource } = request
+  const { strategy } = request.served.stored
+  const rules = request.served.rules ?? strategy.rules
+  if (!rules || strategy.actions?.[subresource]) return
+  if (!old) return rules.create(faults, object)
+  if (subresource === '' || subresource === 'scale') return rules.update(faults, object, old)
+  if (subresource === 'status') return rules.status?.(faults, object, old)
+  return (rules.subresources?.[subresource] ?? rules.update)(faults, object, old)
+}
