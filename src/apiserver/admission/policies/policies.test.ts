@@ -8,6 +8,8 @@ import type {
   ValidatingAdmissionPolicyBinding,
 } from '../../../api/types/admissionregistration-v1.js'
 import type { ConfigMap } from '../../../api/types/core-v1.js'
+import { resources } from '../../../client/resources.js'
+import { restClient } from '../../../client/rest-client.js'
 import { type TestApiServer, testApiServer } from '../../../client/testdata/api-server.js'
 
 const group = { group: 'admissionregistration.k8s.io', version: 'v1' }
@@ -93,6 +95,18 @@ describe('admission policies', () => {
       validations: [{ expression: "authorizer.group('').resource('secrets').namespace('default').check('get').allowed()" }],
     })
     await make('a')
+    const metadata = { name: 'writer', namespace: 'default' }
+    await api.client
+      .resource(resources.roles)
+      .create({ metadata, rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['create'] }] })
+    await api.client.resource(resources.roleBindings).create({
+      metadata,
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'writer' },
+      subjects: [{ kind: 'User', name: 'jane' }],
+    })
+    await api.server.catchUp()
+    const jane = restClient(api.server.transport({ name: 'jane', groups: [] }))
+    await expect(jane.resource(resources.configMaps).create({ metadata })).rejects.toThrow('failed expression: authorizer.group')
   })
 
   it("warn instead of denying if the binding's action is Warn", async () => {

@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest'
+import type { KubeObject } from '../../../api/object.js'
+import type { Node } from '../../../api/types/core-v1.js'
+import { resources } from '../../../client/resources.js'
+import { signingRequest } from '../../../pki/testdata/request.js'
+import type { UserInfo } from '../../authn/authenticator.js'
+import type { Authorizer } from '../../authz/authorizer.js'
+import { pod, rejection, setUp } from '../../testdata/admission.js'
+
+const kubelet: UserInfo = { name: 'system:node:n1', groups: ['system:nodes'] }
+
+describe('NodeRestriction', () => {
+  const node = (metadata: object, spec: object = {}) => ({ metadata: { name: 'n1', ...metadata }, spec })
+  it('lets a kubelet write its own Node but not restricted labels and taints', async () => {
+    const { admit } = setUp({ enable: ['NodeRestriction'] })
+    const write = (object: object, old?: object) =>
+      admit({ resource: resources.nodes, user: kubelet, object, ...(old ? { operation: 'UPDATE' as const, old } : {}) })
+    await write(node({ labels: { 'kubernetes.io/hostname': 'n1', 'example.com/a': 'b', 'node.kubernetes.io/x': 'y' } }))
+    for (const label of ['node-restriction.kubernetes.io/a', 'kubernetes.io/made-up', 'node-role.kubernetes.io/worker'])
+      expect(await rejection(write(node({ labels: { [label]: '' } })))).toContain(`is not allowed to modify labels: ${label}`)
+    expect(await rejection(write(node({ name: 'n2' })))).toMatch(/not allowed to modify node "n2"/)
+    expect(await rejection(write(node({}, { taints: [] }), node({}, { taints: [{ key: 'k', effect: 'NoSchedule' }] })))).toMatch(
+      /modify taints/,
+    )
+  })
+
+  it('lets a kubelet create only its own mirror pods', async () => {
+    const { admit, access } = setUp({ enable: ['NodeRestriction'] })
+    access.add(resources.nodes, { metadata: { name: 'n1', uid: 'u1' } })
+    const owner = { apiVersion: 'v1', kind: 'Node', name: 'n1', uid: 'u1', controller: true }
+    const mirror = (owners: object[], spec: object = {}) =>
+      admit({
+        user: kubelet,
+        object: pod({ nodeName: 'n1', ...spec }, { annotations: { 'kubernetes.io/config.mirror': 'h' }, ownerReferences: owners }),
+      })
+    await mirror([owner])
+    expect(await rejection(mirror([]))).toMatch(/single owner reference/)
+    expect(await rejection(mirror([{ ...owner, uid: 'u2' }]))).toMatch(/UID of its Node/)
+    expect(await rejection(mirror([owner], { volumes: [{ name: 'v', configMap: { name: 'c' } }] }))).toMatch(/reference configmaps/)
+    expect(await rejection(admit({ user: kubelet, object: pod({ nodeName: 'n1' }) }))).toMatch(/can only create mirror pods/)
+  })
+
+  it("requires a kubelet's own name in CSRs for the kubelet signers", async () => {
+    const { admit } = setUp({ enable: ['NodeRestriction'] })
+    const ask = async (commonName: string, signerName: string) =>
+      admit({
+        resource: resources.certificateSigningRequests,
+        user: kubelet,
+        object: { spec: { signerName, request: btoa(await signingRequest({ commonName })) } },
+      })
+    await ask('system:node:n1', 'kubernetes.io/kubelet-serving')
+    await ask('other', 'example.com/a')
+    expect(await rejection(ask('system:node:n2', 'kubernetes.io/kube-apiserver-client-kubelet'))).toMatch(/CN=system:node:n1/)
+  })
+
+  it("issues tokens only for a kubelet's own pods, and for audiences that the pod or RBAC allows", async () => {
+    const authorizer: Authorizer = {
+      name: 'role',
+      authorize: ({ verb, resource }) => ({
+        verdict: verb === 'request-serviceaccounts-token-audience' && resource?.resource === 'granted' ? 'allow' : 'no opinion',
+        reason: '',
+      }),
+    }
+    const { admit, access } = setUp({ enable: ['NodeRestriction'], authorizer })
+    const volumes = [{ name: 't', projected: { sources: [{ serviceAccountToken: { audience: 'vault', path: 't' } }] } }]
+    access.add(resources.pods, { metadata: { name: 'p', namespace: 'ns', uid: 'u' }, spec: { nodeName: 'n1', volumes } } as KubeObject)
+    access.add(resources.pods, { metadata: { name: 'q', namespace: 'ns', uid: 'v' }, spec: { nodeName: 'n2', volumes } } as KubeObject)
+    const token = (name: string, uid: string, audiences: string[]) =>
+      admit({
+        resource: resources.serviceAccounts,
+        subresource: 'token',
+        user: kubelet,
+        name: 'default',
+        object: { spec: { audiences, boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name, uid } } },
+      })
+    await token('p', 'u', ['vault'])
+    await token('p', 'u', ['granted'])
+    expect(await rejection(token('p', 'u', ['elsewhere']))).toMatch(/tokens for audience "elsewhere"/)
+    expect(await rejection(token('p', 'u', ['vault', 'elsewhere']))).toMatch(/0 or 1 audiences/)
+    expect(await rejection(token('q', 'v', ['vault']))).toMatch(/different node/)
+  })
+})
