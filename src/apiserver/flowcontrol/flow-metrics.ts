@@ -1,6 +1,6 @@
 /** The API Priority and Fairness metrics, under upstream's names. */
 import type { Counter, Histogram, Metrics } from '../../base/metrics.js'
-import type { LevelState } from './priority-and-fairness.js'
+import type { LevelState } from './level-state.js'
 import type { Refusal } from './priority-level.js'
 
 const flowLabels = ['flow_schema', 'priority_level']

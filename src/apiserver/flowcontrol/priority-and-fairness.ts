@@ -10,6 +10,7 @@ import type { UserInfo } from '../authn/authenticator.js'
 import type { Headers } from '../handler.js'
 import type { Admitted, Arrival, FlowControl, Place } from './flow-control.js'
 import { type CompiledSchema, compileSchema, inPrecedence, type Test } from './flow-schemas.js'
+import type { LevelState } from './level-state.js'
 import { type LevelShares, type SeatLimits, currentSeats, seatLimits, smoothed } from './limits.js'
 import { FlowMetrics, type FlowMeasures } from './flow-metrics.js'
 import { type LevelOptions, type Occupant, PriorityLevel, type Refusal } from './priority-level.js'
@@ -30,12 +31,6 @@ export interface PriorityAndFairnessOptions {
 
 /** The largest fraction of a level's seats that one request can occupy. */
 const shareOfOne = 0.15
-
-export interface LevelState extends LevelShares, SeatLimits {
-  readonly level: PriorityLevel
-  smoothedDemand: number
-  lastDemand: { average: number; deviation: number; peak: number }
-}
 
 /** A compiled FlowSchema and its priority level. */
 interface Flow {

@@ -13,7 +13,8 @@ import type { ConnectOptions } from '../rest/admit-connection.js'
 import type { RestRequest } from '../rest/context.js'
 import type { Connector } from '../rest/dispatch.js'
 import { requestedContainer } from './container.js'
-import { type Dialer, dialer, type DialOptions, type SentHeaders } from './dial.js'
+import type { ConnectorDeps } from './deps.js'
+import { dialer, type DialOptions, type SentHeaders } from './dial.js'
 import { exchange } from './exchange.js'
 import { forwardedHeaders, upgradeHeaders } from './forwarded-headers.js'
 import { kubeletEndpoint } from './kubelet-endpoint.js'
@@ -26,13 +27,6 @@ export interface KubeletConnectorOptions extends DialOptions {
   /** --kubelet-preferred-address-types */
   readonly preferredAddressTypes: readonly string[]
   readonly random: Random
-}
-
-export interface ConnectorDeps {
-  readonly random: Random
-  readonly access: ServerAccess
-  readonly dialer: Dialer
-  readonly preferredAddressTypes: readonly string[]
 }
 
 export function kubeletConnector(access: ServerAccess, options: KubeletConnectorOptions): Connector {

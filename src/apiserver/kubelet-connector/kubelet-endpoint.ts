@@ -3,7 +3,7 @@ import type { Node } from '../../api/types/core-v1.js'
 import { hasReason, notFound, serviceUnavailable } from '../../api/status.js'
 import { kubeletEndpointAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
-import type { ConnectorDeps } from './connector.js'
+import type { ConnectorDeps } from './deps.js'
 import type { Endpoint } from './dial.js'
 
 const kubeletPort = 10250

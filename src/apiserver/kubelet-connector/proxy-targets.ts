@@ -4,7 +4,7 @@ import type { EndpointConditions, EndpointSlice } from '../../api/types/discover
 import { badRequest, hasReason, notFound, serviceUnavailable } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
-import type { ConnectorDeps } from './connector.js'
+import type { ConnectorDeps } from './deps.js'
 import type { Endpoint } from './dial.js'
 import { endpointOfNode } from './kubelet-endpoint.js'
 

@@ -6,7 +6,7 @@ import type { Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { hasReason, notFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
-import type { ConnectorDeps } from './connector.js'
+import type { ConnectorDeps } from './deps.js'
 import { readyEndpoints, serviceTarget, withEndpoints } from './proxy-targets.js'
 
 export interface ServicePort {
