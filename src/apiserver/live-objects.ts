@@ -1,5 +1,5 @@
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
-import { hasReason } from '../api/status.js'
+import { ignoreNotFound } from '../api/status.js'
 import type { ServerAccess } from './access.js'
 
 /**
@@ -15,9 +15,6 @@ export function liveObject<T extends KubeObject>(
   return (namespace, name) => {
     const cached = lister.get(namespace ? `${namespace}/${name}` : name)
     if (cached) return cached
-    return client.get(namespace, name).catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    })
+    return ignoreNotFound(client.get(namespace, name))
   }
 }

@@ -4,7 +4,7 @@
  */
 import { selectorOfLabels } from '../api/selectors/label.js'
 import { blockedBySimulationAdvice, isSimulatedNode, isSimulatedPod, realContainersAdvice } from '../api/simulation.js'
-import { hasReason } from '../api/status.js'
+import { ignoreNotFound } from '../api/status.js'
 import type { Node, Pod, Service } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import type { ServerAccess, ServerLister } from './access.js'
@@ -85,12 +85,7 @@ export class SimulatedBackends {
   /** Returns undefined if the Service does not lead to pods on that port, and no pods if it does not exist. */
   async #selectedPods({ namespace, name, port }: ServicePort): Promise<readonly Pod[] | undefined> {
     const { client } = this.#access
-    const service = await client
-      .resource<Service>(resources.services)
-      .get(namespace, name)
-      .catch((error: unknown) => {
-        if (!hasReason(error, 'NotFound')) throw error
-      })
+    const service = await ignoreNotFound(client.resource<Service>(resources.services).get(namespace, name))
     if (!service) return []
     const { type, clusterIP, ports = [], selector = {} } = service.spec ?? {}
     const labels = selectorOfLabels(selector)

@@ -9,6 +9,7 @@ import type { Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import type { APIResourceList } from '../../api/types/meta-v1.js'
 import { hasReason, StatusError } from '../../api/status.js'
+import { serviceNameLabel } from '../../api/well-known.js'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { fingerprint } from '../../base/fingerprint.js'
@@ -199,5 +200,5 @@ class AvailableController {
 }
 
 function serviceOf(slice: EndpointSlice | undefined): string | undefined {
-  return slice?.metadata.labels?.['kubernetes.io/service-name']
+  return slice?.metadata.labels?.[serviceNameLabel]
 }

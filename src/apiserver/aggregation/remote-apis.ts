@@ -1,4 +1,5 @@
 /** Tracks the group versions that aggregated API servers serve, which are the APIServices with spec.service. */
+import { findCondition } from '../../api/conditions.js'
 import { byPriority } from '../../api/discovery/discovery.js'
 import { blamesSimulation } from '../../api/simulation.js'
 import type { APIService } from '../../api/types/apiregistration-v1.js'
@@ -33,7 +34,7 @@ export function remoteApiOf({ metadata, spec, status }: APIService): RemoteApi |
   if (!spec?.service) return undefined
   const { group = '', version = '', service, caBundle, insecureSkipTLSVerify = false } = spec
   const { namespace = '', name = '', port = 443 } = service
-  const { status: available, message = '' } = status?.conditions?.find(({ type }) => type === 'Available') ?? {}
+  const { status: available, message = '' } = findCondition({ status }, 'Available') ?? {}
   return {
     name: metadata.name ?? '',
     group,

@@ -1,4 +1,4 @@
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import { pemCertificates } from '../../base/pem.js'
 import { resources } from '../../client/resources.js'
@@ -27,10 +27,7 @@ export async function publishAuthenticationInfo(access: ServerAccess, info: Auth
   const client = access.client.resource<ConfigMap>(resources.configMaps)
   for (let tries = 0; tries < 5; tries++) {
     try {
-      const existing = await client.get(namespace, name).catch((error: unknown) => {
-        if (hasReason(error, 'NotFound')) return undefined
-        throw error
-      })
+      const existing = await ignoreNotFound(client.get(namespace, name))
       const data = dataOf(info, existing?.data)
       if (!existing) await client.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data })
       else if (Object.entries(data).some(([key, value]) => existing.data?.[key] !== value))

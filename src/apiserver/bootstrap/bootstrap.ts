@@ -1,5 +1,5 @@
 import { apiVersionOf, keyOf, type KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Logger } from '../../base/logger.js'
 import type { ResourceClient } from '../../client/client.js'
 import type { ServerAccess } from '../access.js'
@@ -64,10 +64,7 @@ async function ensureObject(
       const raced = hasReason(error, 'AlreadyExists') || hasReason(error, 'Conflict') || hasReason(error, 'NotFound')
       if (!raced || tries >= triesMax) throw error
       // Another API server won the race, so read its version.
-      existing = await client.get(namespace, name).catch((failure: unknown) => {
-        if (hasReason(failure, 'NotFound')) return undefined
-        throw failure
-      })
+      existing = await ignoreNotFound(client.get(namespace, name))
     }
   }
 }

@@ -1,7 +1,8 @@
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Endpoints } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
+import { serviceNameLabel } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { sameJson } from '../../api/same-json.js'
@@ -18,10 +19,10 @@ export async function writeEndpoints(access: ServerAccess, servers: readonly Ser
   ])
   const client = access.client.resource<EndpointSlice>(resources.endpointSlices)
   const names = new Set(slices.map((slice) => slice.metadata.name))
-  const { items } = await client.list({ namespace: 'default', labelSelector: 'kubernetes.io/service-name=kubernetes' })
+  const { items } = await client.list({ namespace: 'default', labelSelector: `${serviceNameLabel}=kubernetes` })
   for (const { metadata } of items) {
     const stale = /^kubernetes(-\d+-ipv[46])?$/.test(metadata.name ?? '') && !names.has(metadata.name)
-    if (stale) await client.delete('default', metadata.name ?? '').catch(ignoreMissing)
+    if (stale) await ignoreNotFound(client.delete('default', metadata.name ?? ''))
   }
 }
 
@@ -31,7 +32,7 @@ async function ensure<T extends KubeObject>(access: ServerAccess, resource: Grou
   const { namespace = '', name = '' } = wanted.metadata
   for (let tries = 0; tries < triesMax; tries++) {
     try {
-      const existing = await client.get(namespace, name).catch(ignoreMissing)
+      const existing = await ignoreNotFound(client.get(namespace, name))
       if (!existing) {
         await client.create(wanted)
         return
@@ -50,9 +51,4 @@ async function ensure<T extends KubeObject>(access: ServerAccess, resource: Grou
       if (!hasReason(error, 'Conflict') && !hasReason(error, 'AlreadyExists') && !hasReason(error, 'NotFound')) throw error
     }
   }
-}
-
-function ignoreMissing(error: unknown): undefined {
-  if (hasReason(error, 'NotFound')) return undefined
-  throw error
 }

@@ -1,5 +1,6 @@
 import type { Lease } from '../../api/types/coordination-v1.js'
 import { hasReason } from '../../api/status.js'
+import { hostnameLabel } from '../../api/well-known.js'
 import { type Cancel, type Clock, microTimestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
@@ -34,7 +35,7 @@ export function identityLeaseHook({ access, clock, logger, identity, hostname }:
     } catch (error) {
       if (hasReason(error, 'Conflict')) return
       if (!hasReason(error, 'NotFound')) throw error
-      const labels = { 'apiserver.kubernetes.io/identity': 'kube-apiserver', 'kubernetes.io/hostname': hostname }
+      const labels = { 'apiserver.kubernetes.io/identity': 'kube-apiserver', [hostnameLabel]: hostname }
       await client.create({
         apiVersion: 'coordination.k8s.io/v1',
         kind: 'Lease',

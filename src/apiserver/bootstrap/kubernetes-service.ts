@@ -1,4 +1,4 @@
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Service } from '../../api/types/core-v1.js'
 import type { IPAddress, ServiceCIDR } from '../../api/types/networking-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
@@ -80,10 +80,7 @@ export async function ensureServiceCidr(
   { cidrs, clock }: Pick<KubernetesServiceOptions, 'cidrs' | 'clock'>,
 ): Promise<void> {
   const client = access.client.resource<ServiceCIDR>(resources.serviceCidrs)
-  const existing = await client.get('', 'kubernetes').catch((error: unknown) => {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  })
+  const existing = await ignoreNotFound(client.get('', 'kubernetes'))
   try {
     const stored =
       existing ??

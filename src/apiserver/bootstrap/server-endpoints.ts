@@ -1,5 +1,7 @@
 import type { Endpoints } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
+import { serviceNameLabel } from '../../api/well-known.js'
+import { joinHostPort, withoutBrackets } from '../../base/host-port.js'
 
 /** The advertised address of an API server. */
 export interface ServerAddress {
@@ -38,10 +40,7 @@ export function endpointSlicesOf(servers: readonly ServerAddress[]): EndpointSli
   return groups.map(({ port, family, addresses }, index) => ({
     apiVersion: 'discovery.k8s.io/v1',
     kind: 'EndpointSlice',
-    metadata: meta(
-      { 'kubernetes.io/service-name': 'kubernetes' },
-      index === 0 ? 'kubernetes' : `kubernetes-${port}-${family.toLowerCase()}`,
-    ),
+    metadata: meta({ [serviceNameLabel]: 'kubernetes' }, index === 0 ? 'kubernetes' : `kubernetes-${port}-${family.toLowerCase()}`),
     addressType: family,
     endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: true } })),
     ports: [{ name: portName, port, protocol: 'TCP' as const }],
@@ -60,10 +59,10 @@ const key = /^(.*):(\d{1,5})$/
 
 /** Formats an address as "10.0.0.1:6443" or "[fd00::1]:6443". */
 export function formatServer({ ip, port }: ServerAddress): string {
-  return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`
+  return joinHostPort(ip, port)
 }
 
 export function parseServer(text: string): ServerAddress | undefined {
   const [, host, port] = key.exec(text) ?? []
-  return host ? { ip: host.replace(/^\[|\]$/g, ''), port: Number(port) } : undefined
+  return host ? { ip: withoutBrackets(host), port: Number(port) } : undefined
 }

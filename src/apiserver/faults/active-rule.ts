@@ -1,4 +1,4 @@
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { ResourceClient } from '../../client/client.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import { authorOf } from './author.js'
@@ -41,9 +41,7 @@ export class ActiveRule {
 
   async recordWriteError(message: string): Promise<void> {
     const body = { status: { writeError: message.slice(0, writeErrorLengthMax) } }
-    await this.#rules.patch('', this.name, { type: 'merge', body }, { subresource: 'status' }).catch((error: unknown) => {
-      if (!hasReason(error, 'NotFound')) throw error
-    })
+    await ignoreNotFound(this.#rules.patch('', this.name, { type: 'merge', body }, { subresource: 'status' }))
   }
 
   async #count(): Promise<boolean> {

@@ -2,6 +2,7 @@
  * Applies the cluster's FlowSchemas and PriorityLevelConfigurations, redistributes seats every ten seconds, and maintains each FlowSchema's
  * Dangling condition.
  */
+import { findCondition } from '../../api/conditions.js'
 import type { FlowSchema, FlowSchemaCondition, PriorityLevelConfiguration } from '../../api/types/flowcontrol-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -92,7 +93,7 @@ export function danglingCondition(
 ): FlowSchemaCondition | undefined {
   const name = spec?.priorityLevelConfiguration.name ?? ''
   const exists = levels.get(name) !== undefined
-  const known = status?.conditions?.find(({ type }) => type === 'Dangling')
+  const known = findCondition({ status }, 'Dangling')
   const wanted = exists
     ? {
         status: 'False',

@@ -3,6 +3,7 @@ import { Agent as HttpAgent, type ClientRequest, request as httpRequest } from '
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { connect as tcpConnect, isIP, type Socket } from 'node:net'
 import { connect as tlsConnect, type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls'
+import { joinHostPort } from '../../base/host-port.js'
 import { identityCheck } from '../../base/node/server-identity.js'
 import { trustingEach } from '../../base/node/trust.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
@@ -67,7 +68,7 @@ export function dialer(options: DialOptions): Dialer {
     }
   }
   return {
-    authority: ({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`,
+    authority: ({ host, port }) => joinHostPort(host, port),
     request(endpoint, { method, path, headers }) {
       const common = {
         host: route(endpoint.host),

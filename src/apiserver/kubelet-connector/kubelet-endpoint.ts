@@ -2,6 +2,7 @@
 import type { Node } from '../../api/types/core-v1.js'
 import { hasReason, notFound, serviceUnavailable } from '../../api/status.js'
 import { kubeletEndpointAnnotation } from '../../api/well-known.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import { resources } from '../../client/resources.js'
 import type { ConnectorDeps } from './deps.js'
 import type { Endpoint } from './dial.js'
@@ -32,7 +33,7 @@ export function endpointOfNode(node: Node, preferredAddressTypes: readonly strin
 /** Accepts only loopback hosts, so that a user who can annotate a Node cannot redirect the API server's credentials. */
 function loopbackEndpoint(text: string): { host: string; port: number } | undefined {
   const match = /^(127(?:\.\d{1,3}){3}|\[::1\]|localhost):(\d{1,5})$/.exec(text)
-  return match ? { host: (match[1] as string).replace(/^\[|\]$/g, ''), port: Number(match[2]) } : undefined
+  return match ? { host: withoutBrackets(match[1] as string), port: Number(match[2]) } : undefined
 }
 
 function describe({ status }: Node): string {

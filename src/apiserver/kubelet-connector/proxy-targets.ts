@@ -1,7 +1,8 @@
 /** Resolves the targets of the proxy subresources. A name has the form [scheme:]name[:port], as in nodes/https:cp-1:10250/proxy. */
 import type { Endpoints, Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { EndpointConditions, EndpointSlice } from '../../api/types/discovery-v1.js'
-import { badRequest, hasReason, notFound, serviceUnavailable } from '../../api/status.js'
+import { badRequest, ignoreNotFound, notFound, serviceUnavailable } from '../../api/status.js'
+import { serviceNameLabel } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import type { ConnectorDeps } from './deps.js'
@@ -64,7 +65,7 @@ export async function serviceTarget(
   const wanted = port === '' && ports.length === 1 ? ports[0] : ports.find((known) => known.name === port || String(known.port) === port)
   if (!wanted && /^\d+$/.test(port)) throw serviceUnavailable(`no service port ${port} found for service ${JSON.stringify(name)}`)
   const portName = wanted ? (wanted.name ?? '') : port
-  const labelSelector = `kubernetes.io/service-name=${name}`
+  const labelSelector = `${serviceNameLabel}=${name}`
   const { items } = await access.client.resource<EndpointSlice>(resources.endpointSlices).list({ namespace, labelSelector })
   const ready = items.length > 0 ? addressesIn(usable(items), portName) : await readyInEndpoints(access, namespace, name, portName)
   // The Service has neither EndpointSlices nor Endpoints yet.
@@ -88,13 +89,7 @@ function addressesIn(slices: readonly EndpointSlice[], portName: string): Addres
 
 /** Reads the ready addresses from Endpoints, for a Service without EndpointSlices. */
 async function readyInEndpoints(access: ServerAccess, namespace: string, name: string, portName: string): Promise<Address[] | undefined> {
-  const found = await access.client
-    .resource<Endpoints>(resources.endpoints)
-    .get(namespace, name)
-    .catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    })
+  const found = await ignoreNotFound(access.client.resource<Endpoints>(resources.endpoints).get(namespace, name))
   return (
     found &&
     (found.subsets ?? []).flatMap(({ addresses = [], ports = [] }) => {

@@ -1,6 +1,7 @@
 import { cloneJson } from '../../api/clone-json.js'
+import { findCondition } from '../../api/conditions.js'
 import type { UnknownObject } from '../../api/object.js'
-import { badRequest, conflict, forbidden, hasReason, invalid, StatusError, tooManyRequests } from '../../api/status.js'
+import { badRequest, conflict, forbidden, hasReason, ignoreNotFound, invalid, StatusError, tooManyRequests } from '../../api/status.js'
 import type { Pod, PodCondition } from '../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
@@ -145,10 +146,7 @@ async function spend(access: ServerAccess, clock: Clock, name: string, pod: Pod,
   const client = access.client.resource<PodDisruptionBudget>(resources.podDisruptionBudgets)
   const namespace = pod.metadata.namespace ?? ''
   for (let tries = 0; tries < triesMax; tries++) {
-    const budget = await client.get(namespace, name).catch((error: unknown) => {
-      if (hasReason(error, 'NotFound')) return undefined
-      throw error
-    })
+    const budget = await ignoreNotFound(client.get(namespace, name))
     if (!budget) return
     const next = spent(budget, pod.metadata.name ?? '', timestamp(clock.now()))
     if (dryRun) return
@@ -196,7 +194,7 @@ function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDi
 
 function exhausted({ status, metadata }: PodDisruptionBudget, now: string) {
   const type = 'DisruptionAllowed'
-  const old = status?.conditions?.find((condition) => condition.type === type)
+  const old = findCondition({ status }, type)
   const condition = {
     type,
     status: 'False',

@@ -1,5 +1,6 @@
 /** Calls an admission or conversion webhook at its URL or Service. */
 import type { Clock } from '../../base/clock.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import type { Random } from '../../base/random.js'
 import type { ServerAccess } from '../access.js'
 import { messageOf } from '../../base/errors.js'
@@ -67,7 +68,7 @@ async function targetOf({ url, service, caBundle, query }: WebhookAddress, deps:
   if (url) {
     const { hostname, port, pathname } = new URL(url)
     return {
-      host: hostname.replace(/^\[|\]$/g, ''),
+      host: withoutBrackets(hostname),
       port: port === '' ? 443 : Number(port),
       path: cleaned(pathname) + search,
       ...authority,

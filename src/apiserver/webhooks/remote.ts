@@ -1,5 +1,6 @@
 /** Calls the audit, authentication and authorization webhooks that kubeconfig files describe, and fetches OIDC discovery documents. */
 import { readFileSync } from 'node:fs'
+import { withoutBrackets } from '../../base/host-port.js'
 import type { WebhookCaller } from '../admission/webhooks/caller.js'
 import type { Fetch } from '../authn/jwt/issuer-keys.js'
 import { webhookCaller } from './webhook-caller.js'
@@ -31,7 +32,7 @@ export function remoteOf({ file, timeoutMs, clock, call, resolvePath }: RemoteOp
   const { ca, cert, key, serverName, insecureSkipVerify, token, tokenFile } = access
   const bearer = () => (tokenFile ? readFileSync(tokenFile, 'utf8').trim() : token)
   const target = {
-    host: hostname.replace(/^\[|\]$/g, ''),
+    host: withoutBrackets(hostname),
     port: port === '' ? 443 : Number(port),
     path: pathname + search,
     ...(serverName ? { serverName } : {}),
@@ -53,7 +54,7 @@ export function pageFetcher({ clock, route }: HostedDeps): (authorities: string)
   const call = webhookCaller(route)
   return (authority) => async (url, bearerToken) => {
     const { hostname, port, pathname, search } = new URL(url)
-    const target = { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 443 : Number(port), path: pathname + search }
+    const target = { host: withoutBrackets(hostname), port: port === '' ? 443 : Number(port), path: pathname + search }
     const headers: Record<string, string> = bearerToken ? { authorization: `Bearer ${bearerToken}` } : {}
     return inTime(clock, pageTimeoutMs, (signal) =>
       call({ ...target, method: 'GET', headers, body: '', ...(authority ? { authority } : {}) }, signal),

@@ -1,4 +1,5 @@
 import type { Ingress, IngressClass } from '../../../api/types/networking-v1.js'
+import { ingressClassAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { newestDefault } from '../../../api/newest.js'
@@ -12,7 +13,7 @@ export function defaultIngressClass({ access }: AdmissionDeps): AdmissionPlugin 
     handles: on(['CREATE'], 'ingresses.networking.k8s.io'),
     mutate({ object }) {
       const ingress = object as unknown as Ingress
-      const named = ingress.spec?.ingressClassName ?? ingress.metadata.annotations?.['kubernetes.io/ingress.class']
+      const named = ingress.spec?.ingressClassName ?? ingress.metadata.annotations?.[ingressClassAnnotation]
       if (named !== undefined) return
       const found = newestDefault(classes.list(), ['ingressclass.kubernetes.io/is-default-class'])
       if (found?.metadata.name) ingress.spec = { ...ingress.spec, ingressClassName: found.metadata.name }

@@ -1,4 +1,5 @@
 import type { Pod, Toleration } from '../../../api/types/core-v1.js'
+import { notReadyTaint, unreachableTaint } from '../../../api/well-known.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { on } from '../plugin.js'
 
@@ -7,8 +8,8 @@ const defaultSeconds = 300
 /** Adds tolerations for the not-ready and unreachable taints to pods that lack them. They last five minutes by default. */
 export function defaultTolerationSeconds(options: { notReadySeconds?: number; unreachableSeconds?: number } = {}): AdmissionPlugin {
   const wanted = [
-    { key: 'node.kubernetes.io/not-ready', tolerationSeconds: options.notReadySeconds ?? defaultSeconds },
-    { key: 'node.kubernetes.io/unreachable', tolerationSeconds: options.unreachableSeconds ?? defaultSeconds },
+    { key: notReadyTaint, tolerationSeconds: options.notReadySeconds ?? defaultSeconds },
+    { key: unreachableTaint, tolerationSeconds: options.unreachableSeconds ?? defaultSeconds },
   ]
   return {
     name: 'DefaultTolerationSeconds',

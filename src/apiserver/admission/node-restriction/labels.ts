@@ -1,13 +1,14 @@
 /** A kubelet may set these labels on its Node, and any label outside kubernetes.io and k8s.io (KEP-279). */
+import { archLabel, betaArchLabel, betaOsLabel, hostnameLabel, osLabel, zoneLabel } from '../../../api/well-known.js'
 const reported = new Set([
-  'kubernetes.io/hostname',
-  'kubernetes.io/os',
-  'kubernetes.io/arch',
-  'beta.kubernetes.io/os',
-  'beta.kubernetes.io/arch',
+  hostnameLabel,
+  osLabel,
+  archLabel,
+  betaOsLabel,
+  betaArchLabel,
   'beta.kubernetes.io/instance-type',
   'node.kubernetes.io/instance-type',
-  'topology.kubernetes.io/zone',
+  zoneLabel,
   'topology.kubernetes.io/region',
   'failure-domain.beta.kubernetes.io/zone',
   'failure-domain.beta.kubernetes.io/region',

@@ -2,6 +2,7 @@ import type { UnknownObject } from '../../../api/object.js'
 import { notFound } from '../../../api/status.js'
 import type { CertificateSigningRequest } from '../../../api/types/certificates-v1.js'
 import type { Node, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import { configMirrorAnnotation, nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import { readRequest } from '../../../pki/signing-requests.js'
 import { nodeNameOf } from '../../authz/node/identity.js'
@@ -69,7 +70,7 @@ function onPod(node: string, request: AdmissionRequest, nodes: { get(key: string
     throw refused(request, `unexpected operation "${request.operation}", node "${node}" can only create and delete mirror pods`)
   const pod = podOf(request.object)
   if (!pod) return
-  if (pod.metadata.annotations?.['kubernetes.io/config.mirror'] === undefined)
+  if (pod.metadata.annotations?.[configMirrorAnnotation] === undefined)
     throw refused(request, `pod does not have "kubernetes.io/config.mirror" annotation, node "${node}" can only create mirror pods`)
   if (pod.spec?.nodeName !== node) throw refused(request, `node "${node}" can only create pods with spec.nodeName set to itself`)
   refuseForeignOwner(node, request, pod, nodes)
@@ -174,7 +175,7 @@ function onClaimStatus(node: string, request: AdmissionRequest): void {
 }
 
 function onLease(node: string, request: AdmissionRequest): void {
-  if (request.namespace !== 'kube-node-lease') throw refused(request, `can only access leases in the "kube-node-lease" system namespace`)
+  if (request.namespace !== nodeLeaseNamespace) throw refused(request, `can only access leases in the "kube-node-lease" system namespace`)
   if (nameOf(request) !== node) throw refused(request, 'can only access node lease with the same name as the requesting node')
 }
 

@@ -1,6 +1,7 @@
 import type { PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
 import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
+import { betaStorageClassAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { type AdmissionDeps, on, refused } from '../plugin.js'
@@ -17,7 +18,7 @@ export function persistentVolumeClaimResize({ access }: AdmissionDeps): Admissio
       const old = request.oldObject as unknown as PersistentVolumeClaim
       if (compareAmounts(sizeOf(claim), sizeOf(old)) <= 0) return
       if (old.status?.phase !== 'Bound') throw refused(request, 'Only bound persistent volume claims can be expanded')
-      const name = claim.metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? claim.spec?.storageClassName ?? ''
+      const name = claim.metadata.annotations?.[betaStorageClassAnnotation] ?? claim.spec?.storageClassName ?? ''
       if (name === '' || classes.get(name)?.allowVolumeExpansion !== true)
         throw refused(
           request,

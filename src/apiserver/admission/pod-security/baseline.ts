@@ -1,5 +1,6 @@
 /** The checks of the baseline level, which prevent known container escapes. Violations are reported in this order. */
 import type { Container, SecurityContext } from '../../../api/types/core-v1.js'
+import { appArmorContainerPrefix, seccompContainerPrefix, seccompPodAnnotation } from '../../../api/well-known.js'
 import {
   type Check,
   containersWith,
@@ -44,9 +45,6 @@ const seLinuxTypes: ReadonlyMap<string, number> = new Map([
   ['container_engine_t', 31],
 ])
 const goodProfiles = new Set(['RuntimeDefault', 'Localhost'])
-const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/'
-const seccompPod = 'seccomp.security.alpha.kubernetes.io/pod'
-const seccompPrefix = 'container.seccomp.security.alpha.kubernetes.io/'
 
 const isGoodProfile = (type: string | undefined) => goodProfiles.has(type ?? '')
 
@@ -57,7 +55,7 @@ function forbiddenAnnotations(pod: PodView, isMeant: (key: string) => boolean, i
 
 function appArmorFault(pod: PodView): string | undefined {
   const isGood = (value: string) => value === '' || value === 'runtime/default' || value.startsWith('localhost/')
-  const annotations = forbiddenAnnotations(pod, (key) => key.startsWith(appArmorPrefix), isGood)
+  const annotations = forbiddenAnnotations(pod, (key) => key.startsWith(appArmorContainerPrefix), isGood)
   const isBad = (profile: { type?: string } | undefined) => profile !== undefined && !isGoodProfile(profile.type)
   const setters = settersOf(pod, ({ appArmorProfile }) => isBad(appArmorProfile))
   const all = [...(setters ? [setters] : []), ...(annotations.length > 0 ? [several('annotation', annotations)] : [])]
@@ -115,7 +113,7 @@ export function seccompFault(pod: PodView): string | undefined {
 /** Checks the seccomp annotations, which predate the seccompProfile field. */
 function oldSeccompFault(pod: PodView): string | undefined {
   const isGood = (value: string) => value === 'runtime/default' || value === 'docker/default' || value.startsWith('localhost/')
-  const keys = new Set([seccompPod, ...pod.containers.map(({ name }) => seccompPrefix + name)])
+  const keys = new Set([seccompPodAnnotation, ...pod.containers.map(({ name }) => seccompContainerPrefix + name)])
   const found = forbiddenAnnotations(pod, (key) => keys.has(key), isGood)
   return found.length > 0 ? `forbidden ${several('annotation', found)} ${found.join(', ')}` : undefined
 }

@@ -1,9 +1,10 @@
 import type { Node, Pod } from '../../../api/types/core-v1.js'
+import { zoneLabel } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { type AdmissionDeps, on } from '../plugin.js'
 
-const copied = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'] as const
+const copied = [zoneLabel, 'topology.kubernetes.io/region'] as const
 
 /** Copies a node's zone and region labels to a pod that is bound to it or created on it (KEP-4742). */
 export function podTopologyLabels({ access }: AdmissionDeps): AdmissionPlugin {

@@ -1,5 +1,5 @@
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
-import { hasReason, internalError } from '../../../api/status.js'
+import { hasReason, ignoreNotFound, internalError } from '../../../api/status.js'
 import type { Pod, ResourceQuota } from '../../../api/types/core-v1.js'
 import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount, subtractAmounts } from '../../../api/resource-usage/amount.js'
 import type { ClaimSurroundings } from '../../../api/resource-usage/claim.js'
@@ -46,10 +46,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
         if (hasReason(error, 'NotFound')) return
         if (!hasReason(error, 'Conflict')) throw error
       }
-      const current = await client.get(request.namespace, quota.metadata.name ?? '').catch((error: unknown) => {
-        if (hasReason(error, 'NotFound')) return undefined
-        throw error
-      })
+      const current = await ignoreNotFound(client.get(request.namespace, quota.metadata.name ?? ''))
       if (!current) return
       quota = current
     }

@@ -1,4 +1,5 @@
 import type { Container, Pod, ServiceAccount, Volume } from '../../../api/types/core-v1.js'
+import { configMirrorAnnotation, enforceMountableSecretsAnnotation } from '../../../api/well-known.js'
 import { parseBool } from '../../../base/parse-bool.js'
 import { resources } from '../../../client/resources.js'
 import { liveObject } from '../../live-objects.js'
@@ -11,8 +12,6 @@ import { waitForDefaultAccount } from './default-account.js'
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount'
 const volumePrefix = 'kube-api-access-'
-const mirror = 'kubernetes.io/config.mirror'
-const enforceSecrets = 'kubernetes.io/enforce-mountable-secrets'
 
 /** Requires that a pod's ServiceAccount exists, and mounts its token into the containers. */
 export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): AdmissionPlugin {
@@ -59,7 +58,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
   }
 }
 
-const isMirror = (pod: Pod) => pod.metadata.annotations?.[mirror] !== undefined
+const isMirror = (pod: Pod) => pod.metadata.annotations?.[configMirrorAnnotation] !== undefined
 
 /** A node creates mirror pods, so they must not give it access to ServiceAccounts or Secrets. */
 function refuseMirrorWithRights(request: AdmissionRequest, pod: Pod): void {
@@ -102,7 +101,7 @@ function tokenVolume(name: string): Volume {
 
 /** Applies the enforce-mountable-secrets annotation of a ServiceAccount. An update checks only the ephemeral containers. */
 function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined): void {
-  if (!parseBool(account?.metadata.annotations?.[enforceSecrets] ?? '')) return
+  if (!parseBool(account?.metadata.annotations?.[enforceMountableSecretsAnnotation] ?? '')) return
   const { spec } = pod
   const isNew = request.operation === 'CREATE'
   const containers = isNew

@@ -1,8 +1,7 @@
 import type { Node } from '../../../api/types/core-v1.js'
+import { notReadyTaint } from '../../../api/well-known.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { on } from '../plugin.js'
-
-const key = 'node.kubernetes.io/not-ready'
 
 /** Taints a new Node as not ready. The node lifecycle controller removes the taint when the node becomes Ready. */
 export function taintNodesByCondition(): AdmissionPlugin {
@@ -11,8 +10,8 @@ export function taintNodesByCondition(): AdmissionPlugin {
     handles: on(['CREATE'], 'nodes'),
     mutate({ object }) {
       const node = object as unknown as Node
-      if (node.spec?.taints?.some((taint) => taint.key === key && taint.effect === 'NoSchedule')) return
-      node.spec = { ...node.spec, taints: [...(node.spec?.taints ?? []), { key, effect: 'NoSchedule' }] }
+      if (node.spec?.taints?.some((taint) => taint.key === notReadyTaint && taint.effect === 'NoSchedule')) return
+      node.spec = { ...node.spec, taints: [...(node.spec?.taints ?? []), { key: notReadyTaint, effect: 'NoSchedule' }] }
     },
   }
 }

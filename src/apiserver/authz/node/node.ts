@@ -2,6 +2,7 @@ import type { PersistentVolume, Pod } from '../../../api/types/core-v1.js'
 import type { PolicyRule } from '../../../api/types/rbac-v1.js'
 import type { ResourceSlice } from '../../../api/types/resource-v1.js'
 import type { VolumeAttachment } from '../../../api/types/storage-v1.js'
+import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { ServerAccess } from '../../access.js'
 import type { Attributes, Authorizer, Decision } from '../authorizer.js'
@@ -143,7 +144,7 @@ function rulesOf({ references, pods, attachments, slices, certificateRequests, b
 const ownLease: Rule = (node, asked, of) => {
   if (!['get', 'create', 'update', 'patch', 'delete'].includes(asked.verb))
     return refuse('can only get, create, update, patch, or delete a node lease')
-  if (of.namespace !== 'kube-node-lease') return refuse(`can only access leases in the "kube-node-lease" system namespace`)
+  if (of.namespace !== nodeLeaseNamespace) return refuse(`can only access leases in the "kube-node-lease" system namespace`)
   // A create request has the name in its body, which NodeRestriction checks.
   return asked.verb === 'create' || of.name === node
     ? allow

@@ -1,6 +1,6 @@
 import { cloneJson } from '../../../api/clone-json.js'
 import type { Endpoints, Service } from '../../../api/types/core-v1.js'
-import { hasReason } from '../../../api/status.js'
+import { ignoreNotFound } from '../../../api/status.js'
 import type { ResourceClient } from '../../../client/client.js'
 import type { ServiceAllocator } from '../../allocators/service-allocator.js'
 import type { Strategy } from '../strategy.js'
@@ -42,9 +42,7 @@ export function serviceStrategy({ allocator, endpoints }: Partial<ServiceDeps> =
           beforeWrite: (service, old, context) => allocator.allocate(service, old, !context.dryRun),
           async afterDelete(service) {
             // Delete the Endpoints immediately, so that a new Service with this name cannot inherit them.
-            await endpoints?.delete(service.metadata.namespace ?? '', service.metadata.name ?? '').catch((error: unknown) => {
-              if (!hasReason(error, 'NotFound')) throw error
-            })
+            if (endpoints) await ignoreNotFound(endpoints.delete(service.metadata.namespace ?? '', service.metadata.name ?? ''))
             await allocator.releaseAll(service)
           },
         }
