@@ -21,7 +21,7 @@ export interface AdmissionRequest {
   /**
    * Is set if an update's uid, creationTimestamp or resourceVersion differs from the stored one, as in an object that was not read first.
    */
-  readonly isWrittenAnew?: true
+  readonly hasDifferentSystemFields?: true
   /** Is set if the request is a patch, which is authorized with the verb "patch" instead of "update". */
   readonly isPatch?: true
   readonly user: UserInfo

@@ -74,7 +74,7 @@ async function tryUpdate(
       { path: 'metadata.resourceVersion', reason: 'FieldValueInvalid', value: 0, detail: 'must be specified for an update' },
     ])
   }
-  const systemFieldsFlag = isAsRead(object, old) ? {} : { isWrittenAnew: true as const }
+  const systemFieldsFlag = isAsRead(object, old) ? {} : { hasDifferentSystemFields: true as const }
   keepSystemMetadata(object, old)
   // An empty list must compare equal to an omitted one in the stored object.
   clearEmptyLists(served, object)

@@ -115,9 +115,7 @@ describe('hostile bodies', () => {
     ['JSON', json, `{"data":{${many(20_000, (i) => `"k${i % 1000}":"1"`).join()}}}`],
     ['YAML', yaml, `data:\n${'  a: "1"\n'.repeat(5_000)}`],
     ['unknown members', json, `{${many(20_000, (i) => `"k${i}":1`).join()}}`],
-  ])('at most 100 duplicate or unknown fields are reported: %s', (_, type, body) =>
-    expect(read(body, type).warnings).toHaveLength(100),
-  )
+  ])('at most 100 duplicate or unknown fields are reported: %s', (_, type, body) => expect(read(body, type).warnings).toHaveLength(100))
 
   it('many fields are parsed in linear time', () =>
     expect(Object.keys(read(`data:\n${many(20_000, (i) => `  k${i}: x`).join('\n')}`, yaml).object?.data as object)).toHaveLength(20_000))

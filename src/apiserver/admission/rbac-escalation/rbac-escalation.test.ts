@@ -45,7 +45,7 @@ describe('RBAC escalation', () => {
       )
     await update({ finalizers: ['a.b/c'] })
     const again = requestOf({ operation: 'UPDATE', resource: resources.clusterRoles, user: jane, object: strong, old: strong }, [])
-    expect(await rejection(run(chain, { ...again, isWrittenAnew: true }))).toMatch(/not currently held/)
+    expect(await rejection(run(chain, { ...again, hasDifferentSystemFields: true }))).toMatch(/not currently held/)
     expect(await rejection(update({ labels: { aggregate: 'true' } }))).toMatch(/not currently held/)
     const aggregationRule = { clusterRoleSelectors: [{ matchLabels: { a: 'b' } }] }
     const aggregating = requestOf(

@@ -74,8 +74,13 @@ const everything: readonly PolicyRule[] = [
  * Returns true if only ownerReferences or finalizers change, as in the garbage collector's updates. Label changes are not exempt, because
  * labels select roles for aggregation.
  */
-function changesOwnersAlone({ object, oldObject, isWrittenAnew }: AdmissionRequest): boolean {
-  return !isWrittenAnew && object !== undefined && oldObject !== undefined && sameJson(withoutOwners(object), withoutOwners(oldObject))
+function changesOwnersAlone({ object, oldObject, hasDifferentSystemFields }: AdmissionRequest): boolean {
+  return (
+    !hasDifferentSystemFields &&
+    object !== undefined &&
+    oldObject !== undefined &&
+    sameJson(withoutOwners(object), withoutOwners(oldObject))
+  )
 }
 
 function withoutOwners({ kind: _, apiVersion: __, metadata, ...content }: UnknownObject): unknown {
