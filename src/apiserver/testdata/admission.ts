@@ -13,7 +13,7 @@ import { defaultAdmission } from '../defaults.js'
 import { Resources } from '../resources.js'
 import { FakeAccess } from './fake-access.js'
 
-export const admin: UserInfo = { name: 'admin', groups: ['system:masters'] }
+const admin: UserInfo = { name: 'admin', groups: ['system:masters'] }
 
 interface TestRequest {
   operation?: Operation

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import type { KubeObject } from '../../../api/object.js'
-import type { Node } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import { signingRequest } from '../../../pki/testdata/request.js'
 import type { UserInfo } from '../../authn/authenticator.js'

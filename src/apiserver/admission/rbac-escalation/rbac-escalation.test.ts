@@ -5,7 +5,7 @@ import type { UserInfo } from '../../authn/authenticator.js'
 import { rbacAuthorizer } from '../../authz/rbac/rbac.js'
 import { defaultAdmission } from '../../defaults.js'
 import { Resources } from '../../resources.js'
-import { admin, rejection, requestOf, run, setUp } from '../../testdata/admission.js'
+import { rejection, requestOf, run, setUp } from '../../testdata/admission.js'
 
 describe('RBAC escalation', () => {
   it('prevents users from granting permissions that they do not hold', async () => {
