@@ -1,5 +1,5 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
-import { exportJWK, type JWK } from 'jose'
+import { exportJWK } from 'jose'
 import { QuorateError, messageOf } from '../../../base/errors.js'
 import { pemBlocks } from '../../../base/pem.js'
 
@@ -58,7 +58,7 @@ function keyError(what: string, cause?: unknown): QuorateError {
 }
 
 /** Returns the body of /openid/v1/jwks, which lets other systems verify tokens. */
-export async function jwksOf(keys: readonly VerificationKey[]): Promise<{ keys: JWK[] }> {
+export async function jwksOf(keys: readonly VerificationKey[]): Promise<{ keys: object[] }> {
   const unique = [...new Map(keys.map((key) => [key.id, key])).values()]
   return {
     keys: await Promise.all(
