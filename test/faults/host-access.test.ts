@@ -53,6 +53,6 @@ describeLab('access to hosts', ['--control-planes=1', '--workers=1'], (lab) => {
   it('is inconclusive if a host of --ssh cannot be reached', async () => {
     const { verdict, notChecked } = await doctorOn('cp-1', '--ssh ssh://worker-1:2222')
     expect(verdict).toBe('inconclusive')
-    expect(notChecked).toContainEqual({ check: 'cluster', why: expect.stringMatching(/cannot inspect .* over SSH: .*Connection refused/) })
+    expect(notChecked).toContainEqual({ check: 'machines', why: expect.stringMatching(/cannot inspect .* over SSH: .*Connection refused/) })
   })
 })
