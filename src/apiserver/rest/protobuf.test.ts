@@ -3,6 +3,7 @@ import { decodeProtobuf, encodeProtobuf, protobufType } from '../../api/codec/pr
 import type { JsonObject } from '../../api/object.js'
 import { kindSchema, type StructSchema } from '../../api/schema/schema.js'
 import { ProtoReader } from '../../base/protowire.js'
+import { resources } from '../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 
 const configMap = kindSchema({ group: '', version: 'v1', kind: 'ConfigMap' }) as StructSchema
@@ -58,6 +59,27 @@ describe('protobuf on the wire', () => {
       break
     }
     abort.abort()
+  })
+
+  it('watches of Events in both API groups each get their own version', async () => {
+    const prefixes = ['/api/v1', '/apis/events.k8s.io/v1']
+    const abort = new AbortController()
+    const watches = await Promise.all(
+      prefixes.map((prefix) =>
+        api.transport.stream({
+          method: 'GET',
+          path: `${prefix}/events?watch=true`,
+          headers: { accept: protobufType },
+          signal: abort.signal,
+        }),
+      ),
+    )
+    await api.client
+      .resource(resources.events)
+      .create({ metadata: { name: 'a', namespace: 'default' }, involvedObject: { namespace: 'default' } })
+    const frames = await Promise.all(watches.map(({ body }) => body[Symbol.asyncIterator]().next()))
+    abort.abort()
+    expect(frames.map(({ value }) => Buffer.from(value).includes('events.k8s.io/v1'))).toEqual([false, true])
   })
 
   it('custom resources are not served as protobuf', async () => {

@@ -42,7 +42,7 @@ function formOf({ served, accepted, request, nowMs, withoutColumns }: Asked): Fo
   const frame = encoding === 'protobuf' ? protobufFrame : jsonFrame
   const isPlain = as === 'object' && encoding === 'protobuf'
   return {
-    name: `${as}/${accepted.version ?? ''}/${encoding}/${served.info.version}/${request.query.get('includeObject') ?? ''}${withoutColumns ? '/later' : ''}`,
+    name: `${as}/${accepted.version ?? ''}/${encoding}/${apiVersionOf(served.info)}/${request.query.get('includeObject') ?? ''}${withoutColumns ? '/later' : ''}`,
     frame(type: EventType, bytes) {
       const raw = isPlain ? storedAsProtobuf(served, bytes) : undefined
       return raw ? protobufEvent(type, raw) : frame(type, spell(parseJson(decoder.decode(bytes)) as UnknownObject, false))
