@@ -70,7 +70,8 @@ export async function upRequest(
 ): Promise<UpRequest> {
   const name = given ?? (file?.config.name || defaultClusterName)
   const existing = findCluster(context, name)
-  const runtime = flags.runtime ?? existing?.runtime ?? 'sim'
+  // A lab's flags are checked against its own runtime, so that another --runtime is reported as ClusterDiffers.
+  const runtime = existing?.capabilities.hosts ? existing.runtime : (flags.runtime ?? existing?.runtime ?? 'sim')
   checkCombination(flags, capabilitiesOf[runtime])
   const plan = file && (await planKindCluster(file.config, runtime, file.source))
   const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
