@@ -68,7 +68,7 @@ async function fanOut(caller: Caller, url: string): Promise<number> {
     const patch = JSON.stringify({ metadata: { annotations: { 'example.com/tick': String(i) } } })
     return caller.request('PATCH', `${namespace}/pods/pod-${i}`, patch, 'application/merge-patch+json')
   })
-  // A server may end watches that it finds too slow: upstream's does.
+  // A server may close watches that it finds too slow, as upstream's does.
   await until('every watcher has every event', 120_000, async () => [...open].every((i) => (seen[i] ?? 0) >= changes))
   const seconds = secondsSince(startedAtMs)
   if (open.size < watchers)

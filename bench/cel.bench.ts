@@ -1,6 +1,6 @@
 /**
- * CEL alone (evaluations and compilations a second on one core), and creates of a custom resource whose definition has rules, on an
- * API server with its store in memory, all in this process.
+ * Measures CEL evaluations and compilations per second on one core, and creates of a custom resource with validation rules. The API server
+ * and its in-memory store run in this process.
  */
 import type { KubeObject } from '../src/api/object.js'
 import type { CustomResourceDefinition, JSONSchemaProps } from '../src/api/types/apiextensions-v1.js'

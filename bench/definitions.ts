@@ -1,4 +1,4 @@
-/** Definitions of custom resources as operators have them: some 20 KB of schema with a few rules. */
+/** CRDs like those of real operators, with about 20 KB of schema and a few validation rules. */
 import type { CustomResourceDefinition, JSONSchemaProps } from '../src/api/types/apiextensions-v1.js'
 
 export const group = 'bench.example.com'
@@ -28,7 +28,7 @@ export function definition(i: number): string {
   return JSON.stringify(whole)
 }
 
-/** One that its definition's rules accept. */
+/** Returns a custom resource that passes its CRD's validation rules. */
 export function thing(kind: number, i: number): string {
   const listeners = Array.from({ length: 4 }, (_, k) => ({ name: `l${k}`, port: 8000 + k }))
   return JSON.stringify({

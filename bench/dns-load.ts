@@ -1,4 +1,4 @@
-/** Queries as pods make them, over UDP, from a process of its own: what it measures must not wait for the server's turn. */
+/** Sends typical pod queries over UDP. It runs in its own process, so that the server's event loop does not delay the measurements. */
 import { createSocket, type Socket } from 'node:dgram'
 import { seededRandom } from '../src/base/random.js'
 import { types } from '../src/dns/wire/constants.js'
@@ -9,7 +9,7 @@ import { clock } from './processes.js'
 
 export interface Load {
   readonly port: number
-  /** Under way at once, or a rate a second. */
+  /** The number of queries in flight. Set either this or `rate`, in queries per second. */
   readonly window?: number
   readonly rate?: number
   readonly seconds: number
@@ -24,7 +24,7 @@ export interface Measured {
 
 const socketsCount = 4
 
-/** Services, headless ones among them; both families, as resolvers ask; names that the search path makes up; a pod; the outside. */
+/** Picks from a mix of A, AAAA and SRV queries for Services, pod names, search path expansions and an external name. */
 function queryOf(random: { next(): number }): { name: string; type: number } {
   const service = Math.floor(random.next() * services)
   const kind = random.next()
@@ -45,7 +45,7 @@ function packets(): Buffer[] {
   })
 }
 
-/** Answers a second, and how long each took since its query was due: one that was sent late has waited too. */
+/** Measures throughput and latency. Latency counts from when a query was due, so that it includes any delay in sending. */
 async function load(queries: readonly Buffer[], { port, window = 0, rate = 0, seconds }: Load): Promise<Measured> {
   const dueAtMs = new Float64Array(65_536)
   const latencies: number[] = []
@@ -69,7 +69,7 @@ async function load(queries: readonly Buffer[], { port, window = 0, rate = 0, se
   while (performance.now() < endsAtMs) {
     await clock.sleep(1)
     if (rate > 0) while (startedAtMs + (sent / rate) * 1000 < performance.now()) send(startedAtMs + (sent / rate) * 1000)
-    // A packet that was lost must not leave the window smaller for good.
+    // A lost packet must not shrink the window permanently.
     if (window > 0 && sent - latencies.length < window / 2) send(performance.now())
   }
   const elapsedMs = performance.now() - startedAtMs
@@ -86,7 +86,7 @@ async function connected(port: number): Promise<Socket> {
   return socket
 }
 
-/** Does each load that its parent asks for. */
+/** Runs each load that the parent process requests. */
 export function loads(): void {
   const queries = packets()
   process.on('message', (message) => {

@@ -1,4 +1,4 @@
-/** The DNS server of a benchmark: 10,000 Services with 50,000 endpoints behind kubeadm's Corefile, of which some change when told to. */
+/** The DNS server under test. It serves 10,000 Services with 50,000 endpoints, and changes some of them on request. */
 import { createSocket } from 'node:dgram'
 import type { KubeObject } from '../src/api/object.js'
 import { silentLogger } from '../src/base/logger.js'
@@ -15,7 +15,7 @@ export const services = 10_000
 const endpointsEach = 5
 const changesPerSecond = 200
 
-/** kubeadm's, on ports of its own; what is outside comes from a hosts file, by way of the cache. */
+/** kubeadm's Corefile with free ports. External names come from the hosts plugin, through the cache. */
 const corefile = `
 .:0 {
     bind 127.0.0.1
@@ -56,7 +56,10 @@ function objects(resource: string): object[] {
   return Array.from({ length: services }, (_, at) => objectOf(resource, at, 1))
 }
 
-/** A cluster whose EndpointSlices, and now and then Services, change while `changing()`. Events come as text, as from a server. */
+/**
+ * Returns a fake client whose EndpointSlices and Services change while `changing()` is true. It parses events from JSON, as a real one
+ * does.
+ */
 function clientOf(changing: () => boolean): Client {
   const random = seededRandom(3)
   const resource = (of: { resource: string }) => ({
@@ -82,7 +85,7 @@ function clientOf(changing: () => boolean): Client {
   return { resource, close: () => Promise.resolve() } as unknown as Client
 }
 
-/** Tells its parent the port. "change": objects change from now on; anything else ends it. */
+/** Sends its port to the parent process. The message "change" starts the object changes, and any other message makes it exit. */
 export async function serve(): Promise<void> {
   const registry = new Metrics()
   let isChanging = false
@@ -109,7 +112,7 @@ export async function serve(): Promise<void> {
   process.send?.({ port: instance.ports[0] })
 }
 
-/** Sends back what comes: what the machine, the runtime and the load itself cost. */
+/** Echoes every packet, to measure the overhead of the host, Node.js and the load generator. */
 export function echo(): void {
   const socket = createSocket('udp4')
   socket.on('message', (bytes, { port, address }) => socket.send(bytes, port, address))

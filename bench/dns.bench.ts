@@ -1,7 +1,6 @@
 /**
- * Cluster DNS over UDP. The server has one core, the load another, where the machine has two and `taskset`. Figures: queries/s with
- * many under way, what they cost the server's core, and how long answers take at 15,000 a second: at first, then, while objects
- * change, and by a program that only sends back what comes, which tells how much of it is the machine's and the load's own.
+ * Measures cluster DNS over UDP: peak throughput, CPU cost, and latency at 15,000 queries per second when cold, when warm and while objects
+ * change. An echo server is the baseline. With two cores and `taskset`, the server and the load generator get one core each.
  */
 import { type ChildProcess, execFileSync, fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -13,14 +12,14 @@ const targetRate = 15_000
 
 const roles = { serve, echo, loads } as const
 
-/** A process of this file, on a core of its own where that can be had. Gives back what it says first. */
+/** Forks this file, pins the child to a core if possible, and returns it with its first message. */
 async function start<T>(role: keyof typeof roles, core: number): Promise<{ child: ChildProcess; said: T }> {
   const child = fork(process.argv[1] as string, [role], { execArgv: [], stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
   const said = await answer<T>(child)
   try {
     if (availableParallelism() > 1) execFileSync('taskset', ['-a', '-p', '-c', String(core), String(child.pid)], { stdio: 'ignore' })
   } catch {
-    // They share the cores then.
+    // Without taskset, the processes share the cores.
   }
   return { child, said }
 }

@@ -1,6 +1,6 @@
 /**
- * The etcd driver in the API server's pattern: creates and updates of 5 KB objects by 64 callers with a watch open, reads of one
- * object, pages of a list. Against real etcd (one member, when it is installed) and against `quorate etcd`'s own server.
+ * Measures the etcd driver with an API server's workload: 64 clients create, update, get and list 5 KB objects with a watch open. It runs
+ * against one real etcd member, if etcd is installed, and against `quorate etcd`.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

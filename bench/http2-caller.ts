@@ -1,9 +1,9 @@
-/** A caller of an API server over HTTP/2, as lean as it can be: the benchmark's own work must not hide the server's. */
+/** A minimal HTTP/2 API client, so that the benchmark's own overhead does not hide the server's cost. */
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2'
 
 export interface Answer {
   readonly status: number
-  /** Put together only for who reads it: a list is 25 MB. */
+  /** Concatenates the body on demand, because a list is 25 MB. */
   readonly body: () => Buffer
 }
 
@@ -17,7 +17,7 @@ export class Caller {
     this.#sessions = Array.from({ length: sessions }, () => {
       // The server of a benchmark signs its own certificate.
       const session = connect(url, { rejectUnauthorized: false, settings: { initialWindowSize: 4 * 2 ** 20 } })
-      // A stream that fails tells its caller; the session's own error says the same.
+      // The streams of a session report its errors too.
       session.on('error', () => undefined)
       session.once('connect', () => session.setLocalWindowSize(16 * 2 ** 20))
       return session
@@ -28,7 +28,7 @@ export class Caller {
     return this.#ask(method, path, body === undefined ? {} : { 'content-type': contentType }, body)
   }
 
-  /** A GET of another form than JSON. */
+  /** Sends a GET with the given Accept header. */
   getAs(accept: string, path: string): Promise<Answer> {
     return this.#ask('GET', path, { accept })
   }
@@ -48,7 +48,7 @@ export class Caller {
     })
   }
 
-  /** Opens a watch; `onLines` hears how many events each chunk ended, `onEnd` that there will be no more. Resolves once it is established. */
+  /** Opens a watch and resolves once it is established. `onLines` receives the number of events that each chunk completes. */
   watch(path: string, onLines: (count: number) => void, onEnd: () => void): Promise<() => void> {
     return new Promise((resolve, reject) => {
       const stream = this.#open('GET', path, {}, true)

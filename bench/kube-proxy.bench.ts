@@ -1,6 +1,6 @@
 /**
- * A proxier with 10,000 Services and 50,000 endpoints in a network namespace of its own (needs root and nft): the first sync from the
- * first byte of the watch to the written table, and one Service's change until packets follow it. The API is a stream of bytes.
+ * Measures a proxier with 10,000 Services and 50,000 endpoints: the first sync, and the time until packets follow a change to one Service.
+ * It needs root and nft, runs in its own network namespace, and reads prepared bytes instead of a real API.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import type { Service } from '../src/api/types/core-v1.js'
@@ -21,7 +21,7 @@ const services = 10_000
 const endpointsEach = 5
 const changes = 20
 const limitMs = 5_000
-/** The Service whose packets are watched: its endpoint is a pod that answers. */
+/** The index of the Service that gets test traffic. Its endpoint is a pod that responds. */
 const watched = 5_000
 const chunkBytes = 64 * 1024
 
@@ -69,7 +69,7 @@ function addressesOf(i: number): string[] {
   )
 }
 
-/** Answers watches with prepared bytes, then with what is pushed. */
+/** Serves each watch from prepared bytes, followed by the pushed events. */
 class ByteTransport implements Transport {
   readonly #initial = new Map<string, readonly Uint8Array[]>()
   readonly #wake = new Map<string, (bytes: Uint8Array) => void>()
@@ -105,7 +105,7 @@ class ByteTransport implements Transport {
 
   async *#body(resource: string): AsyncIterable<Uint8Array> {
     for (const chunk of this.#initial.get(resource) ?? []) {
-      // As a socket gives them: one at a turn.
+      // Deliver one chunk per event loop turn, as a socket does.
       await new Promise((resolve) => setImmediate(resolve))
       yield chunk
     }
@@ -146,7 +146,7 @@ function proxierOf(transport: ByteTransport, network: TestNetwork): Proxier {
   })
 }
 
-/** From the event on the wire until a new connection is answered by the other pod. */
+/** Returns the time from the watch event until a new connection reaches the other pod. */
 async function changeMs(
   transport: ByteTransport,
   network: TestNetwork,
@@ -161,7 +161,7 @@ async function changeMs(
   throw new Error(`packets do not follow within ${limitMs} ms`)
 }
 
-/** How long the event loop stood still, and how much of that this process really ran: others may have had the processor. */
+/** Measures event loop pauses in wall time and in CPU time, because other processes may have had the CPU. */
 class Pauses {
   readonly #delay = monitorEventLoopDelay({ resolution: 1 })
   readonly #timer: NodeJS.Timeout
@@ -207,7 +207,7 @@ async function measure(network: TestNetwork): Promise<void> {
     ] as const
     const times: number[] = []
     for (let i = 0; i < changes; i++) {
-      // Longer than the minimum period: each is a single change after rest.
+      // Wait longer than the minimum sync period, so that each change finds the proxier idle.
       await clock.sleep(1_050)
       times.push(await changeMs(transport, network, { ...(pods[i % 2] as (typeof pods)[0]), version: i + 2 }))
     }

@@ -1,4 +1,4 @@
-/** A kubelet as `quorate init` and `join` run it, a process of its own on a host with containerd: its memory with thirty pods. Needs root. */
+/** Measures the memory of a kubelet with 30 pods on containerd, run as `quorate init` and `join` run it. Needs root. */
 import { readFileSync } from 'node:fs'
 import { pauseName } from '../src/local/linux/container-host/pause-image.js'
 import { packageDir, startControlPlane, startKubelet } from '../test/hosts/control-plane.js'
@@ -6,7 +6,7 @@ import { missingForHosts, openFabric } from '../test/hosts/hosts.js'
 import { clock, figure, until } from './processes.js'
 
 const count = 30
-/** Garbage of the start is out by then. */
+/** The time after which the garbage from startup has been collected. */
 const settleMs = 15_000
 
 const podOf = (name: string) => ({

@@ -1,4 +1,4 @@
-/** One API server with much in it: 10,000 pods of 3 KB, listed in every form, and 300 definitions of custom resources. */
+/** Measures one API server with 300 CRDs and 10,000 pods of 3 KB, which are listed in every format. */
 import { definition, group, thing } from './definitions.js'
 import type { Caller } from './http2-caller.js'
 import { measure, perSecond } from './load.js'
@@ -11,7 +11,7 @@ const definitions = 300
 const creates = 5_000
 const callers = 64
 const lists = 12
-/** Of the server, for each form. */
+/** The number of server restarts for each format. */
 const starts = 3
 
 const forms: Readonly<Record<string, string>> = {
@@ -27,7 +27,7 @@ async function listEverything(caller: Caller, pid: number): Promise<void> {
     await caller.getAs(accept, `${namespace}/pods`)
     const times: ListTime[] = []
     for (let i = 0; i < lists; i++) {
-      // Equal lists would be put together once.
+      // Change a pod, because the server would encode identical lists only once.
       const patch = JSON.stringify({ metadata: { annotations: { 'example.com/tick': `${name} ${i}` } } })
       await caller.request('PATCH', `${namespace}/pods/pod-${i}`, patch, 'application/merge-patch+json')
       times.push(await timeOfList(caller, pid, accept))
@@ -54,7 +54,7 @@ function tell(name: string, times: readonly ListTime[]): void {
   figure(`${name}: CPU time`, median(times.map(({ processorMs }) => processorMs)), 'ms')
 }
 
-/** Of servers that have just started: each has read the pods, and knows them as JSON alone. */
+/** Measures the first list after a restart, when the server has the pods only as JSON. */
 async function listFirst(api: ServedApi): Promise<void> {
   const times = Object.keys(forms).map((): ListTime[] => [])
   let { restart } = api
@@ -68,7 +68,7 @@ async function listFirst(api: ServedApi): Promise<void> {
   for (const [i, name] of Object.keys(forms).entries()) tell(`the first list of ${pods} pods as ${name}`, times[i] ?? [])
 }
 
-/** From the answer to its creation until the first list of its objects is answered. */
+/** Returns the time from the creation of a CRD until a list of its objects succeeds. */
 async function servedAfterMs(caller: Caller, i: number): Promise<number> {
   const { status, body } = await caller.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition(i))
   if (status !== 201) throw new Error(`definition ${i} was answered ${status}: ${body().toString()}`)

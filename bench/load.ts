@@ -1,12 +1,9 @@
-/**
- * Many callers at once. Beside each rate stands what a request costs the server's processor: that is the figure to compare on a busy
- * machine.
- */
+/** Runs concurrent requests and reports their rate and the server's CPU time per request. On a busy host, compare the CPU time. */
 import { clock, cpuSeconds, figure } from './processes.js'
 
 export type Work = (i: number) => Promise<{ status: number }>
 
-/** Of `width` callers that make `count` calls together. Throws for an answer that is no success. */
+/** Returns the rate at which `width` clients make `count` calls in total. Throws if a call fails. */
 export async function perSecond(count: number, width: number, work: Work): Promise<number> {
   let next = 0
   const startedAtMs = clock.monotonic()

@@ -1,6 +1,6 @@
 /**
- * NetworkPolicies of a node with 110 pods of its own among 1,000 and 10,000 pods of the cluster, written into a network namespace of
- * its own (needs root and nft): the whole table, then one policy and one pod changed, until the kernel has it.
+ * Measures how long NetworkPolicies take to reach the kernel: the whole table, one changed policy and one new pod. The node has 110 of the
+ * cluster's 1,000 or 10,000 pods. It needs root and nft, and runs in its own network namespace.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,7 +1,4 @@
-/**
- * Writes that change an object: merge patches, server-side applies. One API server with its store in a process of its own; pods are
- * some 5 KB.
- */
+/** Measures merge patches and server-side applies of 5 KB pods on one API server, whose store runs in another process. */
 import type { Caller } from './http2-caller.js'
 import { measure as measureLoad, type Work } from './load.js'
 import { pod } from './sample-pod.js'

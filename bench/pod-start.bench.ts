@@ -1,6 +1,6 @@
 /**
- * Pods of a real node (`quorate up --runtime cri`: containerd and runc; needs root), created at five a second with the token volume that
- * every pod has, its image there: how long each takes until it is Ready, and what starting one costs in processor time.
+ * Measures pod startup latency and CPU cost on `quorate up --runtime cri`, at five pods per second. Each pod has the usual token volume,
+ * and its image is already present. Needs root.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Pod } from '../src/api/types/core-v1.js'
@@ -19,7 +19,7 @@ const podOf = (name: string) => ({
   spec: { terminationGracePeriodSeconds: 1, containers: [{ name: 'main', image: pauseName }] },
 })
 
-/** Processor seconds of processes, of all that they have started, and of what of it has ended, by the name of the program. */
+/** Returns the CPU seconds of the processes and all their descendants, including exited ones, by executable name. */
 function cpuByProgram(roots: readonly number[]): Map<string, number> {
   const children = new Map<number, number[]>()
   const used = new Map<number, { name: string; seconds: number }>()
@@ -35,7 +35,7 @@ function cpuByProgram(roots: readonly number[]): Map<string, number> {
       const seconds = fields.slice(11, 15).reduce((sum, ticks) => sum + ticks, 0) / 100
       used.set(pid, { name: text.slice(text.indexOf('(') + 1, text.lastIndexOf(')')), seconds })
     } catch {
-      // It has ended.
+      // The process has exited.
     }
   }
   const found = new Map<string, number>()
@@ -52,7 +52,7 @@ function cpuByProgram(roots: readonly number[]): Map<string, number> {
 
 const isReady = ({ status }: Pod) => status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false
 
-/** Creates the pods in time, whatever the earlier ones do; milliseconds from each creation to its readiness. */
+/** Creates the pods at a fixed rate, and returns the milliseconds that each took to become Ready. */
 async function startAll(cluster: UpCluster): Promise<number[]> {
   const createdMs = new Map<string, number>()
   const tookMs = new Map<string, number>()

@@ -1,4 +1,4 @@
-/** What benchmarks share: processes of the built package, their memory and time, and how a figure is printed. */
+/** Helpers that measure the memory and CPU time of processes and print the results. */
 import { type ChildProcess, execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { realClock } from '../src/base/real-clock.js'
@@ -42,7 +42,7 @@ export function peakRssMiB(pid: number): number {
   return Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 }
 
-/** Processor seconds that a process has used so far (Linux). */
+/** Returns the CPU seconds that a process has used so far (Linux). */
 export function cpuSeconds(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /, '')
@@ -50,7 +50,7 @@ export function cpuSeconds(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) / 100
 }
 
-/** Asks until `done` says yes; throws after `withinMs`. Returns how long it took. */
+/** Polls until `done` returns true, and returns the elapsed time. Throws after `withinMs`. */
 export async function until(what: string, withinMs: number, done: () => Promise<boolean>, intervalMs = 10): Promise<number> {
   const startedAtMs = clock.monotonic()
   while (clock.monotonic() - startedAtMs < withinMs) {

@@ -1,7 +1,4 @@
-/**
- * Pods per second through the whole scheduler: an API server over a store in memory and the scheduler in one process (one core),
- * from the creation of the pods to their last binding; and what one scheduling cycle costs, without any API.
- */
+/** Measures scheduling throughput with an in-memory API server in the same process, and the cost of one scheduling cycle without an API. */
 import type { Node, Pod, PodSpec } from '../src/api/types/core-v1.js'
 import { silentLogger } from '../src/base/logger.js'
 import { seededRandom } from '../src/base/random.js'

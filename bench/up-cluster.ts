@@ -32,7 +32,7 @@ export class UpCluster extends Cluster {
     return stdout
   }
 
-  /** Starts it; resolves when its nodes are Ready. */
+  /** Starts the cluster and waits until its nodes are Ready. */
   async up(...flags: string[]): Promise<void> {
     await this.quorate('up', this.#name, '--api-port=0', ...flags)
   }

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The one entry of the command. It loads the bundle through V8's code cache, which halves the start-up time;
-// the cache is made on first use and dropped when the bundle or Node changes.
+// The CLI's entry point. It loads the bundle through V8's code cache, which halves the startup time. The cache is created on first use and
+// discarded when the bundle or Node.js changes.
 import { accessSync, constants, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
@@ -10,12 +10,12 @@ import vm from 'node:vm'
 
 const dist = join(dirname(fileURLToPath(import.meta.url)), '..', 'dist')
 const file = join(dist, 'quorate.cjs')
-/** After so long a process has run most of what it ever will. */
+/** By this time, a process has compiled most of the code that it will ever run. */
 const longRunMs = 10_000
-/** A command that takes longer starts others: on a new machine they are to find a cache. */
+/** A command that runs longer than this starts other processes, which should find a cache even on a new host. */
 const shortRunMs = 1_000
 const growth = '--heap-growing-percent='
-/** A kubelet runs on every machine, and beside it what the machine is for: it takes its garbage out early. */
+/** A kubelet shares its host's memory with the workloads, so it collects garbage early. */
 let ownGrowth = process.argv[2] === 'kubelet' ? `${growth}20` : (process.execArgv.find((flag) => flag.startsWith(growth)) ?? `${growth}0`)
 const largeHeapBytes = 64 * 2 ** 20
 const youngGrowth = '--semi-space-growth-factor='
@@ -27,12 +27,12 @@ let ownYoungGrowth = hasElasticHeap ? `${youngGrowth}1` : usualYoungGrowth
 const inlining = '--max-inlined-bytecode-size-cumulative='
 const usualInlining = `${inlining}920`
 /**
- * V8 inlines a fifth of what it would: its compiler is done sooner, which on few processors takes its time from the requests. API servers
- * answered lone writes 5 to 30 % faster, and nothing was slower.
+ * Cuts V8's inlining budget to a fifth, because with few CPUs the compiler takes time from requests. API servers handled sequential writes
+ * 5 to 30% faster, and nothing was slower.
  */
 const ownInlining = `${inlining}200`
 
-// Kept out of the module's own variables, so that the megabytes of text are not held for the life of the process.
+// Loading in a function keeps the megabytes of source out of module variables, which live as long as the process.
 load()
 if (hasElasticHeap) setInterval(fitCollectorToHeap, 5_000).unref()
 
@@ -65,7 +65,10 @@ function load() {
   if (isUseless || !ownData) afterLongRun(() => writeCache(own, script))
 }
 
-/** Not only at the end, as it may be killed; but then too: the servers of a test suite live for a few seconds, again and again. */
+/**
+ * Calls `act` after `longRunMs`, because the process may be killed later. It also calls it on an earlier exit, because test servers live
+ * for only seconds.
+ */
 function afterLongRun(act) {
   const atEnd = (code) => code === 0 && performance.now() > shortRunMs && act()
   process.once('exit', atEnd)
@@ -92,11 +95,11 @@ function requireWithCache() {
 }
 
 /**
- * V8 takes a cache only under the flags it was made with. Ours change nothing in what is cached, and the processes of a machine differ in
- * them: they are put aside meanwhile, so that the first process of each kind finds what a command has left.
+ * Runs `act` with V8's default flags. V8 accepts a cache only under the flags that created it. Quorate's flags differ between processes but
+ * do not affect the cached code, so resetting them lets all processes share a cache.
  */
 function withUsualFlags(act) {
-  // This one has been obeyed when the process began.
+  // This flag already took effect at startup, so it need not be restored.
   setFlagsFromString('--max-semi-space-size=0')
   setFlagsFromString(`${growth}0`)
   setFlagsFromString('--min-semi-space-size=0')
@@ -111,15 +114,15 @@ function withUsualFlags(act) {
   }
 }
 
-/** Commands that run for long have a cache each, of what they have run: it is half as large as one of everything. Short ones share one. */
+/** Each long-running command has its own cache, which is half the size of a complete one. Short commands share a cache. */
 function cacheFiles() {
-  // The tag knows all other flags, wherever they were given.
+  // The tag covers all other V8 flags, however they were set.
   const path = join(dist, `quorate.${process.version}.${cachedDataVersionTag()}`)
   const [command = 'help'] = /^[a-z-]+$/.exec(process.argv[2] ?? '') ?? []
   return { own: `${path}.${command}.cache`, common: `${path}.cache` }
 }
 
-/** The text of the bundle, which is one function; in ASCII, so that a character takes one byte of memory. */
+/** Returns the bundle's source, which is one function. It is ASCII, so each character takes one byte of memory. */
 function bundle() {
   try {
     return readFileSync(file, 'latin1')

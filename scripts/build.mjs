@@ -22,7 +22,7 @@ const jsonAsText = {
   },
 }
 
-/** How every bundle of this package is made. */
+/** The esbuild options that all bundles share. */
 export const bundling = {
   bundle: true,
   platform: 'node',
@@ -54,13 +54,13 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     entryPoints: [`${root}src/cli/main.ts`],
     outfile: `${root}dist/quorate.cjs`,
     format: 'cjs',
-    // The whole file is one function, as a CommonJS module is: bin/quorate.js calls it without making another text of it.
+    // The file includes the CommonJS wrapper function, so that bin/quorate.js need not copy the source to wrap it.
     banner: { js: '(function (exports, require, module, __filename, __dirname) {' },
     footer: { js: '})' },
-    // Its text stays in the memory of each process: indentation was a quarter of it. Names stay, and lines, for whoever reads a stack.
+    // Every process holds the source in memory, and a quarter of it was indentation. Names and short lines keep stack traces readable.
     minifyWhitespace: true,
     lineLimit: 160,
-    // A script that comes out of V8's code cache has no callback for import(): what stays outside (lmdb) is required instead.
+    // A script from V8's code cache has no callback for import(), so external modules (lmdb) are loaded with require().
     supported: { 'dynamic-import': false },
   })
   const sdk = await build({
@@ -87,7 +87,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   })
   writeFileSync(`${root}dist/THIRD-PARTY-NOTICES.txt`, noticesOf([command.metafile, sdk.metafile]))
   buildDashboard()
-  // The first run makes the code cache, which the first cluster is not to wait for.
+  // Create the code cache now, so that the first cluster does not wait for it.
   spawnSync(process.execPath, [`${root}bin/quorate.js`, 'version'], { stdio: 'ignore' })
   if (process.argv.includes('--types')) writeDeclarations(`${root}dist/types`)
 }

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { bundling } from './build.mjs'
 
-/** What tests share looks for files beside itself: there they still are, wherever the bundle is. */
+/** Test helpers find files relative to their source, so `import.meta` must keep pointing there. */
 const knowsItsPlace = {
   name: 'knows-its-place',
   setup(builder) {

@@ -1,6 +1,5 @@
-// Writes src/apiserver/bootstrap/*.json: the objects that every new cluster has, from the facts of a real API server
-// (FACTS_DIR/bootstrap: one list a resource). What a server computes itself (status, times) is left out.
-// `make update-kubernetes` runs it. namespaces.json and priorityclasses.json are written by hand.
+// Writes the objects of a new cluster to src/apiserver/bootstrap/*.json. It reads a real API server's lists from FACTS_DIR/bootstrap, and
+// drops server-set fields. `make update-kubernetes` runs it. namespaces.json and priorityclasses.json are not generated.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -19,7 +18,7 @@ for (const name of names) {
     for (const field of ['uid', 'resourceVersion', 'creationTimestamp', 'generation', 'managedFields']) delete object.metadata[field]
   }
   objects.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : a.metadata.name > b.metadata.name ? 1 : 0))
-  // One object a line: short, and a change of one object is a change of one line.
+  // One object per line keeps the files and their diffs short.
   const lines = objects.map((object) => JSON.stringify(object))
   writeFileSync(join(target, `${name}.json`), `[\n${lines.join(',\n')}\n]\n`)
   console.log(`${name}: ${objects.length}`)

@@ -12,7 +12,7 @@ for (const area of readdirSync(source).sort()) {
   const files = readdirSync(join(source, area))
     .filter((file) => file.endsWith('.json'))
     .sort()
-  // As text, not parsed: large numbers keep their digits.
+  // The cases are not parsed, so that large numbers keep their precision.
   const lines = files.map((file) => readFileSync(join(source, area, file), 'utf8').trim())
   const torn = files.find((_, index) => lines[index].includes('\n'))
   if (torn) throw new Error(`${area}/${torn} must contain only one line`)

@@ -1,10 +1,10 @@
-// The programs that system tests drive beside Node: installs what is missing when it may, names it when it may not.
-// Never fails the build: a test that lacks its program skips and says so.
+// Installs the executables that the system tests need, or lists them if it cannot. It never fails, because a test that lacks one is
+// skipped.
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
-/** program → the Debian package that has it, and what is tested with it. */
+/** Each executable, its Debian package and the tests that need it. */
 const wanted = [
   { program: 'etcd', package: 'etcd-server', for: 'clusters with real etcd (--etcd stacked, external)' },
   { program: 'etcdctl', package: 'etcd-client', for: 'etcdctl on real and embedded stores' },

@@ -1,4 +1,4 @@
-/** A cluster of this test's own, made by the command as its users run it: an own home, an own kubeconfig, any free port. */
+/** Creates a test cluster with `quorate up`, with its own home, its own kubeconfig and a free port. */
 import { chownSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,9 +11,9 @@ export interface TestCluster {
   readonly name: string
   readonly home: string
   readonly kubeconfig: string
-  /** The command with this cluster's home; throws when it fails. */
+  /** Runs quorate with this cluster's home. Throws if it fails. */
   quorate(...args: string[]): Promise<string>
-  /** The same without a judgement. */
+  /** Like `quorate`, but does not check the exit code. */
   tryQuorate(...args: string[]): Promise<Run>
   kubectl(...args: string[]): Promise<string>
   /** kubectl with a manifest on standard input. */
@@ -27,7 +27,7 @@ export function upCluster(name: string, ...flags: string[]): Promise<TestCluster
 }
 
 export interface TestUser {
-  /** What a command line begins with so that it is this user's. */
+  /** The command prefix that runs a program as this user. */
   readonly prefix: readonly string[]
   readonly owner: number
 }

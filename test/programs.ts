@@ -1,4 +1,4 @@
-/** Programs that tests run beside Node: found on the PATH, never through a shell. */
+/** Runs external programs from the PATH for tests, without a shell. */
 import { spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
@@ -13,11 +13,11 @@ export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>
   readonly input?: string | Uint8Array
   readonly cwd?: string
-  /** The program is killed after it. Default 60 s. */
+  /** The time after which the program is killed. Defaults to 60 s. */
   readonly timeoutMs?: number
 }
 
-/** Runs a program to its end; never rejects for its exit code. */
+/** Runs a program until it exits. A nonzero exit code is not an error. */
 export function run(program: string, args: readonly string[], options: RunOptions = {}): Promise<Run> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
@@ -39,7 +39,7 @@ export function run(program: string, args: readonly string[], options: RunOption
   })
 }
 
-/** As `run`, for programs that must succeed: returns what they print, throws with all that they said otherwise. */
+/** Like `run`, but returns the output, and throws if the program fails. */
 export async function must(program: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
   const { code, stdout, stderr } = await run(program, args, options)
   if (code !== 0) throw new Error(`${program} ${args.join(' ')}\nended with ${code ?? 'a signal'}\n${stdout}${stderr}`)
@@ -57,5 +57,5 @@ export function isOnPath(program: string): boolean {
   })
 }
 
-/** The folder of reference data that is no part of the project, when there is one. */
+/** The directory of optional reference data from outside the repository. */
 export const reference = process.env['QUORATE_REFERENCE'] ?? ''

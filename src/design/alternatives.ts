@@ -1,4 +1,4 @@
-/** What else there is, and why not. */
+/** Lists the alternative topologies and explains why each was not chosen. */
 import { quorumOf } from '../base/quorum.js'
 import type { Requirements } from './requirements.js'
 import {
@@ -15,7 +15,7 @@ import { counted } from '../base/counted.js'
 
 export interface Alternative {
   readonly topology: string
-  /** Workers come on top. */
+  /** The number of hosts, excluding workers. */
   readonly machines: number
   readonly survives: string
   readonly remark: string

@@ -1,30 +1,30 @@
-/** Whether the pods still fit when what may be lost is lost. */
+/** Checks that the pods still fit after the failure that the cluster must tolerate. */
 import { refusal, type Requirements } from './requirements.js'
 import type { Topology } from './topology.js'
 import { counted } from '../base/counted.js'
 
-/** Kubernetes documentation, considerations for large clusters: each of these holds at once. */
+/** The limits from "Considerations for large clusters" on kubernetes.io. A cluster must meet all of them. */
 export const upstreamLimits = { nodes: 5_000, pods: 150_000, podsPerNode: 110 } as const
 
-/** What upstream's limits come to: 150,000 pods on 5,000 nodes. */
+/** The average at upstream's limits of 150,000 pods on 5,000 nodes. */
 export const usualPodsPerNode = upstreamLimits.pods / upstreamLimits.nodes
 
-/** A node has a /24: without the addresses of the network, of its bridge and for broadcasts. */
+/** A node's /24, minus the network, bridge and broadcast addresses. */
 const podAddressesPerNode = 253
 
 export interface Capacity {
   readonly pods: number
-  /** Nodes that run them: workers, or control planes when there are none. */
+  /** The number of nodes that run pods. Without workers, these are the control plane nodes. */
   readonly hosts: number
-  /** Of them, at worst. */
+  /** The number of those nodes that fail in the worst case. */
   readonly lost: number
-  /** Of the CPU and memory of all hosts, in percent: what the rest can take over. */
+  /** The share of all CPU and memory that remains after the failure. */
   readonly usablePercent: number
   readonly podsPerHost: number
   readonly podsPerHostAfterLoss: number
 }
 
-/** Throws QuorateError when no host is left, or when those that are left have no addresses for the pods. */
+/** Throws QuorateError if the failure would leave no node, or too few pod addresses. */
 export function capacityOf({ workers, pods: given, zones, survive }: Requirements, { controlPlanes }: Topology): Capacity {
   const hosts = workers || controlPlanes
   const lost = { none: 0, machine: 1, 'two-machines': 2, zone: Math.ceil(hosts / zones) }[survive]
@@ -52,11 +52,11 @@ export function capacityOf({ workers, pods: given, zones, survive }: Requirement
   }
 }
 
-/** The least number that keeps to upstream's pods a node after the loss. */
+/** Returns the fewest workers that stay within upstream's limit of pods per node after the failure. */
 export function workersFor(pods: number, { survive, zones }: Pick<Requirements, 'survive' | 'zones'>): number {
   const left = Math.max(1, Math.ceil(pods / upstreamLimits.podsPerNode))
   if (survive !== 'zone') return left + { none: 0, machine: 1, 'two-machines': 2 }[survive]
-  // Of W workers in Z zones the fullest zone has W/Z, rounded up.
+  // With W workers in Z zones, the largest zone has W/Z workers, rounded up.
   return left + Math.ceil(left / (zones - 1))
 }
 

@@ -1,4 +1,4 @@
-/** The very commands that make the cluster, in their order. */
+/** Lists the commands that create the cluster, in order. */
 import { sh } from '../base/shell-word.js'
 import type { Endpoint } from './endpoint.js'
 import type { Networks } from './networks.js'
@@ -8,7 +8,7 @@ import type { Topology } from './topology.js'
 import { nameRange } from './words.js'
 
 export interface Step {
-  /** Machines. */
+  /** The hosts to run the command on. */
   readonly on: string
   readonly run: string
 }
@@ -20,7 +20,7 @@ interface Plan {
   readonly networks: Networks
 }
 
-/** kubeadm's, which nobody need say. */
+/** kubeadm's default, which needs no flag. */
 const defaultServiceCidr = '10.96.0.0/12'
 
 export function stepsFor(plan: Plan): Step[] {
@@ -48,7 +48,7 @@ function etcdSteps(members: number): Step[] {
   ]
 }
 
-/** Of a network that is nobody's (RFC 5737): to be replaced. */
+/** Returns placeholder addresses from a documentation range (RFC 5737). */
 export function etcdAddresses(members: number): string[] {
   return Array.from({ length: members }, (_, at) => `192.0.2.${21 + at}`)
 }
@@ -65,7 +65,7 @@ function initCommand({ topology, endpoint, networks }: Plan): string {
   ].join(' ')
 }
 
-/** The same shape on one machine, with simulated workers. */
+/** Returns the command that creates the same topology locally, with simulated workers. */
 export function trialCommand({ controlPlanes, etcd }: Topology, workers: number): string {
   return sh`quorate up --control-planes ${controlPlanes} --workers ${workers} --etcd ${etcd.kind}`
 }

@@ -1,4 +1,4 @@
-/** The design as documents for `quorate init --config`: kubeadm's, and our own for the way to the API. What is not in them is the default. */
+/** Renders a design for `quorate init --config`, as kubeadm's documents and Quorate's EndpointConfiguration. Defaults are omitted. */
 import { etcdAddresses } from './commands.js'
 import type { Endpoint } from './endpoint.js'
 import type { Networks } from './networks.js'
@@ -44,7 +44,7 @@ function firstNode(): Readonly<Record<string, unknown>> {
   return { apiVersion: kubeadmApiVersion, kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs } }
 }
 
-/** Files as `quorate etcd create` names them. */
+/** The file names match those that `quorate etcd create` writes. */
 function externalEtcd(members: number): Readonly<Record<string, unknown>> {
   const client = `${pkiDirectory}/apiserver-etcd-client`
   return {

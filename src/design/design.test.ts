@@ -6,7 +6,7 @@ import { defaultRequirements, type Requirements, survivals } from './requirement
 
 const design = (given: Partial<Requirements> = {}) => designCluster({ ...defaultRequirements, ...given })
 
-test('machines are dealt evenly: no zone has two more than another, and none is forgotten', () => {
+test('spreads all hosts evenly across the zones', () => {
   expect(spread(5, 3)).toEqual([2, 2, 1])
   const { machines } = design({ workers: 10, zones: 3, survive: 'two-machines' })
   expect(machines.map(({ names, zone }) => `${names}: ${zone}`)).toEqual([
@@ -19,7 +19,7 @@ test('machines are dealt evenly: no zone has two more than another, and none is 
   ])
 })
 
-test('whatever is promised is at least what was asked for', () => {
+test('tolerates at least the requested failures', () => {
   const asked = { none: 0, machine: 1, 'two-machines': 2, zone: 1 }
   for (const survive of survivals)
     for (const zones of [1, 2, 3, 4, 5])
@@ -32,7 +32,7 @@ test('whatever is promised is at least what was asked for', () => {
       }
 })
 
-test('two zones are warned of loudly, with the way out; one member or three zones are not', () => {
+test('warns about two zones and suggests a third, unless etcd has one member', () => {
   expect(design({ zones: 2 }).warnings).toEqual([expect.stringMatching(/^With two zones, a zone failure can stop the cluster.*--zones 3/)])
   expect(design({ zones: 2, survive: 'two-machines' }).warnings[0]).toContain(
     'zone-a has 3 of the 5 etcd members. If it fails, only 2 remain and writes stop, because quorum is 3',
@@ -42,7 +42,7 @@ test('two zones are warned of loudly, with the way out; one member or three zone
   expect(() => design({ zones: 0 })).toThrow('from 1 to 26')
 })
 
-test('an IPv4 address moves between control planes of one network; all else needs a load balancer', () => {
+test('uses a virtual IP for an IPv4 address in one zone, and otherwise a load balancer', () => {
   const kind = (given: string | undefined, controlPlanes = 3, zones = 1) => endpointOf(given, { controlPlanes, zones }).kind
   expect(kind('10.0.0.5')).toBe('virtual-ip')
   expect(kind('10.0.0.5', 3, 3)).toBe('load-balancer')
@@ -63,7 +63,7 @@ test("sizes follow etcd's and upstream's tables, and many pods count as more nod
   expect(design({ workers: 0 }).sizes).toEqual([{ role: 'control plane', cpus: 2, memoryGb: 4, ssdGb: 50, pods: 45 }])
 })
 
-test('what is lost with the quorum is told with the command that helps', () => {
+test('lists each failure with the command that recovers from it', () => {
   const lost = (given: Partial<Requirements>) => design(given).losses.map((loss) => loss.lost)
   expect(lost({ survive: 'none' })).toEqual(['cp-1', 'a worker', 'the whole cluster'])
   expect(lost({ zones: 2 })).toEqual(['a control plane node', 'a worker', 'zone-a', '2 etcd members', 'the whole cluster'])

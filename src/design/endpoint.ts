@@ -1,4 +1,4 @@
-/** The address that stays when control planes come and go, and what leads from it to them. */
+/** Chooses how the control plane endpoint reaches the API servers. */
 import { parseIp } from '../api/ip.js'
 import { isSubdomain } from '../api/validation/names.js'
 import { refusal } from './requirements.js'
@@ -8,22 +8,22 @@ export interface Endpoint {
   readonly port: number
   /** HOST:PORT */
   readonly address: string
-  /** Nobody has said one yet. */
+  /** True if the user did not specify an endpoint. */
   readonly isPlaceholder: boolean
   /**
-   * machine: the only control plane itself; virtual-ip: a free address that the control planes hold by turns; load-balancer: a program or
-   * device of somebody else's.
+   * "machine" is the only control plane node's own address. "virtual-ip" moves between the control plane nodes. "load-balancer" is provided
+   * by the user.
    */
   readonly kind: 'machine' | 'virtual-ip' | 'load-balancer'
 }
 
 export const apiPort = 6443
-/** example.com is nobody's (RFC 2606). */
+/** example.com is reserved for documentation (RFC 2606). */
 const placeholder = 'api.example.com'
 
 export function endpointOf(given: string | undefined, { controlPlanes, zones }: { controlPlanes: number; zones: number }): Endpoint {
   const { host, port } = given === undefined ? { host: placeholder, port: apiPort } : parseEndpoint(given)
-  // The control planes can move an IPv4 address within one network, and answer there on their own port.
+  // A virtual IP must be IPv4, stay within one network and use the API server's own port.
   const isMovable = zones === 1 && port === apiPort && parseIp(host)?.family === 'IPv4'
   return {
     host,
@@ -52,7 +52,7 @@ export interface WayToApi {
   readonly how: string
 }
 
-/** What can stand at the endpoint: docs/deploy.md has them in full. */
+/** The ways to provide the endpoint. See docs/deploy.md for details. */
 export const waysToApi: readonly WayToApi[] = [
   {
     way: 'virtual IP',

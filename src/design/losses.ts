@@ -1,4 +1,4 @@
-/** What happens when something is lost, and what helps: docs/etcd.md has it in full. */
+/** Describes the effect of each failure and its remedy. See docs/etcd.md for details. */
 import { quorumOf } from '../base/quorum.js'
 import { zoneName } from './placement.js'
 import { survivesAnyZone, type Topology } from './topology.js'
@@ -28,7 +28,7 @@ const totalLoss: Loss = {
 
 export function lossesOf(topology: Topology, { workers, zones }: { workers: number; zones: number }): Loss[] {
   const { members, kind } = topology.etcd
-  // The only control plane with the only member is one machine, and its loss that of both.
+  // A single stacked node loses the API server and etcd together.
   const isOneMachine = kind === 'stacked' && members === 1
   return [
     isOneMachine ? machineLoss : controlPlaneLoss(topology),

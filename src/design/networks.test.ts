@@ -9,31 +9,31 @@ test('a node gets a /24: a /16 holds 256 nodes, and more nodes get a wider range
   expect(() => planNetworks({}, 40_000)).toThrow('cannot find a free private /8 range')
 })
 
-test('a range that is too small for the nodes is refused, with the one that would do', () => {
+test('rejects a pod CIDR that is too small for the nodes', () => {
   expect(() => planNetworks({ podCidr: '10.1.0.0/20' }, 17)).toThrow('has room for 16 nodes (a /24 each), but the cluster has 17 nodes')
   expect(planNetworks({ podCidr: '10.1.0.0/20' }, 16).nodesMax).toBe(16)
   expect(() => planNetworks({ podCidr: '10.1.0.0/25' }, 1)).toThrow('room for 0 nodes')
 })
 
-test('ranges of pods and Services do not overlap: given ones are refused, others keep clear', () => {
+test('rejects overlapping pod and Service CIDRs, and chooses defaults that do not overlap', () => {
   expect(() => planNetworks({ podCidr: '10.96.0.0/13', serviceCidr: '10.96.128.0/20' }, 3)).toThrow('overlap')
   expect(planNetworks({ podCidr: '10.0.0.0/8' }, 3).serviceCidr).toBe('172.20.0.0/16')
   expect(planNetworks({ serviceCidr: '10.244.0.0/16' }, 3).podCidr).toBe('10.32.0.0/16')
 })
 
-test("the endpoint's address is none of a pod or Service", () => {
+test('rejects an endpoint inside the pod or Service CIDR', () => {
   expect(() => planNetworks({}, 3, '10.244.0.5')).toThrow('--endpoint 10.244.0.5 is inside the pod or Service range 10.244.0.0/16')
   expect(planNetworks({}, 3, '10.0.0.5').podCidr).toBe('10.244.0.0/16')
 })
 
-test("kubeadm's bounds of Service ranges, and what is no range at all", () => {
+test("rejects malformed CIDRs and a Service CIDR outside kubeadm's size limits", () => {
   expect(() => planNetworks({ serviceCidr: '10.0.0.0/8' }, 3)).toThrow('requires a prefix length from /12 to /28')
   expect(() => planNetworks({ serviceCidr: '10.0.0.0/30' }, 3)).toThrow('requires a prefix length from /12 to /28')
   expect(() => planNetworks({ podCidr: '10.244.0.0' }, 3)).toThrow('is not a valid CIDR')
   expect(() => planNetworks({ podCidr: '10.1.0.0/16,10.2.0.0/16' }, 3)).toThrow('one IPv4 and one IPv6 CIDR')
 })
 
-test('both families, each large enough and in the same order', () => {
+test('validates the size and family order of dual-stack CIDRs', () => {
   const both = { podCidr: '10.244.0.0/16,fd00:10:244::/56', serviceCidr: '10.96.0.0/16,fd00:10:96::/112' }
   expect(planNetworks(both, 200)).toEqual({ ...both, nodeMask: 24, nodesMax: 256 })
   expect(() => planNetworks({ podCidr: 'fd00:10:244::/56' }, 3)).toThrow('the primary IP family is IPv6 for pods but IPv4 for Services')

@@ -1,37 +1,37 @@
-/** Address ranges of pods and Services: large enough, and apart from each other. */
+/** Plans pod and Service CIDRs that are large enough and do not overlap. */
 import { type Cidr, contains, formatIp, type IpFamily, parseCidr, parseIp } from '../api/ip.js'
 import { refusal, type Requirements } from './requirements.js'
 import { counted } from '../base/counted.js'
 
 export interface Networks {
   readonly podCidr: string
-  /** Bits of each node's part of it, as kube-controller-manager cuts it. */
+  /** The prefix length of the pod CIDR that kube-controller-manager assigns to each node. */
   readonly nodeMask: number
-  /** Nodes that have room in it. */
+  /** The number of nodes that fit in the pod CIDR. */
   readonly nodesMax: number
   readonly serviceCidr: string
 }
 
 const nodeMasks: Readonly<Record<IpFamily, number>> = { IPv4: 24, IPv6: 64 }
 
-/** kubeadm's: an IPv4 range no wider than /12, of IPv6 no wider than /108; at least ten addresses. */
+/** kubeadm allows at most a /12 for IPv4 and a /108 for IPv6, and requires at least ten addresses. */
 const servicePrefixes: Readonly<Record<IpFamily, { min: number; max: number }>> = {
   IPv4: { min: 12, max: 28 },
   IPv6: { min: 108, max: 124 },
 }
 
-/** In order of preference: flannel's and kubeadm's habits first, then ranges that few sites use (RFC 1918, RFC 6598). */
+/** The defaults of Flannel and kubeadm come first, followed by ranges that few sites use (RFC 1918, RFC 6598). */
 const podBases = ['10.244.0.0', '10.32.0.0', '100.64.0.0']
 const serviceRanges = ['10.96.0.0/12', '172.20.0.0/16', '10.32.0.0/16']
 
-/** A /16 is what everybody knows; larger ones are for more than 256 nodes. */
+/** A /16 is customary. Only clusters with more than 256 nodes need a larger range. */
 const podPrefixMax = 16
-/** The widest that leaves half of 10.0.0.0/8 to others. */
+/** A /9 still leaves half of 10.0.0.0/8 for other uses. */
 const podPrefixMin = 9
 
 type Given = Pick<Requirements, 'podCidr' | 'serviceCidr'>
 
-/** Throws QuorateError for ranges that are none, too small, or not apart. `taken`: an address that others have, the endpoint's. */
+/** Throws QuorateError if a CIDR is invalid or too small, overlaps another, or contains the endpoint's address, `taken`. */
 export function planNetworks({ podCidr, serviceCidr }: Given, nodes: number, taken?: string): Networks {
   const givenPods = podCidr === undefined ? undefined : rangesOf('--pod-cidr', podCidr)
   const givenServices = serviceCidr === undefined ? undefined : rangesOf('--service-cidr', serviceCidr)
@@ -93,7 +93,7 @@ function checkServiceRange(range: Cidr): void {
     )
 }
 
-/** The narrowest prefix of which each of so many nodes gets its part. */
+/** Returns the longest prefix that has room for one subnet per node. */
 export function prefixFor(nodes: number, mask: number): number {
   return mask - Math.ceil(Math.log2(nodes))
 }

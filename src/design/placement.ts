@@ -1,11 +1,11 @@
-/** Which machine is in which zone. */
+/** Assigns hosts to zones. */
 import type { Topology } from './topology.js'
 import { nameRange } from './words.js'
 
 export const roles = ['control plane', 'etcd', 'worker'] as const
 export type Role = (typeof roles)[number]
 
-/** Machines of one role in one zone. */
+/** The hosts of one role in one zone. */
 export interface MachineGroup {
   readonly names: string
   readonly role: Role
@@ -15,7 +15,7 @@ export interface MachineGroup {
 
 export const namePrefix: Readonly<Record<Role, string>> = { 'control plane': 'cp', etcd: 'etcd', worker: 'worker' }
 
-/** As even as can be; the first zones have the rest. */
+/** Divides `count` evenly among the zones. The first zones get the remainder. */
 export function spread(count: number, zones: number): number[] {
   return Array.from({ length: zones }, (_, at) => Math.floor(count / zones) + (at < count % zones ? 1 : 0))
 }

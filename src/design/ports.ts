@@ -1,4 +1,4 @@
-/** What a firewall between the machines must let through (Kubernetes documentation, ports and protocols; flags of this package). */
+/** Lists the ports that a firewall must allow, based on "Ports and Protocols" on kubernetes.io and on Quorate's defaults. */
 import type { Topology } from './topology.js'
 
 export interface OpenPort {

@@ -1,4 +1,4 @@
-/** Why this topology, in sentences for those who ask. */
+/** Explains why a topology was chosen. */
 import { quorumOf, toleratedLosses } from '../base/quorum.js'
 import type { Capacity } from './capacity.js'
 import { spread, zoneName } from './placement.js'
@@ -37,7 +37,7 @@ function capacityReason({ hosts, lost, usablePercent, podsPerHostAfterLoss }: Ca
   )
 }
 
-/** Said loudly: many believe that two sites are enough. */
+/** Warns about two zones, because it is a common mistake to think that two are enough. */
 export function zoneWarnings({ etcd }: Topology, zones: number): string[] {
   if (zones !== 2 || etcd.members === 1) return []
   const [most = 0, rest = 0] = spread(etcd.members, zones)

@@ -1,4 +1,4 @@
-/** What a cluster is for: what is asked, and what it means when it is not said. */
+/** The requirements for a cluster, and their defaults. */
 import { QuorateError } from '../base/errors.js'
 
 export const survivals = ['none', 'machine', 'two-machines', 'zone'] as const
@@ -9,14 +9,14 @@ export type EtcdChoice = (typeof etcdChoices)[number]
 
 export interface Requirements {
   readonly workers: number
-  /** In all. undefined: as many as upstream reckons with for so many nodes. */
+  /** The total number of pods. Defaults to `usualPodsPerNode` for each node that runs pods. */
   readonly pods?: number
-  /** Failure domains: what fails together is one. */
+  /** The number of failure domains. Hosts that can fail together count as one. */
   readonly zones: number
-  /** What may be lost while the API and the pods go on. */
+  /** The failure that the API and the pods must tolerate. */
   readonly survive: Survival
   readonly etcd: EtcdChoice
-  /** HOST or HOST:PORT; undefined: not known yet. */
+  /** HOST or HOST:PORT, if it is already known. */
   readonly endpoint?: string
   /** One CIDR, or one of each family with a comma between. */
   readonly podCidr?: string
@@ -36,7 +36,7 @@ export function checkZones(zones: number): void {
     )
 }
 
-/** For wishes that cannot be had: the arithmetic, and what can be had instead. */
+/** Returns the error for a requirement that is invalid or cannot be met. */
 export function refusal(message: string, remedy: string): QuorateError {
   return new QuorateError('BadUsage', message, { remedy })
 }

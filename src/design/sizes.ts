@@ -1,24 +1,21 @@
-/**
- * How large a machine of each kind is to be. These are rules of thumb, measured by others with upstream's programs: they say where to begin,
- * not what is enough.
- */
+/** Recommends host sizes. They are only starting points, taken from published guidance for the upstream components. */
 import type { Role } from './placement.js'
 import { type Capacity, usualPodsPerNode } from './capacity.js'
 import type { Topology } from './topology.js'
 
 export interface MachineSize {
   readonly role: Role
-  /** undefined: as the pods ask for. */
+  /** Undefined for workers, whose size depends on the pods' requests. */
   readonly cpus?: number
   readonly memoryGb?: number
   readonly ssdGb?: number
-  /** Of machines that run pods: how many one must take when others are lost. */
+  /** The number of pods that each host must run after a failure, if this role runs pods. */
   readonly pods?: number
 }
 
 type Step = readonly [nodesMax: number, cpus: number, memoryGb: number]
 
-/** What upstream's kube-up took on GCE (Kubernetes documentation, building large clusters), and never below kubeadm's two CPUs. */
+/** The sizes that kube-up used on GCE ("Building large clusters" on kubernetes.io), with kubeadm's minimum of two CPUs. */
 const controlPlaneSteps: readonly Step[] = [
   [5, 2, 4],
   [10, 2, 8],
@@ -35,7 +32,7 @@ const etcdSteps: readonly Step[] = [
   [1_000, 8, 32],
   [Number.POSITIVE_INFINITY, 16, 64],
 ]
-/** The same examples' disks: more for their speed than for the data, which is 8 GB at most. */
+/** The disk sizes of etcd's example configurations. They are chosen for speed, since the data is at most 8 GB. */
 const etcdDiskSteps = [
   [50, 50],
   [250, 150],
@@ -44,7 +41,7 @@ const etcdDiskSteps = [
 ] as const
 
 export function sizesOf({ etcd }: Topology, { pods, podsPerHostAfterLoss }: Capacity, workers: number): MachineSize[] {
-  // The API works for pods as much as for nodes: few nodes with many pods count as more.
+  // Pods load the API as nodes do, so a cluster with many pods is sized like one with more nodes.
   const nodes = Math.max(workers, Math.ceil(pods / usualPodsPerNode))
   const ssdGb = etcdDiskSteps.find(([max]) => nodes <= max)?.[1]
   const disk = ssdGb === undefined ? {} : { ssdGb }

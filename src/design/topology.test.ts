@@ -5,7 +5,7 @@ import { chooseTopology, survivedMachines, survivesAnyZone, topologyOf } from '.
 const choose = (survive: Survival, zones: number, workers = 3, etcd: EtcdChoice = 'auto') =>
   chooseTopology({ survive, zones, workers, etcd })
 
-test('etcd FAQ: the least odd number of members of which so many may be lost, in any number of zones', () => {
+test('chooses the fewest etcd members that tolerate the failures, in any number of zones', () => {
   for (const zones of [1, 2, 3, 4, 7]) {
     expect(choose('none', zones)).toEqual(topologyOf(1, 'stacked'))
     expect(choose('machine', zones)).toEqual(topologyOf(3, 'stacked'))
@@ -13,7 +13,7 @@ test('etcd FAQ: the least odd number of members of which so many may be lost, in
   }
 })
 
-test('the loss of a zone needs a third one, else the wish is refused with the arithmetic', () => {
+test('requires three zones to tolerate a zone failure, and explains why', () => {
   expect(() => choose('zone', 1)).toThrow('all hosts are in that zone')
   expect(() => choose('zone', 2)).toThrow('3 members split 2 + 1 and need 2')
   for (const zones of [3, 4, 26]) {
@@ -35,14 +35,14 @@ test('4 control planes in 3 zones are worse than 3: one zone has two of them, an
   expect(survivesAnyZone(topologyOf(4, 'stacked'), 3)).toBe(false)
 })
 
-test("kubeadm's options for topology: external etcd has three control planes beside it", () => {
+test('pairs external etcd with three control plane nodes, as kubeadm recommends', () => {
   expect(choose('machine', 1, 3, 'external')).toEqual({ controlPlanes: 3, etcd: { kind: 'external', members: 3 } })
   const two = choose('two-machines', 1, 3, 'external')
   expect(two).toEqual({ controlPlanes: 3, etcd: { kind: 'external', members: 5 } })
   expect(survivedMachines(two)).toBe(2)
 })
 
-test('auto takes etcd off the control planes beyond 1,000 workers, where it wants 8 CPUs of its own', () => {
+test('chooses external etcd automatically above 1,000 workers', () => {
   expect(choose('machine', 1, 1_000).etcd.kind).toBe('stacked')
   expect(choose('machine', 1, 1_001).etcd.kind).toBe('external')
   expect(choose('machine', 1, 5_000, 'stacked').etcd.kind).toBe('stacked')

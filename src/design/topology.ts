@@ -1,4 +1,4 @@
-/** How many control planes and members of etcd a wish needs. */
+/** Calculates how many control plane nodes and etcd members the requirements need. */
 import { type Replica, type Tolerance, toleranceOf } from '../availability/tolerance.js'
 import { type EtcdChoice, refusal, type Requirements, type Survival } from './requirements.js'
 import { counted } from '../base/counted.js'
@@ -6,16 +6,16 @@ import { counted } from '../base/counted.js'
 export interface Topology {
   readonly controlPlanes: number
   readonly etcd: {
-    /** stacked: a member on each control plane; external: members on machines of their own. */
+    /** Stacked members run on the control plane nodes, and external members on dedicated hosts. */
     readonly kind: 'stacked' | 'external'
     readonly members: number
   }
 }
 
-/** Machines of etcd that are to be lost at worst: a zone has one member where there are three zones. */
+/** The number of etcd members that fail in the worst case. With three zones, each has one member. */
 const lostMembers: Readonly<Record<Survival, number>> = { none: 0, machine: 1, 'two-machines': 2, zone: 1 }
 
-/** kubeadm's options for highly available topology: external etcd has three control planes at least. */
+/** kubeadm's "Options for Highly Available Topology" requires three control plane nodes with external etcd. */
 const controlPlanesBesideEtcd = 3
 
 /** A rule of thumb: etcd's hardware page gives its members 8 CPUs and 32 GB for themselves in a cluster of 1,000 nodes. */
@@ -23,7 +23,7 @@ export const stackedWorkersMax = 1_000
 
 export function chooseTopology({ survive, zones, etcd, workers }: Pick<Requirements, 'survive' | 'zones' | 'etcd' | 'workers'>): Topology {
   if (survive === 'zone') checkThirdZone(zones)
-  // The least number of which so many may be lost is always odd.
+  // Tolerating n failures takes 2n + 1 members.
   return topologyOf(2 * lostMembers[survive] + 1, etcdKind(etcd, survive, workers))
 }
 
@@ -37,7 +37,7 @@ function etcdKind(choice: EtcdChoice, survive: Survival, workers: number): Topol
   return survive !== 'none' && workers > stackedWorkersMax ? 'external' : 'stacked'
 }
 
-/** More than half of the members must be left when a zone is gone: of two zones one always has half of them or more. */
+/** A majority must survive a zone failure, but one of two zones always holds at least half of the members. */
 function checkThirdZone(zones: number): void {
   const accept = 'To accept an outage when a zone fails, specify --survive machine.'
   if (zones === 1) throw refusal('cannot meet --survive zone with 1 zone: all hosts are in that zone', `Specify --zones 3. ${accept}`)

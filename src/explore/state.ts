@@ -3,7 +3,7 @@ import type { UnknownObject } from '../api/object.js'
 import { counted } from '../base/counted.js'
 import { isRecord } from '../base/record.js'
 
-/** The fields of each object as JSON by their paths, by "KIND NAMESPACE/NAME". */
+/** Maps "KIND NAMESPACE/NAME" to the object's fields, which map each path to its value as JSON. */
 export type State = ReadonlyMap<string, ReadonlyMap<string, string>>
 
 /** The differences that are not the result of a fault. */

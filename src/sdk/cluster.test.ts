@@ -31,7 +31,7 @@ const isReady = ({ status }: Node) => status?.conditions?.find(({ type }) => typ
 describe('a cluster in one process', () => {
   it('runs a Deployment on its nodes', async () => {
     cluster = await startCluster({ nodes: 2 })
-    // Without type arguments, as docs/testing.md shows it: what the resource holds is known.
+    // The object type is inferred from the resource, as docs/testing.md shows.
     const deployments = cluster.client.resource(resources.deployments)
     await deployments.create(deployment(3))
     await vi.waitFor(async () => expect((await deployments.get('default', 'web')).status?.availableReplicas).toBe(3), 10_000)
@@ -48,7 +48,7 @@ describe('a cluster in one process', () => {
     expect(clock.nextDue()).toBeUndefined()
   })
 
-  it('gives pods the volumes that they claim', async () => {
+  it('provisions volumes for the PVCs of a StatefulSet', async () => {
     cluster = await startCluster()
     const metadata = { name: 'db', namespace: 'default' }
     const claim = { metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } }
@@ -58,7 +58,7 @@ describe('a cluster in one process', () => {
     await vi.waitFor(async () => expect((await sets.get('default', 'db')).status?.availableReplicas).toBe(2), 10_000)
   })
 
-  it('is served to clients outside, who are who their certificate says', async () => {
+  it('authenticates external clients by certificate', async () => {
     cluster = await startCluster({ nodes: 0, serve: true })
     const config = new KubeConfig()
     config.loadFromString(cluster.served?.kubeconfig ?? '')
@@ -67,7 +67,7 @@ describe('a cluster in one process', () => {
     expect(status?.userInfo?.groups).toContain('system:masters')
   })
 
-  it('marks a machine that is off when its grace period is over, in no time on a virtual clock', async () => {
+  it('marks a stopped node Unknown after the grace period on a virtual clock', async () => {
     const clock = new VirtualClock()
     cluster = await startCluster({ nodes: [{ name: 'a' }, { name: 'b' }], clock })
     const nodes = cluster.client.resource<Node>(resources.nodes)

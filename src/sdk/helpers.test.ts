@@ -46,7 +46,7 @@ describe('apply', () => {
     ).toEqual(['kube-public/a', 'kube-public/b'])
   })
 
-  it('names what is wrong', async () => {
+  it('reports the cause of each invalid manifest', async () => {
     const cluster = await testCluster()
     await expect(cluster.apply(site)).rejects.toThrow('no kind Site in example.test/v1. Check the spelling, or apply its CRD first.')
     await expect(cluster.apply('# nothing\n')).rejects.toThrow('the YAML string contains no object')

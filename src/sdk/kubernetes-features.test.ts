@@ -95,7 +95,7 @@ it('keeps pods off a device while a DeviceTaintRule taints it', async () => {
   expect((await pod('p')).spec?.nodeName).toBe(nodeName)
 })
 
-describe('a claim', () => {
+describe('a PVC', () => {
   const usesClaim = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] }
   const claims = () => cluster.client.resource(resources.persistentVolumeClaims)
   const driver = 'csi.example.com'
@@ -121,7 +121,7 @@ describe('a claim', () => {
     })
   })
 
-  it.each([0, 1])('draws its pod to the node with the most free space (node %i), and reports when it is unused', async (roomy) => {
+  it.each([0, 1])('schedules its pod on the node with the most free space (node %i), and reports when it is unused', async (roomy) => {
     const nodes = await nodeNames()
     for (const [index, node] of nodes.entries()) await createVolume(node, index === roomy ? '100Gi' : '1Gi')
     await cluster.settle()

@@ -1,4 +1,4 @@
-/** The shapes of charts that need their own pods to run, on a strict and on a permissive cluster. */
+/** Tests the patterns of charts that depend on their own pods running, on a strict and on a permissive cluster. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'

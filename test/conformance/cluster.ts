@@ -1,4 +1,4 @@
-/** The cluster under test: a control plane and two workers with containerd, made as administrators do, with the suite's images on each. */
+/** Creates the cluster under test with init and join: one control plane node and two workers, each with the suite's images. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,12 +18,12 @@ const containerdConfig = `enable_unprivileged_ports = true
 
 export interface ConformanceCluster {
   readonly kubeconfig: string
-  /** Starts a program outside of the hosts, where the API and the nodes are reached. It ends with the cluster. */
+  /** Starts a program outside the hosts, with access to the API and the nodes. It stops with the cluster. */
   spawn(argv: readonly string[]): ChildProcessWithoutNullStreams
   close(): Promise<void>
 }
 
-/** An abort closes it, in the middle of its making too. */
+/** Aborting the signal closes the cluster, even while it is being created. */
 export async function openCluster(images: readonly TestImage[], signal: AbortSignal): Promise<ConformanceCluster> {
   const fabric = await openFabric({ binds: [packageDir] })
   const ends = new Set<() => void>()
@@ -41,7 +41,7 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
     return child
   }
   try {
-    // Pods ask for names outside of the cluster too. There are none here, and to hear it at once is quicker than to wait in vain.
+    // Pods also look up external names. An immediate NXDOMAIN is faster than a timeout.
     const corefile = join(fabric.dir, 'Corefile')
     writeFileSync(corefile, '. {\n  bind 10.89.0.1\n  template IN ANY {\n    rcode NXDOMAIN\n  }\n}\n')
     const serve = (argv: readonly string[]) => {

@@ -1,6 +1,6 @@
 /**
- * The images that conformance tests run, made here under their own names: Kubernetes' test programs from its sources, what is around them
- * from this machine. Nothing is pulled. The web server that tests know as nginx is busybox's.
+ * Builds the conformance test images under their upstream names, from Kubernetes' sources and this machine's binaries. Nothing is pulled.
+ * BusyBox's web server stands in for nginx.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ export async function testImages(): Promise<TestImage[]> {
   const bash = programFiles('bash', 'usr/bin/bash')
   const tools = [
     ...bash,
-    // Busybox's prefers its own applets to the programs of an image.
+    // BusyBox's shell would prefer its own applets to the image's binaries.
     { path: 'bin/sh', target: '/usr/bin/bash' },
     ...['curl', 'dig', 'getent', 'wget'].flatMap((name) => programFiles(name, `usr/bin/${name}`)),
     ...programFiles('nc.openbsd', 'usr/bin/nc'),
@@ -42,14 +42,14 @@ export async function testImages(): Promise<TestImage[]> {
     { path: 'etc/passwd', content: `${passwd}user-defined-in-image:x:1000:1000::/home:/bin/sh\n` },
     { path: 'etc/group', content: `${group}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n` },
   ]
-  // Set-user-ID root, which is to have no effect.
+  // The binary is setuid root, which no_new_privs must neutralize.
   const nnp = { path: 'usr/local/bin/nnp', content: readFileSync(binaryPath('nnp')), mode: 0o6755 }
   const page = { path: 'www/index.html', content: '<title>Welcome to nginx!</title>\n' }
   const make = (names: TestImage['names'], files: readonly ImageFile[], command: Parameters<typeof busyboxImage>[1] = {}): TestImage => ({
     names,
     archive: busyboxImage(names[0], { files, ...command }),
   })
-  // By this file the test of image volumes knows the image.
+  // The image volume test recognizes the image by this file.
   const base = { path: 'etc/os-release', content: 'NAME="Alpine Linux"\n' }
   const ofAgnhost = { entrypoint: ['/agnhost'], command: ['pause'] }
   const pause = 'registry.k8s.io/pause:3.10.2'
@@ -59,7 +59,7 @@ export async function testImages(): Promise<TestImage[]> {
       const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(`${name}/html/${file}`, file))
       return make([`${tests}/${name}:1.8`], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
     }),
-    // Who asks for no certain shell gets one that hands on variables of any name, as this busybox's would not.
+    // The `sh` on the PATH is bash, because this BusyBox's shell drops environment variables with unusual names.
     make([`${tests}/busybox:1.37.0-2`, `${tests}/busybox:1.36.1-1`], [...bash, { path: 'usr/bin/sh', target: 'bash' }]),
     make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
     make([`${tests}/glibc-dns-testing:2.1.1`], tools),

@@ -1,7 +1,6 @@
 /**
- * Runs Kubernetes' own conformance tests against a cluster of this package on hosts out of namespaces: `make conformance`.
- * FOCUS is a regular expression that their names must match, PROCS how many run at a time. The log and the report stay in
- * .conformance; everything else is removed.
+ * `make conformance`: runs the Kubernetes conformance tests against Quorate on namespace hosts. FOCUS is a regular expression for test
+ * names, and PROCS sets the parallelism. Only the log and the report in .conformance remain afterward.
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** A registry of images as files, where the distribution API has them, for busybox's web server: some tests always pull. */
+/** Lays out images as static files at the paths of the registry API, for BusyBox's web server. Some tests always pull their image. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mustRun } from '../hosts/shell.js'

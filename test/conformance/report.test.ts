@@ -9,7 +9,7 @@ const spec = (group: string, name: string, State: string, Message?: string) => (
   ...(Message === undefined ? {} : { Failure: { Message } }),
 })
 
-it('counts what ran by group, and names what did not pass with its reason', () => {
+it('counts the tests by group, and lists each failure with its reason', () => {
   const results = resultsOf([
     { SpecReports: [spec('sig-node', 'start', 'passed'), spec('sig-node', 'of no interest', 'skipped')] },
     { SpecReports: [spec('sig-apps', 'roll', 'timedout', 'no pod came\n'), spec('sig-node', 'need a GPU', 'skipped', 'no GPU')] },
@@ -23,7 +23,7 @@ sig-node: 1 passed, 1 failed
 1 passed, 2 failed`)
 })
 
-it('counts what fails before all tests, and not what passes there', () => {
+it('counts suite setup only if it fails', () => {
   const before = { ContainerHierarchyTexts: null, LeafNodeText: '', LeafNodeType: 'SynchronizedBeforeSuite' }
   const failure = { State: 'failed', Failure: { Message: 'no node is ready' } }
   const results = resultsOf([

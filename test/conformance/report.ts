@@ -1,4 +1,4 @@
-/** What Ginkgo's JSON report says of the tests that ran. Pure. */
+/** Summarizes Ginkgo's JSON report. */
 
 export interface GinkgoSuite {
   readonly SpecReports: readonly GinkgoSpec[] | null
@@ -15,11 +15,13 @@ interface GinkgoSpec {
 export interface TestResult {
   readonly name: string
   readonly passed: boolean
-  /** Why not. */
+  /** The reason why the test did not pass. */
   readonly message: string
 }
 
-/** Of tests that were not chosen there is none; one that skips itself has not passed. What fails before or after all tests counts as one. */
+/**
+ * Returns the results of the selected tests. A test that skips itself has not passed. A failed suite setup or teardown counts as a test.
+ */
 export function resultsOf(suites: readonly GinkgoSuite[]): TestResult[] {
   return suites
     .flatMap((suite) => suite.SpecReports ?? [])

@@ -1,4 +1,4 @@
-/** Runs the suite's tests by Ginkgo: on the console how each ends, everything in a log, the results from its report. */
+/** Runs the suite with Ginkgo. It prints each test's outcome, logs the full output and reads the results from the report. */
 import { createWriteStream, existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -26,14 +26,14 @@ export async function runSuite(cluster: ConformanceCluster, { directory, focus, 
     '--disable-log-dump',
     `--kubectl-path=${binaryPath('kubectl')}`,
   ]
-  // Without it the suite waits until every node takes pods.
+  // Without this flag, the suite waits until every node is schedulable.
   const taints = '--non-blocking-taints=node-role.kubernetes.io/control-plane'
   const ginkgo = cluster.spawn([binaryPath('ginkgo'), ...choice, ...output, binaryPath('e2e.test'), '--', ...suite, taints])
   const log = createWriteStream(logFile)
   ginkgo.stderr.pipe(log, { end: false })
   for await (const line of createInterface(ginkgo.stdout)) {
     log.write(`${line}\n`)
-    // What a test is called and how it ended; all that it did is indented.
+    // Print only the name and the outcome of each test. Its other output is indented.
     if (/^(• |\[sig-)/.test(line)) console.log(line)
   }
   log.end()

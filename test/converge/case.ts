@@ -9,7 +9,7 @@ export interface Case {
 }
 
 interface Kept {
-  /** Values of the answer that later steps name in braces. */
+  /** The response values that later steps can refer to as {name}. */
   readonly keep?: Readonly<Record<string, string>>
 }
 
@@ -18,7 +18,7 @@ export type Step =
   | ({ readonly until: Until; readonly expect?: unknown } & Kept)
   | ({ readonly settled: Settled; readonly expect: unknown } & Kept)
   | { readonly play: Play }
-  /** Milliseconds, where a controller has to have had the time to do something wrong. */
+  /** A pause in milliseconds, which gives a faulty controller time to act. */
   | { readonly pause: number }
 
 export interface RequestStep extends Kept {
@@ -47,9 +47,9 @@ export interface Settled {
 /** Sets the status of pods on the node that nothing simulates, as its kubelet would. */
 export interface Play {
   readonly select: string
-  /** So many pods that have not ended are waited for ... */
+  /** The number of unfinished pods to wait for. */
   readonly count: number
-  /** ... and the first of them by name are set; all when left out. */
+  /** The number of those pods to update, in name order. Defaults to all. */
   readonly first?: number
   readonly status: 'ready' | 'unready' | 'succeeded' | 'failed' | 'gone'
   /** Pods that are being deleted. */

@@ -1,6 +1,6 @@
 /**
- * A control plane of real components in this process (store, API server, controller manager with the accounts of its controllers,
- * scheduler, simulated nodes), each with upstream's flags, on loopback ports. For tests that talk to it as any client would.
+ * Runs the store, API server, controller manager, scheduler and simulated nodes in this process, with upstream's flags, on loopback ports.
+ * The controllers use their own ServiceAccounts.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

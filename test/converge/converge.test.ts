@@ -1,6 +1,6 @@
 /**
- * Replays recorded scenarios of what the controllers of a real cluster do: those of cases/, and, where $QUORATE_REFERENCE says where
- * they are, a larger collection by its own program. A case is green when every named field of every settled state is as it was there.
+ * Replays scenarios recorded from upstream's controllers: those in cases/, and a larger collection if $QUORATE_REFERENCE is set. A case
+ * passes if the named fields of every settled state match the recording.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,15 +16,15 @@ const cases = reference === undefined ? undefined : join(reference, 'exam/conver
 const canReplay = cases !== undefined && existsSync(cases) && isOnPath('python3')
 const timeoutMs = 600_000
 
-describe('recorded behaviour of controllers', () => {
+describe('recorded controller behavior', () => {
   let cluster: ConvergeCluster
   beforeAll(async () => {
     cluster = await startConvergeCluster(silentLogger)
   })
   afterAll(() => cluster.stop())
 
-  // Together: most of a case's time is waiting.
-  it('is repeated in every case of ours', { timeout: timeoutMs }, async () => {
+  // The cases run concurrently, because they mostly wait.
+  it('matches in every case in this repository', { timeout: timeoutMs }, async () => {
     const replayer = new Replayer(cluster)
     await replayer.start()
     const found = await Promise.all(ownCases().map((one) => replayer.run(one)))
@@ -33,7 +33,7 @@ describe('recorded behaviour of controllers', () => {
   })
 
   it.skipIf(!canReplay)(
-    'is repeated in every case of the reference (skipped without $QUORATE_REFERENCE or python3)',
+    'matches in every reference case (skipped without $QUORATE_REFERENCE or python3)',
     { timeout: timeoutMs },
     async () => {
       const script = join(reference as string, 'exam/converge.py')

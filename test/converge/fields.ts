@@ -1,6 +1,8 @@
 /**
- * Reads named fields of an object. A path is `a.b.0.c`; `'x.y/z'` quotes a key with dots, `*` is every item (sorted), `(k=v)` the item
- * whose k is v. Behind it `|n` length, `|set`, `|count` how often each, `|keys`, `|exists`, `|sum`. `{ rows, of }` is a table, sorted.
+ * Reads fields of an object by paths such as `a.b.0.c`.
+ * - `'x.y/z'` quotes a key, `*` selects all items (sorted), and `(k=v)` selects the item whose k is v.
+ * - A path can end with `|n` (length), `|set`, `|count` (occurrences of each value), `|keys`, `|exists` or `|sum`.
+ * - `{ rows, of }` reads a sorted table.
  */
 export type Field = string | { readonly rows: string; readonly of: readonly string[] }
 
@@ -64,7 +66,7 @@ function applied(value: unknown, name: string): unknown {
   }
 }
 
-/** Equal, where what is absent, null, 0 and empty are one. */
+/** Compares two values, treating absent, null, 0 and empty as equal. */
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a === 'boolean' || typeof b === 'boolean') return a === b
   if (isNothing(a) || isNothing(b)) return isNothing(a) && isNothing(b)
@@ -78,7 +80,7 @@ const isNothing = (value: unknown): boolean => !value || (typeof value === 'obje
 
 const sorted = <T>(items: readonly T[]): T[] => [...items].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1))
 
-/** With sorted keys, and spaces as the recorder writes them: the order of a sorted list hangs on it. */
+/** Serializes with sorted keys and the recorder's spacing, because the order of sorted lists depends on this text. */
 function textOf(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(textOf).join(', ')}]`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null)

@@ -1,4 +1,4 @@
-/** The nodes of recorded scenarios: three simulated ones, and one whose kubelet is played by the test. */
+/** The nodes of the recorded scenarios. Three are simulated, and the test acts as the kubelet of the fourth. */
 import type { Node, Pod, PodStatus } from '../../src/api/types/core-v1.js'
 import type { Play } from './case.js'
 
@@ -14,14 +14,14 @@ export function scenarioNodes(): Node[] {
   return [...simulated, { ...nodeOf(handNode, false), spec: { taints: [{ key: 'converge/hand', effect: 'NoSchedule' }] } }]
 }
 
-/** By these labels the scenarios choose their nodes. */
+/** The scenarios select their nodes by these labels. */
 function nodeOf(name: string, isSimulated: boolean): Node & Required<Pick<Node, 'status'>> {
   const system = { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': 'amd64' }
   const labels = { ...system, 'converge/name': name, 'converge/sim': String(isSimulated) }
   return { metadata: { name, labels }, status: { allocatable: size, capacity: size } }
 }
 
-/** What its kubelet says of itself every few seconds. */
+/** Returns the node status that a kubelet reports periodically. */
 export function heartbeat(): Pick<Node, 'status'> {
   const now = new Date().toISOString().replace(/\.\d+/, '')
   return { status: { conditions: [{ type: 'Ready', status: 'True', reason: 'Played', lastHeartbeatTime: now, lastTransitionTime: now }] } }

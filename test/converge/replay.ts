@@ -1,4 +1,4 @@
-/** Runs a recorded scenario on a cluster and says where it ends otherwise. */
+/** Runs a recorded scenario on a cluster and reports the differences. */
 import { Agent, request as httpsRequest } from 'node:https'
 import type { Node, Pod } from '../../src/api/types/core-v1.js'
 import type { Case, Play, RequestStep, Settled, Step, Until } from './case.js'
@@ -7,7 +7,7 @@ import { isSame, readField, readFields } from './fields.js'
 import { handNode, heartbeat, playedStatus, scenarioNodes } from './hand-node.js'
 
 const pollMs = 200
-/** So long a state has to stay as it is to count as settled. */
+/** A state counts as settled once it has not changed for this long. */
 const holdMs = 500
 const patienceMs = 60_000
 const heartbeatMs = 8_000
@@ -28,7 +28,7 @@ export class Replayer {
     this.#cluster = cluster
   }
 
-  /** Makes the nodes of the scenarios, and keeps the one alive that nothing simulates. */
+  /** Creates the scenarios' nodes, and sends heartbeats for the one that is not simulated. */
   async start(): Promise<void> {
     for (const node of scenarioNodes()) await this.send('POST', '/api/v1/nodes', node)
     const beat = () => this.send('PATCH', `/api/v1/nodes/${handNode}/status`, heartbeat(), 'application/strategic-merge-patch+json')
@@ -41,7 +41,7 @@ export class Replayer {
     }
   }
 
-  /** What differs, in words; empty when nothing does. */
+  /** Returns one message for each difference from the recording. */
   async run({ area, name, steps }: Case): Promise<string[]> {
     const namespace = `own-${area}-${name}`.slice(0, 50).replace(/-$/, '')
     const variables = new Map([['ns', namespace]])
@@ -70,7 +70,7 @@ export class Replayer {
   async #request({ do: what, body, type, fields, keep, expect }: RequestStep, variables: Map<string, string>): Promise<string | undefined> {
     const [method = '', path = ''] = what.split(' ')
     let answer = await this.send(method, path, body, type)
-    // The object had just been written by its controller.
+    // Retry after a conflict with the object's controller.
     while (answer.code === 409 && method !== 'POST') answer = await this.send(method, path, body, type)
     const { code, object } = answer
     const reason = code >= 400 ? { reason: readField(object, 'reason') } : {}
@@ -154,7 +154,7 @@ function remember(object: unknown, keep: Kept, variables: Map<string, string>): 
   for (const [name, path] of Object.entries(keep ?? {})) variables.set(name, String(readField(object, path)))
 }
 
-/** Values in braces put in; what is expected is compared as it was recorded. */
+/** Substitutes the {name} variables in a step, except in its expectation. */
 function filled<T extends object>(step: T, variables: ReadonlyMap<string, string>): T {
   const { expect, keep, ...rest } = step as T & { expect?: unknown; keep?: unknown }
   const text = JSON.stringify(rest).replace(/\{(\w+)\}/g, (all, name: string) => variables.get(name) ?? all)

@@ -1,4 +1,4 @@
-/** Recorded cases: requests in a namespace of their own, and what kube-apiserver answered. */
+/** Reads the recorded cases. Each has a series of requests in its own namespace, and kube-apiserver's responses. */
 import { parseJson, stringifyJson } from '../../src/api/codec/exact-json.js'
 import { readdirSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
@@ -12,11 +12,11 @@ export interface Step {
   readonly accept?: string
   readonly query?: Readonly<Record<string, string | readonly string[]>>
   readonly as?: Impersonated
-  /** Values of the answer that later steps name in braces, by a dotted path. */
+  /** The dotted paths of the response values that later steps can refer to as {name}. */
   readonly keep?: Readonly<Record<string, string>>
   readonly watch?: { readonly events: number; readonly timeoutMs?: number }
   readonly headers?: readonly string[]
-  /** false: of a success only the kind counts. */
+  /** If false, only the kind of a successful response is compared. */
   readonly show?: boolean
   readonly expect: Outcome
 }
@@ -28,7 +28,7 @@ export interface Impersonated {
   readonly extra?: Readonly<Record<string, readonly string[]>>
 }
 
-/** What is compared. */
+/** The parts of a response that are compared. */
 export interface Outcome {
   readonly code: number
   readonly body?: unknown
@@ -42,7 +42,7 @@ export interface Outcome {
 export interface Case {
   readonly area: string
   readonly name: string
-  /** No ServiceAccount is made in its namespace. */
+  /** If true, no ServiceAccount is created in the case's namespace. */
   readonly bare?: boolean
   readonly steps: readonly Step[]
 }
@@ -75,7 +75,7 @@ export function recordedCases(): Case[] {
 
 const clusterWide = ['"globalDefault":true', 'is-default-class":"true', '"nodePort":3', '"clusterIP":"10.', '"healthCheckNodePort":3']
 
-/** Fixed addresses and ports, and defaults of the whole cluster, would show in cases beside. */
+/** Returns whether a case must run alone, because it uses fixed addresses, fixed ports or cluster-wide defaults. */
 export function wantsToBeAlone({ steps }: Case): boolean {
   const text = stringifyJson(steps.map(({ body }) => body))
   return clusterWide.some((mark) => text.includes(mark))

@@ -5,9 +5,9 @@ import { changedUpstream, groupsUnderWay, knownDifferences } from './ledger.js'
 import { replay } from './replay.js'
 import { goldenServer, inProcess, overHttps, type Target } from './target.js'
 
-/** Cases are mostly waiting: for events that do not come, for policies to act. */
+/** Cases spend most of their time waiting for watches to go idle or for policies to take effect. */
 const parallelCases = 24
-/** Where the wire itself matters every case goes over it, of the rest one in ten. */
+/** All cases in these areas also run over HTTPS. In other areas, one in ten does. */
 const wireAreas = new Set(['rest', 'negotiation', 'watching'])
 
 const cases = recordedCases()
@@ -29,21 +29,21 @@ async function replayAll(target: Target, chosen: readonly Case[], run: string): 
   return found
 }
 
-/** What the ledger does not allow for, as text. */
+/** Returns the differences that the ledger does not list. */
 function unforeseen(found: ReadonlyMap<string, string[]>): string[] {
   return [...found]
     .filter(([name]) => !Object.hasOwn(knownDifferences, name) && !isUnderWay(name))
     .map(([name, lines]) => [name, ...lines.slice(0, 6)].join('\n  '))
 }
 
-describe('answers recorded from kube-apiserver', () => {
+describe('responses recorded from kube-apiserver', () => {
   let server: ApiServer
   beforeAll(async () => {
     server = await goldenServer()
   })
   afterAll(() => server.stop())
 
-  it('are given here too, but for those in the ledger, which all still differ', { timeout: 240_000 }, async () => {
+  it('match, except for those in the ledger, which all still differ', { timeout: 240_000 }, async () => {
     const found = await replayAll(inProcess(server), cases, 'a')
     expect(unforeseen(found)).toEqual([])
     expect(Object.keys(knownDifferences).filter((name) => !found.has(name))).toEqual([])
@@ -55,7 +55,7 @@ describe('answers recorded from kube-apiserver', () => {
     expect(changedCases().map(nameOf).sort()).toEqual(Object.values(changedUpstream).flat().sort())
   })
 
-  it('come over HTTPS as they do without', { timeout: 240_000 }, async () => {
+  it('are the same over HTTPS as in process', { timeout: 240_000 }, async () => {
     const target = await overHttps(server)
     const chosen = cases.filter(({ area }, index) => wireAreas.has(area) || index % 10 === 0)
     expect(unforeseen(await replayAll(target, chosen, 'b'))).toEqual([])

@@ -1,4 +1,4 @@
-/** What of an answer is compared: no human messages, and placeholders for what no two servers give alike. */
+/** Normalizes a response for comparison. It drops human-readable messages and masks values that differ between servers. */
 import { stringifyJson } from '../../src/api/codec/exact-json.js'
 
 type Json = Readonly<Record<string, unknown>>
@@ -76,7 +76,7 @@ function canonical(value: unknown): string {
 
 const shortest = (value: unknown) => (stringifyJson(value) ?? 'nothing').slice(0, 160)
 
-/** Where two normalized values differ, one line a place. */
+/** Returns one line for each path at which two normalized values differ. */
 export function differences(want: unknown, got: unknown, path = ''): string[] {
   if (Array.isArray(want) && Array.isArray(got)) {
     if (want.length !== got.length)

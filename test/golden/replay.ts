@@ -1,13 +1,13 @@
-/** Runs a recorded case against a server and says where its answers differ. */
+/** Runs a recorded case against a server and reports the responses that differ. */
 import { parseJson, stringifyJson } from '../../src/api/codec/exact-json.js'
 import { createHash } from 'node:crypto'
 import type { Case, Impersonated, Outcome, Step } from './case.js'
 import { differences, normalized } from './normalize.js'
 import type { Answer, Request, Target } from './target.js'
 
-/** As long as a client waits for events that may not come. */
+/** The timeout for events that may never arrive. */
 const watchTimeoutMs = 3_000
-/** For events that must come. Other cases share the event loop, and on a busy machine they hold it for seconds. */
+/** The timeout for expected events. On a busy machine, other cases can block the event loop for seconds. */
 const expectedEventsTimeoutMs = 20_000
 const rawCharactersMax = 4_000
 
@@ -24,7 +24,7 @@ export async function replay(target: Target, one: Case, run: string): Promise<st
   const found: string[] = []
   for (const [index, step] of one.steps.entries()) {
     const outcome = parseJson(stringifyJson(await runStep(target, step, variables)).replaceAll(namespace, '{ns}')) as Outcome
-    // An internal error of the recorded server is nothing to copy: any refusal will do.
+    // Quorate need not copy an internal error of the recorded server, so any error passes.
     if (step.expect.code === 500 && outcome.code >= 400) continue
     found.push(...differences(step.expect, outcome).map((line) => `step ${index} ${step.do} ${line}`))
   }
@@ -134,7 +134,7 @@ function memberText(value: unknown, path: string): string {
     if (typeof at !== 'object' || at === null || !Object.hasOwn(at, name)) return '?'
     at = (at as Readonly<Record<string, unknown>>)[name]
   }
-  // The recorder was Python, and writes these so.
+  // These are the spellings of the recorder, which was written in Python.
   if (at === true) return 'True'
   if (at === false) return 'False'
   return at === null ? 'None' : String(at)

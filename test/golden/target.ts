@@ -1,4 +1,4 @@
-/** What cases are replayed against: a server in this process, directly or over HTTPS. */
+/** The in-process API server that the cases are replayed against, directly or over HTTPS. */
 import { generateKeyPairSync } from 'node:crypto'
 import { Agent, request as httpsRequest } from 'node:https'
 import type { IncomingMessage } from 'node:http'
@@ -22,7 +22,7 @@ export interface Request {
 
 export interface Answer {
   readonly code: number
-  /** Of a header that comes several times, its last line. */
+  /** A repeated header has only its last value. */
   readonly headers: Readonly<Record<string, string>>
   readonly text: string
 }
@@ -30,13 +30,13 @@ export interface Answer {
 export interface Watched {
   readonly code: number
   readonly lines: readonly string[]
-  /** The answer when it is no stream. */
+  /** The response body if it is not a stream. */
   readonly text: string
 }
 
 export interface Target {
   request(request: Request): Promise<Answer>
-  /** Reads until so many events have come, or none for `idleMs`. */
+  /** Reads until `events` events have arrived, or none has for `idleMs`. */
   watch(request: Request, events: number, idleMs: number): Promise<Watched>
 }
 
@@ -44,7 +44,7 @@ const token = 'admintoken'
 const maxRequestBytes = 3 * 2 ** 20
 const answerTimeoutMs = 20_000
 
-/** A server as the cases were recorded on: alone, without controllers. */
+/** Starts an API server without controllers, like the one on which the cases were recorded. */
 export async function goldenServer(): Promise<ApiServer> {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const clock = realClock()
@@ -81,7 +81,7 @@ export async function goldenServer(): Promise<ApiServer> {
 
 const withToken = (headers: Request['headers']) => ({ ...headers, authorization: `Bearer ${token}` })
 
-/** Straight into the server. */
+/** Returns a target that calls the server directly. */
 export function inProcess(server: ApiServer): Target {
   return {
     request: (request) =>
@@ -153,7 +153,7 @@ function lastLines(headers: Headers): Record<string, string> {
   )
 }
 
-/** Over HTTP/1.1 with TLS, on a port of its own. */
+/** Returns a target that serves HTTP/1.1 with TLS on its own port. */
 export async function overHttps(server: ApiServer): Promise<Target & { close(): Promise<void> }> {
   const nowMs = Date.now()
   const authority = await createAuthority('golden', { nowMs })
@@ -216,7 +216,7 @@ function receivedHeaders({ rawHeaders }: IncomingMessage): Record<string, string
   return headers
 }
 
-/** The lines of a stream, until there are enough or no more come. */
+/** Collects the lines of a stream until it has enough or the stream goes idle. */
 class EventLines {
   readonly #wanted: number
   readonly #idleMs: number

@@ -16,7 +16,7 @@ type Fault = (context: FaultContext) => Promise<void>
 
 export const pick = <T>(random: Random, items: readonly T[]): T => items[Math.floor(random.next() * items.length)] as T
 
-/** From shorter than an election to longer than the timeout of a write. Most faults are short. */
+/** Waits for the duration of a fault. It is usually short, but ranges from less than an election to more than a write's timeout. */
 const lasting = (random: Random): Promise<void> => sleep(300 + random.next() ** 3 * 6_000)
 
 async function restart(target: Process, random: Random): Promise<void> {
@@ -46,7 +46,7 @@ async function loseResponses({ proxies }: Server): Promise<void> {
   for (const proxy of proxies) proxy.reset()
 }
 
-/** The leader three times out of four. */
+/** Picks the leader three times out of four, and otherwise any member. */
 async function memberOf({ cluster, random }: FaultContext): Promise<Member> {
   const [isLeader, any] = [random.next() < 0.75, pick(random, cluster.members)]
   return isLeader ? cluster.leader() : any

@@ -1,11 +1,10 @@
 /**
- * A cluster made the way its administrators do, by `quorate init` and `quorate join` on hosts of a fabric, behind a load balancer outside of
- * them (10.89.0.1:6443).
+ * Creates a cluster with `quorate init` and `quorate join` on the hosts of a fabric, behind an external load balancer (10.89.0.1:6443).
  *
  *     const cluster = await makeCluster(fabric, { controlPlanes: [one, two, three], workers: [four] })
- *     await cluster.kubectl('get', 'nodes')           // through the load balancer; tryKubectl has the exit code
+ *     await cluster.kubectl('get', 'nodes')           // through the load balancer; tryKubectl returns the exit code
  *     await cluster.joinControlPlane(five)
- *     await five.powerCut(); await cluster.boot(five) // a machine without systemd starts no kubelet by itself
+ *     await five.powerCut(); await cluster.boot(five) // without systemd, the kubelet does not start automatically
  */
 import { copyFileSync } from 'node:fs'
 import type { Host } from './host.js'
@@ -14,7 +13,7 @@ import { quorate } from './control-plane.js'
 import type { RunResult } from './shell.js'
 
 export interface AdmCluster {
-  /** The administrator's, as it is outside of the hosts. */
+  /** The administrator's kubeconfig, for use outside the hosts. */
   readonly kubeconfig: string
   kubectl(...args: string[]): Promise<string>
   tryKubectl(...args: string[]): Promise<RunResult>
@@ -25,14 +24,14 @@ export interface AdmCluster {
 }
 
 export interface AdmClusterOptions {
-  /** The first one begins; every one that is behind the load balancer later. */
+  /** The first host runs init, and the others join. All of them are behind the load balancer. */
   readonly controlPlanes: readonly Host[]
   readonly workers?: readonly Host[]
   /** Hosts that may become control planes later. */
   readonly spares?: readonly Host[]
-  /** Flags of init beside names and addresses. */
+  /** Additional flags for init. */
   readonly flags?: readonly string[]
-  /** The command as the hosts run it. Default: this package. */
+  /** The quorate command on the hosts. Defaults to this checkout's build. */
   readonly command?: readonly string[]
 }
 
@@ -70,7 +69,7 @@ export async function makeCluster(fabric: Fabric, options: AdmClusterOptions): P
   return cluster
 }
 
-/** With what its kubelet has said when it fails. */
+/** Runs a command. If it fails, the error includes the kubelet's log. */
 async function must(host: Host, argv: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await host.exec(argv, { timeoutMs: 180_000 })
   if (code === 0) return stdout

@@ -1,10 +1,10 @@
 /**
- * One control plane on a namespace host, and nodes that join it, with as little around them as works: callers are known by tokens, kubelets
- * answer everybody. For tests of nodes; how a real cluster is put together is the deployment tool's.
+ * A minimal control plane on a namespace host, for tests of nodes. Clients use tokens, and kubelets accept any request. For a realistic
+ * cluster, use adm-cluster.ts.
  *
  *     const cluster = await startControlPlane(host)
- *     await startKubelet(cluster, other, ['--cluster-dns=10.96.0.10'])   // also on the control plane's own host
- *     await cluster.kubectl(['get', 'nodes'])                // runs on the control plane's host; tryKubectl has the exit code
+ *     await startKubelet(cluster, other, ['--cluster-dns=10.96.0.10'])   // also works on the control plane's host
+ *     await cluster.kubectl(['get', 'nodes'])                            // runs on the control plane's host
  */
 import { join } from 'node:path'
 import { smallEnvironment } from '../../src/component-base/small-memory.js'
@@ -19,7 +19,7 @@ export interface ControlPlane {
   tryKubectl(args: readonly string[], options?: RunOptions): Promise<RunResult>
 }
 
-/** What a fabric has to bind so that its hosts can run this package. */
+/** The directory that a fabric must bind so that its hosts can run Quorate. */
 export const packageDir = join(command, '../..')
 
 export function quorate(...args: string[]): string[] {
@@ -82,7 +82,7 @@ export async function startKubelet(cluster: ControlPlane, host: Host, more: read
     '--pod-manifest-path=/etc/kubernetes/manifests',
     ...more,
   ]
-  // In the environment that its unit gives it.
+  // Use the same environment as the kubelet's systemd unit.
   const kubelet = host.service({ name: 'kubelet', argv: quorate('kubelet', ...flags), env: smallEnvironment })
   await kubelet.start()
   const isRegistered = async () => (await cluster.tryKubectl(['get', 'node', host.name])).code === 0

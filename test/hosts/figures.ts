@@ -1,4 +1,4 @@
-/** How long a step took, printed and not judged: what else the machine does is in every figure, and its load beside it says how much. */
+/** Prints how long a step took, along with the machine's load. It asserts nothing, because other processes affect the time. */
 import { loadavg } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import type { Host } from './host.js'

@@ -10,15 +10,15 @@ import { Service, type ServiceOptions } from './service.js'
 import { mustRun, run, type RunOptions, type RunResult, start } from './shell.js'
 
 export interface HostOptions {
-  /** Which segment of the fabric its cable goes to. Default 0. */
+  /** The network segment that the host is connected to. Defaults to 0. */
   readonly segment?: number
   /** Whether containerd runs. Default true. */
   readonly containerd?: boolean
-  /** What is its first process. Default: one that only reaps. */
+  /** The host's PID 1. Defaults to a process that only reaps children. */
   readonly init?: 'systemd'
   /** Lines for containerd's configuration, after the harness's own. */
   readonly containerdConfig?: string
-  /** A CNI configuration from the start: the bridge plugin over this block, with routes left to the test. Default: none, as on a fresh node. */
+  /** Installs a CNI bridge configuration for this CIDR, without routes. By default, the host has no CNI configuration. */
   readonly bridgeCni?: string
 }
 
@@ -40,7 +40,7 @@ export class Host {
   readonly name: string
   readonly ip: string
   readonly ipv6: string
-  /** Its end of the cable in the fabric's namespace. */
+  /** The name of the host's link in the fabric's network namespace. */
   readonly port: string
   readonly #fabric: Fabric
   readonly #place: Place
@@ -74,7 +74,7 @@ export class Host {
     if (options.containerd !== false) this.service({ name: 'containerd', argv: ['containerd'], ready: () => this.#containerdReady() })
   }
 
-  /** PID 1 of the host as the machine counts; 0 when it is off. */
+  /** The PID of the host's init process as seen from outside, or 0 if the host is off. */
   get pid(): number {
     return this.#host.pid ?? 0
   }
@@ -83,7 +83,7 @@ export class Host {
     return this.#host.running
   }
 
-  /** Where this process finds a path of the running host. */
+  /** Returns the path at which this process can reach a file of the running host. */
   path(inside: string): string {
     return `/proc/${this.pid}/root${inside}`
   }
@@ -131,7 +131,7 @@ export class Host {
     return readFileSync(this.path(inside), 'utf8')
   }
 
-  /** A daemon of the host. It is started by `start()`, and from then on at each boot until it is stopped. */
+  /** Defines a daemon. After `start()`, it also starts at each boot until it is stopped. */
   service(options: ServiceOptions): Service {
     const service = new Service(this, options)
     this.#services.set(options.name, service)
@@ -156,7 +156,7 @@ export class Host {
     return mustRun(this.#host.enter(argv), withPath(options))
   }
 
-  /** A program of the host whose streams stay open. End it by what it does, or by `host.exec(['kill', ...])`. */
+  /** Starts a program on the host with open streams. It runs until it exits or until `host.exec(['kill', ...])`. */
   spawn(argv: readonly string[], options: Pick<RunOptions, 'env'> = {}): ChildProcessWithoutNullStreams {
     return start(this.#host.enter(argv), withPath(options))
   }
@@ -166,7 +166,7 @@ export class Host {
     for (const stdin of archives) await this.must(['ctr', '-n', 'k8s.io', 'images', 'import', '-'], { stdin })
   }
 
-  /** Lets the host have so many processes and threads more than it has now. */
+  /** Limits the host to `count` more processes and threads than it has now. */
   leaveProcesses(count: number): void {
     for (const group of this.cgroups) {
       const current = join(group, 'pids.current')
@@ -174,7 +174,7 @@ export class Host {
     }
   }
 
-  /** Processor time that everything on the host has taken since it was switched on. */
+  /** The CPU time that the host has used since it booted. */
   get cpuSeconds(): number {
     for (const group of this.cgroups) {
       const [v1, v2] = [join(group, 'cpuacct.usage'), join(group, 'cpu.stat')]
@@ -194,12 +194,12 @@ export class Host {
     return this.#fabric.ip([`link set ${this.port} up`])
   }
 
-  /** Takes the power away: every process is gone at once, disks stay. */
+  /** Simulates a power failure. All processes die immediately, and the disks keep their data. */
   powerCut(): Promise<void> {
     return this.#host.powerCut()
   }
 
-  /** An orderly reboot: services end first, the last begun first. */
+  /** Reboots gracefully, stopping the services in reverse order. */
   async reboot(): Promise<void> {
     for (const service of [...this.#services.values()].reverse()) await service.end('SIGTERM')
     await this.powerCut()
@@ -214,7 +214,7 @@ function withPath<T extends Pick<RunOptions, 'env'>>(options: T): T {
 }
 
 function containerdConfig(more: string): string {
-  // Without CAP_SYS_RESOURCE a score cannot be lowered below the parent's.
+  // Without CAP_SYS_RESOURCE, a process cannot lower its OOM score below its parent's.
   const capable = (BigInt(`0x${/CapEff:\s*([0-9a-f]+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'}`) >> 24n) & 1n
   const cniDir = existsSync('/opt/cni/bin/host-local') ? '/opt/cni/bin' : '/usr/lib/cni'
   return `version = 2

@@ -2,15 +2,15 @@
  * Hosts for system tests: the namespace hosts of src/local/linux/namespaces, extended for tests. Each has its own containerd, services
  * that need no systemd, and synchronous access to its files. The hosts end with the test's process, and the machine does not change.
  *
- *     const why = missingForHosts()                       // why it cannot be done here; undefined: it can
- *     const fabric = await openFabric({ binds: [repo] })  // also clears what a test that crashed has left
+ *     const why = missingForHosts()                       // the reason to skip the test, if any
+ *     const fabric = await openFabric({ binds: [repo] })  // also cleans up after crashed tests
  *     const host = await fabric.addHost('node-1')         // booted, its containerd ready
  *     await host.must(['ip', 'route'])                    // runs inside; exec() has the exit code, spawn() the streams
- *     host.service({ name: 'kubelet', argv: [...] })      // start/stop/kill/restart/log; begun again at a reboot
+ *     host.service({ name: 'kubelet', argv: [...] })      // start/stop/kill/restart/log; restarts after a reboot
  *     await host.importImages(busyboxImage('docker.io/library/busybox:1.36'))
- *     host.path('/etc/kubernetes/manifests')              // the same place as this process sees it: read and write files there
- *     await host.cut(); await host.plug()                 // the cable
- *     host.leaveProcesses(300)                            // it may have so many more, and then no other
+ *     host.path('/etc/kubernetes/manifests')              // the path for this process to read and write
+ *     await host.cut(); await host.plug()                 // disconnects and reconnects the network
+ *     host.leaveProcesses(300)                            // allows only 300 more processes
  *     await host.powerCut(); await host.boot(); await host.reboot()
  *     await fabric.must(['ping', '-c1', host.ip])         // a program outside, on the fabric (the gateway, 10.89.0.1)
  *     await fabric.close()
@@ -32,7 +32,7 @@ const base = '/var/tmp/quorate-hosts'
 const clock = realClock()
 const programs = ['containerd', 'runc', 'ctr', 'busybox']
 
-/** Why hosts cannot be made on this machine, for the name of a test that is skipped. */
+/** Returns the reason why this machine cannot create hosts, for the title of a skipped test. */
 export function missingForHosts(...more: readonly string[]): string | undefined {
   const [need] = missingOnMachine()
   if (need) return need.cause
@@ -43,9 +43,9 @@ export function missingForHosts(...more: readonly string[]): string | undefined 
 }
 
 export interface FabricOptions {
-  /** Directories of the machine that every host sees, writable: the project, for instance. */
+  /** The directories to mount writable into every host, such as the repository. */
   readonly binds?: readonly string[]
-  /** How many segments there are; hosts of different ones reach each other only by routes. Default 1. */
+  /** The number of network segments. Traffic between segments is routed. Defaults to 1. */
   readonly segments?: number
 }
 
@@ -113,7 +113,7 @@ export class Fabric {
     return start(this.network.command(argv), options)
   }
 
-  /** Ends every host and removes all that was made. */
+  /** Stops all hosts and removes the fabric. */
   async close(): Promise<void> {
     await Promise.all(this.hosts.map((host) => host.powerCut()))
     await clear(this.dir)

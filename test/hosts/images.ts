@@ -1,4 +1,4 @@
-/** Container images for tests, made here: `busyboxImage(name)` is the machine's static busybox with all its applets, `sh` as its command. */
+/** Builds container images for tests. `busyboxImage(name)` contains the machine's static BusyBox with all applets, and runs `sh`. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'

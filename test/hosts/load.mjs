@@ -1,6 +1,6 @@
-// Clients under load, in a process of their own (load.ts starts it where the cluster can be reached): each creates ConfigMaps one after
-// another over HTTP/2 as client-go does, on a new connection once the server says goodbye, and notes every request that fails.
-// Arguments: kubeconfig, prefix of names. SIGTERM: it finishes what is under way and prints what it saw, as JSON.
+// The client process that load.ts starts. Each client creates ConfigMaps in sequence over HTTP/2, reconnects after a GOAWAY as client-go
+// does, and records every failure. The arguments are a kubeconfig and a name prefix. On SIGTERM, it finishes its requests and prints a JSON
+// report.
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:http2'
 import { performance } from 'node:perf_hooks'
@@ -15,13 +15,13 @@ const tls = { ca: pem('certificate-authority'), cert: pem('client-certificate'),
 const clients = 4
 const pauseMs = 20
 const requestTimeoutMs = 10_000
-/** REFUSED_STREAM: the server has not looked at it (RFC 9113, 8.7), so that client-go sends it again without a word. */
+/** REFUSED_STREAM means that the server did not process the request (RFC 9113, 8.7), so client-go retries it silently. */
 const refused = 7
 
 const seen = { acknowledged: [], failures: [], longestMs: 0 }
 let stopping = false
 process.on('SIGTERM', () => (stopping = true))
-// Whoever started it is gone.
+// Exit when the parent process does.
 process.stdin.resume().on('end', () => process.exit(1))
 
 async function client(number) {
@@ -43,7 +43,7 @@ async function client(number) {
       })
       let status = 0
       let body = ''
-      // An answer that does not come means that the connection is dead: client-go pings, and drops it.
+      // A missing response means that the connection is dead. client-go would detect that with a ping and close it.
       stream.setTimeout(requestTimeoutMs, () => used.destroy(new Error('no answer')))
       stream.on('response', (headers) => (status = headers[':status']))
       stream.setEncoding('utf8').on('data', (part) => (body += part))

@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import type { Fabric } from './hosts.js'
 
 export interface LoadReport {
-  /** Names of ConfigMaps in the namespace default whose creation was answered. */
+  /** The names of the ConfigMaps in the default namespace whose creation was acknowledged. */
   readonly acknowledged: readonly string[]
-  /** Every request that was not answered as it should be. It was tried again until it was. */
+  /** The requests that failed. Each was retried until it succeeded. */
   readonly failures: readonly { readonly name: string; readonly fault: string; readonly at: string }[]
   /** The longest that a client waited for one write, with all its tries. */
   readonly longestMs: number

@@ -1,6 +1,6 @@
 /**
- * Copies of the built package in two versions, as `npm install -g` would leave them on a machine one after the other. Hosts must see the
- * directory (`binds` of their fabric).
+ * Copies the built package under other versions, to simulate upgrades with `npm install -g`. The fabric's `binds` must include the
+ * directory.
  */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ const installed = '/opt/quorate'
 /** The command as a host with an installed package runs it. */
 export const installedCommand = [process.execPath, `${installed}/bin/quorate.js`]
 
-/** Returns the copy's directory. `version`: "0.2.0". */
+/** Copies the package with a version such as "0.2.0", and returns the copy's directory. */
 export function copyPackage(into: string, version: string): string {
   const directory = join(into, version)
   mkdirSync(join(directory, 'dist'), { recursive: true })

@@ -1,6 +1,6 @@
 /**
- * A user without any right, who exists only for the processes that are started as him: /etc/passwd, /etc/subuid and /etc/subgid with his
- * lines are bound over the machine's in a mount namespace of theirs.
+ * An unprivileged user that exists only for its own processes. Their mount namespace has bind mounts over /etc/passwd, /etc/subuid and
+ * /etc/subgid.
  */
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

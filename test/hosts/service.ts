@@ -1,4 +1,4 @@
-/** A daemon of a host, as its init system would run it: its output goes to a file, and it is begun again when the host boots. */
+/** Runs a daemon on a host as an init system would. It logs to a file and starts again when the host boots. */
 import { existsSync, readFileSync } from 'node:fs'
 import type { Host } from './host.js'
 import { until } from './shell.js'
@@ -7,7 +7,7 @@ export interface ServiceOptions {
   readonly name: string
   readonly argv: readonly string[]
   readonly env?: Readonly<Record<string, string>>
-  /** Waited for by `start`. Default: that it runs. */
+  /** `start` waits until this returns true. By default, it waits only until the process runs. */
   ready?(): boolean | Promise<boolean>
 }
 
@@ -22,12 +22,12 @@ export class Service {
     this.options = options
   }
 
-  /** Where its output lies in the host; it goes on over restarts. */
+  /** The path of the log on the host. Restarts append to it. */
   get logPath(): string {
     return `/var/log/${this.options.name}.log`
   }
 
-  /** Its process id as the host counts; undefined: it does not run. */
+  /** The PID inside the host, or undefined if the daemon is not running. */
   get pid(): number | undefined {
     const file = this.#host.path(`/run/${this.options.name}.pid`)
     if (!this.#host.running || !existsSync(file)) return undefined
@@ -43,7 +43,7 @@ export class Service {
     this.wanted = true
     const { name, argv, env = {}, ready } = this.options
     if (this.pid === undefined) {
-      // Of the host's init, not of the harness: it outlives whoever started it.
+      // The daemon becomes a child of the host's init, so that it outlives the command that starts it.
       const script = `setsid sh -c 'echo $$ > /run/${name}.pid; exec "$@"' service "$@" >> ${this.logPath} 2>&1 < /dev/null &`
       await this.#host.must(['sh', '-c', script, 'start', ...argv], { env })
     }
@@ -54,13 +54,13 @@ export class Service {
     )
   }
 
-  /** Ends it and leaves it ended, also after a boot. */
+  /** Stops the daemon and disables it at boot. */
   async stop(): Promise<void> {
     this.wanted = false
     await this.end('SIGTERM')
   }
 
-  /** kill -9. A boot or `start` begins it again. */
+  /** Sends SIGKILL. The next boot or `start` runs the daemon again. */
   kill(): Promise<void> {
     return this.end('SIGKILL')
   }

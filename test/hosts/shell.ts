@@ -1,16 +1,16 @@
-/** Runs programs for the harness: argument lists only, with an end to every wait. */
+/** Runs programs for the harness, without a shell and with a timeout. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export interface RunOptions {
   readonly stdin?: string | Uint8Array
   readonly env?: Readonly<Record<string, string>>
-  /** Killed, with all that it started in its process group, after so long. Default 30 s. */
+  /** The time after which the program's process group is killed. Defaults to 30 s. */
   readonly timeoutMs?: number
 }
 
 export interface RunResult {
-  /** 128 + signal when it was killed by one. */
+  /** The exit code, or 128 plus the number of the signal that killed the program. */
   readonly code: number
   readonly stdout: string
   readonly stderr: string
@@ -41,7 +41,7 @@ export function run(argv: readonly string[], options: RunOptions = {}): Promise<
   })
 }
 
-/** Its standard output; throws with what it printed when it fails. */
+/** Returns a program's standard output. If it fails, throws an error with its output. */
 export async function mustRun(argv: readonly string[], options: RunOptions = {}): Promise<string> {
   const { code, stdout, stderr } = await run(argv, options)
   if (code !== 0) throw new Error(`${argv.join(' ').slice(0, 300)}: exit ${code}: ${(stderr || stdout).trim().slice(-2000)}`)
@@ -53,7 +53,7 @@ export function endGroup(pid: number | undefined): void {
   try {
     if (pid) process.kill(-pid, 'SIGKILL')
   } catch {
-    // It has just ended.
+    // The process has already exited.
   }
 }
 

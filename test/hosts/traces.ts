@@ -1,5 +1,5 @@
 /**
- * Everything that a node makes on its machine, as lines of text, so that a test can say what a command has left:
+ * Captures the state of a host as lines of text, so that a test can detect anything that a command leaves behind:
  *
  *     await asInstalled(host)
  *     const before = await traces(host)
@@ -10,7 +10,7 @@ import type { Host } from './host.js'
 
 const parts: Readonly<Record<string, string>> = {
   rules: 'nft list ruleset; iptables-save 2>/dev/null | grep -v "^#"',
-  // What a link gives itself changes with each boot of a host.
+  // Link-local addresses change with each boot.
   routes: 'ip route show table all | grep -v fe80; ip rule',
   links: 'ip -o link | cut -d: -f2 | cut -d@ -f1; ip -o address | grep -v fe80 | sed "s/valid_lft.*//"',
   mounts: 'cut -d" " -f5 /proc/self/mountinfo | sort',
@@ -18,26 +18,26 @@ const parts: Readonly<Record<string, string>> = {
   files:
     'find /etc /run /var/lib /var/lib/kubelet /var/lib/etcd /var/log /opt /usr/local/bin -xdev -not -path "/var/lib/containerd*" -not -path "/run/containerd*" -not -path /run/xtables.lock -not -path /run/mount | sort',
   cgroups: 'find /sys/fs/cgroup -type d | sort',
-  // Whole before it is sorted: else the look would find its own programs, some of them not yet under their names.
+  // Let ps finish before filtering. Otherwise it would list the pipeline's own processes, some before their exec.
   processes: 'all=$(ps -eo args=); echo "$all" | grep -v -e "^ps " -e "^sh -" -e "^sleep" -e "<defunct>" | sort -u',
 }
 
-/** Takes away the empty directories that the harness prepares and a new machine does not have. */
+/** Removes the empty directories that the harness creates and that a new host would not have. */
 export async function asInstalled(host: Host): Promise<void> {
   await host.must(['rmdir', '/etc/kubernetes', '/var/log/pods', '/var/log/containers', '/var/lib/cni'])
 }
 
-/** Part → its lines. */
+/** The lines of output for each key of `parts`. */
 export type Traces = Readonly<Record<string, readonly string[]>>
 
 export async function traces(host: Host): Promise<Traces> {
   const found: [string, string[]][] = []
-  // One after the other: they would see each other run.
+  // Run the scripts in sequence, or they would appear in the process list.
   for (const [name, script] of Object.entries(parts)) found.push([name, (await host.exec(['sh', '-c', script])).stdout.split('\n')])
   return Object.fromEntries(found)
 }
 
-/** Lines that are only in one of the two, with the part that they are of. */
+/** Returns the lines that were added or removed, each labeled with its part. */
 export function difference(before: Traces, after: Traces): string[] {
   return Object.keys(parts).flatMap((part) => {
     const [old, now] = [new Set(before[part]), new Set(after[part])]

@@ -1,4 +1,4 @@
-/** Programs of client-go, compiled here against its released modules, against a cluster of `quorate up`. */
+/** Compiles tests with the released client-go modules and runs them against a cluster from `quorate up`. */
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command, type TestCluster, upCluster } from '../cluster.js'
@@ -26,7 +26,7 @@ describe.skipIf(!isOnPath('go'))('client-go (skipped where go is not on the PATH
   )
 
   it(
-    'notices nothing of API servers that are restarted one after another under load',
+    'sees no errors during a rolling restart of the API servers under load',
     async () => {
       const servers = { QUORATE_COMMAND: `${process.execPath} ${command}`, QUORATE_NODES: 'cp-1,cp-2,cp-3' }
       const env = { KUBECONFIG: cluster.kubeconfig, QUORATE_HOME: cluster.home, ...servers }

@@ -22,7 +22,7 @@ describe('@kubernetes/client-node', () => {
     await expect(core.readNamespacedConfigMap({ namespace, name: 'a' })).rejects.toMatchObject({ code: 404 })
   })
 
-  it('informs of pods of a Deployment', async () => {
+  it('runs an informer on the pods of a Deployment', async () => {
     const core = config.makeApiClient(k8s.CoreV1Api)
     const apps = config.makeApiClient(k8s.AppsV1Api)
     const informer = k8s.makeInformer(config, '/api/v1/namespaces/default/pods', () => core.listNamespacedPod({ namespace: 'default' }))

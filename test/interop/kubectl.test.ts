@@ -1,4 +1,4 @@
-/** kubectl as it comes, through what a user does in a first week. */
+/** Runs everyday commands with an unmodified kubectl. */
 import { spawn } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
@@ -76,7 +76,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
   })
   afterAll(async () => cluster?.remove())
   const kubectl = (...args: string[]) => cluster.kubectl(...args)
-  /** The kubeconfig without its user: a client certificate would be heard before a token. */
+  /** Returns a kubeconfig without its user, because a client certificate would take precedence over a token. */
   const withoutUser = async () => {
     const file = join(cluster.home, 'nobody')
     writeFileSync(file, await kubectl('config', 'view', '--raw', '--minify'))
@@ -100,7 +100,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     expect(await kubectl('logs', 'kube-apiserver-cp-2', '-n', 'kube-system')).toContain('Serving securely')
   })
 
-  it('rolls a Deployment out, back, and to another size, on workers only', async () => {
+  it('rolls out, rolls back and scales a Deployment, on workers only', async () => {
     await cluster.kubectlWith(web, 'apply', '-f', '-')
     await kubectl('rollout', 'status', 'deployment/web', '--timeout=60s')
     await kubectl('expose', 'deployment', 'web', '--port=80')
@@ -164,7 +164,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     await kubectl('uncordon', worker)
   })
 
-  it('answers who may, what there is, and cleans a namespace', async () => {
+  it('serves authorization checks and discovery, and cleans up a namespace', async () => {
     expect(await kubectl('auth', 'can-i', 'create', 'pods')).toBe('yes\n')
     const asAnyone = await cluster.tryKubectl(['auth', 'can-i', 'delete', 'nodes', '--as=jane'])
     expect(asAnyone).toMatchObject({ code: 1, stdout: 'no\n' })
@@ -176,7 +176,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     expect((await cluster.tryKubectl(['get', 'namespace', 'away'])).stderr).toContain('NotFound')
   })
 
-  it('makes users: by a certificate that is asked for and approved, and by a token', async () => {
+  it('authenticates users with an approved CSR and with a token', async () => {
     const request = Buffer.from(await signingRequest({ commonName: 'jane', organizations: ['cooks'] })).toString('base64')
     const signerName = 'kubernetes.io/kube-apiserver-client'
     const spec = { request, signerName, usages: ['client auth'] }
@@ -195,7 +195,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     expect(self).toMatchObject({ code: 0, stdout: 'system:serviceaccount:default:robot' })
   })
 
-  it('lets programs without credentials in, through its proxy', async () => {
+  it('serves clients without credentials through kubectl proxy', async () => {
     const proxy = spawn('kubectl', ['proxy', '--port=0', `--kubeconfig=${cluster.kubeconfig}`], { stdio: ['ignore', 'pipe', 'inherit'] })
     const ended = once(proxy, 'exit')
     try {
@@ -209,7 +209,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     }
   })
 
-  it('applies on the server: takes over from the client, meets conflicts, forces, compares, gives up fields', async () => {
+  it('supports server-side apply: migration from client-side apply, conflicts, force, diff and field removal', async () => {
     const menu = (data: object) => JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'menu' }, data })
     const data = () => kubectl('get', 'configmap', 'menu', '-o', 'jsonpath={.data}')
     await cluster.kubectlWith(menu({ soup: 'tomato', main: 'pasta' }), 'apply', '-f', '-')
@@ -223,12 +223,12 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     expect(refused.stderr).toContain('Apply failed with 1 conflict: conflict with "kubectl": .data.soup')
     await cluster.kubectlWith(menu({ soup: 'miso' }), ...other, '--force-conflicts')
     expect(await data()).toBe('{"soup":"miso"}')
-    // What it took it gives up, and nobody else wants it.
+    // The manager releases the field that it took over, and no other manager owns it.
     await cluster.kubectlWith(menu({}), ...other)
     expect(await data()).toBe('')
   })
 
-  it('shows what nodes use when a metrics server runs beside the cluster', async () => {
+  it('shows node usage from a metrics server outside the cluster', async () => {
     const flags = ['metrics-server', '--through-api-server', `--secure-port=${await freePort()}`]
     const manifests = await cluster.quorate(...flags, '--print-manifests')
     const server = spawn(process.execPath, [command, ...flags, '--metric-resolution=1s', `--kubeconfig=${cluster.kubeconfig}`], {
@@ -245,7 +245,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     }
   }, 90_000)
 
-  it.skipIf(!reference)('installs definitions of others by server-side apply (skipped without QUORATE_REFERENCE)', async () => {
+  it.skipIf(!reference)('installs third-party CRDs with server-side apply (skipped without QUORATE_REFERENCE)', async () => {
     const definitions = join(reference, 'samples', 'cert-manager')
     await kubectl('apply', '--server-side', '-f', definitions)
     await kubectl('wait', 'crd', '--all', '--for=condition=Established', '--timeout=60s')
@@ -262,7 +262,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
     expect(refused.stderr).toContain('spec.privateKey.algorithm')
   })
 
-  it.skipIf(!reference)('applies manifests of others as they are (skipped without QUORATE_REFERENCE)', async () => {
+  it.skipIf(!reference)('applies unmodified third-party manifests (skipped without QUORATE_REFERENCE)', async () => {
     const samples = join(reference, 'samples')
     await kubectl('create', 'namespace', 'samples')
     for (const sample of ['guestbook/all-in-one/guestbook-all-in-one.yaml', 'cassandra'])

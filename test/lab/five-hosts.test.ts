@@ -1,7 +1,6 @@
 /**
- * Three control planes and two workers, each a host, with clients that write all the time: the cluster is upgraded without a request that
- * fails, and loses any one host, and then all of them at once, without a write that was acknowledged. The first release creates the
- * cluster, if the git history has it.
+ * Tests three control plane nodes and two workers under constant writes. No request may fail during an upgrade, and no acknowledged write
+ * may be lost when one host or all hosts fail. The first release creates the cluster if the git history has it.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -30,7 +29,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     expect(code, `${host.name}: ${stdout}\n${stderr}`).toBe(0)
     return stdout
   }
-  /** Everything that was acknowledged is there. */
+  /** Checks that every acknowledged write still exists. */
   const expectKept = async ({ acknowledged }: LoadReport) => {
     const names = new Set((await cluster.kubectl('get', 'configmaps', '-o', 'name')).split('\n'))
     expect(acknowledged.filter((name) => !names.has(`configmap/${name}`))).toEqual([])
@@ -100,7 +99,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     expectUpgrade(`${kubernetesVersion}+quorate.0.1.0`, '0.2.0'),
   )
 
-  it('go on without one of them, and take it in again', { timeout: 600_000 }, async () => {
+  it('tolerate the loss of one host, which then rejoins', { timeout: 600_000 }, async () => {
     const tolerations = ['not-ready', 'unreachable'].map((key) => ({
       key: `node.kubernetes.io/${key}`,
       operator: 'Exists',
@@ -111,7 +110,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     await cluster.kubectl('create', 'deployment', 'app', '--image=busybox:1.36', '--replicas=2', '--', 'sleep', '100000')
     await cluster.kubectl('patch', 'deployment', 'app', '-p', JSON.stringify({ spec }))
     await cluster.kubectl('rollout', 'status', 'deployment/app', '--timeout=90s')
-    // Two control planes, once by its cable and once by its power, and a worker: the others are like them.
+    // Disconnect one control plane node, power off another, and fail a worker. The other hosts are equivalent.
     for (const at of [0, 1, 3]) {
       const host = hosts[at] as Host
       const load = startLoad(fabric, cluster.kubeconfig, `loss-${at}`)
@@ -144,7 +143,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     }
   })
 
-  it('lose their power all at once, and come back by themselves', { timeout: 300_000 }, async () => {
+  it('recover automatically after all of them lose power', { timeout: 300_000 }, async () => {
     const load = startLoad(fabric, cluster.kubeconfig, 'dark')
     await vi.waitFor(async () => expect(await cluster.kubectl('get', 'configmaps', '-o', 'name')).toContain('dark'), patient)
     await Promise.all(hosts.map((host) => host.powerCut()))
@@ -153,7 +152,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
       expect((await cluster.tryKubectl('create', 'configmap', 'light')).stderr).toMatch(/^$|exists/)
     }, patient)
     await expectKept(await load.stop())
-    // What the API knew of nodes and pods is from before: only what was started anew proves that they live.
+    // The status of nodes and pods may be stale, so only new pods prove that the cluster works.
     await cluster.kubectl('rollout', 'restart', 'deployment/app')
     await cluster.kubectl('rollout', 'status', 'deployment/app', '--timeout=110s')
   })

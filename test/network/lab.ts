@@ -1,6 +1,6 @@
 /**
- * The pod network among real packets: namespace hosts without containerd, each with the agent of this package (in this process, its
- * commands in the host's network) and pods that the CNI plugins connect as a runtime would. The API server is one in memory.
+ * Tests the pod network with real packets on namespace hosts without containerd. The agents and an in-memory API server run in this
+ * process. Each agent runs its commands in its host's network, and the CNI plugins connect the pods.
  */
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -31,18 +31,18 @@ export interface LabPod {
 }
 
 interface PodOptions {
-  /** The API is not told of its address. */
+  /** If true, the pod's IP is not reported to the API server. */
   readonly isUnreported?: boolean
   readonly namespace?: string
   readonly labels?: Record<string, string>
-  /** Listened on by TCP and UDP, in both families. */
+  /** The ports on which the pod listens, for TCP and UDP in both IP families. */
   readonly ports?: readonly { readonly port: number; readonly name?: string }[]
 }
 
 const clock = realClock()
 const upMsMax = 15_000
 
-/** Answers with its own name on every port. */
+/** A server that responds with its own name on every port. */
 const server = `
 const [name, ...ports] = process.argv.slice(1)
 const { createServer } = require('node:net'), { createSocket } = require('node:dgram')
@@ -77,7 +77,7 @@ export class Lab {
     await this.api.stop()
   }
 
-  /** A host that is a node with these ranges, its network up. */
+  /** Adds a host as a node with these pod CIDRs, and waits until its network is up. */
   async addNode(name: string, segment: number, podCIDRs: readonly string[], more: Partial<NetworkOptions> = {}): Promise<Host> {
     const host = await this.fabric.addHost(name, { segment, containerd: false })
     const nodes = this.api.client.resource<Node>(resources.nodes)
@@ -135,12 +135,12 @@ export class Lab {
     await this.#addAccount(name)
   }
 
-  /** Every pod has one; there is no controller here that makes them. */
+  /** Creates the default ServiceAccount, because no controller runs here. */
   async #addAccount(namespace: string): Promise<void> {
     await this.api.client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace } })
   }
 
-  /** A pod with a network as a runtime makes it: a namespace, then the plugins of the configuration one after the other. */
+  /** Adds a pod as a container runtime would: it creates a network namespace and calls the CNI plugins in order. */
   async addPod(host: Host, name: string, options: PodOptions = {}): Promise<LabPod> {
     const { namespace = 'default', ports = [] } = options
     await this.#createPod(host, name, options)
@@ -166,7 +166,7 @@ export class Lab {
     return pod
   }
 
-  /** Tells the API what address a pod has. */
+  /** Writes a pod's IPs to its status. */
   async reportPod({ name, namespace, ipv4, ipv6 }: LabPod): Promise<void> {
     const pods = this.api.client.resource<Pod>(resources.pods)
     const pod = await pods.get(namespace, name)
@@ -184,7 +184,7 @@ export class Lab {
     for (const { metadata } of (await policies.list()).items) await policies.delete(metadata.namespace ?? '', metadata.name ?? '')
   }
 
-  /** Whether every agent has written as many policies as there are. */
+  /** Returns whether every agent has written as many NetworkPolicies as exist. */
   async isSettled(): Promise<boolean> {
     const wanted = (await this.api.client.resource(resources.networkPolicies).list()).items.length
     return [...this.#agents.values()].every(({ agent, metrics }) => {
@@ -197,7 +197,7 @@ export class Lab {
     return pod.host.exec(['nsenter', `--net=/run/netns/${pod.namespace}-${pod.name}`, ...argv])
   }
 
-  /** Whether the receiver's answer comes back. */
+  /** Returns whether the pod gets a response from the address. */
   async connects(from: LabPod, address: string, port: number, protocol: Protocol = 'tcp'): Promise<boolean> {
     const ask = protocol === 'udp' ? 'echo hello >&3; ' : ''
     const script = `exec 3<>/dev/${protocol}/${address}/${port}; ${ask}head -n1 <&3`

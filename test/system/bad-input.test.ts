@@ -1,4 +1,4 @@
-/** What is wrong is refused in clear words, with the right exit code or status, and loses nothing. */
+/** Invalid input is rejected with a clear error and the right exit code or status, and causes no data loss. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -10,14 +10,14 @@ describe('the command', () => {
   const quorate = (args: readonly string[], env: Record<string, string> = {}) =>
     run(process.execPath, [command, ...args], { env: { QUORATE_HOME: '/dev/null/home', ...env } })
 
-  it('refuses an even number of control planes and shows the arithmetic', async () => {
+  it('rejects an even number of control plane nodes and explains the quorum', async () => {
     const { code, stderr } = await quorate(['up', '--control-planes=4'])
     expect(code).toBe(2)
     expect(stderr).toMatch(/quorum/)
     expect(stderr).toMatch(/\b3\b.*\b5\b/s)
   })
 
-  it('refuses an unknown flag, command and component flag by name', async () => {
+  it('names an unknown flag, command or component flag', async () => {
     expect(await quorate(['up', '--contrl-planes=3'])).toMatchObject({ code: 2, stderr: expect.stringContaining('--contrl-planes') })
     expect(await quorate(['upp'])).toMatchObject({ code: 2, stderr: expect.stringContaining('upp') })
     const { code, stderr } = await quorate(['kube-scheduler', '--no-such-flag=1'])
@@ -25,14 +25,14 @@ describe('the command', () => {
     expect(stderr).toContain('--no-such-flag')
   })
 
-  it('says when its home cannot be written', async () => {
+  it('reports a home directory that is not writable', async () => {
     const { code, stderr } = await quorate(['up'])
     expect(code).toBe(1)
     expect(stderr).toContain('/dev/null/home')
     expect(stderr).toContain('QUORATE_HOME')
   })
 
-  it('says when a cluster does not exist, and which do', async () => {
+  it('reports an unknown cluster and lists the existing ones', async () => {
     const { code, stderr } = await quorate(['status', 'nowhere'], { QUORATE_HOME: '/tmp/quorate-no-such-home' })
     expect(code).toBe(1)
     expect(stderr).toContain('nowhere')
@@ -60,7 +60,7 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster (skipped without kubectl)', () 
     await cluster.remove()
   })
 
-  it('refuses malformed and mistyped manifests', async () => {
+  it('rejects malformed and mistyped manifests', async () => {
     const apply = (input: string, ...flags: string[]) => cluster.tryKubectl(['create', '-f', '-', ...flags], { input })
     expect(await apply('a: [1')).toMatchObject({ code: 1, stderr: expect.stringContaining('yaml') })
     const typo = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndatta: {}\n'
@@ -84,7 +84,7 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster (skipped without kubectl)', () 
     expect(status).toMatchObject({ code: 1, stderr: expect.stringContaining('cluster.json is damaged') })
   })
 
-  it('refuses a body of 10 MB', async () => {
+  it('rejects a body of 10 MB', async () => {
     const big = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'big' }, data: { a: 'x'.repeat(10_000_000) } })
     const raw = await cluster.tryKubectl(['create', '--raw', '/api/v1/namespaces/default/configmaps', '-f', '-'], { input: big })
     expect(raw.code).toBe(1)

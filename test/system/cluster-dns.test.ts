@@ -1,4 +1,4 @@
-/** The cluster's DNS on hosts: its own objects, kubeadm's Corefile, packets to the Service's address, and a loop that ends it. */
+/** Tests cluster DNS on hosts with kubeadm's Corefile: queries to the Service's IP, and loop detection. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { dnsManifests } from '../../src/dns/manifests.js'
 import { kubeconfig, packageDir, quorate } from '../hosts/control-plane.js'
@@ -13,7 +13,7 @@ kind: KubeProxyConfiguration
 clientConnection: {kubeconfig: /etc/proxy.conf}
 clusterCIDR: 10.244.0.0/16
 `
-/** Stands for the servers of the site. */
+/** Stands in for the upstream name servers. */
 const outside = '. {\n template IN A {\n answer "{{ .Name }} 60 A 192.0.2.80"\n }\n}\n'
 
 const objects = (ip: string) => ({
@@ -62,7 +62,7 @@ describe.skipIf(why !== undefined)(`cluster DNS on hosts (skipped: ${why ?? 'no'
     await vi.waitFor(() => kubectl(['get', '--raw', '/readyz']), soon)
     await kubectl(['create', '-f', '-'], JSON.stringify(objects(host.ip)))
     await host.service({ name: 'proxy', argv: quorate('kube-proxy', '--config=/etc/config.conf', '--hostname-override=one') }).start()
-    // Here it is no pod, whose service account would lead it to the API.
+    // The server does not run as a pod here, so it has no in-cluster credentials.
     const text = await kubectl(['-n', 'kube-system', 'get', 'configmap', 'coredns', '-o', 'jsonpath={.data.Corefile}'])
     host.write('/etc/coredns/Corefile', text.replace('pods insecure', 'kubeconfig /etc/dns.conf\n       pods insecure'))
     dns = host.service({ name: 'dns', argv: quorate('coredns', '-conf', '/etc/coredns/Corefile') })
@@ -70,7 +70,7 @@ describe.skipIf(why !== undefined)(`cluster DNS on hosts (skipped: ${why ?? 'no'
   }, 90_000)
   afterAll(() => fabric?.close())
 
-  it("answers at the Service's address, over UDP and TCP, for the cluster and for what is outside", { timeout: 30_000 }, async () => {
+  it("resolves cluster and external names at the Service's IP, over UDP and TCP", { timeout: 30_000 }, async () => {
     const name = 'kubernetes.default.svc.cluster.local'
     await vi.waitFor(async () => expect(await dig(name)).toBe('10.96.0.1\n'), soon)
     expect(await dig(name, '+tcp')).toBe('10.96.0.1\n')
@@ -81,12 +81,12 @@ describe.skipIf(why !== undefined)(`cluster DNS on hosts (skipped: ${why ?? 'no'
     expect(dns.log()).not.toMatch(/forbidden/i)
   })
 
-  it('a new Service has its name within a moment', async () => {
+  it('resolves a new Service promptly', async () => {
     await kubectl(['create', 'service', 'clusterip', 'late', '--clusterip=10.96.0.77', '--tcp=80'])
     await vi.waitFor(async () => expect(await dig('late.default.svc.cluster.local')).toBe('10.96.0.77\n'), soon)
   })
 
-  it('a resolv.conf that leads back to the server ends it, and the loop is named', { timeout: 40_000 }, async () => {
+  it('exits and reports the loop if resolv.conf points back to the server', { timeout: 40_000 }, async () => {
     await dns.stop()
     host.write('/etc/resolv.conf', 'nameserver 127.0.0.1\n')
     const ran = await host.exec(quorate('coredns', '-conf', '/etc/coredns/Corefile'))

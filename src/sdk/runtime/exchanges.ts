@@ -1,7 +1,7 @@
 /** Tracks the requests and watches that an API server has in progress, so that a crash can cut their connections. */
 import type { ApiRequest, ByteSink, Headers, Responder } from '../../apiserver/handler.js'
 
-/** It is a member of `open` until its response has ended. It knows its index, because hashing every request for a Set is slower. */
+/** A request in progress, which stays in `open` until its response ends. It stores its own index, because a Set would be slower. */
 export class Exchange implements Responder {
   readonly request: ApiRequest
   readonly isFromOutside: boolean
