@@ -34,7 +34,7 @@ const ownInlining = `${inlining}200`
 
 // Loading in a function keeps the megabytes of source out of module variables, which live as long as the process.
 load()
-if (hasElasticHeap) setInterval(fitCollectorToHeap, 5_000).unref()
+const heapTimer = hasElasticHeap ? setInterval(fitCollectorToHeap, 5_000).unref() : undefined
 
 /**
  * Frequent collections keep a small cluster small, but take almost a third of the time of a large one. Once the old generation is large,
@@ -42,7 +42,8 @@ if (hasElasticHeap) setInterval(fitCollectorToHeap, 5_000).unref()
  */
 function fitCollectorToHeap() {
   const oldBytes = getHeapSpaceStatistics().find((space) => space.space_name === 'old_space')?.space_used_size ?? 0
-  if (oldBytes < largeHeapBytes || ownYoungGrowth === usualYoungGrowth) return
+  if (oldBytes < largeHeapBytes) return
+  clearInterval(heapTimer)
   ownYoungGrowth = usualYoungGrowth
   ownGrowth = `${growth}70`
   setFlagsFromString(ownYoungGrowth)
