@@ -1,4 +1,5 @@
 /** Renders a design for `quorate init --config`, as kubeadm's documents and Quorate's EndpointConfiguration. Defaults are omitted. */
+import { zoneLabel } from '../api/well-known.js'
 import { etcdAddresses } from './commands.js'
 import type { Endpoint } from './endpoint.js'
 import type { Networks } from './networks.js'
@@ -40,7 +41,7 @@ export function configurationOf({ topology, endpoint, networks, zones }: Plan): 
 }
 
 function firstNode(): Readonly<Record<string, unknown>> {
-  const kubeletExtraArgs = [{ name: 'node-labels', value: `topology.kubernetes.io/zone=${zoneName(0)}` }]
+  const kubeletExtraArgs = [{ name: 'node-labels', value: `${zoneLabel}=${zoneName(0)}` }]
   return { apiVersion: kubeadmApiVersion, kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs } }
 }
 

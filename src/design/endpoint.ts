@@ -1,6 +1,7 @@
 /** Chooses how the control plane endpoint reaches the API servers. */
 import { parseIp } from '../api/ip.js'
 import { isSubdomain } from '../api/validation/names.js'
+import { joinHostPort } from '../base/host-port.js'
 import { refusal } from './requirements.js'
 
 export interface Endpoint {
@@ -28,7 +29,7 @@ export function endpointOf(given: string | undefined, { controlPlanes, zones }: 
   return {
     host,
     port,
-    address: `${host.includes(':') ? `[${host}]` : host}:${port}`,
+    address: joinHostPort(host, port),
     isPlaceholder: given === undefined,
     kind: controlPlanes === 1 ? 'machine' : isMovable ? 'virtual-ip' : 'load-balancer',
   }

@@ -1,5 +1,5 @@
 /** `Cluster.inject`: creates FaultRules, and remembers them in order to report those that never fired. */
-import { hasReason } from '../api/status.js'
+import { ignoreNotFound } from '../api/status.js'
 import { type FaultRule, type FaultRuleSpec, faultRules } from '../apiserver/faults/fault-rule.js'
 import { counted } from '../base/counted.js'
 import type { ResourceClient } from '../client/client.js'
@@ -59,7 +59,7 @@ export class Faults {
         }
       },
       release: async () => {
-        await this.#rules.delete('', name).catch((error: unknown) => (hasReason(error, 'NotFound') ? undefined : Promise.reject(error)))
+        await ignoreNotFound(this.#rules.delete('', name))
         await this.#reload()
       },
     }

@@ -1,4 +1,5 @@
 /** Chooses the nodes and the image for test pods. */
+import { isReady } from '../api/conditions.js'
 import { isSimulatedNode } from '../api/simulation.js'
 import type { Node } from '../api/types/core-v1.js'
 import { controlPlaneLabel, osLabel } from '../api/well-known.js'
@@ -39,9 +40,8 @@ export function runtimeOf(node: Node): PodRuntime {
 }
 
 function acceptsTestPods(node: Node): boolean {
-  const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false
   const hasShell = runtimeOf(node) === 'simulated' || node.metadata.labels?.[osLabel] !== 'windows'
-  return isReady && hasShell && !node.spec?.unschedulable && barriersOf(node).every(({ key }) => key === controlPlaneLabel)
+  return isReady(node) && hasShell && !node.spec?.unschedulable && barriersOf(node).every(({ key }) => key === controlPlaneLabel)
 }
 
 const barriersOf = ({ spec }: Node) => (spec?.taints ?? []).filter(({ effect }) => effect !== 'PreferNoSchedule')

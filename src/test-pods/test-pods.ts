@@ -1,9 +1,9 @@
 /** Short-lived pods that satisfy the restricted Pod Security Standard, and need no program that BusyBox lacks. */
-import { findCondition } from '../api/conditions.js'
+import { findCondition, isReady } from '../api/conditions.js'
 import type { Container, Pod, PodSpec, Volume } from '../api/types/core-v1.js'
 import { controlPlaneLabel } from '../api/well-known.js'
 import { resources } from '../client/resources.js'
-import { isPodFinished, isPodReady } from '../api/pods/pod-state.js'
+import { isPodFinished } from '../api/pods/pod-state.js'
 import type { CommandResult } from './exec.js'
 import { type Scratch, testAccount } from './scratch.js'
 import { poll, withTimeLimit } from './wait.js'
@@ -76,9 +76,9 @@ export async function startTestPod(
   const pods = client.resource(resources.pods)
   const spec: PodSpec = { ...testPodSpec(scratch, options), restartPolicy: 'Never', activeDeadlineSeconds: podLifetimeSeconds }
   await pods.create({ metadata: { name, namespace, labels: { app: name }, ownerReferences }, spec })
-  const isSettled = (pod: Pod) => isPodReady(pod) || isPodFinished(pod) || imageProblem(pod) !== undefined
+  const isSettled = (pod: Pod) => isReady(pod) || isPodFinished(pod) || imageProblem(pod) !== undefined
   const pod = await poll(scratch, podStartMs, () => pods.get(namespace, name), isSettled)
-  if (isPodReady(pod)) return pod
+  if (isReady(pod)) return pod
   throw await startError(scratch, pod)
 }
 

@@ -1,5 +1,6 @@
 /** Waiting with a time limit. */
 import type { Clock } from '../base/clock.js'
+import { poll as pollWith } from '../base/poll.js'
 import { untilAborted } from '../base/until-aborted.js'
 
 export interface Waiter {
@@ -13,19 +14,14 @@ const intervalMs = 250
  * Calls `read` until `isDone` accepts its result, or until the time is up and it has been called `callsMin` times. Returns the last result.
  * Throws if the signal is aborted.
  */
-export async function poll<T>(
+export function poll<T>(
   { clock, signal }: Waiter,
   ms: number,
   read: () => Promise<T>,
   isDone: (value: T) => boolean,
   callsMin = 1,
 ): Promise<T> {
-  const deadline = clock.monotonic() + ms
-  for (let calls = 1; ; calls++) {
-    const value = await (signal ? untilAborted(read(), signal) : read())
-    if (isDone(value) || (calls >= callsMin && clock.monotonic() >= deadline)) return value
-    await clock.sleep(intervalMs, signal)
-  }
+  return pollWith({ clock, signal, timeoutMs: ms, intervalMs, callsMin }, read, isDone)
 }
 
 /** Runs `work` with a signal that is also aborted when the time is up, and stops waiting for it then. */

@@ -1,6 +1,6 @@
 /** Writes one object for `Cluster.apply`. It uses server-side apply, and also accepts the objects that only client-side apply accepts. */
 import type { UnknownObject } from '../../api/object.js'
-import { hasReason, StatusError } from '../../api/status.js'
+import { ignoreNotFound, StatusError } from '../../api/status.js'
 import type { ResourceClient } from '../../client/client.js'
 
 type Objects = ResourceClient<UnknownObject>
@@ -24,13 +24,8 @@ async function isExport(objects: Objects, { metadata }: UnknownObject): Promise<
   const { namespace = '', name, uid, resourceVersion } = metadata
   if (!uid && !resourceVersion) return false
   if (!name) return true
-  try {
-    const current = await objects.get(namespace, name)
-    return Boolean(uid) && uid !== current.metadata.uid
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return true
-    throw error
-  }
+  const current = await ignoreNotFound(objects.get(namespace, name))
+  return !current || (Boolean(uid) && uid !== current.metadata.uid)
 }
 
 async function write(objects: Objects, body: UnknownObject): Promise<UnknownObject> {
@@ -42,10 +37,5 @@ async function write(objects: Objects, body: UnknownObject): Promise<UnknownObje
     // Charts often repeat an environment variable or a port, which only server-side apply rejects.
     if (!(error instanceof StatusError && error.message.includes('duplicate entries for key'))) throw error
   }
-  try {
-    return await objects.patch(namespace, name, { type: 'merge', body }, options)
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return objects.create(body, options)
-    throw error
-  }
+  return (await ignoreNotFound(objects.patch(namespace, name, { type: 'merge', body }, options))) ?? objects.create(body, options)
 }

@@ -1,8 +1,9 @@
 /** The helpers with which a test writes objects and waits for them. No FaultRule applies to their requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { findCondition, isConditionTrue } from '../../api/conditions.js'
 import type { ResourceInfo } from '../../api/kinds.js'
 import type { UnknownObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import { testHelperUser } from '../../apiserver/control-plane-users.js'
 import { messageOf } from '../../base/errors.js'
 import { nextTurn } from '../../base/next-turn.js'
@@ -125,9 +126,7 @@ export class Helpers {
     for (;;) {
       // The last check starts after the deadline, in case the event loop was blocked until then.
       const isLast = performance.now() >= deadline
-      const object = await objects
-        .get(namespace, name)
-        .catch((error: unknown) => (hasReason(error, 'NotFound') ? undefined : Promise.reject(error)))
+      const object = await ignoreNotFound(objects.get(namespace, name))
       const difference = await check(object)
       if (difference === undefined) return object
       if (isLast) throw new Error(`timed out after ${timeoutMs} ms waiting for ${text} ${goal}: ${difference}`)
@@ -150,13 +149,13 @@ export class Helpers {
       await this.catchUp()
       await nextTurn()
       const { spec, status } = await definitions.get('', name)
-      const rejection = status?.conditions?.find((each) => each.type === 'NamesAccepted' && each.status === 'False')
-      if (rejection) throw new Error(`the CRD ${name} cannot be served: ${rejection.message}`)
+      const accepted = findCondition({ status }, 'NamesAccepted')
+      if (accepted?.status === 'False') throw new Error(`the CRD ${name} cannot be served: ${accepted.message}`)
       const versions = spec.versions.filter(({ served }) => served)
       const isServed = this.#runtime
         .running()
         .every(({ server }) => versions.every((version) => server.resources.get(spec.group, version.name, spec.names.plural)))
-      if (isServed && status?.conditions?.some((each) => each.type === 'Established' && each.status === 'True')) return
+      if (isServed && isConditionTrue({ status }, 'Established')) return
       if (performance.now() > deadline) throw new Error(`the CRD ${name} was not served within ${crdTimeoutMs} ms`)
     }
   }
