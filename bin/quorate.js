@@ -53,8 +53,8 @@ function fitCollectorToHeap() {
 function load() {
   const source = bundle()
   const { own, common } = withUsualFlags(cacheFiles)
-  const ownData = readIfThere(own)
-  const cachedData = ownData ?? readIfThere(common)
+  const ownData = readIfExists(own)
+  const cachedData = ownData ?? readIfExists(common)
   const script = compile(source, cachedData)
   const module = { exports: {} }
   script.runInThisContext()(module.exports, requireWithCache(), module, file, dist)
@@ -133,7 +133,7 @@ function bundle() {
   }
 }
 
-function readIfThere(path) {
+function readIfExists(path) {
   try {
     return readFileSync(path)
   } catch {

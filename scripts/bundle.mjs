@@ -6,8 +6,8 @@ import { build } from 'esbuild'
 import { bundling } from './build.mjs'
 
 /** Test helpers find files relative to their source, so `import.meta` must keep pointing there. */
-const knowsItsPlace = {
-  name: 'knows-its-place',
+const sourceImportMeta = {
+  name: 'source-import-meta',
   setup(builder) {
     builder.onLoad({ filter: /\/test\/.*\.ts$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8')
@@ -23,7 +23,7 @@ export async function bundle(entry, outfile) {
     ...bundling,
     // Playwright reads files next to its own.
     external: [...bundling.external, 'playwright-core'],
-    plugins: [...bundling.plugins, knowsItsPlace],
+    plugins: [...bundling.plugins, sourceImportMeta],
     entryPoints: [entry],
     outfile,
     format: 'cjs',

@@ -1,3 +1,3 @@
-// Loaded before a program of Node (NODE_OPTIONS=--require=...): its clock is ten minutes late. A host's is the machine's, and stays right.
+// Preload this with NODE_OPTIONS=--require=... to set a process's clock back ten minutes. Hosts share the real clock, which must not change.
 const now = Date.now
 Date.now = () => now() - 600_000

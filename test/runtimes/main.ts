@@ -14,7 +14,7 @@ interface Report {
 /** The version of containerd that each suite is here for. */
 const suites: Readonly<Record<string, string>> = { bookworm: '1.6.', trixie: '1.7.', sid: '2.' }
 /** The names that the test gives its two users. */
-const users: Readonly<Record<string, string>> = { root: "by 'root'", rootless: "by 'a user without rights'" }
+const users: Readonly<Record<string, string>> = { root: "by 'root'", rootless: "by 'an unprivileged user'" }
 const cache = resolve('node_modules/.cache/quorate/runtimes')
 
 function testSuite(suite: string, expected: string): { cell: string; passed: boolean }[] {

@@ -32,7 +32,7 @@ describe('the command', () => {
     expect(stderr).toContain('QUORATE_HOME')
   })
 
-  it('reports an unknown cluster and lists the existing ones', async () => {
+  it('reports a cluster that does not exist', async () => {
     const { code, stderr } = await quorate(['status', 'nowhere'], { QUORATE_HOME: '/tmp/quorate-no-such-home' })
     expect(code).toBe(1)
     expect(stderr).toContain('nowhere')

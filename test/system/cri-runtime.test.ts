@@ -1,4 +1,4 @@
-/** The cri runtime on a real containerd keeps what every runtime of the kubelet keeps, and what real containers add. */
+/** Tests the CRI runtime on real containerd, with the contract of all kubelet runtimes and with cases specific to containers. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -19,7 +19,7 @@ const why = missingForHosts()
 const clock = realClock()
 const image = 'docker.io/library/busybox:1.36'
 
-/** A pod's environment is what its manifest says literally; it has no volumes. */
+/** Provides only literal environment variables, and no volumes. */
 const plainResources: PodResources = {
   setUp: async () => undefined,
   mounted: () => true,
@@ -61,7 +61,7 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ ...main, ...more }] } }
   }
 
-  /** A runtime of its own, as a kubelet that has just begun has. Its files are where the host sees them, too. */
+  /** Opens a new runtime, as a starting kubelet does. Its files have the same paths on the host. */
   async function open() {
     const client = new CriClient({ clock, runtimeSocket: host.path(containerdSocket) })
     const runtime = new CriRuntime({
@@ -95,7 +95,7 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     const imageless = podOf('imageless', '', { image: 'registry.invalid/none:1' })
     return {
       runtime,
-      // Real containers do not wait: whatever is to happen has happened well before the time of the contract is over.
+      // The contract's waits are capped, because real containers finish long before they are over.
       clock: { now: () => Date.now(), advance: async (ms) => (ms > 0 ? sleep(Math.min(ms, 5_000)) : undefined) },
       pods: { steady, failing, imageless },
       async close() {
@@ -107,7 +107,7 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
   }
   runtimeContract('cri', make)
 
-  it('removes a container that was created but never started, when it is told to stop it', async () => {
+  it('removes a container that is stopped before it was ever started', async () => {
     const { runtime, client } = await open()
     const pod = podOf('unstarted', 'sleep 100')
     const uid = pod.metadata.uid as string
@@ -122,7 +122,7 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     client.close()
   })
 
-  it('is taken over by the next process as it is', async () => {
+  it('adopts running pods unchanged after a restart', async () => {
     const first = await open()
     const pod = podOf('kept', 'sleep 1000')
     await first.runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'node' })

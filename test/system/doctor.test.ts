@@ -1,4 +1,4 @@
-/** `quorate doctor` on a cluster of processes: what it says of a healthy one, of an application's fault, and of its own parts that fail. */
+/** Tests `quorate doctor` on a local cluster that is healthy, has a failing application or has failing components. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -11,7 +11,7 @@ interface Diagnosis {
 }
 
 const soon = { timeout: 20_000, interval: 500 }
-/** A simulated container that ends with an error each time. */
+/** A pod whose simulated container always exits with an error. */
 const failing = {
   apiVersion: 'v1',
   kind: 'Pod',
@@ -31,7 +31,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate doctor (skipped without kubectl)'
     return { ...(JSON.parse(stdout) as Diagnosis), code }
   }
 
-  it('says that nothing fails from the first second on, with exit code 0', async () => {
+  it('reports no failures on a new cluster, with exit code 0', async () => {
     const { code, stdout } = await cluster.tryQuorate('doctor')
     expect(stdout).toMatch(/^quorate-doctor: no failures found \(\d+ checks\)\n\nNo traffic was tried\. .*\n$/)
     expect(code).toBe(0)

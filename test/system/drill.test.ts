@@ -1,4 +1,4 @@
-/** A trainee's session by the commands, and the drills below the API: each is named by the doctor, mended as its solution says, and leaves nothing. */
+/** Tests the drill commands, and the drills that break processes. The doctor must find each fault, and its solution must fix it cleanly. */
 import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -19,7 +19,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     return (JSON.parse(stdout) as { causes: { cause: string }[] }).causes.map(({ cause }) => cause).join('\n')
   }
   const isMended = async () => expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 0 })
-  /** Told by the doctor, not mended before it is, mended after. */
+  /** Checks that the doctor names the cause, and that `drill check` passes only after the fix. */
   const rehearse = async (id: string, cause: RegExp | undefined, mend: () => unknown) => {
     await cluster.quorate('drill', 'start', id)
     if (cause) expect(await causes()).toMatch(cause)
@@ -29,7 +29,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     expect(readdirSync(directory())).not.toContain('drill.json')
   }
 
-  it('goes from a complaint by hints to the end, one drill at a time', async () => {
+  it('starts a drill, gives hints and ends it, one drill at a time', async () => {
     expect(await cluster.quorate('drill', 'start', 'cart')).toContain('drill-cart')
     expect(statSync(join(directory(), 'drill.json')).mode & 0o777).toBe(0o600)
     expect(await cluster.tryQuorate('drill', 'start')).toMatchObject({
@@ -53,9 +53,9 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     expect(readdirSync(directory()).filter((file) => file.startsWith('drill'))).toEqual([])
   }, 60_000)
 
-  it('takes machines and processes away', async () => {
+  it('stops nodes and processes', async () => {
     await rehearse('release', /load balancer/, () => cluster.quorate('start', 'lb'))
-    // The doctor finds it, too, once the API servers have given up to wait for the store: a minute.
+    // The doctor is skipped here, because it finds this fault only after the API servers have waited a minute for the store.
     await rehearse('standstill', undefined, () => cluster.quorate('start', 'store'))
     await rehearse('nightshift', /cp-3/, () => cluster.quorate('start', 'cp-3'))
     await rehearse('warehouse', /worker-1/, () => cluster.quorate('start', 'worker-1'))

@@ -1,4 +1,4 @@
-/** A cluster made by ssh that needs nobody's load balancer: a virtual address of its control planes, and a load balancer on every node. */
+/** Tests a cluster created over SSH that needs no external load balancer. It has a virtual IP, and a load balancer on every node. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,12 +12,12 @@ const missing = missingForHosts('etcd', 'nft', 'kubectl', 'sshd', 'ssh-keygen')
 const address = '10.89.0.100'
 const patient = { timeout: 30_000, interval: 200 }
 
-describe.skipIf(missing !== undefined)(`the API endpoint that is built in${missing ? ` (${missing})` : ''}`, () => {
+describe.skipIf(missing !== undefined)(`the built-in API endpoint${missing ? ` (${missing})` : ''}`, () => {
   let fabric: Fabric
   let hosts: Host[]
   const dir = mkdtempSync(join(tmpdir(), 'quorate-ssh-'))
 
-  /** A machine that an administrator's key opens, with this package on it. */
+  /** Adds a host that has Quorate installed and accepts the administrator's SSH key. */
   const addHost = async (name: string) => {
     const host = await fabric.addHost(name)
     await host.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
@@ -65,27 +65,27 @@ skipPhases: [addon]
   })
 
   const kubectl = (host: Host, ...args: string[]) => host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', ...args])
-  /** Hosts with the virtual address on a link. */
+  /** Returns the hosts that hold the virtual IP. */
   const holders = async () => {
     const running = hosts.filter((host) => host.running)
     const links = await Promise.all(running.map((host) => host.must(['ip', '-o', '-4', 'address'])))
     return running.filter((_, at) => links[at]?.includes(`${address}/32`)).map(({ name }) => name)
   }
-  /** The last words of the parts that this is about, for a test that fails. */
+  /** Returns the end of the relevant logs, for a failure message. */
   const said = async (host: Host) => {
     const logs = '/var/log/pods/kube-system_quorate-*/*/*.log /var/log/pods/kube-system_kube-apiserver-*/*/*.log /var/log/kubelet.log'
     return `${host.name}:\n${(await host.exec(['sh', '-c', `tail -qn 12 ${logs} | cut -c1-300`])).stdout}`
   }
   const serverOf = async (host: Host) => /server: (\S+)/.exec(await host.must(['cat', '/etc/kubernetes/kubelet.conf']))?.[1]
 
-  it('is made by init and known to those who join', { timeout: 300_000 }, async () => {
+  it('is created by init and used by the nodes that join', { timeout: 300_000 }, async () => {
     const [first] = hosts as [Host]
     expect(await install()).toContain(`The API server is reachable at https://${address}:6443`)
     for (const host of hosts) expect(await serverOf(host), host.name).toBe('https://127.0.0.1:6444')
     expect(await holders()).toEqual(['cp-1'])
     expect((await kubectl(first, 'get', 'nodes', '-o', 'name')).trim().split('\n')).toHaveLength(4)
     expect(readFileSync(join(dir, 'kubeconfig'), 'utf8')).toContain(`server: https://${address}:6443`)
-    // Again: everything is there.
+    // A second run finds nothing to do.
     expect(await install()).not.toContain('[preflight]')
   })
 
@@ -96,7 +96,7 @@ skipPhases: [addon]
     await vi.waitFor(() => expect(known(), words.join('\n')).toEqual(hosts.slice(0, 3).map(({ ip }) => ip)), patient)
   })
 
-  it('moves to another control plane when its holder is lost: clients wait a few seconds', { timeout: 120_000 }, async () => {
+  it('fails over to another control plane node when its holder loses power', { timeout: 120_000 }, async () => {
     const [first, second, , worker] = hosts as [Host, Host, Host, Host]
     const client = ['curl', '-sk', '-m', '1', '-o', '/dev/null', '-w', '%{http_code}', `https://${address}:6443/readyz`]
     expect((await worker.exec(client)).stdout).toBe('200')
@@ -108,7 +108,7 @@ skipPhases: [addon]
     }
     console.log(`clients waited ${Date.now() - startedAtMs} ms`)
     expect(await holders()).toHaveLength(1)
-    // The worker's own way does not hang on the address: it is a node as before.
+    // The worker's own load balancer does not depend on the virtual IP.
     await kubectl(second, 'wait', '--for=condition=Ready', 'node/worker-1', '--timeout=5s').catch(() => undefined)
     const local = client.map((word) => word.replace(`${address}:6443`, '127.0.0.1:6444'))
     expect((await worker.exec(local)).stdout).toBe('200')

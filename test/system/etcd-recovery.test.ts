@@ -1,4 +1,4 @@
-/** Stacked etcd that loses members: one is replaced in two commands, two of three are an error that says so, a snapshot brings all back. */
+/** Tests the recovery of stacked etcd: replacing a member, losing quorum and restoring a snapshot. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type AdmCluster, makeCluster } from '../hosts/adm-cluster.js'
 import { packageDir, quorate } from '../hosts/control-plane.js'
@@ -39,16 +39,16 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
     await fabric?.close()
   })
 
-  it('finds its members by itself, on any control plane', async () => {
+  it('discovers its members on any control plane node', async () => {
     expect(await done(two, 'status')).toContain('3 of 3 voting members healthy, 2 needed. etcd can tolerate 1 member failure')
     expect(await done(three, 'health')).toMatch(/cp-1 .*is healthy/)
   })
 
-  it('replaces a control plane that is lost by a new host, in two commands', { timeout: 120_000 }, async () => {
+  it('replaces a failed control plane node with a new host, in two commands', { timeout: 120_000 }, async () => {
     await three.powerCut()
     await vi.waitFor(async () => expect((await quorum(one)).margin).toBe(0), slow)
     await done(one, 'member', 'remove', 'cp-3')
-    // Its member is gone already: what is left of it goes too.
+    // The etcd member is already removed, but the command still deletes the Node.
     await done(one, 'member', 'remove', 'cp-3', '--delete-node')
     expect(await etcd(one, 'member', 'remove', 'cp-3', '--delete-node')).toMatchObject({
       stderr: expect.stringContaining('no etcd member matches "cp-3"'),
@@ -58,7 +58,7 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
     expect(await cluster.kubectl('get', 'nodes', '-o', 'name')).toBe('node/cp-1\nnode/cp-2\nnode/cp-4\n')
   })
 
-  it('says that nothing can be written when two of three are gone, and goes on when one returns', { timeout: 180_000 }, async () => {
+  it('reports the loss of quorum when two of three members are down, and recovers when one returns', { timeout: 180_000 }, async () => {
     await cluster.kubectl('create', 'configmap', 'kept')
     await done(one, 'snapshot', 'save', '/root/backup.db')
     await cluster.kubectl('create', 'configmap', 'later')
@@ -66,12 +66,12 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
     const status = await etcd(one, 'status')
     expect(status).toMatchObject({ code: 1, stdout: expect.stringContaining('No quorum: ') })
     expect(status.stdout).toMatch(/cp-2: https:\/\/\S+: (no connection|connect E)/)
-    // Of what was under way when the leader went nobody knows; what comes later is refused for sure.
+    // A write in flight when the leader is lost has an unknown outcome. Later writes are always rejected.
     await vi.waitFor(async () => {
       const refused = await cluster.tryKubectl('create', 'configmap', 'never', '--request-timeout=20s')
       expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/the store cannot be reached: etcd is unavailable/) })
     }, slow)
-    // What need not be the latest comes from the API server's own copy.
+    // Reads that allow stale data are served from the watch cache.
     const path = '/api/v1/namespaces/default/configmaps?resourceVersion=0'
     expect(await cluster.kubectl('get', '--raw', path)).toContain('"later"')
     await cluster.boot(two)
@@ -80,7 +80,7 @@ describe.skipIf(missing !== undefined)(`a stacked cluster that loses members of 
     await vi.waitFor(async () => expect(await cluster.kubectl('get', 'configmap', 'later', '-o', 'name')).toBe('configmap/later\n'), slow)
   })
 
-  it('comes back from a snapshot: one command on one machine, one on each other', { timeout: 240_000 }, async () => {
+  it('is restored from a snapshot with one command on each node', { timeout: 240_000 }, async () => {
     const alive = await etcd(one, 'snapshot', 'restore', '/root/backup.db')
     expect(alive).toMatchObject({ code: 1, stderr: expect.stringContaining('etcd still has quorum') })
     const printed = await done(one, 'snapshot', 'restore', '/root/backup.db', '--force')

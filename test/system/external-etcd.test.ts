@@ -1,4 +1,4 @@
-/** An etcd cluster on three hosts of its own, made by three commands, with two control planes beside it that survive the loss of a host there. */
+/** Tests a three-member external etcd cluster with two control plane nodes, including the loss of a host. */
 import { cpSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type AdmCluster, makeCluster } from '../hosts/adm-cluster.js'
@@ -31,7 +31,7 @@ describe.skipIf(missing !== undefined)(`etcd on hosts of its own${missing ? ` ($
     await fabric?.close()
   })
 
-  it('is made by a command for all and one for each', { timeout: 60_000 }, async () => {
+  it('is set up with etcd create, and etcd install on each member', { timeout: 60_000 }, async () => {
     const first = members[0] as Host
     await run(first, 'etcd', 'create', ...members.map(({ name, ip }) => `${name}=${ip}`), '--output-dir=/root/etcd-cluster')
     for (const host of members) {
@@ -41,7 +41,7 @@ describe.skipIf(missing !== undefined)(`etcd on hosts of its own${missing ? ` ($
     await vi.waitFor(async () => expect(await run(first, 'etcd', 'status')).toContain('3 of 3 voting members healthy'), slow)
   })
 
-  it('serves a cluster by endpoints and certificates, which further control planes are given', { timeout: 240_000 }, async () => {
+  it('serves a cluster, whose joining control plane nodes get its endpoints and certificates', { timeout: 240_000 }, async () => {
     const [from, to] = [members[0], controlPlanes[0]] as [Host, Host]
     cpSync(from.path('/root/etcd-cluster/control-planes'), to.path('/root/control-planes'), { recursive: true })
     cpSync(to.path('/root/control-planes/pki'), to.path('/etc/kubernetes/pki'), { recursive: true })
@@ -50,7 +50,7 @@ describe.skipIf(missing !== undefined)(`etcd on hosts of its own${missing ? ` ($
     expect(await run(controlPlanes[1] as Host, 'etcd', 'members')).toMatch(/etcd-3/)
   })
 
-  it('gets new certificates, one member after another, and stays the cluster that it is', { timeout: 120_000 }, async () => {
+  it('renews its certificates one member at a time, and keeps its data', { timeout: 120_000 }, async () => {
     const first = members[0] as Host
     await cluster.kubectl('create', 'configmap', 'before-renewal')
     await first.must(['sh', '-c', 'rm -r /root/etcd-cluster/etcd-*/pki'])
@@ -65,7 +65,7 @@ describe.skipIf(missing !== undefined)(`etcd on hosts of its own${missing ? ` ($
     await cluster.kubectl('get', 'configmap', 'before-renewal')
   })
 
-  it('loses a host, and no write that was acknowledged', { timeout: 240_000 }, async () => {
+  it('keeps all acknowledged writes when a host fails', { timeout: 240_000 }, async () => {
     for (const lost of [members[0], members[1], controlPlanes[0]] as Host[]) {
       const load = startLoad(fabric, cluster.kubeconfig, `without-${lost.name}`)
       const written = (word: string) =>

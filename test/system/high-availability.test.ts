@@ -1,13 +1,13 @@
-/** Any one control plane may die: clients go on through the load balancer, another leader takes over, and the dead one heals. */
+/** When a control plane node fails, clients continue through the load balancer and another leader takes over. The node can then rejoin. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { ClusterStatus } from '../../src/local/status/status.js'
 import { type TestCluster, upCluster } from '../cluster.js'
 import { isOnPath } from '../programs.js'
 
-/** A lease that its holder did not release lasts 15 s, and a candidate looks every 2 s. */
+/** An unreleased Lease lasts 15 s, and a candidate retries every 2 s. */
 const takeOver = { timeout: 20_000, interval: 200 }
 
-describe.skipIf(!isOnPath('kubectl'))('a control plane that dies (skipped without kubectl)', () => {
+describe.skipIf(!isOnPath('kubectl'))('a control plane node that fails (skipped without kubectl)', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await upCluster('ha', '--workers=1')
@@ -23,7 +23,7 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane that dies (skipped withou
     await cluster.kubectl('rollout', 'status', `deployment/${name}`, '--timeout=30s')
   }
 
-  it('is survived when it is the leader, and heals when it is started again', async () => {
+  it('is replaced as the leader, and recovers when it is started again', async () => {
     await deploy('before')
     const leader = await holder('kube-controller-manager')
     const scheduler = await holder('kube-scheduler')
@@ -63,7 +63,7 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane that dies (skipped withou
     90_000,
   )
 
-  it('may be a component alone: another one leads, and the kubelet starts it again', async () => {
+  it('recovers from the crash of a single component, which the kubelet restarts', async () => {
     for (const component of ['kube-controller-manager', 'kube-scheduler']) {
       const leader = await holder(component)
       await cluster.quorate('kill', `${component}/${leader}`)
@@ -73,8 +73,8 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane that dies (skipped withou
     }
   }, 120_000)
 
-  it('leaves the endpoints of the kubernetes Service', async () => {
-    // Servers on different ports have a slice each: a slice has one list of ports.
+  it('is removed from the endpoints of the kubernetes Service', async () => {
+    // API servers on different ports need separate EndpointSlices, because a slice has only one list of ports.
     const slices = ['get', 'endpointslices', '-l', 'kubernetes.io/service-name=kubernetes']
     const endpoints = () => cluster.kubectl(...slices, '-o', 'jsonpath={.items[*].endpoints[*].addresses[0]}')
     await vi.waitFor(async () => expect((await endpoints()).trim().split(' ')).toHaveLength(3), takeOver)

@@ -1,4 +1,4 @@
-/** The harness of namespace hosts itself: what later tests rely on, and that nothing is left behind. */
+/** Tests the harness for namespace hosts, including its cleanup. */
 import { existsSync, readFileSync, readlinkSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
@@ -34,7 +34,7 @@ describe.skipIf(why !== undefined)(`namespace hosts (skipped: ${why ?? 'no'})`, 
     expect(one.read('/etc/machine-id')).not.toBe(two.read('/etc/machine-id'))
   })
 
-  it('reaches the others over the fabric, by routes between segments, until its cable is cut', async () => {
+  it('reaches hosts in other segments unless it is disconnected', async () => {
     const ping = async () => (await one.exec(['busybox', 'ping', '-c1', '-W1', two.ip])).code
     expect(await ping()).toBe(0)
     await two.cut()
@@ -44,13 +44,13 @@ describe.skipIf(why !== undefined)(`namespace hosts (skipped: ${why ?? 'no'})`, 
     expect((await fabric.exec(['busybox', 'ping', '-c1', '-W1', one.ip])).code).toBe(0)
   })
 
-  it('runs containers of images made here', async () => {
+  it('runs containers from locally built images', async () => {
     await one.importImages(busyboxImage('docker.io/library/busybox:1.36'))
     const ran = await one.must(['ctr', '-n', 'k8s.io', 'run', '--rm', 'docker.io/library/busybox:1.36', 'c1', 'echo', 'hello'])
     expect(ran).toBe('hello\n')
   })
 
-  it('loses its processes and keeps its disks when the power is cut; services are back with the next boot', async () => {
+  it('keeps its disks through a power cut, and restarts its services at the next boot', async () => {
     one.write('/var/lib/kubelet/kept', 'x')
     const bootId = one.read('/proc/sys/kernel/random/boot_id')
     await one.powerCut()

@@ -1,4 +1,4 @@
-/** kubeadm's way, on hosts of their own: three control planes and a worker, one command each, behind a load balancer; one is lost. */
+/** Tests init, join and reset with three control plane nodes and a worker behind a load balancer, including the loss of a node. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { packageDir } from '../hosts/control-plane.js'
@@ -9,7 +9,7 @@ import { busyboxImage } from '../hosts/images.js'
 import { asInstalled, difference, traces } from '../hosts/traces.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
-/** The fabric's own address: the load balancer is outside of every host. */
+/** The load balancer runs outside the hosts, at the fabric's address. */
 const endpoint = '10.89.0.1:6443'
 
 describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of their own${missing ? ` (${missing})` : ''}`, () => {
@@ -59,12 +59,12 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect((await host.exec(['nft', 'list', 'tables'])).stdout).not.toMatch(/kube-proxy|quorate/)
     expect((await host.exec(['ip', '-o', 'link'])).stdout).not.toMatch(/cni0|vxlan|veth\w+@/)
     expect((await host.exec(['ctr', '-n', 'k8s.io', 'containers', 'list', '-q'])).stdout.trim()).toBe('')
-    // 1: pgrep has found nothing.
+    // pgrep exits with 1 if it finds nothing.
     for (const pattern of ['quorate.js', '^etcd'])
       expect(await host.exec(['pgrep', '-f', pattern]), pattern).toMatchObject({ code: 1, stdout: '' })
   }
 
-  it('says what is wrong with a machine, how it is mended, and leaves it as it was', { timeout: 60_000 }, async () => {
+  it('reports a preflight error with its fix, and leaves the host unchanged', { timeout: 60_000 }, async () => {
     const { code, stderr } = await quorate(first, 'init', ...flags())
     expect(code).toBe(1)
     expect(stderr).toContain('[ERROR FileContent--proc-sys-net-ipv4-ip_forward]')
@@ -72,7 +72,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect((await first.exec(['ls', '/etc/kubernetes/pki'])).code).not.toBe(0)
   })
 
-  it('makes a control plane in one command', { timeout: 180_000 }, async () => {
+  it('creates a control plane with one command', { timeout: 180_000 }, async () => {
     for (const host of [first, second, third, worker]) await host.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
     await done(first, 'init', 'phase', 'certs', 'ca')
     const backends = [first, second, third].map((host) => `${host.name}=${host.ip}:6443`).join(',')
@@ -100,7 +100,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     )
   })
 
-  it('takes a worker in by the command that init has printed', { timeout: 120_000 }, async () => {
+  it('joins a worker with the command that init printed', { timeout: 120_000 }, async () => {
     await measured('join of a worker until it is Ready', worker, async () => {
       await measured('join of a worker', worker, () => done(worker, ...joinWorker, '--node-name=worker-1'))
       await kubectl(first, 'wait', '--for=condition=Ready', 'node/worker-1', '--timeout=60s')
@@ -148,7 +148,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
       done(host, ...joinControlPlane, `--node-name=${host.name}`, `--apiserver-advertise-address=${host.ip}`),
     )
 
-  it('takes further control planes in, each with an etcd member that votes', { timeout: 240_000 }, async () => {
+  it('joins more control plane nodes, each with a voting etcd member', { timeout: 240_000 }, async () => {
     expect(await joins(second)).toContain('etcd has 2 members, an even number: its failure tolerance is 0, the same as with 1')
     await joins(third)
     const all = await members(third)
@@ -159,7 +159,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
 
   it('has CoreDNS on two nodes after control plane nodes have joined', { timeout: 120_000 }, () => untilDnsIsSpread(second))
 
-  it('lets a control plane go by reset, with its etcd member, and takes it in again', { timeout: 240_000 }, async () => {
+  it('resets a control plane node, removes its etcd member and joins it again', { timeout: 240_000 }, async () => {
     await done(third, 'reset', '--force')
     await expectNothingLeft(third)
     expect(await members(second)).not.toContain('cp-3')
@@ -168,7 +168,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect(await members(second)).toMatch(/started, cp-3, .*, false/)
   })
 
-  it('refuses a machine that must not join, by what is wrong, and leaves nothing there', { timeout: 180_000 }, async () => {
+  it('rejects an invalid join with its cause, and leaves the host unchanged', { timeout: 180_000 }, async () => {
     const spare = await fabric.addHost('spare')
     await spare.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
     await asInstalled(spare)
@@ -179,7 +179,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
       expect(stderr.slice(stderr.indexOf(cause))).toContain(remedy)
       expect(difference(before, await traces(spare)), cause).toEqual([])
     }
-    /** The command as it was printed, with another value behind a flag. */
+    /** Returns the command with another value for one flag. */
     const but = (words: readonly string[], flag: string, value: string) => words.map((word, at) => (words[at - 1] === flag ? value : word))
     const [, , , token = ''] = joinWorker
     const printAgain = 'quorate token create --print-join-command'
@@ -198,7 +198,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
       'shared certificates and keys are missing',
       'quorate init phase upload-certs --upload-certs',
     )
-    // What the key opens goes with its token, when that has run out.
+    // The uploaded certificates are deleted when the token that owns them expires.
     const owner = 'jsonpath={.metadata.ownerReferences[0].name}'
     const proxy = await kubectl(second, 'get', 'secret', '-n', 'kube-system', 'kubeadm-certs', '-o', owner)
     const past = JSON.stringify({ stringData: { expiration: '2020-01-01T00:00:00Z' } })
@@ -206,7 +206,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     await kubectl(second, 'wait', '--for=delete', '-n', 'kube-system', 'secret/kubeadm-certs', '--timeout=60s')
     await refused(joinControlPlane, 'it may have expired', 'quorate init phase upload-certs --upload-certs')
 
-    // A disk that fills up when the checks are over: what is there already is taken back as the message says.
+    // The disk fills up after the preflight checks. The reset that the error suggests must undo the partial join.
     await spare.must(['mount', '-t', 'tmpfs', '-o', 'size=4k', 'tmpfs', '/var/lib/kubelet'])
     const halfway = await quorate(spare, ...joinWorker, '--ignore-preflight-errors=DiskSpace--var-lib-kubelet')
     expect(halfway.stderr).toMatch(
@@ -217,7 +217,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect(difference(before, await traces(spare))).toEqual([])
   })
 
-  it('loses a control plane and goes on: nothing acknowledged is gone, and writes are taken again', { timeout: 120_000 }, async () => {
+  it('keeps acknowledged writes and accepts new ones after a control plane node fails', { timeout: 120_000 }, async () => {
     await kubectl(second, 'create', 'configmap', 'before', '--from-literal=a=b')
     await first.powerCut()
     const startedAtMs = Date.now()
@@ -237,7 +237,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     expect(await kubectl(second, 'get', 'configmap', 'before', '-o', 'jsonpath={.data.a}')).toBe('b')
   })
 
-  it('is undone by reset: files, rules and processes, and a second reset finds nothing to do', { timeout: 180_000 }, async () => {
+  it('removes files, rules and processes on reset, which is safe to repeat', { timeout: 180_000 }, async () => {
     const refused = await quorate(worker, 'reset')
     expect(refused.stderr).toContain('nothing was changed')
     for (let times = 0; times < 2; times++) await done(worker, 'reset', '--force')

@@ -1,4 +1,4 @@
-/** What a user of kind or minikube does first on simulated nodes: a kind file, kind's commands, `kubectl top`, a LoadBalancer and zones. */
+/** Tests the first steps of a kind or minikube user: a kind file, kind's commands, `kubectl top`, a LoadBalancer and zones. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

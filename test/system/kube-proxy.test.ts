@@ -1,4 +1,4 @@
-/** `quorate kube-proxy` as a process of a host: its configuration, its rights, its pages, its rules, and what it leaves behind. */
+/** Tests `quorate kube-proxy` on a host: its configuration, permissions, HTTP endpoints, rules and cleanup. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { kubeconfig, packageDir, quorate } from '../hosts/control-plane.js'
 import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
@@ -67,14 +67,14 @@ describe.skipIf(why !== undefined)(`kube-proxy on a host (skipped: ${why ?? 'no'
   }, 90_000)
   afterAll(() => fabric?.close())
 
-  it('ends over a kubeconfig that is not there, with its path', async () => {
+  it('exits and names the path if its kubeconfig does not exist', async () => {
     host.write('/etc/bad.conf', config('/absent/kubeconfig.conf'))
     const ran = await host.exec(quorate('kube-proxy', '--config=/etc/bad.conf'))
     expect(ran.code).not.toBe(0)
     expect(ran.stderr).toContain('/absent/kubeconfig.conf')
   })
 
-  it('brings Services to their endpoints, with the rights of system:node-proxier', async () => {
+  it('routes Services to their endpoints with the permissions of system:node-proxier', async () => {
     await proxy.start()
     await vi.waitFor(
       async () =>
@@ -84,19 +84,19 @@ describe.skipIf(why !== undefined)(`kube-proxy on a host (skipped: ${why ?? 'no'
     const ip = await kubectl(['get', 'service', 'web', '-o', 'jsonpath={.spec.clusterIP}'])
     expect(await page(`http://${ip}/hello`)).toBe('hello')
     expect(await fabric.must(['busybox', 'wget', '-qO-', `http://${host.ip}:30080/hello`])).toBe('hello')
-    // The API server itself, by its own Service.
+    // Reach the API server through the kubernetes Service.
     const version = "require('https').get({host: '10.96.0.1', rejectUnauthorized: false, path: '/version'}, (r) => r.pipe(process.stdout))"
     expect(await host.must([process.execPath, '-e', version])).toMatch(/gitVersion|Unauthorized|forbidden/)
     expect(proxy.log()).not.toMatch(/forbidden/i)
   })
 
-  it('says its mode and that it is well', async () => {
+  it('reports its proxy mode and health', async () => {
     expect(await page('http://127.0.0.1:10249/proxyMode')).toBe('nftables')
     expect(JSON.parse(await page('http://127.0.0.1:10256/healthz'))).toMatchObject({ nodeEligible: true })
     expect(JSON.parse(await page('http://127.0.0.1:10256/livez'))).toHaveProperty('lastUpdated')
   })
 
-  it('leaves its rules when it ends, so that packets go on, and nothing after --cleanup', async () => {
+  it('keeps its rules when it exits, and removes them with --cleanup', async () => {
     await proxy.stop()
     expect(await tables()).toContain('table ip kube-proxy')
     expect(await fabric.must(['busybox', 'wget', '-qO-', `http://${host.ip}:30080/hello`])).toBe('hello')

@@ -285,7 +285,7 @@ describe('the oidc auth provider', () => {
     ['{"alg":"RS256"}', JSON.stringify({ exp }), 'x'].map((part) => Buffer.from(part).toString('base64url')).join('.')
   const fresh = jwt(Math.floor(Date.now() / 1000) + 3600)
 
-  /** Its refresh token works once, and it wants the client's secret in the form. */
+  /** The provider accepts each refresh token once, and requires the client secret in the form body. */
   async function kubeconfigWithProvider(refreshToken: string): Promise<string> {
     let valid = 'refresh-1'
     const respond = async (request: IncomingMessage, response: ServerResponse) => {

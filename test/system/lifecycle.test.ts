@@ -1,4 +1,4 @@
-/** What a node leaves on its machine, and what a reboot does to it: with a start script, and under systemd. */
+/** Tests reset and reboot on a node, with an init script and with systemd. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { packageDir, quorate } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
@@ -28,7 +28,7 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
   /** A control plane that has just started refuses connections for a while. */
   const ready = (host: Host) => vi.waitFor(() => host.must([...wait, `node/${host.name}`]), { timeout: 90_000, interval: 500 })
 
-  /** As the guide for one control plane has it. */
+  /** Fills etcd's disk, and recovers as the guide for a single control plane node describes. */
   const surviveFullDisk = async (host: Host) => {
     await host.exec(['dd', 'if=/dev/zero', 'of=/var/lib/etcd/others', 'bs=1M'])
     const write = (name: string) => {
@@ -47,14 +47,14 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
       })
     }, slow)
     await host.must(['rm', '/var/lib/etcd/others'])
-    // What cannot write its last words any more is given seconds for each round of the shutdown.
+    // A component that can no longer write takes seconds in each phase of the shutdown.
     await done(host, 'restart-components')
     await vi.waitFor(async () => expect((await write('after')).stderr).toMatch(/^$|exists/), slow)
     const kept = await host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'get', 'configmaps', '-o', 'name'])
     expect(acknowledged.filter((name) => !kept.includes(name))).toEqual([])
   }
 
-  it('is as it was after a reset: of a whole node, of one that was stopped halfway, and of none', { timeout: 240_000 }, async () => {
+  it('is restored by a reset after an interrupted init, a complete init or another reset', { timeout: 240_000 }, async () => {
     const host = await fabric.addHost('plain')
     await host.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
     await asInstalled(host)
@@ -76,7 +76,7 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     await done(host, 'init', ...flags)
     await ready(host)
     await host.reboot()
-    // As the runlevel's directory has it, which no init reads here.
+    // This host has no init system, so the test runs the runlevel's script.
     await host.must(['/etc/rc2.d/S99kubelet', 'start'])
     await ready(host)
     for (let times = 0; times < 2; times++) await done(host, 'reset', '--force')
@@ -84,7 +84,7 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     await host.powerCut()
   })
 
-  it('runs the kubelet as a unit of systemd, which starts with the machine, and components that outlive it', {
+  it('runs the kubelet as a systemd unit that starts at boot, and components that outlive it', {
     timeout: 240_000,
   }, async () => {
     const host = await fabric.addHost('unit', { init: 'systemd' })

@@ -139,7 +139,7 @@ describe.skipIf(why !== undefined)(`namespace hosts of the product${why ? ` (${w
     await host.must(['systemctl', 'list-jobs'])
   })
 
-  it('comes back by itself after a reboot, and stays off after a power-off', async () => {
+  it('starts again after a reboot, and stays off after a power-off', async () => {
     const { pid } = host
     await host.exec(['systemctl', 'reboot'])
     await vi.waitFor(() => expect([pid, undefined]).not.toContain(host.pid), soon)

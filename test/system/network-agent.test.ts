@@ -1,4 +1,4 @@
-/** `quorate network` as a process of a host: with the rights of its own account and no more, its pages, what it leaves and removes. */
+/** Tests `quorate network` on a host with only its ServiceAccount's permissions, including its HTTP endpoints and cleanup. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { networkManifests } from '../../src/network/manifests.js'
 import { kubeconfig, packageDir, quorate } from '../hosts/control-plane.js'
@@ -57,7 +57,7 @@ describe.skipIf(why !== undefined)(`quorate network on a host${why ? ` (skipped:
   }, 90_000)
   afterAll(() => fabric?.close())
 
-  it('brings the network up with the rights that its objects give', async () => {
+  it('sets up the network with the permissions that its manifests grant', async () => {
     await agent.start()
     await vi.waitFor(async () => expect(await page('/readyz'), agent.log()).toBe('ok'), soon)
     const condition = '{.status.conditions[?(@.type=="NetworkUnavailable")].reason}'
@@ -67,7 +67,7 @@ describe.skipIf(why !== undefined)(`quorate network on a host${why ? ` (skipped:
     expect(agent.log()).not.toMatch(/forbidden/i)
   })
 
-  it('follows policies and pods, and says what it has', async () => {
+  it('tracks NetworkPolicies and pods, and reports metrics', async () => {
     await kubectl(['create', 'serviceaccount', 'default']).catch(() => undefined)
     await kubectl(['create', '-f', '-'], policy)
     await status('pod', 'web', { phase: 'Running', podIP: '10.244.0.9', podIPs: [{ ip: '10.244.0.9' }] })
@@ -76,7 +76,7 @@ describe.skipIf(why !== undefined)(`quorate network on a host${why ? ` (skipped:
     expect(await page('/metrics')).toMatch(/^quorate_network_isolated_pods 1$/m)
   })
 
-  it('leaves the network when it ends, and takes it away when it is told to', async () => {
+  it('keeps the network when it exits, and removes it with --cleanup', async () => {
     await agent.stop()
     expect(await host.must(['nft', 'list', 'tables'])).toContain('inet quorate-network')
     await host.must(quorate('network', '--cleanup'))

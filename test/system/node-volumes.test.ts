@@ -1,4 +1,4 @@
-/** Volumes and environments of real containers, a claim of the default class, and a node that runs out of memory: as kubectl sees them. */
+/** Tests volumes, environment variables, dynamic provisioning and memory pressure with real containers. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { hostPathManifests } from '../../src/controllers/host-path-provisioner/manifests.js'
 import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../hosts/control-plane.js'
@@ -48,7 +48,7 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
   }, 120_000)
   afterAll(() => fabric?.close())
 
-  it('mounts files that follow their objects, keeps secrets in memory, and gives the environment', async () => {
+  it('updates mounted files, keeps Secrets in memory and sets environment variables', async () => {
     await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data: { color: 'red', 'app.conf': 'first' } })
     await create({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'password' }, stringData: { word: 'geheim' } })
     const volumes = [
@@ -106,7 +106,7 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     )
   })
 
-  it('takes its mounts over after a restart, and leaves none when the pod goes', async () => {
+  it('adopts its mounts after a restart, and removes them with the pod', async () => {
     await kubelet.kill()
     await kubelet.start()
     await kubectl('patch', 'configmap', 'settings', '-p', '{"data":{"color":"green"}}')
@@ -119,9 +119,9 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     await vi.waitFor(async () => expect(await host.must(['ls', '/var/lib/kubelet/pods'])).toBe(''), soon)
   })
 
-  it('says why a volume cannot be mounted or an environment not be made', async () => {
+  it('reports why a volume cannot be mounted or an environment variable cannot be resolved', async () => {
     const mounts = { volumeMounts: [{ name: 'v', mountPath: '/v' }] }
-    // A file is no directory, whatever its PersistentVolume says.
+    // This local PersistentVolume points to a file instead of a directory.
     const claim = { accessModes: ['ReadWriteOnce'], storageClassName: '' }
     const here = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['one'] }] }
     await create({
@@ -164,7 +164,7 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     await kubectl('delete', 'pod/unmounted', 'pod/untyped', 'pod/unset', 'pod/diskless', 'pvc/disk', 'pv/disk', '--wait=false')
   })
 
-  it('says that its disk is full, and goes on when there is room again', async () => {
+  it('reports a full disk, and recovers when space is available', async () => {
     const pods = '/var/lib/kubelet/pods'
     await host.must(['mount', '-t', 'tmpfs', '-o', 'size=16k', 'tmpfs', pods])
     await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'large' }, data: { text: 'x'.repeat(100_000) } })
@@ -180,7 +180,7 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     await host.must(['umount', pods])
   })
 
-  it('binds a claim of the default class to a directory, keeps it over a replaced pod, and removes it with the claim', async () => {
+  it('provisions a directory for a PVC of the default class, keeps it across pods and deletes it with the PVC', async () => {
     const path = '/var/lib/volumes'
     const storageClass = hostPathManifests({ image: '', helperImage: image, path }).at(-1)
     await create(storageClass ?? {})
@@ -206,7 +206,7 @@ describe.skipIf(why !== undefined)(`volumes of a real node (skipped: ${why ?? 'n
     expect(await host.must(['ls', path])).toBe('')
   })
 
-  it('under memory pressure evicts who exceeds its requests, says so, and recovers', async () => {
+  it('evicts the pod that exceeds its requests under memory pressure, and recovers', async () => {
     const summary = async () =>
       JSON.parse(await kubectl('get', '--raw', '/api/v1/nodes/one/proxy/stats/summary')).node.memory.availableBytes as number
     const available = await vi.waitFor(summary, soon)

@@ -1,4 +1,4 @@
-/** People have spaces and letters of every language in the names of their folders. */
+/** Directory names can contain spaces and non-ASCII letters. */
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { packageDir } from '../hosts/control-plane.js'
 import { must } from '../programs.js'
 
-it('a clone in such a folder builds, and runs a cluster whose home is there too', { timeout: 120_000 }, async ({ onTestFinished }) => {
+it('builds and runs a cluster in a path with spaces and non-ASCII letters', { timeout: 120_000 }, async ({ onTestFinished }) => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate für Zoë '))
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
   for (const name of ['bin', 'scripts', 'package.json']) cpSync(join(packageDir, name), join(dir, name), { recursive: true })

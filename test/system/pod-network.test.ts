@@ -1,4 +1,4 @@
-/** The built-in pod network by its packets: three namespace hosts, two on one link, the third behind a router. */
+/** Tests the built-in pod network with real packets. Two hosts share a link, and a third is behind a router. */
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Node } from '../../src/api/types/core-v1.js'
 import type { NetworkPolicySpec } from '../../src/api/types/networking-v1.js'
@@ -37,7 +37,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       add(two, 'remote', 'client'),
       add(far, 'distant', 'client', 'other'),
     ])
-    // The bridges have been there for a moment only: their IPv6 addresses are being looked for elsewhere (RFC 4862).
+    // Wait for duplicate address detection on the new bridges (RFC 4862).
     for (const host of [one, two, far])
       await vi.waitFor(async () => expect(await host.must(['ip', '-6', 'address', 'show', 'tentative'])).toBe(''), { timeout: 10_000 })
   }, 60_000)
@@ -47,14 +47,14 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     await settled()
   })
 
-  /** By both families, which must agree. */
+  /** Connects over both IPv4 and IPv6, and checks that the results agree. */
   const connects = async (sender: LabPod, receiver: LabPod, port = 80, protocol: Protocol = 'tcp') => {
     const addresses = [receiver.ipv4, receiver.ipv6]
     const [v4, v6] = await Promise.all(addresses.map((address) => lab.connects(sender, address, port, protocol)))
     expect(v4, `IPv4 and IPv6 from ${sender.name} to ${receiver.name}`).toBe(v6)
     return v4
   }
-  /** Who reaches a pod, by name. */
+  /** Returns the names of the pods that can reach the receiver. */
   const reaching = async (receiver: LabPod, port = 80, protocol: Protocol = 'tcp') => {
     const senders = [neighbor, remote, distant, web].filter((sender) => sender !== receiver)
     const found = await Promise.all(
@@ -62,7 +62,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     )
     return found.flat()
   }
-  /** Policies are in the kernel: the last thing told is. */
+  /** Waits until the latest policies are in the kernel. */
   const settled = () => vi.waitFor(async () => expect(await lab.isSettled()).toBe(true), { timeout: 5_000, interval: 20 })
   const apply = async (spec: NetworkPolicySpec) => {
     await lab.setPolicy('test', spec)
@@ -98,7 +98,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     expect(await far.must(['ip', 'link', 'show', 'quorate.1'])).toContain('mtu 1450')
   })
 
-  it('lets pods out of the cluster under the address of their node', async () => {
+  it('masquerades traffic that leaves the cluster', async () => {
     const script = "require('node:net').createServer((s) => s.end(s.remoteAddress + '\\n')).listen(7000, '::', () => console.log('up'))"
     const outside = lab.fabric.spawn([process.execPath, '-e', script])
     await new Promise((resolve) => outside.stdout.once('data', resolve))
@@ -108,7 +108,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     outside.kill('SIGKILL')
   }, 10_000)
 
-  it('says that the network of a node is available', async () => {
+  it('sets NetworkUnavailable to False', async () => {
     for (const name of ['one', 'far']) {
       const { status } = await lab.api.client.resource<Node>(resources.nodes).get('', name)
       expect(status?.conditions).toMatchObject([{ type: 'NetworkUnavailable', status: 'False', reason: 'RouteCreated' }])
@@ -120,12 +120,12 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       await apply({ ...selectsWeb, policyTypes: ['Ingress'] })
       expect(await reaching(web)).toEqual([])
       expect(await reaching(neighbor)).toEqual(['remote', 'distant', 'web'])
-      // What the node itself says to its pod is allowed: probes.
+      // Traffic from a pod's own node is allowed, so that probes work.
       expect(await one.exec(['timeout', '1', 'bash', '-c', `exec 3<>/dev/tcp/${web.ipv4}/80`])).toMatchObject({ code: 0 })
       expect(await one.exec(['timeout', '1', 'bash', '-c', `exec 3<>/dev/tcp/${web.ipv6}/80`])).toMatchObject({ code: 0 })
     })
 
-    it('lets in pods by labels of theirs, of their namespaces, and of both', async () => {
+    it('allows ingress by pod and namespace selectors', async () => {
       await apply({ ...selectsWeb, ingress: [{ from: [{ podSelector: { matchLabels: { app: 'client' } } }] }] })
       expect(await reaching(web)).toEqual(['neighbor', 'remote'])
       await lab.deletePolicies()
@@ -137,7 +137,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       expect(await reaching(web)).toEqual(['distant'])
     })
 
-    it('lets in by port, by a port’s name, and by protocol', async () => {
+    it('allows ingress by port number, port name and protocol', async () => {
       await apply({ ...selectsWeb, ingress: [{ ports: [{ port: 'http' }, { port: 81, protocol: 'UDP' }] }] })
       expect(await reaching(web, 80)).toHaveLength(3)
       expect(await reaching(web, 81)).toEqual([])
@@ -145,7 +145,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       expect(await reaching(web, 80, 'udp')).toEqual([])
     })
 
-    it('lets in blocks without what they except', async () => {
+    it('allows ingress from an ipBlock, apart from its exceptions', async () => {
       const from = [
         { ipBlock: { cidr: '10.244.0.0/16', except: [`${remote.ipv4}/32`] } },
         { ipBlock: { cidr: 'fd00:10:244::/48', except: [`${remote.ipv6}/128`] } },
@@ -154,7 +154,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       expect(await reaching(web)).toEqual(['neighbor', 'distant'])
     })
 
-    it('holds in egress, with answers to what came in', async () => {
+    it('restricts egress, but allows replies to incoming connections', async () => {
       await apply({
         ...selectsWeb,
         policyTypes: ['Egress'],
@@ -166,7 +166,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       expect(await reaching(web)).toEqual(['neighbor', 'remote', 'distant'])
     })
 
-    it('holds from the first packet of a pod, when nobody knows its address yet', async () => {
+    it("applies from a pod's first packet, before its IP is reported", async () => {
       await apply({ podSelector: { matchLabels: { app: 'late' } }, policyTypes: ['Ingress'] })
       const late = await lab.addPod(one, 'late', { labels: { app: 'late' }, ports: [{ port: 80 }], isUnreported: true })
       expect(await reaching(late)).toEqual([])
@@ -177,7 +177,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       expect(await reaching(late)).toEqual([])
     }, 20_000)
 
-    it('is not passed by with addresses of the link', async () => {
+    it('cannot be bypassed with link-local addresses', async () => {
       const linkAddress = (text: string) => `${/inet6 (fe80:[0-9a-f:]+)/.exec(text)?.[1]}%eth0`
       const ofWeb = linkAddress((await lab.run(web, ['ip', '-6', 'address', 'show', 'eth0'])).stdout)
       const ofNode = linkAddress(await one.must(['ip', '-6', 'address', 'show', 'cni0']))
@@ -185,7 +185,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
       expect([await answers(web, ofWeb), await answers(neighbor, ofNode), await answers(neighbor, ofWeb)]).toEqual([true, true, false])
     })
 
-    it('ends connections that were there before it', async () => {
+    it('blocks connections that already exist', async () => {
       const script = `exec 3<>/dev/udp/${web.ipv4}/80; echo 1 >&3; head -n1 <&3; read -r _; echo 2 >&3; timeout 1 head -n1 <&3`
       const child = neighbor.host.spawn(['nsenter', '--net=/run/netns/default-neighbor', 'bash', '-c', script])
       let text = ''
@@ -199,8 +199,8 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     })
   })
 
-  it('judges a Service by the pods behind it', async () => {
-    // As kube-proxy does it: the packet has its pod's address before it is forwarded.
+  it("applies policies to a Service's endpoints, not to its cluster IP", async () => {
+    // As with kube-proxy, DNAT sets the pod's IP before the packet is forwarded.
     const service = '10.96.0.77'
     await one.must(['nft', '-f', '-'], {
       stdin: `table ip service {
@@ -221,7 +221,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     await one.must(['nft', 'delete', 'table', 'ip', 'service'])
   })
 
-  it('goes on when a cable is back, and when a host has been started again', async () => {
+  it('recovers after a link failure and after a reboot', async () => {
     await two.cut()
     expect(await lab.connects(web, remote.ipv4, 80)).toBe(false)
     await two.plug()
@@ -229,17 +229,18 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     await lab.stopAgent('two')
     await two.reboot()
     expect(await two.must(['ip', 'route'])).not.toContain('proto 81')
-    // Its card is another one, unlike that of a real machine: the neighbours are told, which they would find out in half a minute.
+    // Unlike a real host, this one has a new MAC address after a reboot. Pings update the neighbor caches, which would otherwise take half
+    // a minute.
     for (const address of [one.ip, one.ipv6]) await two.must(['busybox', 'ping', '-c1', address])
     await lab.startAgent(two)
     remote = await lab.addPod(two, 'again', { labels: { app: 'client' }, ports: [{ port: 80, name: 'http' }, { port: 81 }] })
-    // What the pods before it had is free: they went with the host.
+    // The reboot released the addresses of the earlier pods.
     expect(remote.ipv4).toBe('10.244.1.2')
     await vi.waitFor(async () => expect(await connects(web, remote)).toBe(true), { timeout: 10_000 })
     expect(await connects(remote, web)).toBe(true)
   }, 40_000)
 
-  it('mends what others have removed: routes at once, its table with the next look', async () => {
+  it('restores deleted routes immediately, and its nftables table at the next sync', async () => {
     await one.must(['ip', 'route', 'del', '10.244.1.0/24'])
     await vi.waitFor(async () => expect(await one.must(['ip', 'route'])).toContain('10.244.1.0/24'), { timeout: 5_000 })
     await lab.stopAgent('one')
@@ -249,7 +250,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     await vi.waitFor(async () => expect(await one.must(['nft', 'list', 'tables'])).toContain('inet quorate-network'), { timeout: 5_000 })
   })
 
-  it('forgets nodes that are gone', async () => {
+  it('removes the routes of deleted nodes', async () => {
     await lab.api.client.resource<Node>(resources.nodes).delete('', 'far')
     await vi.waitFor(
       async () => {
@@ -261,7 +262,7 @@ describe.skipIf(missing !== undefined)(`the pod network${missing ? ` (skipped: $
     )
   })
 
-  it('stands back for another network whose configuration comes first', async () => {
+  it('yields to another pod network whose CNI configuration sorts first', async () => {
     await two.must(['sh', '-c', 'echo {} > /etc/cni/net.d/05-other.conflist'])
     await lab.stopAgent('two')
     await lab.startAgent(two)

@@ -1,4 +1,4 @@
-/** What stands in the way of a control plane, on a host where it really does: all is said at once, each with its remedy, and nothing is changed. */
+/** Runs the preflight checks on a host with real problems. They must report all problems together, with remedies, and change nothing. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { packageDir, quorate } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
@@ -8,7 +8,7 @@ import { difference, traces } from '../hosts/traces.js'
 
 const missing = missingForHosts('etcd', 'nft', 'taskset')
 
-/** What the kernel says of the machine is not a host's own, so another text is laid over it. */
+/** Hosts share the kernel, so the script bind-mounts fake files over those in /proc. */
 const spoiled = `
 sysctl -w net.ipv4.ip_forward=0 net.bridge.bridge-nf-call-iptables=0
 : > /etc/machine-id
@@ -27,7 +27,7 @@ kind: ClusterConfiguration
 etcd: { external: { endpoints: ['https://a:2379', 'https://b:2379'], caFile: /etc/etcd/ca.crt, certFile: /etc/etcd/c.crt, keyFile: /etc/etcd/c.key } }
 `
 
-describe.skipIf(missing !== undefined)(`a machine that is no good${missing ? ` (${missing})` : ''}`, () => {
+describe.skipIf(missing !== undefined)(`a misconfigured host${missing ? ` (${missing})` : ''}`, () => {
   let fabric: Fabric
   let host: Host
   beforeAll(async () => {
@@ -40,10 +40,10 @@ describe.skipIf(missing !== undefined)(`a machine that is no good${missing ? ` (
   }, 60_000)
   afterAll(() => fabric?.close())
 
-  /** The ids of what is said, by kind. Each has its remedy in the line below. */
+  /** Returns the severity and name of each reported check that has a remedy on its next line. */
   const complaints = (text: string) => [...text.matchAll(/\[(ERROR|WARNING) (\S+)\]: .+\n\t+\S.+/g)].map(([, kind, id]) => `${kind} ${id}`)
 
-  it('is refused with every failure, and stays as it is', { timeout: 60_000 }, async () => {
+  it('is rejected with a list of all failures, and is left unchanged', { timeout: 60_000 }, async () => {
     const before = await traces(host)
     const { code, stderr } = await host.exec(['taskset', '-c', '0', ...quorate('init', '--virtual-ip=10.89.0.1')])
     expect(code).toBe(1)
@@ -63,7 +63,7 @@ describe.skipIf(missing !== undefined)(`a machine that is no good${missing ? ` (
     expect(difference(before, await traces(host))).toEqual([])
   })
 
-  it('is warned of what can be lived with, and refused to who is not root or lacks programs', { timeout: 60_000 }, async () => {
+  it('gets warnings for tolerable problems, and errors without root or required programs', { timeout: 60_000 }, async () => {
     host.write('/root/external.yaml', external)
     const checks = quorate('init', 'phase', 'preflight', '--config=/root/external.yaml', '--ignore-preflight-errors=all')
     const before = await traces(host)

@@ -1,4 +1,4 @@
-/** A node with real containers, as kubectl sees it: what runs, what is said of it, and what restarts leave alone. */
+/** Tests a node with real containers through kubectl, including pod status and restarts of the node's components. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -108,7 +108,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     expect(await kubectl('logs', '-f', 'talks')).toBe('line 1\nline 2\nline 3\n')
   })
 
-  it('tells Prometheus of a container: what it uses, how its probes went, and what the kubelet did', async () => {
+  it('serves Prometheus metrics for container usage, probes and kubelet operations', async () => {
     const page = (name: string) => kubectl('get', '--raw', `/api/v1/nodes/one/proxy/metrics${name}`)
     const id = (await field('web', '.status.containerStatuses[0].containerID')).replace('containerd://', '')
     const used = await page('/cadvisor')
@@ -116,7 +116,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     const main = `container="main",id="/kubepods/besteffort/pod[^/]+/${id}",image="${image}",name="${id}",namespace="default",pod="web"`
     for (const name of ['cpu_usage_seconds_total', 'memory_working_set_bytes', 'memory_rss', 'start_time_seconds'])
       expect(valueOf(`container_${name}`, main), name).toBeGreaterThan(0)
-    // The network is the pod's: it is told of its sandbox alone.
+    // The network belongs to the pod, so only the sandbox has network metrics.
     const sandbox = 'container="",id="[^"]+",image="[^"]*pause[^"]*",name="[^"]+",namespace="default",pod="web",interface="eth0"'
     expect(valueOf('container_network_receive_bytes_total', sandbox)).toBeGreaterThan(0)
     expect(valueOf('container_network_receive_bytes_total', main)).toBeNaN()
@@ -130,7 +130,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     expect(done).toMatch(/^kubelet_runtime_operations_total\{operation_type="start_container"\} [1-9]/m)
   })
 
-  it('restarts what its liveness probe finds ill, and runs init, sidecar and ephemeral containers', async () => {
+  it('restarts a container that fails its liveness probe, and runs init, sidecar and ephemeral containers', async () => {
     const init = { name: 'first', image, command: ['sh', '-c', 'echo prepared'] }
     const sidecar = {
       name: 'beside',
@@ -148,7 +148,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await ready('web')
   })
 
-  it('runs hooks, holds containers to their security context, and rotates logs', async () => {
+  it('runs lifecycle hooks, enforces security contexts and rotates logs', async () => {
     const line = "dd if=/dev/zero bs=1M count=11 2>/dev/null | tr '\\0' a | fold -w 4000; echo last; sleep 1000"
     await create(pod('wordy', line))
     const securityContext = {
@@ -199,7 +199,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await kubectl('delete', 'pod', 'wordy', 'rooted', '--wait=false')
   })
 
-  it('gives a running container what it is resized to, and its pod’s group too', async () => {
+  it("resizes a running container and its pod's cgroup", async () => {
     const resources = { requests: { cpu: '50m', memory: '32Mi' }, limits: { cpu: '100m', memory: '64Mi' } }
     await create(pod('sized', 'trap "exit 0" TERM; while :; do sleep 0.2; done', { container: { resources } }))
     await ready('sized')
@@ -217,7 +217,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await kubectl('delete', 'pod', 'sized', '--wait=false')
   })
 
-  it('gives containers the devices of a plugin, and the node their number', async () => {
+  it("allocates a device plugin's devices to containers, and reports their number on the node", async () => {
     const resource = 'example.com/fake'
     const plugin = new FakeDevicePlugin(host.path('/var/lib/kubelet/device-plugins'), resource, { one: true, two: false })
     await plugin.start()
@@ -236,7 +236,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await plugin.stop()
   })
 
-  it('runs a component of this package in the network of its pod', async () => {
+  it("runs a Quorate component in its pod's network", async () => {
     const dataDir = mkdtempSync(join(tmpdir(), 'quorate-native-'))
     const command = ['etcd', `--data-dir=${dataDir}`, '--listen-client-urls=http://0.0.0.0:2379']
     const container = { image: 'quorate/etcd:latest', command, readinessProbe: { tcpSocket: { port: 2379 }, periodSeconds: 1 } }
@@ -252,7 +252,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     rmSync(dataDir, { recursive: true })
   })
 
-  it('says what is wrong with an image', async () => {
+  it('reports image errors', async () => {
     const spec = { imagePullSecrets: [{ name: 'nobodys' }] }
     await create(pod('absent', '', { container: { image: 'registry.invalid/none:1' }, spec }))
     await create(pod('never', '', { container: { image: 'registry.invalid/none:1', imagePullPolicy: 'Never' } }))
@@ -267,7 +267,7 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await kubectl('delete', 'pod', 'absent', 'never', 'misnamed', 'fails', 'hungry', 'talks', 'echo', '--wait=false')
   })
 
-  it('says what a probe met with, and does not run a pod that would be less apart from its node than it asks to be', async () => {
+  it('reports probe errors, and does not run a pod whose isolation it cannot provide', async () => {
     const readinessProbe = { httpGet: { port: 81 }, periodSeconds: 1 }
     await create(pod('deaf', 'sleep 1000', { container: { readinessProbe } }))
     await create(pod('apart', 'sleep 1000', { spec: { hostUsers: false } }))
@@ -285,12 +285,12 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await kubectl('delete', 'pod', 'deaf', 'apart', 'tuned', '--wait=false')
   })
 
-  it('says what is wrong with a port, a manifest and the runtime, and goes on when it is mended', async () => {
+  it('reports problems with a port, a manifest and the runtime, and recovers when they are fixed', async () => {
     const before = await status('web')
     await host.containerd.stop()
     await create(pod('early', 'sleep 1000'))
     const ready = async () => JSON.parse(await kubectl('get', 'node', 'one', '-o', 'jsonpath={.status.conditions[?(@.type=="Ready")]}'))
-    // That takes half a minute; meanwhile:
+    // The node takes half a minute to become NotReady, so test the other errors in the meantime.
     const second = await host.exec(kubelet.options.argv)
     expect(second).toMatchObject({ code: 1, stderr: expect.stringMatching(/cannot listen on 0\.0\.0\.0:10250: .*address already in use/) })
     const manifests = '/etc/kubernetes/manifests'

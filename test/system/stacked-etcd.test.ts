@@ -1,4 +1,4 @@
-/** Three members of real etcd: one may be lost, two may not, and nothing acknowledged is ever lost. */
+/** Tests three real etcd members. They tolerate one failure but not two, and never lose an acknowledged write. */
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type TestCluster, upCluster } from '../cluster.js'
@@ -22,7 +22,7 @@ describe.skipIf(missing.length > 0)(`--etcd stacked (skipped where one of ${prog
   }
   const names = async () => (await cluster.kubectl('get', 'configmaps', '-o', 'jsonpath={.items[*].metadata.name}')).split(' ')
 
-  it('is what etcdctl says it is', async () => {
+  it('stores objects where etcdctl can read them', async () => {
     expect(await write('first')).toMatchObject({ code: 0 })
     const status = JSON.parse(await cluster.quorate('status', 'stacked', '-o', 'json')) as { store: { members: { endpoint: string }[] } }
     expect(status.store.members).toHaveLength(3)
@@ -37,12 +37,12 @@ describe.skipIf(missing.length > 0)(`--etcd stacked (skipped where one of ${prog
     expect(keys).toContain('/registry/configmaps/default/first\n')
   })
 
-  it('goes on without one member', async () => {
+  it('tolerates the loss of one member', async () => {
     await cluster.quorate('kill', 'etcd/cp-1')
     await vi.waitFor(async () => expect(await write('second')).toMatchObject({ code: 0 }), { timeout: 20_000, interval: 200 })
   }, 60_000)
 
-  it('refuses writes without a quorum, in time and in clear words, and has lost nothing when it heals', async () => {
+  it('rejects writes with an error without quorum, and recovers without data loss', async () => {
     await cluster.quorate('stop', 'cp-1')
     await cluster.quorate('stop', 'cp-2')
     const refused = await write('third')

@@ -75,7 +75,7 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster with the embedded store (needs 
     }
   }
 
-  it.each([2, 1])('opens a killed home of format %i whole', async (format) => {
+  it.each([2, 1])('recovers all data of a killed cluster in format %i', async (format) => {
     await cluster.quorate('down', 'fixture')
     installFixture(format)
     await cluster.quorate('up', 'fixture')

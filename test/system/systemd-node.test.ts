@@ -1,4 +1,4 @@
-/** A node whose first process is systemd: it makes and limits the groups of pods, and waits for them before the machine goes down. */
+/** Tests a node with systemd, which manages the pods' cgroups and delays a shutdown until they have stopped. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
@@ -98,7 +98,7 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
     expect((await stock.exec(['test', '-e', '/var/lib/kubelet/pki'])).code).toBe(1)
   })
 
-  it('ends its pods before the machine goes down, and says so', async () => {
+  it('terminates its pods gracefully on shutdown, and reports it in their status', async () => {
     expect(await node.must(['systemd-inhibit', '--list', '--no-pager'])).toMatch(/kubelet .*shutdown .*delay/)
     await node.must(['systemctl', 'poweroff'])
     const status = async () => JSON.parse(await kubectl('get', 'pod', 'web', '-o', 'jsonpath={.status}'))
@@ -108,7 +108,7 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
           phase: 'Failed',
           reason: 'Terminated',
           message: 'Pod was terminated in response to imminent node shutdown.',
-          // It was given the time that it took.
+          // Exit code 0 shows that the container had time to shut down.
           containerStatuses: [{ state: { terminated: { exitCode: 0 } } }],
         }),
       soon,

@@ -1,4 +1,4 @@
-/** What people do with a cluster, on one that `init` and `join` made of three hosts: real containers, packets between hosts, kubectl's verbs. */
+/** Tests everyday use of a three-host cluster from `init` and `join`, with real containers and traffic between hosts. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Container, PodSpec } from '../../src/api/types/core-v1.js'
 import { packageDir } from '../hosts/control-plane.js'
@@ -39,9 +39,9 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
   const ready = (...names: string[]) => kubectl('wait', '--for=condition=Ready', 'pod', ...names, '--timeout=120s')
   const field = (name: string, path: string) => kubectl('get', 'pod', name, '-o', `jsonpath={${path}}`)
   const run = (name: string, script: string) => kubectl('exec', name, '--', 'sh', '-c', script)
-  /** What a pod hears from an address; "" when nobody answers. */
+  /** Returns the HTTP response that a pod gets from an address, or "" if there is none. */
   const asks = (name: string, address: string) => run(name, `timeout 2 wget -qO- http://${address}/ 2>/dev/null || true`)
-  /** With a terminal of its own, as a person has. */
+  /** Runs kubectl in a terminal. */
   const typed = (command: string, stdin = '') =>
     controlPlane.exec(['script', '-qec', `kubectl ${config} ${command}`, '/dev/null'], { stdin })
 
@@ -59,7 +59,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     const said = await quorate(controlPlane, 'init', '--pod-network-cidr=10.244.0.0/16', '--node-name=cp-1', socket, address)
     const join = /quorate (join .+)/.exec(said)?.[1]?.split(' ') ?? []
     await Promise.all(workers.map((host) => quorate(host, ...join, `--node-name=${host.name}`, socket)))
-    // What is asked of them last takes longest to be there.
+    // Install these add-ons first, because they take the longest to become ready.
     await create(await quorate(controlPlane, 'metrics-server', '--print-manifests'))
     await create(await quorate(controlPlane, 'host-path-provisioner', '--print-manifests', `--helper-image=${image}`))
     await kubectl('wait', '--for=condition=Ready', 'node', '--all', '--timeout=120s')
@@ -81,7 +81,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
   }, 500_000)
   afterAll(() => fabric?.close(), 200_000)
 
-  it('connects pods of two hosts, and all of them with a Service by its name, its address and its port of every node', async () => {
+  it('connects pods across hosts, and to a Service by name, cluster IP and node port', async () => {
     const ips = await Promise.all(['web-1', 'web-2'].map((name) => field(name, '.status.podIP')))
     expect(await asks('web-1', ips[1] as string)).toBe('web-2\n')
     expect(await asks('web-2', ips[0] as string)).toBe('web-1\n')
@@ -100,7 +100,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     }, soon)
   })
 
-  it('keeps from a pod what a NetworkPolicy forbids, and nothing else', async () => {
+  it('blocks only the traffic that a NetworkPolicy forbids', async () => {
     const [web, stranger] = await Promise.all(['web-2', 'stranger'].map((name) => field(name, '.status.podIP')))
     const from = [{ podSelector: { matchLabels: { app: 'friend' } } }]
     await createAll({
@@ -109,7 +109,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
       metadata: { name: 'friends' },
       spec: { podSelector: { matchLabels: { app: 'web' } }, ingress: [{ from, ports: [{ port: 80 }] }] },
     })
-    // Of the same node as the pod, and of another one.
+    // One client is on the pod's node, and the other is not.
     await vi.waitFor(
       async () => expect(await Promise.all(['stranger', 'web-1'].map((name) => asks(name, `${web}`)))).toEqual(['', '']),
       soon,
@@ -117,14 +117,14 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     const heard = await Promise.all([asks('friend', `${web}`), asks('friend', `${web}:81`), asks('web-1', `${stranger}:81`)])
     expect(heard).toEqual(['web-2\n', '', 'stranger\n'])
     expect(await asks('friend', 'web:8080')).toMatch(/^web-/)
-    // The node's own word to its pod is allowed: probes are.
+    // Traffic from a pod's own node is allowed, so that probes work.
     await workers[1].must(['busybox', 'wget', '-qO-', `http://${web}/`])
     expect(await field('web-2', '.status.conditions[?(@.type=="Ready")].status')).toBe('True')
     await kubectl('delete', 'networkpolicy', 'friends')
     await vi.waitFor(async () => expect(await asks('stranger', `${web}`)).toBe('web-2\n'), soon)
   })
 
-  it('answers logs, exec, cp, port-forward, attach and debug', async () => {
+  it('supports logs, exec, cp, port-forward, attach and debug', async () => {
     await createAll(
       pod('fails', 'worker-1', 'echo attempt; sleep 1; exit 3'),
       pod('echo', 'worker-2', 'while read line; do echo got $line; done', { stdin: true, tty: true }),
@@ -154,13 +154,13 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     expect(await kubectl('logs', '-f', '--previous', 'fails')).toBe('attempt\n')
   })
 
-  it('says what containers and nodes use (kubectl top)', async () => {
+  it('reports the usage of containers and nodes to kubectl top', async () => {
     await kubectl('rollout', 'status', '-n', 'kube-system', 'deployment/metrics-server', '--timeout=120s')
     await vi.waitFor(async () => expect(await kubectl('top', 'node')).toMatch(/^worker-2 +\d+m +\d+% +\d+Mi +\d+%/m), soon)
     await vi.waitFor(async () => expect(await kubectl('top', 'pod', '--containers')).toMatch(/^web-1 +main +\d+m +\d+Mi/m), soon)
   })
 
-  it('restarts what is ill, takes what is busy out of its Service, and says how containers ended', async () => {
+  it('restarts unhealthy containers, removes unready pods from their Service and reports termination reasons', async () => {
     await createAll(
       pod('hungry', 'worker-1', 'tail /dev/zero', { resources: { limits: { memory: '24Mi' } } }, { restartPolicy: 'Never' }),
       pod('ill', 'worker-2', wait, { livenessProbe: { exec: { command: ['false'] }, periodSeconds: 1, failureThreshold: 1 } }),
@@ -181,7 +181,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     await kubectl('delete', 'pod', 'hungry', 'ill', 'fails', 'echo', '--wait=false')
   })
 
-  it('brings a change of a ConfigMap into its volume, and keeps a claim of the default class over the replacement of its pod', async () => {
+  it("updates a ConfigMap volume, and keeps a PVC's data when its pod is replaced", async () => {
     const labels = { app: 'keeper' }
     const container = {
       name: 'main',
@@ -225,11 +225,11 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     expect((await inKeeper('cat /data/who')).trim().split('\n')).toHaveLength(2)
   })
 
-  it('has kubelets that serve with a certificate of the cluster once it is granted (serverTLSBootstrap)', async () => {
+  it('gives a kubelet a serving certificate from the cluster CA once its CSR is approved (serverTLSBootstrap)', async () => {
     const [worker] = workers
     const file = '/var/lib/kubelet/config.yaml'
     worker.write(file, `${worker.read(file).trimEnd()}\nserverTLSBootstrap: true\n`)
-    // Its supervisor starts it anew.
+    // The kubelet's supervisor restarts it.
     await worker.must(['pkill', '-f', 'quorate.js kubelet '])
     const pending = async () => {
       const { items } = JSON.parse(await kubectl('get', 'csr', '-o', 'json'))
@@ -242,7 +242,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     }, soon)
     await kubectl('certificate', 'approve', request.metadata.name)
     const ca = ['--cacert', '/etc/kubernetes/pki/ca.crt', '-s', '-o', '/dev/null']
-    // 60: the certificate is not the authority's.
+    // curl exits with 60 until the certificate is signed by the cluster CA.
     await vi.waitFor(async () => expect((await worker.exec(['curl', ...ca, 'https://worker-1:10250/healthz'])).code).toBe(0), soon)
   })
 })

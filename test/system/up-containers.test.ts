@@ -1,4 +1,4 @@
-/** `quorate up --runtime cri`: a node that runs real containers, as root and as a user without any right, and what is left of it. */
+/** Tests `quorate up --runtime cri` and its cleanup, as root and as an unprivileged user. */
 import { chmodSync, chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -23,10 +23,10 @@ const root: TestUser = { prefix: [], owner: 0 }
 const programs = ['kubectl', 'nft', 'docker-registry']
 const cases = [
   { who: 'root', name: 'as-root', user: () => root, why: missingForHosts(...programs) },
-  { who: 'a user without rights', name: 'as-user', user: plainUser, why: missingForHosts(...programs, 'newuidmap') ?? unreadable() },
+  { who: 'an unprivileged user', name: 'as-user', user: plainUser, why: missingForHosts(...programs, 'newuidmap') ?? unreadable() },
 ]
 
-/** Whether another user can read this very project. */
+/** Returns a reason to skip the test if other users cannot read this checkout. */
 function unreadable(): string | undefined {
   for (let path = command; path !== '/'; path = join(path, '..'))
     if ((statSync(path).mode & 5) === 0) return `needs a project that everybody can read: ${path}`
@@ -105,7 +105,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       expect(nodeInfo).toContain(version)
     })
 
-    it('answers to logs, exec, cp and port-forward', async () => {
+    it('supports logs, exec and cp', async () => {
       expect(await cluster.kubectl('logs', 'web')).toBe('begun\n')
       expect(await cluster.kubectl('exec', 'web', '--', 'id', '-u')).toBe('0\n')
       const file = join(cluster.home, 'file')
@@ -183,7 +183,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       expect(await cluster.kubectl('exec', 'web', '--', 'wget', '-qO-', 'http://127.0.0.1:8080')).toBe('web\n')
     })
 
-    it('comes back with its pods when its power was cut', async () => {
+    it('restarts its pods after a power cut', async () => {
       await cluster.quorate('kill', 'node-1')
       await vi.waitFor(() => expect(processesOf(cluster.home)).toEqual([]), soon)
       await cluster.quorate('start', 'node-1')
@@ -221,7 +221,7 @@ it.skipIf(missingForHosts('nft') !== undefined)(
   },
 )
 
-/** Processes of a node that lies below this directory: they have a mount from there. */
+/** Returns the processes of the nodes in this home, which it recognizes by their mounts. */
 function processesOf(home: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {
@@ -233,9 +233,9 @@ function processesOf(home: string): string[] {
 }
 
 describe.skipIf(missingForHosts() !== undefined || unreadable() !== undefined)(
-  'a user without ids of his own (skipped without root)',
+  'a user without subordinate IDs (skipped without root)',
   () => {
-    it('is told what is missing, and nothing is made', async () => {
+    it('gets an error that explains how to add them', async () => {
       const user = plainUser({ ids: false })
       const home = mkdtempSync(join(tmpdir(), 'quorate-never-'))
       chownSync(home, user.owner, user.owner)

@@ -29,7 +29,7 @@ describe.skipIf(!isOnPath('kubectl') || process.platform === 'win32')('quorate u
   }, 60_000)
   afterAll(async () => cluster?.remove())
 
-  it('gives them their volumes, logs, commands and files', async () => {
+  it('supports volumes, logs, exec and cp', async () => {
     expect(await cluster.kubectl('logs', 'talks')).toBe('hello\n')
     expect(await cluster.kubectl('exec', 'talks', '--', 'cat', '/site/word')).toBe('hello')
     const file = join(cluster.home, 'file')
@@ -38,7 +38,7 @@ describe.skipIf(!isOnPath('kubectl') || process.platform === 'win32')('quorate u
     expect(await cluster.kubectl('exec', 'talks', '--', 'cat', `${file}.copy`)).toBe('from outside')
   })
 
-  it("lets them speak to the API as their pod's account", async () => {
+  it("authenticates a process as its pod's ServiceAccount", async () => {
     const who = await cluster.kubectl('exec', 'talks', '--', 'kubectl', 'auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}')
     expect(who).toBe('system:serviceaccount:default:default')
   })
@@ -63,7 +63,7 @@ describe.skipIf(!isOnPath('kubectl') || process.platform === 'win32')('quorate u
       await vi.waitFor(async () => expect(await cluster.kubectl('top', 'pod', 'server', '--no-headers')).toMatch(/ [1-9]\d+Mi/), soon)
   }, 60_000)
 
-  it('says what cannot be run', async () => {
+  it('reports that it cannot run an image', async () => {
     await cluster.kubectlWith(pod('imaged', {}), 'create', '-f', '-')
     const message = () => cluster.kubectl('get', 'pod', 'imaged', '-o', 'jsonpath={.status.containerStatuses[0].state.waiting.message}')
     await vi.waitFor(

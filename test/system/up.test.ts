@@ -1,4 +1,4 @@
-/** `quorate up` as its users see it: what comes up, what its parts say, and that neither a broken manifest nor SIGKILL costs anything. */
+/** Tests `quorate up` end to end: its nodes, status and logs, and recovery from a broken manifest and from SIGKILL. */
 import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -84,7 +84,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     expect(modeOf(clusterDir()) & 0o777).toBe(0o700)
   })
 
-  it('says why a component with a broken manifest is down, and takes it back when it is mended', async () => {
+  it('reports why a component with a broken manifest is down, and restarts it once that is fixed', async () => {
     const file = manifest('cp-2', 'kube-scheduler')
     const good = readFileSync(file, 'utf8')
     replace(file, good.replace('- --leader-elect=true', '- --leader-elect=true\n    - --no-such-flag=1'))
@@ -95,7 +95,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
       soon,
     )
     expect(await cluster.quorate('logs', 'kube-scheduler/cp-2', '-c', 'up')).toContain('unknown flag: --no-such-flag')
-    // The command asks the node itself; the mirror pod in the API follows it.
+    // `quorate status` queries the node directly, so the mirror pod can lag behind it.
     const states = 'jsonpath={.status.containerStatuses[0].state}{.status.containerStatuses[0].lastState}'
     await vi.waitFor(async () => {
       const pod = await cluster.kubectl('get', 'pod', 'kube-scheduler-cp-2', '-n', 'kube-system', '-o', states)
@@ -105,14 +105,14 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     await vi.waitFor(async () => expect(await scheduler()).toMatchObject({ state: 'Running', ready: true }), soon)
   }, 60_000)
 
-  it('takes the loss of a simulated worker as the loss of a machine', async () => {
+  it('powers a simulated worker off and on', async () => {
     await cluster.quorate('kill', 'worker-2', '-c', 'up')
     expect((await status()).nodes.find(({ name }) => name === 'worker-2')?.machine).toBe('off')
     await cluster.quorate('start', 'worker-2', '-c', 'up')
     expect((await status()).nodes.find(({ name }) => name === 'worker-2')?.machine).toBe('on')
   })
 
-  it('grows and shrinks', async () => {
+  it('adds and removes nodes', async () => {
     expect(await cluster.quorate('node', 'add', '--count', '2', '-c', 'up')).toContain('worker-3, worker-4')
     expect(await cluster.kubectl('get', 'node', 'worker-4', '--no-headers')).toMatch(/ Ready /)
     await cluster.quorate('node', 'remove', 'worker-4', '-c', 'up')
@@ -139,7 +139,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     expect(acknowledged.length).toBeGreaterThan(30)
   }, 120_000)
 
-  /** Creates one ConfigMap after the other; a name is acknowledged once kubectl says so. */
+  /** Creates ConfigMaps in sequence, and records the name of each one that kubectl confirms. */
   async function writeUntil(signal: AbortSignal, prefix: string, acknowledged: string[]): Promise<void> {
     for (let at = 0; !signal.aborted; at++) {
       const name = `${prefix}n${at}`
@@ -148,7 +148,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     }
   }
 
-  it('comes back whole after down, and leaves nothing after delete', async () => {
+  it('restarts after down, and leaves nothing after delete', async () => {
     await cluster.quorate('down', 'up')
     expect((await status()).state).toBe('Down')
     expect((await status()).processes.every(({ pid }) => pid === undefined)).toBe(true)
@@ -159,12 +159,12 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     for (const { name, pid } of processes) expect(isAlive(pid), `${name} has ended`).toBe(false)
     expect(readFileSync(cluster.kubeconfig, 'utf8')).not.toContain('quorate-up')
     expect(JSON.parse(await cluster.quorate('list', '-o', 'json'))).toEqual([])
-    // For the clean-up.
+    // Recreate the cluster, so that afterAll can remove it.
     await cluster.quorate('up', 'up', '--control-planes=1', '--workers=0', '--wait=0')
   }, 60_000)
 })
 
-/** As an editor saves. */
+/** Replaces a file atomically, as an editor does. */
 function replace(file: string, text: string): void {
   writeFileSync(`${file}.new~`, text, { mode: 0o600 })
   renameSync(`${file}.new~`, file)
@@ -174,7 +174,7 @@ function modeOf(path: string): number {
   return statSync(path).mode
 }
 
-/** A process that has ended but that nobody has waited for yet is not alive. */
+/** A zombie process does not count as alive. */
 function isAlive(pid: number | undefined): boolean {
   if (pid === undefined) return false
   try {

@@ -1,4 +1,4 @@
-/** A worker among others: what becomes of its pods when its cable is cut, or when it runs short of disk, inodes or processes. */
+/** Tests a worker's pods during a network partition, and under disk, inode and PID pressure. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
@@ -12,7 +12,7 @@ const soon = { timeout: 40_000, interval: 250 }
 const image = 'docker.io/library/busybox:1.36'
 const wait = 'trap "exit 0" TERM; while :; do sleep 0.2; done'
 
-/** The node's files and its images get a file system each that is soon full. */
+/** Mounts a small file system each for nodefs and imagefs. */
 async function giveSmallDisks(host: Host): Promise<void> {
   await host.containerd.stop()
   await host.must(['mount', '-t', 'tmpfs', '-o', 'size=64m,nr_inodes=3000', 'tmpfs', '/var/lib/kubelet'])
@@ -50,7 +50,7 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
   }, 120_000)
   afterAll(() => fabric?.close())
 
-  it('whose cable is cut turns Unknown, its pods are replaced after their tolerations, and it heals when plugged in', async () => {
+  it('becomes Unknown when disconnected, has its pods replaced after their tolerations expire, and recovers', async () => {
     const tolerations = ['not-ready', 'unreachable'].map((state) => ({
       key: `node.kubernetes.io/${state}`,
       operator: 'Exists',
@@ -84,7 +84,7 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
     }, soon)
     await vi.waitFor(async () => {
       const all = await pods()
-      // Nobody can say that its containers have ended: the object stays until its kubelet does.
+      // The pod object remains until its kubelet confirms that the containers have stopped.
       expect(all.find(({ metadata }: typeof lost) => metadata.uid === lost.metadata.uid)?.metadata.deletionTimestamp).toBeDefined()
       const next = all.find(({ metadata }: typeof lost) => metadata.uid !== lost.metadata.uid)
       expect(next).toMatchObject({ spec: { nodeName: 'first' }, status: { phase: 'Running' } })
@@ -97,7 +97,7 @@ describe.skipIf(why !== undefined)(`a worker (skipped: ${why ?? 'no'})`, () => {
     await vi.waitFor(async () => expect(await worker.must(['ctr', '-n', 'k8s.io', 'tasks', 'ls', '-q'])).toBe(''), soon)
   })
 
-  it('short of disk, inodes and processes says so, frees images, evicts who is to blame, and recovers', async () => {
+  it('reports disk, inode and PID pressure, removes unused images, evicts the responsible pods and recovers', async () => {
     await create({ apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name: 'important' }, value: 1000 })
     const scripts = {
       within: 'dd if=/dev/zero of=/v/x bs=1M count=12 2>/dev/null',

@@ -1,5 +1,5 @@
-// Programs of client-go against a running cluster, unchanged: what an operator's author would write.
-// KUBECONFIG names the cluster. Every test makes its own namespace and removes it.
+// These tests use unmodified client-go against a running cluster, as an operator would.
+// KUBECONFIG selects the cluster. Every test creates and deletes its own namespace.
 package interop
 
 import (
@@ -17,7 +17,7 @@ import (
 
 const patience = 60 * time.Second
 
-// config is that of KUBECONFIG; contentType is what the client speaks.
+// config loads KUBECONFIG and sets the client's content type.
 func config(t *testing.T, contentType string) *rest.Config {
 	t.Helper()
 	file := os.Getenv("KUBECONFIG")
@@ -40,7 +40,7 @@ const (
 	runtimeProtobuf = "application/vnd.kubernetes.protobuf"
 )
 
-// cluster gives a client of the content type, a namespace of the test's own and a context with the test's patience.
+// cluster returns a client with the content type, a new namespace and a context with the test's timeout.
 func cluster(t *testing.T, contentType string) (context.Context, *kubernetes.Clientset, string) {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(config(t, contentType))

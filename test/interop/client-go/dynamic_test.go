@@ -12,9 +12,11 @@ import (
 	"k8s.io/client-go/restmapper"
 )
 
-func object(text map[string]any) *unstructured.Unstructured { return &unstructured.Unstructured{Object: text} }
+func object(text map[string]any) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: text}
+}
 
-// A custom resource is served soon after its definition: discovery maps it, it is validated, pruned, defaulted and watched.
+// Soon after its CRD is created, a custom resource is in discovery and supports validation, pruning, defaulting and watches.
 func TestCustomResources(t *testing.T) {
 	ctx, client, namespace := cluster(t, runtimeJSON)
 	dynamics, err := dynamic.NewForConfig(config(t, runtimeJSON))

@@ -47,8 +47,8 @@ func dish(name string, spec map[string]any) *unstructured.Unstructured {
 	}}
 }
 
-// Denies what is burnt, as the operator's own webhook server.
-func judge(_ context.Context, request admission.Request) admission.Response {
+// The operator's webhook denies objects that are marked as burnt.
+func denyBurnt(_ context.Context, request admission.Request) admission.Response {
 	var object unstructured.Unstructured
 	if err := object.UnmarshalJSON(request.Object.Raw); err != nil {
 		return admission.Errored(400, err)
@@ -59,21 +59,21 @@ func judge(_ context.Context, request admission.Request) admission.Response {
 	return admission.Allowed("")
 }
 
-// The test suite of an operator as kubebuilder lays it out: envtest starts the servers that KUBEBUILDER_ASSETS has, installs the kinds
-// and the webhook of the operator, and ends all of it.
+// This test follows Kubebuilder's layout. envtest starts the servers in KUBEBUILDER_ASSETS, installs the operator's CRDs
+// and webhook, and stops the servers afterward.
 func TestEnvtest(t *testing.T) {
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS names no directory with kube-apiserver and etcd")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	path := "/judge"
+	path := "/deny-burnt"
 	environment := &envtest.Environment{
 		CRDs: []*apiextensionsv1.CustomResourceDefinition{dishes()},
 		WebhookInstallOptions: envtest.WebhookInstallOptions{ValidatingWebhooks: []*admissionv1.ValidatingWebhookConfiguration{{
 			ObjectMeta: metav1.ObjectMeta{Name: "kitchen"},
 			Webhooks: []admissionv1.ValidatingWebhook{{
-				Name:                    "judge.kitchen.quorate.dev",
+				Name:                    "deny-burnt.kitchen.quorate.dev",
 				AdmissionReviewVersions: []string{"v1"},
 				SideEffects:             pointer(admissionv1.SideEffectClassNone),
 				ClientConfig:            admissionv1.WebhookClientConfig{Service: &admissionv1.ServiceReference{Name: "kitchen", Namespace: "default", Path: &path}},
@@ -84,7 +84,7 @@ func TestEnvtest(t *testing.T) {
 			}},
 		}}},
 	}
-	// Also when it does not start: what it has started by then runs on otherwise.
+	// Stop even after a failed start, which can leave processes running.
 	t.Cleanup(func() {
 		if err := environment.Stop(); err != nil {
 			t.Error(err)
@@ -103,7 +103,7 @@ func TestEnvtest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	manager.GetWebhookServer().Register(path, &webhook.Admission{Handler: admission.HandlerFunc(judge)})
+	manager.GetWebhookServer().Register(path, &webhook.Admission{Handler: admission.HandlerFunc(denyBurnt)})
 	go func() {
 		if err := manager.Start(ctx); err != nil {
 			t.Error(err)

@@ -27,7 +27,7 @@ func deployment(name string, replicas int32) *appsv1.Deployment {
 	}
 }
 
-// A shared informer sees a Deployment become available, change and go, in order, and its lister agrees with a fresh list.
+// A shared informer sees a Deployment become available, change and be deleted, in order. Its lister agrees with a fresh list.
 func TestInformerFollowsADeployment(t *testing.T) {
 	overBoth(t, func(t *testing.T, contentType string) {
 		ctx, client, namespace := cluster(t, contentType)

@@ -10,7 +10,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
-// One candidate of two leads; the other follows at once when the lease is released.
+// One of two candidates leads. The other takes over as soon as the Lease is released.
 func TestLeaderElection(t *testing.T) {
 	overBoth(t, func(t *testing.T, contentType string) {
 		ctx, client, namespace := cluster(t, contentType)

@@ -19,7 +19,7 @@ import (
 
 const flavourIndex = "data.flavour"
 
-// menu is an operator as kubebuilder lays it out: for each ConfigMap with a flavour it keeps a Secret that the ConfigMap owns.
+// menu is a Kubebuilder-style reconciler. For each ConfigMap with a flavor, it maintains a Secret that the ConfigMap owns.
 type menu struct{ client.Client }
 
 func (m menu) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
@@ -38,7 +38,7 @@ func (m menu) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result,
 	return ctrl.Result{}, err
 }
 
-// An operator of controller-runtime: manager, leader election, cached client with an index, server-side apply, owned objects.
+// Tests controller-runtime's manager, leader election, indexed cache, server-side apply and owned objects.
 func TestOperatorOfControllerRuntime(t *testing.T) {
 	ctx, _, namespace := cluster(t, runtimeJSON)
 	manager, err := ctrl.NewManager(config(t, runtimeJSON), ctrl.Options{

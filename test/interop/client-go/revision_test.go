@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// kubectl rollout undo and the conformance tests find a set's present revision so: by the text of its template.
+// kubectl rollout undo and the conformance tests find the current ControllerRevision by comparing serialized templates.
 func TestRevisionHasTheTextOfItsTemplate(t *testing.T) {
 	overBoth(t, func(t *testing.T, contentType string) {
 		ctx, client, namespace := cluster(t, contentType)

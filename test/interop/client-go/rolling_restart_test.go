@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// traffic is what goes on while servers restart. A request that fails for its caller, after what client-go repeats by itself, is a failure.
+// traffic is the load during the restarts. A request counts as failed if it still fails after client-go's own retries.
 type traffic struct {
 	client    *kubernetes.Clientset
 	namespace string
@@ -101,7 +101,7 @@ func quorate(t *testing.T, command []string, args ...string) []byte {
 	return out
 }
 
-// serves tells whether the API server of a node is ready again.
+// serves reports whether a node's API server is ready again.
 func serves(t *testing.T, command []string, node string) bool {
 	t.Helper()
 	var status struct {
@@ -121,8 +121,8 @@ func serves(t *testing.T, command []string, node string) bool {
 	return false
 }
 
-// Clients behind the load balancer notice nothing of API servers that are restarted one after another:
-// no request fails, and a watch that is resumed has every event once.
+// A rolling restart of the API servers is invisible to clients behind the load balancer.
+// No request fails, and a resumed watch delivers every event exactly once.
 func TestRollingRestart(t *testing.T) {
 	command := strings.Fields(os.Getenv("QUORATE_COMMAND"))
 	if len(command) == 0 {

@@ -15,11 +15,11 @@ import (
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 )
 
-// A type is a list of fields, a field the words "name type flags tag": the JSON name ("" when inlined), the type, the
-// flags p pointer, o omitempty, z omitzero, i inlined, and the protobuf tag when there is one.
+// A type is a list of fields, each written as "name type flags tag". The name is the JSON name, or "" if inlined.
+// The flags are p (pointer), o (omitempty), z (omitzero) and i (inlined). The protobuf tag is optional.
 var types = map[string][]string{}
 
-// Types that marshal themselves: their structure is not their JSON.
+// These types have custom marshalers, so their fields do not describe their JSON.
 var opaque = map[string]bool{
 	"io.k8s.apimachinery.pkg.api.resource.Quantity": true, "io.k8s.apimachinery.pkg.util.intstr.IntOrString": true,
 	"io.k8s.apimachinery.pkg.apis.meta.v1.Time": true, "io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime": true,
