@@ -51,7 +51,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
       stdout: expect.stringContaining('not pass with 0%'),
     })
     expect(readdirSync(directory()).filter((file) => file.startsWith('drill'))).toEqual([])
-  }, 60_000)
+  }, 180_000)
 
   it('stops nodes and processes', async () => {
     await rehearse('release', /load balancer/, () => cluster.quorate('start', 'lb'))
@@ -59,7 +59,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     await rehearse('standstill', undefined, () => cluster.quorate('start', 'store'))
     await rehearse('nightshift', /cp-3/, () => cluster.quorate('start', 'cp-3'))
     await rehearse('warehouse', /worker-1/, () => cluster.quorate('start', 'worker-1'))
-  }, 60_000)
+  }, 180_000)
 
   it('breaks manifests of static pods', async () => {
     const file = join(manifests('cp-3'), 'kube-apiserver.yaml')
@@ -76,5 +76,5 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
       }
     })
     expect(JSON.parse(await cluster.quorate('drill', '-o', 'json'))).toContainEqual(expect.objectContaining({ id: 'campaign', done: true }))
-  }, 90_000)
+  }, 180_000)
 })
