@@ -19,7 +19,7 @@ beforeEach(() => {
 afterEach(() => rmSync(context.home, { recursive: true, force: true }))
 
 describe('the lock of a cluster', () => {
-  it('lets one command after the other change it', async () => {
+  it('serializes the commands that change it', async () => {
     let inside = 0
     const act = () =>
       withClusterLock(context, 'dev', async () => {
@@ -31,11 +31,11 @@ describe('the lock of a cluster', () => {
     expect(readdirSync(clustersDirectory(context.home))).toEqual([])
   })
 
-  it('is of a cluster alone: other names lead nowhere', async () => {
+  it('rejects an invalid cluster name', async () => {
     await expect(withClusterLock(context, '../x', async () => 'in')).rejects.toThrow(/invalid cluster name/)
   })
 
-  it('is nobody\u2019s once its holder has died', async () => {
+  it('is free after its holder has died', async () => {
     makeDirectory(clustersDirectory(context.home))
     writeFileSync(join(clustersDirectory(context.home), '.dev.lock'), JSON.stringify({ pid: process.pid, start: 'another' }))
     expect(await withClusterLock(context, 'dev', async () => 'in')).toBe('in')
@@ -47,19 +47,19 @@ describe('a cluster by its name', () => {
     expect(await deleteCluster(context, 'dev')).toBe(false)
   })
 
-  it('that does not exist, or can be none, is refused', () => {
+  it('is rejected if it does not exist or the name is invalid', () => {
     expect(() => openProcessCluster(context, 'dev')).toThrow(/cluster "dev" does not exist/)
     for (const name of ['', 'Dev', '../x', 'a'.repeat(41), '-a'])
       expect(() => openProcessCluster(context, name), name).toThrow(/invalid cluster name/)
   })
 
-  it('is the default one when none is named and not exactly one is there', () => {
+  it('is the default one if no name is given, unless exactly one cluster exists', () => {
     expect(impliedClusterName(context)).toBe('default')
   })
 })
 
-describe.skipIf(process.platform !== 'linux')('a directory that can neither be found nor made', () => {
-  it('is an error with the way out', () => {
+describe.skipIf(process.platform !== 'linux')('a missing directory that cannot be created', () => {
+  it('causes an error with a remedy', () => {
     expect(() => makeDirectory('/proc/quorate/clusters')).toThrow(/\/proc\/quorate\/clusters cannot be written/)
   })
 })

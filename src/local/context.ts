@@ -1,4 +1,4 @@
-/** What the commands of clusters on this machine are given; a test gives its own. */
+/** The environment in which the local cluster commands run. Tests supply their own. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
 import { createExclusively, makeDirectory, readIfPresent, remove } from '../base/node/files.js'
@@ -8,13 +8,13 @@ import type { Platform } from './home/platform.js'
 import { ProcessTable } from './home/process-table.js'
 
 export interface LocalContext {
-  /** $QUORATE_HOME */
+  /** The directory of all local clusters ($QUORATE_HOME). */
   readonly home: string
   readonly platform: Platform
   readonly clock: Clock
-  /** How this package is run: Node and the entry of the command. */
+  /** The Node.js binary and the entry script that run Quorate. */
   readonly launcher: { readonly node: string; readonly entry: string }
-  /** $KUBECONFIG */
+  /** The value of $KUBECONFIG. */
   readonly kubeconfigVariable: string | undefined
 }
 
@@ -24,12 +24,12 @@ export function processesOf(context: LocalContext, paths: ClusterPaths): Process
 
 export const defaultClusterName = 'default'
 
-/** A command as it is to be typed: without a name it may mean another cluster. */
+/** Returns the command line for the user to type. It includes `-c NAME` unless the cluster is the default one. */
 export function commandOn(cluster: string, command: string): string {
   return cluster === defaultClusterName ? `quorate ${command}` : `quorate ${command} -c ${cluster}`
 }
 
-/** The cluster that a command without a name means: `default`, or the only one there is. */
+/** Returns the cluster to use if none is named. That is the only cluster if there is exactly one, and otherwise `default`. */
 export function impliedClusterName(context: LocalContext): string {
   const names = listClusterNames(context.home)
   return names.length === 1 ? (names[0] as string) : defaultClusterName
@@ -38,7 +38,7 @@ export function impliedClusterName(context: LocalContext): string {
 const lockWaitMs = 30_000
 const lockPollMs = 50
 
-/** One command at a time changes a cluster. A lock whose holder has died is nobody's. */
+/** Runs `act` with the cluster's lock held, so that one command at a time changes it. The lock of a dead process is taken over. */
 export async function withClusterLock<T>({ home, platform, clock }: LocalContext, name: string, act: () => Promise<T>): Promise<T> {
   checkClusterName(name)
   const file = `${clustersDirectory(home)}/.${name}.lock`

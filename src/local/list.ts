@@ -1,11 +1,11 @@
-/** `quorate list`: every cluster below the home, and whether it runs. Asks no API. */
+/** `quorate list` shows every local cluster and whether it is running, without calling its API. */
 import { QuorateError } from '../base/errors.js'
 import { providerOf } from './clusters.js'
 import type { LocalContext } from './context.js'
 import { listClusterNames, apiUrl, type StoreKind } from './home/cluster-state.js'
 import type { ClusterSummary } from './providers/provider.js'
 
-/** Damaged: its cluster.json cannot be used; `quorate status` says why. NeedsUpgrade: a newer release of Quorate wrote it. */
+/** A cluster is Damaged if its cluster.json is invalid, and NeedsUpgrade if a newer release of Quorate wrote that file. */
 type Unusable = 'Damaged' | 'NeedsUpgrade'
 
 export type ListedCluster = SoundCluster | { readonly name: string; readonly state: Unusable }

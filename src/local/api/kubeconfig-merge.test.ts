@@ -64,7 +64,7 @@ extensions:
 `
 
 describe('merging a context', () => {
-  it('makes a file of its own where there is none', () => {
+  it('creates a kubeconfig if there is none', () => {
     const text = mergedKubeconfig('', config('quorate-a'), 'f')
     expect(text).toMatch(/^apiVersion: v1\nkind: Config\n/)
     expect(text).toContain('current-context: quorate-a')
@@ -85,13 +85,13 @@ describe('merging a context', () => {
     expect(twice.match(/name: quorate-a/g)).toHaveLength(3)
   })
 
-  it('and removing it again gives the file back, but for the current context', () => {
+  it('and removing it restores the file, except for the current context', () => {
     const without = withoutContext(mergedKubeconfig(theirs, config('quorate-a'), 'f'), 'quorate-a', 'f')
     expect(mergedKubeconfig(without as string, config('x'), 'f')).toBe(mergedKubeconfig(theirs, config('x'), 'f'))
     expect(without).toContain('current-context: ""')
   })
 
-  it('leaves the current context alone on removal when it is another', () => {
+  it('keeps a different current context on removal', () => {
     const merged = mergedKubeconfig(theirs, config('quorate-a'), 'f').replace('current-context: quorate-a', 'current-context: prod')
     expect(withoutContext(merged, 'quorate-a', 'f')).toContain('current-context: prod')
     expect(withoutContext(theirs, 'quorate-a', 'f')).toBeUndefined()
@@ -102,7 +102,7 @@ describe('merging a context', () => {
     expect(text.match(/name: quorate-a/g)).toHaveLength(3)
   })
 
-  it('refuses a file that is no kubeconfig', () => {
+  it('rejects a file that is not a kubeconfig', () => {
     for (const text of ['a: [', '- 1', 'clusters: 3'])
       expect(() => mergedKubeconfig(text, config('quorate-a'), 'the-file'), text).toThrow(/the-file is not a valid kubeconfig/)
   })
@@ -201,7 +201,7 @@ users:
 })
 
 describe('the file of the context', () => {
-  it('is the given one, else the first of $KUBECONFIG that exists, else the last, else ~/.kube/config', () => {
+  it('is --kubeconfig, the first existing or else the last file of $KUBECONFIG, or ~/.kube/config, in that order', () => {
     const place = { listSeparator: ':', home: '/home/ada' }
     expect(kubeconfigFiles({ ...place, given: 'x', variable: 'a:b' })).toEqual(['x'])
     expect(kubeconfigFiles({ ...place, given: undefined, variable: ':a::b' })).toEqual(['a', 'b'])
@@ -218,7 +218,7 @@ describe('the file on disk', () => {
   })
   afterEach(() => rmSync(dir, { recursive: true, force: true }))
 
-  it('is made for its owner alone, and loses nothing to merges at the same time', async () => {
+  it('is private to its owner, and loses nothing in concurrent merges', async () => {
     const file = join(dir, 'sub', 'config')
     const names = Array.from({ length: 8 }, (_, at) => `quorate-${at}`)
     await Promise.all(names.map((name) => mergeKubeconfig(file, config(name), realClock())))
@@ -228,7 +228,7 @@ describe('the file on disk', () => {
     expect(existsSync(`${file}.lock`)).toBe(false)
   })
 
-  it('says which context was current, and gives it back', async () => {
+  it('reports the previous current context, which can be restored', async () => {
     const file = join(dir, 'config')
     writeFileSync(file, theirs)
     expect(await mergeKubeconfig(file, config('quorate-a'), realClock())).toBe('prod')

@@ -67,9 +67,9 @@ function parse(text: string, file: string): Data {
 }
 
 export interface KubeconfigPlace {
-  /** --kubeconfig */
+  /** The value of --kubeconfig. */
   readonly given: string | undefined
-  /** $KUBECONFIG */
+  /** The value of $KUBECONFIG. */
   readonly variable: string | undefined
   readonly listSeparator: string
   readonly home: string
@@ -82,12 +82,12 @@ export function kubeconfigFiles({ given, variable, listSeparator, home }: Kubeco
   return listed.length > 0 ? listed : [join(home, '.kube', 'config')]
 }
 
-/** Where a new context goes: as kind and client-go choose, the first file there is, else the last named. */
+/** Returns the file for a new context. As in kind and client-go, it is the first file that exists, or else the last one. */
 export function fileForContext(files: readonly string[]): string {
   return files.find((file) => existsSync(file)) ?? (files.at(-1) as string)
 }
 
-/** Resolves with the context that was current; '': none. */
+/** Merges the entries into a file. Returns the previous current context, or '' if there was none. */
 export async function mergeKubeconfig(file: string, added: Kubeconfig, clock: Clock): Promise<string> {
   let before: unknown
   await changeKubeconfigFile(file, clock, (text) => {
@@ -112,7 +112,7 @@ export async function removeContext(file: string, name: string, clock: Clock): P
   if (existsSync(file)) await changeKubeconfigFile(file, clock, (text) => withoutContext(text, name, file))
 }
 
-/** The same credentials with cluster, user and context of one name, so that kubeconfigs of many clusters can be one file. */
+/** Gives the cluster, user and context the same name, so that the kubeconfigs of several clusters can share a file. */
 export function renamed(config: Kubeconfig, name: string): Kubeconfig {
   return {
     ...config,

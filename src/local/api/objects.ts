@@ -39,26 +39,26 @@ const plurals: Readonly<Record<string, GroupVersionResource>> = {
   StorageClass: resources.storageClasses,
 }
 
-/** What is there already is the user's: it is left as it is. */
+/** Creates an object unless it exists. An existing object stays as it is, because the user may have changed it. */
 async function createOnce(client: Client, object: KubeObject): Promise<void> {
   const of = client.resource(plurals[object.kind ?? ''] as GroupVersionResource)
   try {
     await of.create(object)
   } catch (error) {
     if (hasReason(error, 'AlreadyExists')) return
-    // A Service that is there already is refused for its address, which it has itself, before its name is looked at.
+    // An existing Service is rejected as Invalid instead of AlreadyExists, because its cluster IP is checked before its name.
     const { namespace = '', name = '' } = object.metadata
     if (!hasReason(error, 'Invalid') || !(await ignoreNotFound(of.get(namespace, name)))) throw error
   }
 }
 
-/** Tries until it succeeds, the signal says otherwise, or the server refuses for good. */
+/** Retries `act` until it succeeds, the signal is aborted, or the server rejects the request as invalid. */
 export async function insist<T>({ clock }: LocalContext, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await act()
     } catch (error) {
-      // While a cluster starts, namespaces and roles are still being made: only a refusal of the request itself is final.
+      // Other errors can be transient, because namespaces and roles are still being created while a cluster starts.
       if (error instanceof StatusError && (error.reason === 'Invalid' || error.reason === 'BadRequest')) throw error
       await clock.sleep(pollMs, signal).catch(() => {
         throw new QuorateError('NotReady', `timed out waiting for the API: ${messageOf(error)}`)

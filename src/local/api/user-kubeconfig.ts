@@ -1,4 +1,4 @@
-/** The context of a cluster in the kubeconfig of the user. */
+/** Manages a local cluster's context in the user's kubeconfig. */
 import { resolve } from 'node:path'
 import { readIfPresent } from '../../base/node/files.js'
 import { entryNamed, kubeconfigData } from '../../client/kubeconfig/config.js'

@@ -2,8 +2,8 @@ import { type Cidr, formatIp, parseCidr } from '../../api/ip.js'
 import type { ClusterSettings } from './layout/settings.js'
 
 /**
- * The simulated network of a cluster on this machine: 172.18.0.0/16. Its nodes have these addresses in their status and
- * certificates; what listens there listens on the loopback address, on the same port.
+ * The simulated node network of a local cluster, 172.18.0.0/16. These addresses appear in Node statuses and certificates, but the servers
+ * really listen on the same ports of the loopback address.
  */
 const firstControlPlane = 2
 const realNode = 31

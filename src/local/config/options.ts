@@ -6,7 +6,7 @@ import { checkControlPlanes } from './quorum.js'
 
 export interface UpOptions {
   readonly name: string
-  /** undefined: not given, so what the cluster has, or the default. */
+  /** If an option is undefined, the existing cluster's value or the default applies. */
   readonly controlPlanes: number | undefined
   readonly workers: number | undefined
   readonly store: StoreKind | undefined
@@ -14,18 +14,18 @@ export interface UpOptions {
   readonly apiPort: number | undefined
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
-  /** Bounds the wait for the nodes to be Ready; 0: only the API is waited for. */
+  /** The maximum time to wait for the nodes to be Ready. With 0, the call waits only for the API. */
   readonly waitMs: number
   readonly progress: Progress
-  /** Aborted: what this call has started is ended again. */
+  /** Aborting it stops the processes that this call started. */
   readonly signal: AbortSignal
 }
 
-/** Told as things happen, for whoever watches. */
+/** Receives the progress of a long operation. */
 export interface Progress {
-  /** What is being done or waited for now. */
+  /** Reports the step in progress. */
   working(text: string): void
-  /** What has been reached. */
+  /** Reports a completed step. */
   done(text: string): void
 }
 
@@ -45,7 +45,7 @@ export interface NodeAddition {
   readonly role: 'control-plane' | 'worker'
   readonly count: number
   readonly settings?: NodeSettings
-  /** Bounds the wait for Ready; 0: do not wait. */
+  /** The maximum time to wait for the nodes to be Ready, or 0 to skip the wait. */
   readonly waitMs: number
   /** Receives the steps of an addition that takes long. */
   readonly progress: Progress

@@ -1,10 +1,10 @@
-/** How many control planes make sense, and why. */
+/** Validates the number of control plane nodes. */
 import { QuorateError } from '../../base/errors.js'
 import { quorumOf, toleratedLosses } from '../../base/quorum.js'
 
 export const controlPlanesMax = 9
 
-/** Throws QuorateError for a number of control planes that makes no sense, with the reason in numbers. */
+/** Throws a QuorateError that explains why the count is not supported. */
 export function checkControlPlanes(count: number): void {
   if (!Number.isInteger(count) || count < 1)
     throw new QuorateError('BadUsage', `--control-planes ${count} is too low: a cluster needs at least one control plane node`, {

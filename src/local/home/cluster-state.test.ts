@@ -31,7 +31,7 @@ it.each([
   expect(readState(save('dev', contents))).toEqual(state)
 })
 
-it('tells a newer format from damage, and respects its ports', () => {
+it('distinguishes a newer format from damage, and respects its ports', () => {
   expect(() => readState(save('newer', '{"version": 2, "portBlock": 20300}'))).toThrow(expect.objectContaining({ code: 'StateTooNew' }))
   expect(() => readState(save('binary', Buffer.of(0x7b, 0xff)))).toThrow(expect.objectContaining({ code: 'StateDamaged' }))
   expect(reservedBlocks(home)).toEqual([20_300])

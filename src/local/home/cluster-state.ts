@@ -1,4 +1,4 @@
-/** cluster.json: what a cluster is made of. It changes only when nodes come or go; what runs is in run/. */
+/** Reads and writes cluster.json, which describes a cluster's nodes and settings. The records of running processes are in run/. */
 import { readdirSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readIfPresent, writeFileWhole } from '../../base/node/files.js'
@@ -9,7 +9,7 @@ import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
 export const storeKinds = ['embedded', 'stacked', 'external'] as const
 export type StoreKind = (typeof storeKinds)[number]
 
-/** What runs the containers of workers: nothing (they are simulated), containerd and runc, or this user as plain processes. */
+/** The ways to run containers: simulated (`sim`), with containerd and runc (`cri`), or as plain processes of this user (`process`). */
 export const runtimeKinds = ['sim', 'cri', 'process'] as const
 export type RuntimeKind = (typeof runtimeKinds)[number]
 
@@ -26,7 +26,7 @@ export interface CommonState extends WithSettings<ClusterSettings> {
   readonly mergedInto: readonly string[]
 }
 
-/** A DNS label, short enough that a node's name and a context's name with it stay legal. */
+/** A cluster name is a DNS label that is short enough to be part of a node name or a context name. */
 const nameRule = /^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$/
 
 export function checkClusterName(name: string): void {
@@ -86,7 +86,7 @@ export function writeState<State extends CommonState>(paths: ClusterPaths, state
   writeFileWhole(paths.state, `${JSON.stringify(state, null, 2)}\n`, { durable: true })
 }
 
-/** Every cluster below a home, by name. */
+/** Returns the names of all clusters in a home directory. */
 export function listClusterNames(home: string): string[] {
   try {
     return readdirSync(clustersDirectory(home), { withFileTypes: true })
@@ -99,7 +99,7 @@ export function listClusterNames(home: string): string[] {
   }
 }
 
-/** Where people and the fleet reach the API: the load balancer. */
+/** Returns the URL of the API load balancer, which users and simulated workers connect to. */
 export function apiUrl({ apiPort }: CommonState): string {
   return `https://127.0.0.1:${apiPort}`
 }

@@ -1,6 +1,4 @@
-/**
- * The control socket of a node process: a line of JSON asks, a line answers. Only the owner of the cluster's directory reaches it.
- */
+/** The control socket of a node process. Each request and response is one line of JSON. Only the cluster's owner can connect. */
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { messageOf, QuorateError } from '../../base/errors.js'
@@ -15,20 +13,20 @@ export interface ControlServer {
   close(): Promise<void>
 }
 
-/** Bounds what a peer that sends no line end makes this side keep. */
+/** Limits the data that is buffered for a peer that sends no newline. */
 const lineMax = 1_048_576
 
 export type ControlHandler = (request: ControlRequest) => unknown
 
 export async function serveControl(address: string, handle: ControlHandler): Promise<ControlServer> {
-  // The socket of a process that was killed; who starts a node has made sure that none is there.
+  // A killed process leaves its socket behind. The command that starts a node has checked that it is not running.
   if (!isPipe(address)) rmSync(address, { force: true })
   const open = new Set<Socket>()
   const server = createServer((socket) => {
     open.add(socket)
     socket.once('close', () => open.delete(socket))
     socket.on('error', () => socket.destroy())
-    // A peer that breaks off in the middle of a line has ended its request.
+    // A peer can disconnect in the middle of a line.
     serveLines(socket, handle).catch(() => socket.destroy())
   })
   await new Promise<void>((resolve, reject) => {
@@ -59,7 +57,7 @@ async function serveLines(socket: Socket, handle: ControlHandler): Promise<void>
   }
 }
 
-/** Throws QuorateError: Unreachable when nobody listens, else what the other side refused with. */
+/** Sends a request and returns the response. Throws QuorateError Unreachable if nothing listens, or the error that the node returned. */
 export async function askControl<T>(address: string, request: ControlRequest, timeoutMs: number): Promise<T> {
   const socket = connect(address)
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`timed out after ${timeoutMs} ms`)))

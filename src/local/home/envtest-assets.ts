@@ -1,6 +1,6 @@
 /**
- * The programs that controller-runtime's envtest starts, as this package has them: `kube-apiserver` and `etcd`, and the machine's own
- * `kubectl`. Scripts, so that they hold as long as Node and this package stay where they are; they are written anew each time.
+ * Writes the executables that controller-runtime's envtest starts: Quorate's `kube-apiserver` and `etcd`, and this machine's `kubectl`.
+ * They are scripts that contain the paths of Node.js and Quorate, so they are rewritten on each call.
  */
 import { join } from 'node:path'
 import { shellWord } from '../../base/shell-word.js'
@@ -9,7 +9,10 @@ import { writeFileWhole } from '../../base/node/files.js'
 import type { LocalContext } from '../context.js'
 import { fingerprint } from '../../base/fingerprint.js'
 
-/** Returns the directory, for KUBEBUILDER_ASSETS. `apiServerFlags` are added to those of envtest. Throws QuorateError on Windows, where envtest wants programs of the system's own kind. */
+/**
+ * Returns the directory for KUBEBUILDER_ASSETS. `apiServerFlags` are added to envtest's flags. Throws QuorateError on Windows, where
+ * envtest needs .exe files.
+ */
 export function writeEnvtestAssets({ home, platform, launcher }: LocalContext, apiServerFlags: readonly string[]): string {
   if (platform.os === 'win32')
     throw new QuorateError(

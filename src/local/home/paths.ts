@@ -1,4 +1,4 @@
-/** Where the files of a cluster lie: $QUORATE_HOME/clusters/NAME/{cluster.json,kubeconfig,pki,store,run,nodes/NODE}. */
+/** The paths of a cluster's files: $QUORATE_HOME/clusters/NAME/{cluster.json,kubeconfig,pki,store,run,nodes/NODE}. */
 import { join } from 'node:path'
 
 export interface ClusterPaths {
@@ -6,9 +6,9 @@ export interface ClusterPaths {
   readonly state: string
   /** The admin's kubeconfig. */
   readonly kubeconfig: string
-  /** The authorities, as on a control plane: the source for nodes that are added. */
+  /** The CAs, laid out as on a control plane node. New nodes get their certificates from them. */
   readonly pki: string
-  /** Data of the store: of the embedded one, or of each external etcd member in a folder of its own. */
+  /** The data of the embedded store, or a subdirectory for each external etcd member. */
   readonly store: string
   /** Records of running processes, their sockets and logs. */
   readonly run: string

@@ -32,7 +32,7 @@ describe('the start of a process', () => {
     expect(platformOf(machine('linux', { readFile: () => stat('S') })).startOf(77)).toBe('4711')
   })
 
-  it('is none for a process that has ended and waits for its parent', () => {
+  it('is undefined for a zombie process', () => {
     expect(platformOf(machine('linux', { readFile: () => stat('Z') })).startOf(77)).toBeUndefined()
     expect(platformOf(machine('linux')).startOf(77)).toBeUndefined()
     expect(platformOf(machine('darwin', { run: () => 'Z    Wed Nov 25 02:00:00 2026\n' })).startOf(77)).toBeUndefined()
@@ -51,7 +51,7 @@ describe('the start of a process', () => {
     expect(asked).toEqual(['ps'])
   })
 
-  it('is asked for only when there is such a process', () => {
+  it('is looked up only if the process exists', () => {
     const run = () => {
       throw new Error('asked')
     }
@@ -59,8 +59,8 @@ describe('the start of a process', () => {
   })
 })
 
-describe('the end of a process', () => {
-  it('can be asked for by a signal, but not on Windows', () => {
+describe('graceful termination', () => {
+  it('uses a signal, except on Windows', () => {
     const sent: unknown[] = []
     const given = { signal: (pid: number, signal: unknown) => void sent.push([pid, signal]) }
     expect(platformOf(machine('linux', given)).terminate(7)).toBe(true)
@@ -81,7 +81,7 @@ describe('a local socket', () => {
     expect(platformOf(machine('linux')).socketAddress('/home/ada/run/store.sock')).toBe('/home/ada/run/store.sock')
   })
 
-  it('lies in a private directory of the user when the path is too long for the system', () => {
+  it('is in a private directory if the path is too long', () => {
     const made: string[] = []
     const address = platformOf(machine('darwin', { makePrivate: (path) => void made.push(path) })).socketAddress(long)
     expect(address).toMatch(/^\/tmp\/quorate-1000\/[0-9a-f]{16}\.sock$/)
@@ -96,7 +96,7 @@ describe('a local socket', () => {
 })
 
 describe('a program', () => {
-  it('is looked for on the PATH, as the system writes it', () => {
+  it('is looked up on the PATH in the format of the operating system', () => {
     const linux = machine('linux', { env: { PATH: '/bin::/usr/bin' }, isExecutable: (path) => path === '/usr/bin/etcd' })
     expect(platformOf(linux).findProgram('etcd')).toBe('/usr/bin/etcd')
     const windows = machine('win32', { env: { Path: 'C:\\a;C:\\b' }, isExecutable: (path) => path === 'C:\\b\\etcd.exe' })

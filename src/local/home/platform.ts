@@ -48,7 +48,7 @@ export interface Machine extends ProcessMachine {
   makePrivate(path: string): void
 }
 
-/** sockaddr_un holds 104 bytes on macOS and 108 on Linux, its end mark included. */
+/** sockaddr_un holds 104 bytes on macOS and 108 on Linux, including the terminating null byte. */
 const socketPathMax = 100
 
 /** Returns the `Platform` for the operating system of `machine`. */
@@ -68,7 +68,7 @@ export function platformOf(machine: Machine): Platform {
     startOf: (pid) => processStart(pid, machine),
     newMark: () => (windows ? newMark() : undefined),
     kill: (pid) => send(pid, 'SIGKILL'),
-    // On Windows every signal of Node ends the process at once; the run record is what asks it there.
+    // On Windows, every signal kills the process immediately. Removing the run record requests a graceful shutdown there.
     terminate: (pid) => !windows && send(pid, 'SIGTERM'),
     suspend: (pid) => send(pid, 'SIGSTOP'),
     resume: (pid) => send(pid, 'SIGCONT'),

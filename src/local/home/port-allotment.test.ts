@@ -16,7 +16,7 @@ const allot = async (search: Omit<BlockSearch, 'claim'>) =>
   (await allotBlock({ ...search, claim: async (block) => ({ block, release: async () => undefined }) })).block
 
 describe('the ports of a cluster', () => {
-  it('are all different and lie in its block', () => {
+  it('are distinct and inside its block', () => {
     const ports = [loadBalancerPort(20_000), fleetPort(20_000)]
     for (let index = 0; index < controlPlanesMax; index++) ports.push(...Object.values(controlPlanePorts(20_000, index)))
     for (let index = 0; index < 3; index++) ports.push(...Object.values(etcdMemberPorts(20_000, index)))
@@ -41,7 +41,7 @@ describe('the ports of a cluster', () => {
     expect(new Set(claims.map(({ block }) => block)).size).toBe(3)
   })
 
-  it('run out with a clear error', async () => {
+  it('cause a clear error when they are exhausted', async () => {
     await expect(allot({ seed: 0, taken: [], isFree: async () => false })).rejects.toThrow(/cannot find 100 consecutive free ports/)
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Ports. A cluster has a block of 100 consecutive ports below the range from which systems take the ports of
- * outgoing connections and of NodePort Services, so that they are still free when the cluster starts again.
+ * Allocates a block of 100 consecutive ports to each cluster. The blocks are below the ephemeral and NodePort ranges, so that the ports are
+ * still free when the cluster restarts.
  */
 import { connect, createServer } from 'node:net'
 import type { Clock } from '../../base/clock.js'
@@ -10,7 +10,7 @@ import { poll } from '../../base/poll.js'
 export const blockSize = 100
 export const firstBlock = 20_000
 const blockCount = 99
-/** Places of a block: the load balancer, the fleet, the real node, the claim, external etcd members, then nine control planes of eight ports. */
+/** The offsets within a block. The load balancer is at 0, and up to nine control plane nodes have eight ports each. */
 const fleetAt = 1
 const realNodeAt = 2
 const claimAt = 3
@@ -43,15 +43,15 @@ export function claimFreeBlock(clusterDir: string, taken: readonly number[]): Pr
 }
 
 export interface BlockSearch {
-  /** Where the search begins: any number, the same for the same cluster. */
+  /** Selects the block at which the search starts. A cluster always has the same seed. */
   readonly seed: number
-  /** Blocks of clusters that are there, running or not. */
+  /** The blocks of existing clusters, including stopped ones. */
   readonly taken: readonly number[]
   claim(block: number): Promise<BlockClaim | undefined>
   isFree(port: number): Promise<boolean>
 }
 
-/** Claims the first block none of whose ports is another cluster's or in use. */
+/** Claims the first block that belongs to no other cluster and has no port in use. */
 export async function allotBlock({ seed, taken, claim, isFree }: BlockSearch): Promise<BlockClaim> {
   const used = new Set(taken)
   for (let step = 0; step < blockCount; step++) {
@@ -110,7 +110,7 @@ export function etcdMemberPorts(block: number, index: number): EtcdMemberPorts {
   return { clientPort: first, peerPort: first + 1, metricsPort: first + 2 }
 }
 
-/** Whether a program may listen there now. */
+/** Returns whether a server can listen on this loopback port now. */
 export function isPortFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer()
@@ -119,7 +119,7 @@ export function isPortFree(port: number): Promise<boolean> {
   })
 }
 
-/** Whether a program listens there now. */
+/** Returns whether a server accepts connections on this loopback port or socket. */
 export function isListening(portOrSocket: number | string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = typeof portOrSocket === 'number' ? connect(portOrSocket, '127.0.0.1') : connect(portOrSocket)
@@ -131,7 +131,7 @@ export function isListening(portOrSocket: number | string): Promise<boolean> {
   })
 }
 
-/** A number from a name, for `seed`. */
+/** Hashes a name to a `seed`. */
 function seedOf(name: string): number {
   let seed = 0
   for (const char of name) seed = (seed * 31 + (char.codePointAt(0) ?? 0)) % 1_000_003
@@ -154,8 +154,7 @@ const freeWithinMs = 1_500
 const freePollMs = 25
 
 /**
- * Repeats an attempt on a port until its result is truthy or the time is up. The ports of a killed process are released a moment after
- * it is gone: its threads do not end all at once.
+ * Repeats an attempt on a port until its result is truthy or the time is up. A killed process holds its ports until its last thread exits.
  */
 export function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise<T> {
   return poll({ clock, timeoutMs: freeWithinMs, intervalMs: freePollMs }, attempt, Boolean)

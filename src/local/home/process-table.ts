@@ -1,6 +1,6 @@
 /**
- * The processes of a cluster: started detached, each with a record in run/ that names it beyond doubt (process id and start), so that
- * every later command finds what runs, and nothing runs that no command finds.
+ * Starts and stops the detached processes of a cluster. Each has a record in run/ with its PID and start time, so that later commands can
+ * find it and no process is left untracked.
  */
 import { spawn } from 'node:child_process'
 import { fstatSync } from 'node:fs'
@@ -45,7 +45,7 @@ export class ProcessTable {
     this.#paused = new PausedProcesses(paths, platform)
   }
 
-  /** The process of this name, when it runs. */
+  /** Returns the record of the process if it is running. */
   running(name: string): RunRecord | undefined {
     const text = readIfPresent(this.#paths.record(name))
     const record = text === undefined ? undefined : parseRunRecord(text)
@@ -98,10 +98,10 @@ export class ProcessTable {
     return { name, pid, ended, problems: () => problemLines(logged()) }
   }
 
-  /** Ends a process in order, after `graceMs` without asking. Resolves once it is gone; false when it did not run. */
+  /** Stops a process gracefully, kills it after `graceMs`, and waits until it has exited. Returns false if it was not running. */
   async stop(name: string, graceMs: number): Promise<boolean> {
     const record = this.running(name)
-    // Where a process cannot be asked by a signal, the loss of its record asks it.
+    // Without SIGTERM, as on Windows, removing the record requests the shutdown.
     if (record && !this.#platform.terminate(record.pid)) remove(this.#paths.record(name))
     this.#paused.resume(name)
     if (record && !(await this.#gone(record, graceMs))) await this.#killed(record)
@@ -109,7 +109,7 @@ export class ProcessTable {
     return record !== undefined
   }
 
-  /** SIGKILL. Resolves once it is gone; false when it did not run. */
+  /** Kills a process and waits until it has exited. Returns false if it was not running. */
   async kill(name: string): Promise<boolean> {
     const record = this.running(name)
     this.#paused.kill(name)

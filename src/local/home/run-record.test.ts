@@ -19,14 +19,14 @@ const write = (pid: number) => writeFileSync(join(dir, 'r.json'), JSON.stringify
 const watch = () => watchRunRecord({ file: join(dir, 'r.json'), pid: 7, clock, onLost: () => lost++ })
 
 describe('the record of a running process', () => {
-  it('keeps the process as long as it names it', async () => {
+  it('keeps the process running while it has its PID', async () => {
     write(7)
     watch()
     await clock.advance(60_000)
     expect(lost).toBe(0)
   })
 
-  it('ends the process, once, when it is removed', async () => {
+  it('stops the process once when it is removed', async () => {
     write(7)
     watch()
     await clock.advance(6_000)
@@ -35,7 +35,7 @@ describe('the record of a running process', () => {
     expect(lost).toBe(1)
   })
 
-  it('ends the process when it names another', async () => {
+  it('stops the process when it has another PID', async () => {
     write(7)
     watch()
     await clock.advance(6_000)
@@ -44,7 +44,7 @@ describe('the record of a running process', () => {
     expect(lost).toBe(1)
   })
 
-  it('ends a process whose starter died before it wrote the record', async () => {
+  it('stops a process whose parent died before writing the record', async () => {
     watch()
     await clock.advance(8_000)
     expect(lost).toBe(0)
@@ -52,13 +52,13 @@ describe('the record of a running process', () => {
     expect(lost).toBe(1)
   })
 
-  it('is not watched any more once the watch is ended', async () => {
+  it('is ignored after the watch is canceled', async () => {
     watch()()
     await clock.advance(60_000)
     expect(lost).toBe(0)
   })
 
-  it('is none when it is cut or names no process', () => {
+  it('is invalid if it is truncated or has no PID', () => {
     for (const text of ['', '{"pid":', '{"pid":0,"start":"1"}', '{"pid":7}', 'null']) expect(parseRunRecord(text)).toBeUndefined()
   })
 })

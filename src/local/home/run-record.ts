@@ -1,17 +1,17 @@
 /**
- * The record of a process that a cluster on this machine runs: who started it finds it again by this file, and the process itself
- * ends when the file is gone or names another process. So nothing outlives its cluster, whatever happened to who started it.
+ * A run record is a file that identifies a process of a local cluster. Commands use it to find the process. The process exits if the file
+ * is removed or names another process, so that it never outlives its cluster.
  */
 import { readFileSync } from 'node:fs'
 import type { Clock } from '../../base/clock.js'
 
 export interface RunRecord {
   readonly pid: number
-  /** What tells the process from a later one with the same id. */
+  /** Distinguishes the process from a later one with the same PID. */
   readonly start: string
 }
 
-/** The environment variable that names the record to the process. */
+/** The environment variable that gives a process the path of its record. */
 export const recordVariable = 'QUORATE_RUN_RECORD'
 
 export function parseRunRecord(text: string): RunRecord | undefined {
@@ -27,16 +27,16 @@ export interface RecordWatch {
   readonly file: string
   readonly pid: number
   readonly clock: Clock
-  /** The record has gone, or is another's. Called once. */
+  /** Called once when the record is removed or names another process. */
   onLost(): void
 }
 
-/** Windows has no signal that asks a process to end: there the loss of its record does, and somebody waits. */
+/** On Windows, removing the record replaces SIGTERM. A command is then waiting for the exit, so the interval is shorter. */
 const everyMs = process.platform === 'win32' ? 250 : 5_000
-/** Who starts a process writes its record right after; it may be interrupted in between. */
+/** The time to wait for the record to appear. The parent writes it after the spawn, and can be interrupted before that. */
 const graceMs = 10_000
 
-/** Returns the end of the watch. */
+/** Watches the record, and returns a function that cancels the watch. */
 export function watchRunRecord({ file, pid, clock, onLost }: RecordWatch): () => void {
   const startedAt = clock.monotonic()
   let seen = false
@@ -44,7 +44,7 @@ export function watchRunRecord({ file, pid, clock, onLost }: RecordWatch): () =>
   const look = () => {
     const recorded = recordedPid(file)
     if (recorded === pid) seen = true
-    // A file that cannot be read for another reason says nothing.
+    // A read error does not prove that the record was removed.
     else if (recorded !== 'unknown' && (seen || clock.monotonic() - startedAt >= graceMs)) {
       onLost()
       return

@@ -30,7 +30,7 @@ describe.skipIf(process.platform === 'win32')('exporting an image (skipped witho
   })
 })
 
-it('tells archives from image names', () => {
+it('distinguishes archives from image names', () => {
   expect(['-', 'missing.tar', './app', '/dev/fd/63', 'images.tar.gz', 'package.json'].filter((source) => !isArchive(source))).toEqual([])
   expect(['app', 'app:1.0', 'example.com/team/app@sha256:00', 'src'].filter(isArchive)).toEqual([])
 })

@@ -5,7 +5,7 @@ import type { LocalContext } from '../context.js'
 import { clusterPaths } from '../home/paths.js'
 import { withSavedImage } from './image-export.js'
 
-/** A directory is no archive, because a project often has one with the name of its image. */
+/** A directory does not count as an archive, because a project often has one with the name of its image. */
 export function isArchive(source: string): boolean {
   if (source === '-' || /^\.{0,2}[/\\]|\.(?:tar|tgz|tar\.\w+)$/.test(source)) return true
   return existsSync(source) && !statSync(source).isDirectory()

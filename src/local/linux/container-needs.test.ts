@@ -13,12 +13,12 @@ const whole: ContainerMachine = {
   canOpenTun: () => true,
 }
 
-describe('what a machine needs for containers', () => {
-  it('is nothing when all is there', () => {
+describe('the requirements for running containers', () => {
+  it('are met by a complete machine', () => {
     expect(missingNeeds(whole)).toEqual([])
   })
 
-  it('is said at once, each with the command that mends it', () => {
+  it('are reported together, each with the command that fixes it', () => {
     const bare: ContainerMachine = {
       ...whole,
       hasCniPlugins: false,
@@ -38,7 +38,7 @@ describe('what a machine needs for containers', () => {
     )
   })
 
-  it('asks less of root, and names another way where there are no containers', () => {
+  it('are fewer for root, and suggest another runtime on a system without containers', () => {
     const root = { ...whole, isRoot: true, hasProgram: (name: string) => name !== 'newuidmap', read: () => undefined }
     expect(missingNeeds(root)).toEqual([])
     expect(missingNeeds({ ...whole, os: 'darwin' })[0]?.remedy).toContain('--runtime process')

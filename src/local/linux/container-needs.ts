@@ -1,4 +1,4 @@
-/** What a machine needs so that `quorate up --runtime cri` can run containers on it. Everything that is missing is said at once. */
+/** Checks the requirements of `quorate up --runtime cri`, and reports all unmet ones together. */
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
@@ -10,7 +10,7 @@ import type { Platform } from '../home/platform.js'
 import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
 import { type Need, bridgeFilterNeeds } from './need.js'
 
-/** The parts of a machine that are asked; a test gives its own. */
+/** The facts about the machine that the checks use. Tests pass their own. */
 export interface ContainerMachine {
   readonly os: NodeJS.Platform
   readonly isRoot: boolean
@@ -18,13 +18,13 @@ export interface ContainerMachine {
   hasProgram(name: string): boolean
   readonly hasCniPlugins: boolean
   read(path: string): string | undefined
-  /** Whether this user can make a user namespace and, as its root, a network in it. */
+  /** Returns whether this user can create a user namespace with a network namespace inside it. */
   canMakeNamespaces(): boolean
   /** Whether this user can open /dev/net/tun, which slirp4netns needs. */
   canOpenTun(): boolean
 }
 
-/** program → the Debian package that has it. */
+/** Maps each program to its Debian package. */
 const programs = {
   containerd: 'containerd',
   ctr: 'containerd',
@@ -71,7 +71,7 @@ function rootlessNeeds(machine: ContainerMachine): Need[] {
   return [...needs, ...bridgeFilterNeeds((path) => machine.read(path) !== undefined)]
 }
 
-/** The settings that forbid them, in the order in which distributions use them. */
+/** The sysctls with which distributions forbid user namespaces, each with the forbidding and the permitting value. */
 const guards = [
   ['kernel.apparmor_restrict_unprivileged_userns', '1', '0'],
   ['kernel.unprivileged_userns_clone', '0', '1'],
@@ -113,7 +113,7 @@ export function containerWarnings(machine: ContainerMachine): string[] {
   return warnings
 }
 
-/** Programs of the system are not on the PATH of every user. */
+/** Adds the system directories to a PATH, because not every user's PATH has them. */
 export function programPath(path = ''): string {
   return [...new Set([...path.split(':').filter((dir) => dir !== ''), '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'])].join(
     ':',

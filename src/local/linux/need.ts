@@ -2,7 +2,7 @@
 
 export interface Need {
   readonly cause: string
-  /** The command that mends it. */
+  /** The command that fixes the problem. */
   readonly remedy: string
 }
 

@@ -1,6 +1,6 @@
 /**
- * `quorate logs`: read from the files of the node, so that it works when no API server does. A static pod's log is where its kubelet
- * keeps it, in the format of the CRI; machines and processes write their own.
+ * `quorate logs` reads the node's files, so it works while the API is down. The kubelet stores the logs of static pods in the CRI format.
+ * Nodes and other processes write their own log files.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { LogReader } from './log-reader.js'
 export interface LogsOptions {
   readonly target: string
   readonly follow: boolean
-  /** Only so many of the last lines; undefined: all. */
+  /** The number of most recent lines to print, or undefined for all lines. */
   readonly tail: number | undefined
   readonly signal: AbortSignal
   write(text: string): void
@@ -70,7 +70,7 @@ export function podSource(pods: string, prefix: string, container?: string): Log
   return { file: () => newestLog(pods, prefix, container), plain: withoutCriHead }
 }
 
-/** The newest file of the newest pod: every change of a manifest is a pod of its own. */
+/** Returns the newest log file of the matching pods. Each change to a manifest creates a new pod. */
 function newestLog(pods: string, prefix: string, container: string | undefined): string | undefined {
   const files = entries(pods)
     .filter((dir) => dir.startsWith(prefix))
@@ -92,7 +92,7 @@ function modifiedMs(file: string): number | undefined {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs
 }
 
-/** "2026-11-25T02:00:00.000000000Z stderr F text" → "text" */
+/** Removes the CRI prefix, such as "2026-11-25T02:00:00.000000000Z stderr F ", from a log line. */
 export function withoutCriHead(line: string): string {
   return /^\S+ (?:stdout|stderr) [FP] (.*)$/s.exec(line)?.[1] ?? line
 }

@@ -1,4 +1,4 @@
-/** What a member of real etcd says of itself: its health and its leader, by the JSON gateway of its client port. */
+/** Queries an etcd member's health and leader through the JSON gateway on its client port. */
 import { readFileSync } from 'node:fs'
 import { type Agent, request } from 'node:https'
 import { join } from 'node:path'
@@ -14,9 +14,9 @@ export interface MemberAccess {
 
 export interface MemberHealth {
   readonly name: string
-  /** Where its clients reach it. */
+  /** The member's client URL. */
   readonly endpoint: string
-  /** Answers, and knows a leader. */
+  /** Whether the member responds and has a leader. */
   readonly healthy: boolean
   readonly leader: boolean
   readonly version?: string

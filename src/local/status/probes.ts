@@ -2,7 +2,7 @@
 import type { StoreKind } from '../home/cluster-state.js'
 import type { MemberHealth } from './etcd-health.js'
 
-/** The power states are those at the time of its creation. Each method sends its own request, and never rejects. */
+/** `nodes` and `processes` are a snapshot from when this object was created. Each method sends its own request, and never rejects. */
 export interface ClusterProbes {
   readonly nodes: readonly NodeStatus[]
   readonly processes: readonly ProcessStatus[]
@@ -28,19 +28,19 @@ export interface NodeStatus {
   readonly paused?: true
   /** Set while the node is isolated. Nodes with the same number reach each other. */
   readonly partition?: number
-  /** The Ready condition; undefined when the API does not tell. */
+  /** The Ready condition, or undefined if the API does not report it. */
   readonly ready?: boolean
 }
 
 export interface ComponentStatus {
   readonly name: string
   readonly node: string
-  /** The container's state ("Running", "CrashLoopBackOff", "Error"); "Off" or "Paused" with its machine. */
+  /** The container's state, such as "Running" or "CrashLoopBackOff". It is "Off" or "Paused" if the node is. */
   readonly state: string
   readonly ready: boolean
   readonly restarts: number
   readonly leads: boolean
-  /** Why it does not run. */
+  /** The reason why the component is not running. */
   readonly message?: string
 }
 

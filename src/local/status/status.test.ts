@@ -9,8 +9,8 @@ const etcd = (...healthy: boolean[]) => ({
 })
 const embedded = (healthy: boolean) => ({ kind: 'embedded' as const, members: [member('store', healthy)], quorum: 1 })
 
-describe('how many more losses a cluster survives', () => {
-  it('is the margin over the quorum of etcd, when API servers are enough', () => {
+describe('the number of additional failures that a cluster tolerates', () => {
+  it("is the margin over etcd's quorum if there are enough API servers", () => {
     expect(survival(etcd(true, true, true), 3).losses).toBe(1)
     expect(survival(etcd(true, true, false), 2)).toMatchObject({
       losses: 0,
@@ -20,7 +20,7 @@ describe('how many more losses a cluster survives', () => {
     expect(survival(etcd(true, true, true, true, true), 2).losses).toBe(1)
   })
 
-  it('is none once the quorum or every API server is gone, and says which', () => {
+  it('is zero without quorum or without an API server, and names the cause', () => {
     expect(survival(etcd(true, false, false), 3)).toMatchObject({ losses: 0, because: expect.stringContaining('cannot accept writes') })
     expect(survival(etcd(true, true, true), 0)).toMatchObject({ losses: 0, because: 'no API server is ready' })
     expect(survival(etcd(false, false, false), 0).because).toContain('0 of 3 members healthy, 2 needed')
@@ -35,7 +35,7 @@ describe('how many more losses a cluster survives', () => {
   })
 })
 
-describe('who leads', () => {
+describe('the leader', () => {
   const lease = (name: string, holderIdentity: string) => ({ metadata: { name }, spec: { holderIdentity } })
 
   it('is the node that the holder of the lease is named after', () => {
@@ -44,7 +44,7 @@ describe('who leads', () => {
     ).toEqual({ 'kube-scheduler': 'cp-2', 'kube-controller-manager': 'cp-1' })
   })
 
-  it('is nobody when the lease was released', () => {
+  it('is absent after the Lease is released', () => {
     expect(leadersOf([lease('kube-scheduler', '')])).toEqual({})
   })
 })

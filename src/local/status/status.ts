@@ -1,6 +1,6 @@
 /**
- * `quorate status`: what a cluster is made of, what of it works, who leads, and how much more may fail. Everything is asked at once and
- * with a bound, so that a cluster that hangs is shown as one.
+ * `quorate status` reports a cluster's parts, their health, the leaders and the failure tolerance. All probes run concurrently and have a
+ * timeout, so that the command also works on a cluster that hangs.
  */
 import { isReady } from '../../api/conditions.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
@@ -17,7 +17,7 @@ import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from '
 
 export interface ClusterStatus {
   readonly name: string
-  /** Of the cluster's processes. */
+  /** The combined state of the cluster's processes. */
   readonly state: 'Running' | 'Degraded' | 'Down'
   readonly server: string
   readonly context: string
@@ -26,7 +26,7 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeStatus[]
   readonly components: readonly ComponentStatus[]
   readonly processes: readonly ProcessStatus[]
-  /** Component → node. */
+  /** The node that leads each component, by component name. */
   readonly leaders: Readonly<Record<string, string>>
   readonly store: StoreStatus
   /** Counts only the losses of control plane nodes and etcd members. `tolerance` has the whole picture. */
@@ -40,7 +40,7 @@ export interface StoreStatus {
   readonly quorum: number
 }
 
-/** How many more losses of which kind the cluster survives. */
+/** The number of additional failures that the cluster tolerates, and the reason. */
 export interface Survival {
   readonly losses: number
   readonly because: string
@@ -123,7 +123,7 @@ async function list<T extends Node | Lease>(
   return (await client.resource<T>(resources[of]).list(options)).items
 }
 
-/** Of leases that are held: an identity is the node's name, an underscore and something unique. */
+/** Returns the node that holds each component's Lease. A holder identity is the node name, an underscore and a unique suffix. */
 export function leadersOf(leases: readonly Lease[]): Record<string, string> {
   const leaders: Record<string, string> = {}
   for (const { metadata, spec } of leases) {
@@ -135,10 +135,10 @@ export function leadersOf(leases: readonly Lease[]): Record<string, string> {
   return leaders
 }
 
-/** What of the store and of the API servers may still be lost, whichever is less. */
+/** Returns the failure tolerance of the store or of the API servers, whichever is lower. */
 export function survival({ kind, members, quorum }: StoreStatus, servers: number): Survival {
   const healthy = members.filter((member) => member.healthy).length
-  // Without its store no API server is ready either: the cause is named, not what follows from it.
+  // The store is checked first, because its failure also makes every API server unready.
   const margin = healthy - quorum
   if (margin < 0)
     return {

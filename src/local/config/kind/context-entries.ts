@@ -8,7 +8,7 @@ import { kubeconfigData } from '../../../client/kubeconfig/config.js'
 import type { Kubeconfig } from '../../../pki/kubeconfig.js'
 import { renamed } from '../../api/kubeconfig-merge.js'
 
-/** Tells the copies from the entries of a real kind cluster. kubectl keeps extensions, and kind replaces a whole entry. */
+/** Distinguishes the copies from the entries of a real kind cluster. kubectl keeps extensions, and kind replaces a whole entry. */
 const marker = { name: 'quorate', extension: { provider: 'quorate' } }
 
 export function kindContextName(cluster: string): string {

@@ -34,7 +34,7 @@ export interface NodeSettings {
   readonly labels?: Readonly<Record<string, string>>
   /** All taints of the node. If absent, a control plane node has `controlPlaneTaint`. */
   readonly taints?: readonly Taint[]
-  /** Only a simulated worker has one. */
+  /** The node's capacity, which can be set only for a simulated worker. */
   readonly capacity?: Readonly<Record<string, string>>
   readonly kubeletArgs?: readonly Arg[]
   readonly mounts?: readonly Mount[]

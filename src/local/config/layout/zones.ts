@@ -7,8 +7,7 @@ export function zoneOf({ settings }: WithSettings<NodeSettings>): string | undef
 }
 
 /**
- * Returns the new nodes, of which each that has no zone is put into the zone with the fewest nodes. Call it once for each role, so that
- * every role is spread evenly.
+ * Assigns each new node without a zone to the zone with the fewest nodes. Call it once for each role, so that every role is spread evenly.
  */
 export function inZones<Node extends WithSettings<NodeSettings>>(
   added: readonly Node[],

@@ -17,14 +17,17 @@ export const ownDirectories: readonly string[] = [
 ]
 
 /**
- * PID 1 of a container host: puts the root of the host together in a mount namespace of its own, then runs the host's program and reaps
- * what is orphaned. When that program ends so does the host, and with it every process, mount and device in its namespaces.
+ * The script that runs as PID 1 of a container host. It assembles the host's root in a new mount namespace, runs the host's program and
+ * reaps orphans. When the program exits, every process, mount and device in the host's namespaces is removed.
  *
- * Programs and libraries are the machine's (all directories of its root but those that hold what is somebody's); /var, /etc/kubernetes and
- * /run/machine are the node's directory; everything else is new and empty.
+ * The host shares the machine's top-level directories, except for `ownDirectories`. /var, /etc/kubernetes and /run/machine come from the
+ * node's directory. All other directories start empty.
  *
- * Arguments: the node's directory, the host's name, its addresses (one argument, separated by spaces), how many further paths it sees and
- * these paths, the number of the user's mounts and each one's source, target and mode (ro or rw), then the program.
+ * The arguments are:
+ * 1. The node's directory, the hostname, and the space-separated addresses.
+ * 2. The number of additional paths to share, followed by those paths.
+ * 3. The number of user mounts, followed by the source, target and mode (ro or rw) of each.
+ * 4. The program.
  */
 export const bootScript = `set -eu
 base="$1" name="$2" addresses="$3" count="$4"; shift 4

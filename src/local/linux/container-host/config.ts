@@ -2,26 +2,26 @@ import type { HostsFile, RegistryRelay } from '../../config/layout/registries.js
 import type { Mount } from '../../config/layout/settings.js'
 import type { ServiceAccessConfig } from '../../services/service-access.js'
 
-/** What `quorate machine --config FILE` reads for a machine whose containers are real: one that is made of namespaces of this one. */
+/** The configuration that `quorate machine --config FILE` reads for a container host, a node that runs containers in Linux namespaces. */
 export interface ContainerHostConfig {
   readonly kind: 'containers'
-  /** Of the node. */
+  /** The name of the node. */
   readonly name: string
-  /** The node's own directory: its disk. */
+  /** The directory that serves as the node's disk. */
   readonly root: string
-  /** Its InternalIP, and where the kubelet listens: the machine reaches it on the loopback address, on the same port. */
+  /** The node's InternalIP, on which the kubelet listens. This machine reaches it on the same port of the loopback address. */
   readonly address: string
   readonly kubeletPort: number
-  /** Where the cluster's API is from inside: what listens on the machine's loopback address, on the same port. */
+  /** The API addresses inside the host. Each is relayed to the same port of this machine's loopback address. */
   readonly apiServers: readonly { readonly host: string; readonly port: number }[]
-  /** How this package is run. */
+  /** The command that runs Quorate. */
   readonly command: readonly [node: string, entry: string]
   readonly kubeletFlags: readonly string[]
-  /** The group that holds those of all its pods, below each hierarchy; undefined: the machine gives this user none. */
+  /** The parent cgroup of all pods in each hierarchy, or undefined if this user cannot create cgroups. */
   readonly cgroupRoot: string | undefined
-  /** Where the CNI plugins are. */
+  /** The directory of the CNI plugins. */
   readonly cniDir: string
-  /** The machine's way out for HTTPS, when it has to go through a proxy (HTTPS_PROXY). */
+  /** The proxy that this machine must use for HTTPS (HTTPS_PROXY). */
   readonly httpsProxy: string | undefined
   readonly services: ServiceAccessConfig
   readonly registries: readonly RegistryRelay[]
@@ -29,10 +29,10 @@ export interface ContainerHostConfig {
   readonly mounts: readonly Mount[]
 }
 
-/** The node's own directory `run` as the host sees it: sockets by which it and the machine reach each other. */
+/** The path inside the host of the node's `run` directory. It holds the sockets that connect the host with this machine. */
 export const meetingPlace = '/run/machine'
 
-/** Names of files in there. */
+/** The names of the sockets in that directory. */
 export const socketNames = {
   control: 'control.sock',
   kubelet: 'kubelet.sock',

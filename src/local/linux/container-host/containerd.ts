@@ -1,4 +1,4 @@
-/** The host's own containerd: its configuration, its process, and the image that holds sandboxes. */
+/** Configures and runs the containerd of a container host, and imports the pause image. */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,11 +13,11 @@ import { hostsDirectory } from '../../config/layout/registries.js'
 export interface ContainerdOptions {
   readonly socket: string
   readonly cniDir: string
-  /** Whether it has the machine's cgroups to make groups in. */
+  /** Whether containerd can create cgroups. */
   readonly cgroups: boolean
   /** Whether it runs as root of a user namespace. */
   readonly rootless: boolean
-  /** HTTPS_PROXY */
+  /** The value of HTTPS_PROXY. */
   readonly proxy: string
   readonly clock: Clock
   readonly logger: Logger
@@ -32,7 +32,7 @@ const patienceMs = 60_000
 const pollMs = 50
 const wrapperFile = '/etc/containerd/runc-without-cgroups'
 
-/** Resolves once it answers and can make sandboxes. */
+/** Starts containerd and waits until it can create pod sandboxes. */
 export async function startContainerd(options: ContainerdOptions): Promise<Containerd> {
   const { clock, logger, proxy, socket } = options
   const file = '/etc/containerd/config.toml'
@@ -122,7 +122,7 @@ export function canLowerScores(): boolean {
   return isMachines && ((BigInt(`0x${capabilities}`) >> 24n) & 1n) === 1n
 }
 
-/** Not where the node's directory lies on an overlay itself, nor without root on kernels before 5.11. */
+/** Returns whether overlayfs works. It fails if the node's directory is on an overlay, and without root on kernels before 5.11. */
 async function canOverlay(): Promise<boolean> {
   const dir = '/var/lib/containerd/.overlay'
   for (const each of ['lower', 'upper', 'work', 'merged']) mkdirSync(join(dir, each), { recursive: true })

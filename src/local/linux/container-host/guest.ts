@@ -1,6 +1,6 @@
 /**
- * The program of a container host: its containerd, its kubelet, and its ends of the relays. It runs in the host's namespaces, where paths and
- * addresses are as on any real node.
+ * Runs containerd, the kubelet and the inner ends of the relays inside a container host. In the host's namespaces, paths and addresses are
+ * the same as on a real node.
  */
 import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
 import { QuorateError } from '../../../base/errors.js'
@@ -40,7 +40,7 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
     const control = await serveControl(place(socketNames.control), ({ op }) => {
       if (op === 'ready') return kubelet.ready
       if (op !== 'stop') throw new QuorateError('BadRequest', `unknown operation ${op}`)
-      // The answer is that the connection ends: with this process the host is gone.
+      // The host exits with this process, so the caller sees the connection close instead of a response.
       return component.stop()
     })
     return {

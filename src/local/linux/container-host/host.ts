@@ -1,8 +1,7 @@
 /**
- * The process that stands for a machine with real containers: a host made of namespaces of this machine (mounts, processes, network, host
- * name, IPC; without root users too), so that nothing of the machine itself changes and everything is gone with the process, however it
- * ends. What runs inside is guest.ts. The two sides reach each other by sockets in the node's directory; a way out for pods is slirp4netns,
- * where there is one.
+ * Runs a container host, the node of `--runtime cri`. The host has its own mount, PID, network, UTS and IPC namespaces, and a user
+ * namespace if it runs without root. It therefore leaves the machine unchanged and disappears when this process exits. guest.ts runs inside
+ * it, and the two sides communicate through sockets in the node's directory. Pods get egress through slirp4netns if it is installed.
  */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -31,7 +30,7 @@ const pollMs = 50
 const readyMsMax = 120_000
 const stopMsMax = 9_000
 
-/** $1: the file that appears when this process has its ids; then what it becomes. */
+/** Waits for the file $1, which appears once the ID maps are written, and then executes the remaining arguments. */
 const waitScript = 'until [ -e "$1" ]; do sleep 0.01; done; shift; exec "$@"'
 
 /** `write` receives the output of the processes inside the host. */
@@ -40,7 +39,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
   return running(async (fail, interrupted) => {
     const dir = join(config.root, 'run')
     makeDirectory(dir)
-    // Names of sockets are short that way, wherever the directory lies.
+    // Relative names keep the socket paths within the length limit.
     process.chdir(dir)
     for (const name of readdirSync('.')) remove(name)
     writeFileWhole(configName, `${JSON.stringify({ ...config, kind: 'guest' })}\n`)
@@ -85,13 +84,13 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
   })
 }
 
-/** Arguments of unshare(1). A user namespace comes first: only its root may make the others. */
+/** Returns the arguments for unshare(1). The user namespace comes first, because only its root can create the other namespaces. */
 function hostCommand({ root, name, address, apiServers, command, mounts }: ContainerHostConfig, dir: string): string[] {
   const addresses = new Set([address, ...apiServers.map(({ host }) => host)])
   addresses.delete('127.0.0.1')
   const [node, entry] = command
   const binds = [node, ...ownLibraries(node).map(({ target }) => target), join(entry, '../..')]
-  // The record names this process, not the one inside.
+  // The run record identifies this process, so the process inside the host must not watch it.
   const program = [
     'env',
     '-u',
@@ -138,7 +137,7 @@ async function untilReady({ clock }: ComponentDeps): Promise<void> {
   }
 }
 
-/** Pods reach the network of the machine by user-mode networking; without it they have each other and the cluster. */
+/** Gives pods egress through user-mode networking. Without it, they reach only each other and the cluster. */
 function openWayOut(pid: number, { logger }: ComponentDeps): void {
   const child = spawnBound('slirp4netns', ['--configure', '--mtu=65520', '--disable-host-loopback', String(pid), 'tap0'])
   let words = ''

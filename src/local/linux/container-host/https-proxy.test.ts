@@ -7,7 +7,7 @@ import { silentLogger } from '../../../base/logger.js'
 import { serveHttpsProxy } from './https-proxy.js'
 import { type Relay, relay } from './relay.js'
 
-describe('the way out of a container host', () => {
+describe('the egress of a container host', () => {
   let dir: string
   let server: Server
   let port: number
@@ -24,7 +24,7 @@ describe('the way out of a container host', () => {
     rmSync(dir, { recursive: true })
   })
 
-  /** All that the other side says to this, until it ends. */
+  /** Sends the text, and returns everything that the peer sends until it closes the connection. */
   function ask(path: string, text: string): Promise<string> {
     return new Promise((resolve, reject) => {
       let heard = ''
@@ -35,13 +35,13 @@ describe('the way out of a container host', () => {
     })
   }
 
-  it('joins a socket to a port, both ways and to the end', async () => {
+  it('relays a socket to a port in both directions until it closes', async () => {
     const path = join(dir, 'a.sock')
     open.push(await relay({ path }, { host: '127.0.0.1', port }))
     expect(await ask(path, 'x'.repeat(200_000))).toHaveLength(200_000)
   })
 
-  it('does not lead to what listens on the machine itself', async () => {
+  it('blocks the loopback address of the machine', async () => {
     const path = join(dir, 'b.sock')
     open.push(await serveHttpsProxy({ socket: path, parent: undefined, logger: silentLogger }))
     for (const host of ['127.0.0.1', 'localhost', '[::1]', '0.0.0.0'])
@@ -49,7 +49,7 @@ describe('the way out of a container host', () => {
     expect(await ask(path, 'GET http://example.com/ HTTP/1.1\r\nHost: x\r\n\r\n')).toMatch(/^HTTP\/1.1 405/)
   })
 
-  it("hands everything to the machine's own proxy where there is one", async () => {
+  it("forwards everything to the machine's proxy if it has one", async () => {
     const path = join(dir, 'c.sock')
     open.push(await serveHttpsProxy({ socket: path, parent: `http://127.0.0.1:${port}`, logger: silentLogger }))
     expect(await ask(path, 'CONNECT example.com:443')).toBe('CONNECT example.com:443')

@@ -1,6 +1,6 @@
 /**
- * The way out for images: an HTTP proxy that only makes tunnels (RFC 9110, CONNECT), with the machine's own network and name servers. What
- * listens on the machine's loopback address is not to be had through it.
+ * An HTTP proxy for image pulls that supports only CONNECT (RFC 9110). It uses this machine's network and DNS servers, and blocks its
+ * loopback addresses.
  */
 import { lookup } from 'node:dns/promises'
 import { createServer } from 'node:http'
@@ -18,7 +18,7 @@ closed.addAddress('::', 'ipv6')
 
 export interface HttpsProxyOptions {
   readonly socket: string
-  /** The proxy that the machine itself has to use: what comes is handed to it as it is. */
+  /** The proxy that this machine must use. Connections are forwarded to it unchanged. */
   readonly parent: string | undefined
   readonly logger: Logger
 }

@@ -1,4 +1,6 @@
-/** The users of a user namespace: root inside is who made it, everybody else comes from the range that /etc/subuid gives him. */
+/**
+ * Maps the IDs of a user namespace. Root maps to the namespace's creator, and all other users map to the creator's range in /etc/subuid.
+ */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
@@ -12,10 +14,10 @@ export interface Owner {
   readonly id: number
 }
 
-/** As images expect it: user and group 65535 is what most pause containers run as. */
+/** Most pause containers run as user and group 65535. */
 export const idsNeeded = 65_536
 
-/** The first range of a file like /etc/subuid (subuid(5)) that is this user's and big enough; he is named by name or by number. */
+/** Returns the user's first range that is large enough in a subuid(5) file. A line can identify the user by name or by UID. */
 export function subordinateRange(text: string, { name, id }: Owner): IdRange | undefined {
   for (const line of text.split('\n')) {
     const [owner, first, count] = line.split(':')

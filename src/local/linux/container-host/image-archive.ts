@@ -1,11 +1,11 @@
-/** Container images made here, as archives of the OCI image layout: `ctr images import` takes them, nothing is downloaded. */
+/** Builds container images as OCI image layout archives for `ctr images import`, without downloading anything. */
 import { createHash } from 'node:crypto'
 
 export interface ImageFile {
   readonly path: string
   readonly content?: Uint8Array | string
   readonly mode?: number
-  /** A symbolic link. */
+  /** If set, the file is a symbolic link to this path. */
   readonly target?: string
 }
 

@@ -1,4 +1,4 @@
-/** Waits for namespaces that unshare(1) makes, and gives the users of one of them their ids. */
+/** Waits for the namespaces that unshare(1) creates, and writes the ID maps of a user namespace. */
 import { readFileSync, readlinkSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import type { Clock } from '../../../base/clock.js'
@@ -9,7 +9,7 @@ import { subordinateRange, writeIdMaps } from './id-maps.js'
 const pollMs = 10
 const patienceMs = 30_000
 
-/** To a process that has just been started as `unshare --user`. */
+/** Writes the ID maps of a process that was just started as `unshare --user`. */
 export async function giveIds(pid: number, clock: Clock): Promise<void> {
   await until('timed out waiting for unshare to create the user namespace', clock, () => isApart(pid, 'user'))
   const { username: name, uid, gid } = userInfo()
@@ -20,7 +20,7 @@ export async function giveIds(pid: number, clock: Clock): Promise<void> {
   await writeIdMaps(pid, { ...users, self: uid }, { ...groups, self: gid })
 }
 
-/** The first process in the namespaces that `unshare --pid --net --fork` makes, as this machine counts. */
+/** Returns the PID, as this machine sees it, of the first process in the namespaces of `unshare --pid --net --fork`. */
 export async function firstProcess(unshare: number, clock: Clock): Promise<number> {
   let found = 0
   await until('timed out waiting for unshare to create the PID and network namespaces', clock, () => {

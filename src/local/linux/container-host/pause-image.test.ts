@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { hasPauseImage, pauseImage } from './pause-image.js'
 
-test.skipIf(process.platform !== 'linux' || !hasPauseImage)('the pause program ends when it is told to', async () => {
+test.skipIf(process.platform !== 'linux' || !hasPauseImage)('the pause program exits on a termination signal', async () => {
   const archive = Buffer.from(pauseImage())
   const dir = mkdtempSync(join(tmpdir(), 'pause-'))
   const file = join(dir, 'pause')

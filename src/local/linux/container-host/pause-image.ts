@@ -1,20 +1,20 @@
-/** The image of what holds a pod's sandbox, made here, so that a node needs no registry for it. */
+/** Builds the pause image for pod sandboxes, so that a node needs no registry for it. */
 import { makeImage } from './image-archive.js'
 
 export const pauseName = 'registry.k8s.io/pause:3.10'
 
-/** Whether the program is known for this kind of processor; on others the image has to be pulled. */
+/** Whether the pause program is built in for this CPU architecture. Other architectures must pull the image. */
 export const hasPauseImage = process.arch === 'x64'
 
-/** It sleeps until it is told to end, and what it is a parent of is reaped by the kernel. */
+/** Returns the image's archive. Its program sleeps until SIGTERM or SIGINT, and lets the kernel reap its children. */
 export function pauseImage(name = pauseName): Uint8Array {
   if (process.arch !== 'x64') throw new Error(`Quorate has no built-in pause image for the ${process.arch} architecture`)
   return makeImage(name, { files: [{ path: 'pause', content: pauseProgram(), mode: 0o755 }], entrypoint: ['/pause'], user: '65535:65535' })
 }
 
 /**
- * An x86-64 ELF: rt_sigaction(SIGCHLD, SIG_IGN), so that the kernel reaps; then it blocks SIGTERM and SIGINT, which the first process of a
- * namespace would not be sent otherwise, waits for one of them, and exits.
+ * Returns an x86-64 ELF executable. It calls rt_sigaction(SIGCHLD, SIG_IGN), so that the kernel reaps its children. It then blocks SIGTERM
+ * and SIGINT, which PID 1 would otherwise not receive, waits for one of them, and exits.
  */
 function pauseProgram(): Uint8Array {
   const address = 0x400000
@@ -50,7 +50,7 @@ function pauseProgram(): Uint8Array {
   file.set(code, head)
   // struct sigaction's handler: SIG_IGN.
   file.writeBigUInt64LE(1n, actionAt)
-  // Its mask, which is of no use to it, is the set of those that are waited for.
+  // The unused mask field of struct sigaction doubles as the set of signals to wait for.
   file.writeBigUInt64LE((1n << 14n) | (1n << 1n), signalsAt)
   return file
 }

@@ -1,6 +1,6 @@
 /**
- * Joins the network of a container host to the machine's loopback address without a cable: what connects on one side comes out on the other
- * through a Unix socket in the node's directory, which only its owner can enter.
+ * Connects a container host's network to this machine's loopback address without a network link. Connections are relayed through Unix
+ * sockets in the node's directory, which only its owner can access.
  */
 import { rmSync } from 'node:fs'
 import { connect, createServer, type NetConnectOpts, type ListenOptions, type Socket } from 'node:net'
@@ -11,7 +11,7 @@ export interface Relay {
   close(): void
 }
 
-/** Everything that connects to `from` is joined to a new connection to `to`. A Unix socket that is there already is replaced. */
+/** Relays each connection on `from` to a new connection to `to`. An existing Unix socket at `from` is replaced. */
 export function relay(from: ListenOptions, to: NetConnectOpts): Promise<Relay> {
   return serveConnections(from, (client) => join(client, connect({ ...to, allowHalfOpen: true })))
 }
@@ -39,7 +39,7 @@ export async function serveConnections(from: ListenOptions, serve: (client: Sock
   }
 }
 
-/** Bytes go both ways, and so does the end of either half; when one side breaks, the other is broken off. */
+/** Copies data and half-closes in both directions. If one socket fails, the other is destroyed. */
 export function join(a: Socket, b: Socket): void {
   for (const [one, other] of [
     [a, b],

@@ -1,4 +1,4 @@
-/** What of a container host outlives its processes: groups of the kernel, and files whose owners only its user namespace knows. */
+/** Removes the leftovers of a container host: its cgroups, and the files that belong to users of its user namespace. */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,12 +13,12 @@ import { giveIds } from './namespaces.js'
 const pollMs = 20
 const patienceMs = 5_000
 
-/** The group that holds those of all pods of a host; undefined without root, who alone may make groups. */
+/** Returns the parent cgroup of a host's pods. Only root can create cgroups, so other users get undefined. */
 export function cgroupRootOf(cluster: string, portBlock: number): string | undefined {
   return process.getuid?.() === 0 ? `/quorate-${cluster}-${portBlock}` : undefined
 }
 
-/** Removes a host's groups from every hierarchy; the last processes may take a moment to leave them. */
+/** Removes a host's cgroups from every hierarchy. It retries while the last processes exit. */
 export async function removeCgroups(root: string, clock: Clock): Promise<void> {
   const hierarchies = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8')).filter(({ type }) => /^cgroup2?$/.test(type))
   for (const { path } of hierarchies)
@@ -26,10 +26,10 @@ export async function removeCgroups(root: string, clock: Clock): Promise<void> {
       throw new QuorateError('CgroupBusy', `cannot remove cgroup ${join(path, root)}: it still contains processes`)
 }
 
-/** Removes the directory of a node, files of other users of its containers too. */
+/** Removes a node's directory, including files that the users of its containers own. */
 export async function removeNodeFiles(directory: string, clock: Clock): Promise<void> {
   if (process.getuid?.() !== 0 && existsSync(join(directory, 'var/lib/containerd'))) {
-    // Reads what it removes only once it has its ids.
+    // The shell waits for a line of input, so that `rm` runs only after the ID maps are written.
     const child = spawn('unshare', ['--user', 'sh', '-c', 'read -r _; exec rm -rf -- "$1"', 'sh', directory], {
       stdio: ['pipe', 'ignore', 'ignore'],
     })

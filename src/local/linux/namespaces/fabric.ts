@@ -31,7 +31,7 @@ export interface Addresses {
   readonly mac: string
 }
 
-/** Returns the addresses that end in `last` on a segment. The gateway's end in 1. */
+/** Returns the addresses that end in `last` on a segment. The gateway's addresses end in 1. */
 export function addressesOn(segment: number, last: number): Addresses {
   const hex = (byte: number) => byte.toString(16).padStart(2, '0')
   return { ip: `10.89.${segment}.${last}`, ipv6: `fd89:${segment}::${last}`, mac: `02:00:0a:59:${hex(segment)}:${hex(last)}` }

@@ -40,7 +40,7 @@ export interface HostSpec {
    */
   readonly root?: { readonly stock: string } | { readonly layer: string }
   readonly binds?: readonly Bind[]
-  /** Further directories of the machine that the host must not see. The fabric's and the host's own are always hidden. */
+  /** Additional directories of the machine to hide from the host. The fabric's and the host's own directories are always hidden. */
   readonly hide?: readonly string[]
 }
 

@@ -1,4 +1,4 @@
-/** What a machine needs to run namespace hosts. The programs that run inside the hosts are not checked here: see package-layer.ts. */
+/** Checks the requirements for running hosts in namespaces. package-layer.ts checks the programs that run inside the hosts. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readIfPresent } from '../../../base/node/files.js'

@@ -60,7 +60,7 @@ export interface Layers {
   readonly skeleton: string
 }
 
-/** Hides what is not hidden yet. Call it only while the overlay is not mounted. `more` names further directories to hide. */
+/** Hides the private paths that are still visible, and the directories in `more`. Call it only while the overlay is not mounted. */
 export async function hidePrivateData(layers: Layers, more: readonly string[], clock: Clock): Promise<void> {
   const { lower, upper, skeleton } = layers
   const found = [...new Set([...lower.flatMap(privatePaths), ...more.filter((path) => statIn(lower, path))])].sort()

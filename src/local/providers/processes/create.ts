@@ -1,4 +1,4 @@
-/** Makes a new cluster on disk: its ports, certificates, kubeconfigs and manifests. Nothing runs yet. */
+/** Creates the files of a new cluster: its state, certificates, kubeconfigs and manifests. Nothing runs yet. */
 import { execFileSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
@@ -41,7 +41,7 @@ export interface ClusterShape {
   readonly workers: number
   readonly store: StoreKind
   readonly runtime: RuntimeKind
-  /** 0: any free port. */
+  /** The port of the API, or 0 for any free port. */
   readonly apiPort: number
   /** The first port of a block that the caller has claimed. */
   readonly portBlock: number
@@ -74,7 +74,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   ])
   if (etcdVersion && shape.store === 'stacked') writeEtcdManifests(cluster, etcdVersion)
   if (shape.store === 'embedded') permitStoreCreation(paths)
-  // Last: a cluster without this file is none, and is made anew.
+  // The state is written last. Without it the cluster does not exist, so an interrupted creation starts over.
   writeState(paths, state)
   return cluster
 }
@@ -134,7 +134,7 @@ export async function writeControlPlane(credentials: Credentials, controlPlane: 
   await writeControlPlaneCredentials(credentials, controlPlane, admins)
 }
 
-/** As many as survive one loss. */
+/** The smallest number of members that tolerates one failure. */
 const etcdMemberCount = 3
 
 function plannedEtcdMembers(block: number): EtcdMember[] {
@@ -167,7 +167,7 @@ function etcdVersionText(program: string): string {
   return execFileSync(program, ['--version'], { encoding: 'utf8', windowsHide: true })
 }
 
-/** --etcd-servers of a control plane's API server: its own member first, and the others so that it outlives its own. */
+/** Returns an API server's --etcd-servers. With stacked etcd, the local member comes first, and the others take over if it fails. */
 function etcdServersOf({ store, controlPlanes, etcdMembers }: ClusterState, { name }: ControlPlane): string[] {
   if (store === 'embedded') return [`unix://${storeSocketOnNodes}`]
   if (store === 'external') return etcdMembers.map(({ clientPort }) => loopbackUrl(clientPort))

@@ -1,4 +1,4 @@
-/** `quorate down`: ends every process of a cluster in order and keeps its data. */
+/** `quorate down` stops every process of a cluster gracefully and keeps its data. */
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { resumeAll } from './pause.js'
 import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
@@ -6,7 +6,7 @@ import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
 
 const graceMs = 10_000
 
-/** The names of the processes that ran. */
+/** Returns the names of the processes that were running. */
 export async function down(context: LocalContext, name: string): Promise<string[]> {
   return withClusterLock(context, name, () => {
     const cluster = openProcessCluster(context, name)
@@ -22,7 +22,7 @@ export async function stopProcesses({ state, processes }: ProcessCluster, isChos
   const stop = async (process: string): Promise<void> => {
     if (isChosen(process) && (await processes.stop(process, graceMs))) stopped.push(process)
   }
-  // Each writes its last (a status, a released lease) through what is stopped after it.
+  // The order matters. Each process sends its final writes, such as a Lease release, through the processes that stop after it.
   await stop(fleetProcess)
   await Promise.all(state.controlPlanes.map((controlPlane) => stop(controlPlane.name)))
   await stop(balancerProcess)

@@ -9,7 +9,7 @@ export interface FleetFiles {
   /** The certificate of the kubelet server that answers for every worker. */
   readonly cert: string
   readonly key: string
-  /** Its nodes. */
+  /** The file that lists the simulated nodes. */
   readonly nodes: string
 }
 

@@ -24,7 +24,7 @@ const defaults = (settings: ClusterSettings | undefined): Document => ({
   clusterDomain: 'cluster.local',
 })
 
-/** Of a control plane's. */
+/** Returns the KubeletConfiguration of a control plane node as YAML. */
 export function kubeletConfigText(settings: ClusterSettings | undefined, ports?: ControlPlanePorts): string {
   return writeYaml({
     ...common(settings, { rotateCertificates: true }),
@@ -34,11 +34,11 @@ export function kubeletConfigText(settings: ClusterSettings | undefined, ports?:
 }
 
 export interface RealNodeKubelet {
-  /** Where it listens. */
+  /** The address on which the kubelet listens. */
   readonly address: string
   readonly port: number
   readonly endpoint: string
-  /** undefined: there are no groups to put pods in. */
+  /** The parent cgroup of the pods, or undefined if the node has no cgroups. */
   readonly cgroupRoot: string | undefined
 }
 

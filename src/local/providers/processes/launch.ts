@@ -1,4 +1,4 @@
-/** Starts processes of a cluster, once it is sure that their ports are free. */
+/** Starts the processes of a cluster after checking that their ports are free. */
 import type { LocalContext } from '../../context.js'
 import { reservedPorts } from '../../home/cluster-state.js'
 import { type ControlPlanePorts, isPortFree, loadBalancerPort, becomesFree, busy } from '../../home/port-allotment.js'
@@ -7,7 +7,7 @@ import type { ProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
 import type { ClusterState } from './state.js'
 
-/** Starts every process that does not run, all at once: each waits by itself for the others. */
+/** Starts all stopped processes concurrently. Each process waits for its own dependencies. */
 export async function startMissing(
   context: LocalContext,
   cluster: ProcessCluster,
@@ -41,7 +41,7 @@ const controlPlanePortUses: Readonly<Record<string, string>> = {
 
 export interface UsedPort {
   readonly port: number
-  /** Its purpose, as errors name it. */
+  /** The port's purpose, for error messages. */
   readonly use: string
 }
 

@@ -1,4 +1,4 @@
-/** `quorate load`: images into the containerd of a cluster's real node, without a registry. */
+/** `quorate load` imports images into the containerd of a cluster's real node, without a registry. */
 import { join, resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { commandOn, type LocalContext } from '../../context.js'

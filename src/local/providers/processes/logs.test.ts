@@ -40,7 +40,7 @@ async function read(options: { target: string; tail?: number }): Promise<string>
   return text
 }
 
-it('shows a component its newest log, without what the runtime wrote before each line', async () => {
+it("prints a component's newest log without the CRI prefixes", async () => {
   writeFileSync(podLog('a', 0), line('old'))
   utimesSync(podLog('a', 0), 1, 1)
   writeFileSync(podLog('b', 1), line('E1 "naïve"') + line('two'))
@@ -48,18 +48,18 @@ it('shows a component its newest log, without what the runtime wrote before each
   expect(await read({ target: 'kube-scheduler/cp-1', tail: 1 })).toBe('two\n')
 })
 
-it('shows a machine or a process its own log', async () => {
+it('prints the log of a node or a process', async () => {
   writeFileSync(cluster.paths.log('cp-1'), 'from the kubelet\n')
   writeFileSync(cluster.paths.log('store'), 'from the store\n')
   expect(await read({ target: 'kubelet/cp-1' })).toBe('from the kubelet\n')
   expect(await read({ target: 'store' })).toBe('from the store\n')
 })
 
-it('says so when there is no log yet', async () => {
+it('reports that there is no log yet', async () => {
   await expect(read({ target: 'kube-scheduler/cp-1' })).rejects.toThrow(/has not written any logs yet/)
 })
 
-it('followed, goes on with new lines and with the next container', async () => {
+it('follows new lines and continues with the next container', async () => {
   const clock = new VirtualClock()
   const ending = new AbortController()
   let text = ''

@@ -1,4 +1,4 @@
-/** What a command asks of a node process, over the node's control socket. */
+/** The requests that commands send to a node process over its control socket. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { LocalContext } from '../../context.js'
 import { askControl } from '../../home/control.js'
@@ -14,7 +14,7 @@ export function machinePods(
   return askControl(platform.socketAddress(paths.socket(node)), { op: 'pods' }, timeoutMs)
 }
 
-/** Manifest file → what is wrong with it. */
+/** Returns the error of each invalid static pod manifest, by file. */
 export function manifestFaults(
   { platform }: LocalContext,
   { paths }: ProcessCluster,
@@ -24,7 +24,7 @@ export function manifestFaults(
   return askControl(platform.socketAddress(paths.socket(node)), { op: 'faults' }, timeoutMs)
 }
 
-/** Drops a component as SIGKILL would. */
+/** Terminates a component as SIGKILL would. */
 export async function killComponent(
   { platform }: LocalContext,
   { paths }: ProcessCluster,

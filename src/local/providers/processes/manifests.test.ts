@@ -56,8 +56,8 @@ describe('the manifests of a control plane', () => {
 
 const reference = process.env.QUORATE_REFERENCE
 const files = join(reference ?? '', 'facts/kubeadm/files.json')
-describe.skipIf(!reference || !existsSync(files))('beside those that kubeadm writes (needs $QUORATE_REFERENCE)', () => {
-  it('every flag is one of kubeadm’s, and none of them is left out but by name', () => {
+describe.skipIf(!reference || !existsSync(files))("compared with kubeadm's manifests (needs $QUORATE_REFERENCE)", () => {
+  it("have kubeadm's flags, apart from the listed exceptions", () => {
     const theirs = JSON.parse(readFileSync(files, 'utf8')) as Record<string, Manifest>
     const flagsOf = (command: readonly string[]) => command.slice(1).map((flag) => flag.split('=')[0])
     const added = {

@@ -1,4 +1,4 @@
-/** `quorate node add` and `node remove`: a cluster grows and shrinks while it runs. */
+/** `quorate node add` and `quorate node remove` resize a running cluster. */
 import { QuorateError } from '../../../base/errors.js'
 import { remove } from '../../../base/node/files.js'
 import { quorumOf, toleratedLosses } from '../../../base/quorum.js'
@@ -24,7 +24,7 @@ import { failure, untilListening } from './started.js'
 import { type ClusterState, type ControlPlane, nodeNames } from './state.js'
 import { nodeUnknown } from './targets.js'
 
-/** The names of the new nodes. */
+/** Returns the names of the new nodes. */
 export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
   const [cluster, added, started = []] = await withClusterLock(context, name, async () => {
     const before = openProcessCluster(context, name)
@@ -94,7 +94,7 @@ async function addControlPlanes(context: LocalContext, cluster: ProcessCluster, 
   return [after, added.map((controlPlane) => controlPlane.name), started]
 }
 
-/** The smallest numbers that no node's name has. */
+/** Returns the lowest `count` numbers that no node name uses. */
 function freeNumbers(nodes: readonly { readonly name: string }[], prefix: string, count: number): number[] {
   const taken = new Set(nodes.map(({ name }) => name))
   const free: number[] = []
@@ -102,7 +102,7 @@ function freeNumbers(nodes: readonly { readonly name: string }[], prefix: string
   return free
 }
 
-/** It has its backends from its flags. Connections through it break once, as when it dies. */
+/** Restarts the load balancer, which reads its backends from flags. This closes the open connections through it. */
 async function restartBalancer(context: LocalContext, cluster: ProcessCluster): Promise<void> {
   await cluster.processes.kill(balancerProcess)
   await untilListening(context, cluster, await startProcess(context, cluster, balancerProcess), Number.POSITIVE_INFINITY)
@@ -132,7 +132,7 @@ async function waitFor(
   }
 }
 
-/** Removes the node from the cluster, its Node object with it. */
+/** Removes a node and deletes its Node object. */
 export async function removeNode(context: LocalContext, name: string, node: string): Promise<void> {
   await withClusterLock(context, name, async () => {
     const cluster = openProcessCluster(context, name)

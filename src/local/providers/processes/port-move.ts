@@ -29,8 +29,8 @@ export interface SecuredPorts {
 }
 
 /**
- * Claims the ports of a stopped cluster. If one is in use, it records a move to another block, which `finishMove` carries out.
- * `keepApiPort`: the command asks for the current API port, so the cluster must not leave it.
+ * Claims the ports of a stopped cluster. If one is in use, it records a move to another block, which `finishMove` carries out. Set
+ * `keepApiPort` if the user requested the current API port, which then must not change.
  */
 export async function securePorts(context: LocalContext, cluster: ProcessCluster, keepApiPort: boolean): Promise<SecuredPorts> {
   const { state, paths, processes } = cluster
@@ -100,7 +100,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
     const moved = withNewPorts(text, newPort)
     if (moved !== text) writeFileWhole(file, moved, { durable: true })
   }
-  // A cluster of the same name in another home may have replaced the context: only this cluster's has this CA.
+  // The CA identifies this cluster's context, because a cluster of the same name in another home may have replaced it.
   const ca = Buffer.from(readIfPresent(join(cluster.paths.pki, 'ca.crt')) ?? '').toString('base64')
   const { warnings } = await refreshMergedContexts(context, cluster, (text) => fieldValues(text, 'certificate-authority-data').includes(ca))
   writeState(cluster.paths, state)

@@ -1,4 +1,4 @@
-/** `quorate kill`, `stop` and `start`: machines, components and processes of a cluster, one at a time. */
+/** `quorate kill`, `stop` and `start` act on one node, component or process of a cluster. */
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
@@ -19,7 +19,7 @@ const graceMs = 10_000
 const controlTimeoutMs = 5_000
 const listenWaitMs = 30_000
 
-/** What happened, as a sentence. */
+/** Kills the target, and returns a sentence that reports the outcome. */
 export async function killTarget(context: LocalContext, name: string, target: string): Promise<string> {
   return withClusterLock(context, name, async () => {
     const cluster = openProcessCluster(context, name)

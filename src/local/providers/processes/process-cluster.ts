@@ -15,7 +15,7 @@ export interface ProcessCluster {
   readonly processes: ProcessTable
 }
 
-/** undefined when there is none of this name. */
+/** Returns undefined if the cluster does not exist. */
 export function findProcessCluster(context: LocalContext, name: string): ProcessCluster | undefined {
   checkClusterName(name)
   const paths = clusterPaths(context.home, name)
@@ -23,7 +23,7 @@ export function findProcessCluster(context: LocalContext, name: string): Process
   return state && { state, paths, processes: processesOf(context, paths) }
 }
 
-/** Throws QuorateError when there is none of this name. */
+/** Throws QuorateError if the cluster does not exist. */
 export function openProcessCluster(context: LocalContext, name: string): ProcessCluster {
   const cluster = findProcessCluster(context, name)
   if (cluster) return cluster

@@ -59,16 +59,16 @@ export function processSpec(context: LocalContext, cluster: ProcessCluster, name
 const elasticHeap = ['--min-semi-space-size=4', '--max-semi-space-size=32', '--heap-growing-percent=30']
 
 /**
- * `flags` of small-heap.json are for Node's own memory: garbage is taken before it doubles what is resident. Half a dozen processes
- * share one machine, and each would grow as if it had it to itself; measured, a third of the memory goes and no speed.
+ * `flags` are heap flags for Node.js, such as those of small-heap.json, which collect garbage before it doubles the resident memory.
+ * Without them, each process grows as if it had the whole machine. In measurements, they saved a third of the memory at the same speed.
  */
 function nodeCommand({ launcher }: LocalContext, name: string, flags: readonly string[], args: readonly string[]): ProcessSpec {
   return { name, command: launcher.node, args: [...flags, launcher.entry, ...args], env: fewArenas }
 }
 
 /**
- * Of processes that meet none but the cluster's own certificates. Where NODE_EXTRA_CA_CERTS is set, as companies and images do, Node reads
- * all of that file before anything else: a tenth of a second of processor time for each process.
+ * Clears NODE_EXTRA_CA_CERTS for a process that trusts only the cluster's CAs. Node.js reads that file at startup, which costs each process
+ * about 0.1 seconds of CPU time.
  */
 function withinCluster(spec: ProcessSpec): ProcessSpec {
   return { ...spec, env: { ...spec.env, NODE_EXTRA_CA_CERTS: '' } }

@@ -16,7 +16,7 @@ import { makeUsable, nodesReady } from './ready.js'
 
 type Verb = 'create' | 'patch'
 
-/** A client whose first call of the verb is lost on the way there, or its answer on the way back. */
+/** Returns a client that loses the request or the response of its first call of `verb`. */
 function losesFirst(client: Client, of: GroupVersionResource, verb: Verb, where: 'there' | 'back'): Client {
   let lost = false
   const resource = (wanted: GroupVersionResource) => {
@@ -37,7 +37,7 @@ function losesFirst(client: Client, of: GroupVersionResource, verb: Verb, where:
 const context = { clock: realClock(), logger: silentLogger, random: seededRandom(1) } as unknown as LocalContext
 
 describe('the objects of a new cluster', () => {
-  it('are made although the answer to one that has an address is lost', async () => {
+  it('are created even if the response for a Service with a fixed IP is lost', async () => {
     const { client, stop } = await testApiServer()
     const pki = mkdtempSync(join(tmpdir(), 'quorate-ready-'))
     writeFileSync(join(pki, 'ca.crt'), 'a certificate')

@@ -1,5 +1,5 @@
 /**
- * The end of `quorate up`: waits for the API, makes what kubeadm makes in a new cluster, and waits until pods can come and every node is
+ * The last steps of `quorate up`. They wait for the API, create kubeadm's objects, and wait until pods can be created and every node is
  * Ready.
  */
 import { readFileSync } from 'node:fs'
@@ -26,7 +26,7 @@ import { type ClusterState, nodeNames } from './state.js'
 
 const pollMs = 50
 
-/** Resolves once the API answers through the load balancer and the objects of kubeadm are there. */
+/** Waits until the API responds through the load balancer, and creates kubeadm's objects. */
 export async function makeUsable(context: LocalContext, cluster: ProcessCluster, client: Client, signal: AbortSignal): Promise<void> {
   const caPem = readFileSync(join(cluster.paths.pki, 'ca.crt'), 'utf8')
   const objects: KubeObject[] = [
@@ -50,7 +50,7 @@ export async function republishAddress(context: LocalContext, cluster: ProcessCl
   })
 }
 
-/** Resolves once pods can be created in the namespace default: the controller-manager has made its service account. */
+/** Waits for the ServiceAccount of the default namespace, without which pods cannot be created there. */
 export async function podsWelcome(context: LocalContext, client: Client, signal: AbortSignal): Promise<void> {
   await insist(context, signal, () => client.resource(resources.serviceAccounts).get('default', 'default'))
 }
@@ -63,18 +63,20 @@ const controlPlaneLabels = {
 export interface NodesProgress {
   readonly ready: number
   readonly of: number
-  /** Names of those that are not, at most a few. */
+  /** The names of the first few nodes that are not Ready. */
   readonly missing: readonly string[]
 }
 
 export interface NodesWait {
   readonly signal: AbortSignal
-  /** False: only until the control planes have registered. */
+  /** If false, the wait ends when the control plane nodes have registered. */
   readonly forReady: boolean
   onProgress(progress: NodesProgress): void
 }
 
-/** Marks control planes as such when they appear (a kubelet may not give itself these labels), and resolves once all nodes are Ready. */
+/**
+ * Waits until all nodes are Ready. It labels the control plane nodes as they register, because a kubelet may not set these labels itself.
+ */
 export async function nodesReady(
   { clock }: LocalContext,
   { state }: ProcessCluster,
@@ -91,7 +93,7 @@ export async function nodesReady(
       seen.set(name, node)
       if (unmarked.has(name) && node.metadata.labels?.['node-role.kubernetes.io/control-plane'] === undefined)
         await client.resource<Node>(resources.nodes).patch('', name, { type: 'merge', body: { metadata: { labels: controlPlaneLabels } } })
-      // Only now: a patch that failed is tried again.
+      // This comes after the patch, so that a failed patch is retried.
       unmarked.delete(name)
       if (isReady(node)) waiting.delete(name)
     }
@@ -108,7 +110,7 @@ export async function nodesReady(
         if (done()) return
       }
     } catch {
-      // A server that goes away while the cluster starts is no reason to give up.
+      // An API server can be briefly unavailable while the cluster starts.
       await clock.sleep(pollMs, signal).catch(() => undefined)
     }
   }

@@ -1,4 +1,4 @@
-/** The one node of a cluster on this machine whose containers are real: what its machine reads, and what the cluster runs for it. */
+/** The configuration and the system pods of the real node, which is the one node of a local cluster that does not simulate its pods. */
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KubeObject } from '../../../api/object.js'
@@ -29,7 +29,7 @@ import type { ProcessCluster } from './process-cluster.js'
 import type { ClusterState, RealNode } from './state.js'
 
 const name = 'node-1'
-/** Of Ethernet: its uplink is a device without a bound of its own. */
+/** Ethernet's MTU. The node's uplink has no limit to derive one from. */
 const podMtu = 1_500
 
 export function plannedRealNode(block: number, runtime: RealNode['runtime'], settings?: NodeSettings): RealNode {
@@ -58,11 +58,11 @@ function serviceAccess(context: LocalContext, cluster: ProcessCluster, node: Rea
 
 interface RealNodeFiles {
   readonly node: RealNode
-  /** The configuration of its process. */
+  /** The configuration file of the node's process. */
   readonly file: string
 }
 
-/** Writes what its process reads as it starts. */
+/** Writes the files that the node's process reads at startup. */
 export function writeRealNode(context: LocalContext, cluster: ProcessCluster, { node, file }: RealNodeFiles): void {
   const config = node.runtime === 'cri' ? containerHost(context, cluster, node) : processMachine(context, cluster, node)
   makeDirectory(join(cluster.paths.node(node.name), 'var/log'))
@@ -87,7 +87,10 @@ function writeKubeletConfig(
   writeFileWhole(join(paths.node(node), 'var/lib/kubelet/config.yaml'), realNodeConfigText(state.settings, { port, ...more }))
 }
 
-/** Its pods are processes of this machine: the kubelet sees what they see, and only the node's own directories are elsewhere. */
+/**
+ * Returns the configuration for `--runtime process`. The kubelet and the pods share this machine's files, except for the node's own
+ * directories.
+ */
 function processMachine(context: LocalContext, cluster: ProcessCluster, node: RealNode): MachineConfig {
   const { state, paths } = cluster
   writeKubeletConfig(cluster, node, { endpoint: 'process:', address: '127.0.0.1', cgroupRoot: undefined })
@@ -119,7 +122,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     address: node.address,
     kubeletPort: node.kubeletPort,
     cgroupRoot,
-    // Clients of the node use the load balancer; the Service "kubernetes" names the API servers themselves.
+    // Clients on the node use the load balancer, but the endpoints of the "kubernetes" Service are the API servers.
     apiServers: [{ host: '127.0.0.1', port: state.apiPort }, ...controlPlanes],
     command: [realpathSync(launcher.node), realpathSync(launcher.entry)],
     cniDir: cniDirectory() ?? '',
@@ -132,7 +135,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
   }
 }
 
-/** Services, names and a network for the pods of a node with a network of its own; kubeadm's objects, kept to that node. */
+/** Returns the objects of kube-proxy, cluster DNS and the pod network for `--runtime cri`. Their pods run only on the real node. */
 export function realNodeObjects(state: ClusterState): KubeObject[] {
   if (state.realNode?.runtime !== 'cri') return []
   const server = apiUrl(state)
@@ -167,14 +170,14 @@ function onNode(object: KubeObject, node: string): KubeObject {
   const { template } = spec
   const pod = withoutKernelModules(spec.template.spec)
   const nodeSelector = { ...pod.nodeSelector, 'kubernetes.io/hostname': node }
-  // Whoever has just made the cluster waits for its first names.
+  // Frequent readiness probes make DNS available sooner in a new cluster.
   const containers = pod.containers.map((container) =>
     container.readinessProbe ? { ...container, readinessProbe: { ...container.readinessProbe, periodSeconds: 1 } } : container,
   )
   return { ...object, spec: { ...spec, template: { ...template, spec: { ...pod, nodeSelector, containers } } } } as KubeObject
 }
 
-/** What of a node that does not run any more the removal of the cluster's directory would not remove. */
+/** Removes the leftovers of a stopped node that deleting the cluster's directory cannot remove. */
 export async function removeRealNode({ clock }: LocalContext, { state, paths }: ProcessCluster): Promise<void> {
   if (state.realNode?.runtime !== 'cri') return
   const cgroupRoot = cgroupRootOf(state.name, state.portBlock)

@@ -13,11 +13,11 @@ export interface ClusterState extends CommonState {
   readonly movedFrom?: number
   readonly controlPlanes: readonly ControlPlane[]
   readonly workers: readonly Worker[]
-  /** The one node whose containers are real, where one was asked for. */
+  /** The node that `--runtime cri` or `--runtime process` adds. */
   readonly realNode?: RealNode
   /** Members of an external etcd. */
   readonly etcdMembers: readonly EtcdMember[]
-  /** Of the real etcd that the cluster was made with. */
+  /** The version of etcd with which the cluster was created. */
   readonly etcdVersion?: EtcdVersion
   readonly fleetPort: number
 }
@@ -31,7 +31,7 @@ export interface ControlPlane extends WithSettings<NodeSettings> {
 export interface Worker extends WithSettings<NodeSettings> {
   readonly name: string
   readonly address: string
-  /** Killed or stopped: its simulated machine is off. */
+  /** Whether the simulated node was killed or stopped. */
   readonly stopped?: boolean
 }
 
@@ -68,7 +68,7 @@ export function readState(paths: ClusterPaths): ClusterState | undefined {
   return state
 }
 
-/** Its control planes, its real node and its workers. */
+/** Returns the names of all nodes. */
 export function nodeNames({ controlPlanes, workers, realNode }: ClusterState): string[] {
   return [...controlPlanes, ...(realNode ? [realNode] : []), ...workers].map(({ name }) => name)
 }

@@ -31,12 +31,12 @@ describe('the target of a command', () => {
     for (const text of ['node-1', 'kubelet/node-1']) expect(parseTarget(real, text)).toEqual({ kind: 'process', name: 'node-1' })
   })
 
-  it('with a member of etcd on each control plane can be that member', () => {
+  it('can be a stacked etcd member', () => {
     expect(parseTarget({ ...state, store: 'stacked' }, 'etcd/cp-1')).toMatchObject({ kind: 'component', component: 'etcd' })
     expect(() => parseTarget({ ...state, store: 'stacked' }, 'store')).toThrow(/has no node, component or process named "store"/)
   })
 
-  it('that there is not is refused with the names there are', () => {
+  it('is rejected with the valid names if it does not exist', () => {
     for (const text of ['cp-9', 'etcd/cp-1', 'kube-scheduler/worker-1', 'kube-proxy/cp-1', 'a/b/c', '']) {
       expect(() => parseTarget(state, text), text).toThrow(/cluster "dev" has no node, component or process/)
       try {

@@ -1,14 +1,14 @@
-/** What a command is pointed at: a node, a component of a node, or one of the cluster's own processes. */
+/** Parses the target of a command, which is a node, a component on a node, or a process of the cluster. */
 import { QuorateError } from '../../../base/errors.js'
 import { processNames } from './process-specs.js'
 import { type ClusterState, nodeNames } from './state.js'
 
 export type Target =
-  /** A control plane, whose machine is a process. */
+  /** A node that runs as a process. */
   | { readonly kind: 'machine'; readonly name: string }
   /** A simulated node of the fleet. */
   | { readonly kind: 'worker'; readonly name: string }
-  /** The store, a member of an external etcd, the load balancer, the fleet. */
+  /** The store, an external etcd member, the load balancer or the fleet. */
   | { readonly kind: 'process'; readonly name: string }
   /** A static pod of a control plane. */
   | { readonly kind: 'component'; readonly component: string; readonly node: string }
@@ -19,7 +19,7 @@ export function componentNames({ store }: ClusterState): string[] {
   return store === 'stacked' ? [...componentsOfNode, 'etcd'] : componentsOfNode
 }
 
-/** Throws QuorateError, with the names that there are. */
+/** Throws a QuorateError that lists the valid targets if the target is unknown. */
 export function parseTarget(state: ClusterState, text: string): Target {
   const [first = '', node, ...rest] = text.split('/')
   const isMachine = (name: string) => state.controlPlanes.some((each) => each.name === name)

@@ -1,4 +1,4 @@
-/** `quorate up`: makes a cluster, or starts what is missing of one, and waits until it is usable. */
+/** `quorate up` creates a cluster or starts its stopped processes, and waits until it is usable. */
 import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
@@ -62,7 +62,7 @@ interface Prepared {
 
 interface Launched extends Prepared {
   readonly started: readonly StartedProcess[]
-  /** What was done to the user's kubeconfig. */
+  /** The change to the user's kubeconfig. */
   written?: WrittenContext
 }
 
@@ -110,12 +110,15 @@ async function launch(context: LocalContext, prepared: Prepared, options: UpOpti
   return launched
 }
 
-/** A cluster starts in a few seconds; a machine that is very busy gets this long for the API alone. */
+/** The time to wait for the API with `--wait 0`. A cluster normally starts in a few seconds, but the machine may be busy. */
 const apiWaitMs = 60_000
 const servingPollMs = 50
 const dyingMs = 500
 
-/** Waits until the cluster is usable. What cannot be waited for any longer is left running, for its logs; an interruption ends it. */
+/**
+ * Waits until the cluster is usable. After a timeout, the processes keep running so that the user can read their logs. An interruption
+ * stops them.
+ */
 async function settle(context: LocalContext, launched: Launched, { waitMs, progress, signal }: UpOptions): Promise<void> {
   const { clock } = context
   const { cluster, started } = launched
@@ -157,7 +160,7 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
   }
 }
 
-/** The Ready condition of a node that died with the whole cluster is as old as its death: its API server tells that it is back. */
+/** Waits until a node's API server is ready. After the whole cluster was killed, the node's Ready condition is stale and proves nothing. */
 async function untilServing(
   context: LocalContext,
   cluster: ProcessCluster,
@@ -167,7 +170,7 @@ async function untilServing(
   while (!signal.aborted && !(await serves(cluster, controlPlane))) await context.clock.sleep(servingPollMs, signal).catch(() => undefined)
 }
 
-/** A process that was killed just before this command may still have been there when it looked. */
+/** Starts the processes that were killed just before this command, and that still seemed to be running when it checked. */
 async function startDying(context: LocalContext, { cluster, started }: Launched, signal: AbortSignal): Promise<void> {
   const own = new Set(started.map(({ name }) => name))
   await context.clock.sleep(dyingMs, signal).catch(() => undefined)
@@ -186,7 +189,7 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
   const cluster = await createCluster(context, {
     name: options.name,
     controlPlanes: options.controlPlanes ?? defaults.controlPlanes,
-    // Beside a real node simulated ones are there only when they are asked for: they would take pods that are meant to run.
+    // A cluster with a real node has no simulated workers by default, because they would take pods that are meant to run.
     workers: options.workers ?? (runtime === 'sim' ? defaults.workers : 0),
     runtime,
     store: options.store ?? defaults.store,
@@ -199,7 +202,7 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
   return cluster
 }
 
-/** A flag that contradicts what the cluster is must not be ignored. */
+/** Rejects flags that contradict the existing cluster. */
 function checkUnchanged({ state }: ProcessCluster, options: UpOptions): void {
   const differences = flagDifferences({
     'control-planes': [options.controlPlanes, state.controlPlanes.length],

@@ -1,4 +1,4 @@
-/** Writes a cluster's certificates and kubeconfigs: the authorities once, and for every node what kubeadm would put there. */
+/** Writes a cluster's CAs, and the certificates and kubeconfigs that kubeadm would put on each node. */
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
@@ -28,14 +28,14 @@ export interface Credentials {
   readonly nowMs: number
 }
 
-/** The authorities of a new cluster, on disk. */
+/** Creates the CAs of a new cluster and writes them to disk. */
 export async function createAuthorities(paths: ClusterPaths, nowMs: number): Promise<ClusterPki> {
   const pki = await createClusterPki(nowMs)
   writeFiles(paths.pki, sharedFiles(pki))
   return pki
 }
 
-/** The authorities of a cluster that exists. */
+/** Reads the CAs of an existing cluster. */
 export function readAuthorities({ pki: dir }: ClusterPaths): ClusterPki {
   const read = (file: string) => readFileSync(join(dir, file), 'utf8')
   const pair = (name: string) => ({ cert: read(`${name}.crt`), key: read(`${name}.key`) })
@@ -48,7 +48,7 @@ export function readAuthorities({ pki: dir }: ClusterPaths): ClusterPki {
 }
 
 export interface AdminConfigs {
-  /** As merged into the kubeconfig of the user: named after the cluster. */
+  /** The kubeconfig to merge into the user's. Its entries are named after the cluster. */
   readonly user: Kubeconfig
   readonly admin: Kubeconfig
   readonly superAdmin: Kubeconfig
@@ -63,7 +63,7 @@ export async function createAdminConfigs({ state, pki, nowMs }: Credentials): Pr
   return { admin, superAdmin, user: renamed(admin, contextName(state.name)) }
 }
 
-/** Certificates and kubeconfigs of one control plane, below its etc/kubernetes. */
+/** Writes the certificates and kubeconfigs of a control plane node to its etc/kubernetes. */
 export async function writeControlPlaneCredentials(
   credentials: Credentials,
   controlPlane: ControlPlane,
@@ -100,8 +100,8 @@ export async function writeControlPlaneCredentials(
 }
 
 /**
- * What the fleet needs: a kubeconfig by which it acts for every simulated node, and the certificate of its kubelet server. The file is
- * its owner's alone, like the super-admin's beside it.
+ * Writes the serving certificate of the fleet's kubelet server, and the kubeconfig with which the fleet acts for every simulated node. Like
+ * the super-admin's kubeconfig, it is readable only by its owner.
  */
 export async function writeFleetCredentials({ state, paths, pki, nowMs }: Credentials): Promise<void> {
   const files = fleetFiles(paths)
@@ -114,7 +114,7 @@ export async function writeFleetCredentials({ state, paths, pki, nowMs }: Creden
   writeFileWhole(files.key, serving.key)
 }
 
-/** What the kubelet of a node without a control plane needs. */
+/** Writes the kubelet's credentials for the node of `--runtime cri` or `--runtime process`. */
 export async function writeRealNodeCredentials({ state, paths, pki, nowMs }: Credentials, { name }: RealNode): Promise<void> {
   const config = await createKubeconfig({
     ca: pki.ca,
@@ -126,7 +126,7 @@ export async function writeRealNodeCredentials({ state, paths, pki, nowMs }: Cre
   writeFiles(join(paths.node(name), 'etc/kubernetes'), { 'pki/ca.crt': pki.ca.cert, 'kubelet.conf': kubeconfigText(config) })
 }
 
-/** Certificates of a member of an external etcd. */
+/** Writes the certificates of an external etcd member. */
 export async function writeEtcdMemberCredentials({ paths, pki, nowMs }: Credentials, { name }: EtcdMember): Promise<void> {
   const dir = join(paths.node(name), 'etc/kubernetes/pki')
   const files = await etcdMemberFiles(pki, { nodeName: name, ipAddresses: [] }, nowMs)

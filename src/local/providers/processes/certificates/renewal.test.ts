@@ -89,7 +89,7 @@ it("leaves broken files, other CAs' certificates and the user's edits alone", as
   expect(read(onNode('scheduler.conf'))).toMatch(/^# edited\n.*server: https:\/\/127.0.0.1:1\n/s)
 })
 
-it('tells a certificate that a user replaced from those that aged, and renews both', async () => {
+it('distinguishes a certificate that a user replaced from those that aged, and renews both', async () => {
   const ca = { cert: read(onNode('pki/ca.crt')), key: read(onNode('pki/ca.key')) }
   const short = await createLeaf(ca, { commonName: 'kube-apiserver', usages: ['server'], nowMs: clock.now(), days: 1 })
   writeFileSync(onNode('pki/apiserver.crt'), short.cert)

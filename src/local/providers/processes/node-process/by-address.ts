@@ -1,4 +1,4 @@
-/** What of one process serves an address. */
+/** Returns a registry of the servers in this process, keyed by address. */
 export function byAddress<T>(): { add(address: string, server: T): () => void; find(address: string): T | undefined } {
   const servers = new Map<string, T>()
   return {

@@ -1,6 +1,6 @@
 /**
- * The process that stands for one control-plane machine of a cluster on this machine: its kubelet, and in the same process the
- * static pods of this package. Killed, it takes all of them with it, as a power cut would.
+ * The process of one node of a local cluster. It runs the kubelet and Quorate's static pods, so killing it stops all of them, as a power
+ * failure would.
  */
 import type { ComponentDeps, RunningComponent } from '../../../../base/component.js'
 import { QuorateError } from '../../../../base/errors.js'
@@ -15,14 +15,14 @@ import type { Mount } from '../../../config/layout/settings.js'
 import { type ServiceAccessConfig, startServiceAccess } from '../../../services/service-access.js'
 import { nodeNetwork, type TunnelConfig } from './network.js'
 
-/** What `quorate machine --config FILE` reads. */
+/** The configuration that `quorate machine --config FILE` reads. */
 export interface MachineConfig {
   readonly name: string
   /** The node's own directory. */
   readonly root: string
-  /** Files of /run/quorate → where they really are. */
+  /** Maps each file in /run/quorate to its real path. */
   readonly shared: Readonly<Record<string, string>>
-  /** Networks whose addresses exist in the cluster alone: they are reached on the loopback address. */
+  /** The networks that exist only in the cluster. Connections to them go to the loopback address. */
   readonly simulatedNetworks: readonly string[]
   readonly tunnel?: TunnelConfig | undefined
   readonly mounts?: readonly Mount[] | undefined
@@ -58,7 +58,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
   })
 }
 
-/** What the control socket can be asked. */
+/** Handles a request on the control socket. */
 function answer(kubelet: KubeletComponent, { op, component }: ControlRequest): unknown {
   switch (op) {
     case 'pods':

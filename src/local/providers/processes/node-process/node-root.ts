@@ -1,6 +1,6 @@
 /**
- * The file system that a node of a cluster on this machine sees. The directories that belong to a node lie under its own root;
- * /run/quorate is what the nodes of a cluster share; every other path is the machine's.
+ * Maps a node's paths to paths on this machine. Node-specific directories are under the node's root, and /run/quorate is shared by the
+ * nodes of a cluster. All other paths are unchanged.
  */
 import { join } from 'node:path'
 import type { Mount } from '../../../config/layout/settings.js'
@@ -8,7 +8,7 @@ import type { Mount } from '../../../config/layout/settings.js'
 export interface NodeRoot {
   /** The node's own directory. */
   readonly dir: string
-  /** Files of /run/quorate, by name: where they really are. */
+  /** Maps each file in /run/quorate to its real path. */
   readonly shared: Readonly<Record<string, string>>
   /** Paths of the machine that the node sees elsewhere. */
   readonly mounts?: readonly Mount[] | undefined
@@ -17,7 +17,7 @@ export interface NodeRoot {
 const own = ['/etc/kubernetes', '/var', '/run', '/opt/cni', '/etc/cni']
 const sharedPrefix = '/run/quorate/'
 
-/** HostedDeps.resolvePath */
+/** Returns the node's implementation of `HostedDeps.resolvePath`. */
 export function resolveOnNode({ dir, shared, mounts = [] }: NodeRoot): (path: string) => string {
   const innermostFirst = mounts.toSorted((a, b) => b.target.length - a.target.length)
   return (path) => {
