@@ -1,13 +1,10 @@
 import type { Command, Option } from 'commander'
 import { parseBool } from '../base/parse-bool.js'
 
-/** A flag whose default is true: it takes a value, but only behind "=". */
+/** Matches a boolean flag that defaults to true. It accepts a value only after "=". */
 const truth = /<bool>$/
 
-/**
- * Flags of yes or no as kubeadm and kubectl read them (pflag): --dry-run, --dry-run=true, --dry-run=false. Commander knows those without a
- * value by their name alone.
- */
+/** Rewrites boolean flags in pflag's syntax (--dry-run=true, --dry-run=false) for Commander, which accepts only the bare flag. */
 export function plainBooleans(program: Command, argv: readonly string[]): string[] {
   const words: string[] = []
   let command = program

@@ -12,7 +12,7 @@ import { pauseImage } from '../local/linux/container-host/pause-image.js'
 import { byAddress } from '../local/providers/processes/node-process/by-address.js'
 import { runInForeground } from './foreground.js'
 
-/** Runs a component in the foreground until it ends or is told to (SIGINT, SIGTERM: orderly). */
+/** Runs a component in the foreground until it exits. SIGINT and SIGTERM shut it down gracefully. */
 export async function runComponent(name: string, argv: readonly string[]): Promise<void> {
   const main = (await componentMain(name)) as ComponentMain
   if (argv.includes('--help') || argv.includes('-h')) {

@@ -4,9 +4,9 @@ import { recordVariable, watchRunRecord } from '../local/home/run-record.js'
 
 const orderlyMs = 5_000
 
-/** Waits for the end of a component, and ends it in order on SIGINT, on SIGTERM, and when the cluster that started it is gone. */
+/** Waits until a component exits. Stops it gracefully on SIGINT or SIGTERM, or when the local cluster that started it is deleted. */
 export async function runInForeground(component: RunningComponent, clock: Clock): Promise<void> {
-  // Two signals end it at once, as every Kubernetes component does.
+  // A second signal exits immediately, as in Kubernetes components.
   let asked = false
   const stop = () => {
     if (asked) process.exit(1)
@@ -16,7 +16,7 @@ export async function runInForeground(component: RunningComponent, clock: Clock)
   process.on('SIGINT', stop)
   process.on('SIGTERM', stop)
   const record = process.env[recordVariable]
-  /** Whatever is still open then, nothing may keep a process that has failed or whose cluster is gone. */
+  /** Open handles must not keep the process alive after a failure or after its cluster is deleted. */
   const endSoon = (code = 1) => void setTimeout(() => process.exit(code), orderlyMs).unref()
   const onLost = () => {
     stop()
@@ -31,7 +31,7 @@ export async function runInForeground(component: RunningComponent, clock: Clock)
     await component.done
     endSoon(0)
   } catch (error) {
-    // A component that could not start may have begun to serve: whoever supervises it must see it end.
+    // A component that failed to start may already be listening. It must exit so that its supervisor notices the failure.
     if (!asked) stop()
     endSoon()
     throw error

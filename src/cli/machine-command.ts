@@ -21,7 +21,7 @@ type Config =
   | InnerGatewayConfig
   | (Omit<ContainerHostConfig, 'kind'> & { readonly kind: 'guest' })
 
-/** `quorate machine --config FILE`: one machine of a cluster on this machine, until it is told to end (hidden). */
+/** Adds the hidden command `quorate machine --config FILE`, which runs one node or gateway of a local cluster until it is stopped. */
 export function addMachine(program: Command): void {
   program
     .command('machine', { hidden: true })
@@ -35,7 +35,7 @@ async function runMachine(file: string): Promise<void> {
   const write = stderrWriter()
   const logging = componentLogging({ clock, name: 'kubelet', write }, 'kubeletFlags' in config ? config.kubeletFlags : [])
   await runInForeground(start(config, { clock, random: realRandom(), ...logging }, write), clock)
-  // What a machine has started may hold its process open.
+  // Child processes and sockets could otherwise keep this process alive.
   if (config.kind) process.exit()
 }
 

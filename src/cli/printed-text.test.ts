@@ -22,7 +22,7 @@ test('a table escapes its cells and stays aligned', () => {
   expect(table(rows).split('\n')).toEqual(['NAME          STATE', `${shown}  Größe`])
 })
 
-test("progress lines and a drill's verdict escape their text", () => {
+test("progress lines and a drill's result escape their text", () => {
   const written: string[] = []
   const terminal = { isTTY: true, columns: 80, write: (text: string) => written.push(text) }
   const progress = terminalProgress(new VirtualClock(), terminal as unknown as NodeJS.WriteStream)

@@ -13,11 +13,11 @@ function everyCommand(command: Command, path = ''): [path: string, command: Comm
     })
 }
 
-test('every command says what it is for, and prints its help', async () => {
+test('every command has a description and prints its help', async () => {
   const failures: string[] = []
   for (const [path, command] of everyCommand(createProgram())) {
     if (command.description() === '') failures.push(`${path}: no description`)
-    // Components answer --help themselves: with their flags.
+    // Components handle --help themselves.
     const main = path === 'etcd-host' ? undefined : componentMain(path)
     const help = main ? (await main).help() : command.helpInformation()
     if (!help.includes(`quorate ${path}`)) failures.push(`${path}: its help does not name it`)

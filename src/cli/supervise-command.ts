@@ -1,4 +1,4 @@
-/** `quorate supervise -- COMMAND ...`: keeps one command of this package running where no service manager does (hidden). */
+/** The hidden command `quorate supervise -- COMMAND ...` keeps a Quorate command running on a host without a service manager. */
 import { spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import type { Command } from 'commander'
@@ -9,9 +9,9 @@ import { realClock } from '../base/real-clock.js'
 import { smallEnvironment } from '../component-base/small-memory.js'
 import { dirname } from 'node:path'
 
-/** As systemd's RestartSec of kubeadm's unit. */
+/** Matches RestartSec in kubeadm's systemd unit. */
 const restartMs = 10_000
-/** As its TimeoutStopSec, for whoever does not end by being asked. */
+/** The time after which a process that ignores SIGTERM is killed, like systemd's TimeoutStopSec. */
 const graceMs = 30_000
 
 export function addSupervise(program: Command): void {

@@ -1,4 +1,4 @@
-/** `quorate certs`: when certificates run out, and new ones. */
+/** `quorate certs` shows when certificates expire, renews them and generates CSRs. */
 import type { Command } from 'commander'
 import { type Expiration, expirations } from '../../adm/certs/expiration.js'
 import { generateRequests } from '../../adm/certs/generate-csr.js'
@@ -91,7 +91,7 @@ async function contextOf({ config, certDir, rootfs, kubeconfig }: CertsFlags): P
   return { loaded, files, nowMs: realClock().now() }
 }
 
-/** undefined when it does not say: its certificates may have run out, which is when this is wanted most. */
+/** Returns the cluster's configuration, or undefined if it cannot be read. The commands must also work with expired certificates. */
 async function clustersOwn(files: NodeFiles, kubeconfig: string): Promise<string | undefined> {
   if (!files.exists(kubeconfig)) return undefined
   const client = clusterClient(files, [kubeconfig])
@@ -141,7 +141,7 @@ async function checkExpiration(flags: CertsFlags): Promise<void> {
   )
 }
 
-/** "Jan 02, 2027 15:04 UTC", as kubeadm has it. */
+/** Formats a date as kubeadm does, such as "Jan 02, 2027 15:04 UTC". */
 function dateText(atMs: number): string {
   const [, day, month, year, time = ''] = new Date(atMs).toUTCString().split(' ')
   return `${month} ${day}, ${year} ${time.slice(0, 5)} UTC`

@@ -1,4 +1,4 @@
-/** `quorate config images`: what a control plane runs, and had beforehand. */
+/** `quorate config images` lists and pulls the control plane images. */
 import type { Command } from 'commander'
 import { clusterDefaults, defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadInit } from '../../adm/config/load.js'

@@ -1,4 +1,4 @@
-/** `quorate config`: configuration files of kubeadm, printed, judged and brought up. */
+/** `quorate config` prints, validates and migrates kubeadm configuration files. */
 import { writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { validateComponents } from '../../adm/config/components.js'

@@ -1,4 +1,4 @@
-/** `quorate etcd create` and `install`: an etcd cluster on machines of its own. */
+/** `quorate etcd create` and `quorate etcd install` set up an external etcd cluster. */
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'

@@ -70,14 +70,14 @@ async function runRemove(target: string, { deleteNode, ...access }: AccessFlags 
     return found.name
   }).catch((error: unknown) => {
     if (!deleteNode || !(error instanceof QuorateError) || error.code !== 'TargetUnknown') throw error
-    // Stopped halfway, or a snapshot was restored without it: its node may be left.
+    // The Node can outlive its member after an interrupted removal or a snapshot restore.
     unknown = error
     return target
   })
   if (deleteNode && name !== '' && !(await deleteControlPlane(name, controlPlaneFiles(access))) && unknown) throw unknown
 }
 
-/** False: there is no such control plane. */
+/** Deletes a control plane Node. Returns false if there is none with this name. */
 async function deleteControlPlane(name: string, files: NodeFiles): Promise<boolean> {
   const client = clusterClient(files, [kubeconfigPath('admin')])
   try {
@@ -99,7 +99,7 @@ async function deleteControlPlane(name: string, files: NodeFiles): Promise<boole
   }
 }
 
-/** What etcd refuses it says in its own words. */
+/** Wraps the error of a membership change in a QuorateError that includes etcd's message. */
 async function refusal(change: Promise<void>, what: string): Promise<void> {
   try {
     await change

@@ -1,4 +1,4 @@
-/** What the commands of `quorate etcd` share: etcdctl's flags and variables of the same names. */
+/** The flags and environment variables that the `quorate etcd` commands share. They have etcdctl's names. */
 import { type Command, Option } from 'commander'
 import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
 import { ownDiskFault } from '../../adm/etcd/own-disk.js'
@@ -13,7 +13,7 @@ export interface AccessFlags extends EtcdAccessFlags {
   readonly cluster?: string
 }
 
-/** For what can be done from anywhere. */
+/** Adds the connection flags of a command that can run on any host. */
 export function withAccess(command: Command): Command {
   return withEndpoints(command).option(
     '-c, --cluster <name>',
@@ -45,7 +45,7 @@ export function usesEmbeddedStore({ cluster }: AccessFlags): boolean {
   return cluster !== undefined && openCluster(localContext(), cluster).store.kind === 'embedded'
 }
 
-/** Of this machine; of a cluster on it, those of its first control plane. */
+/** Returns the files of this host or, with `-c`, of the local cluster's first control plane node. */
 export function controlPlaneFiles({ cluster }: AccessFlags): NodeFiles {
   if (cluster === undefined) return nodeFiles()
   const local = openCluster(localContext(), cluster)

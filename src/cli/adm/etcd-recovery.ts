@@ -1,4 +1,4 @@
-/** `quorate etcd snapshot restore` and `quorate etcd rejoin`: a cluster comes back from a file, on the machines of its members. */
+/** `quorate etcd snapshot restore` and `quorate etcd rejoin` recover a cluster from a snapshot. They run on the members' hosts. */
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
@@ -94,7 +94,7 @@ async function runRejoin(flags: EtcdAccessFlags): Promise<void> {
   await waitForControlPlane(machine)
 }
 
-/** As the member of this machine knows them, and as the cluster's API does, which may be served elsewhere. */
+/** Collects the members' client URLs from this host's member and from the Kubernetes API, which another host may still serve. */
 async function knownEndpoints(): Promise<string[]> {
   const { survey, files } = thisMember({})
   const byMember = await findMembers(survey).catch(() => [])

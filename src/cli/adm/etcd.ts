@@ -1,4 +1,4 @@
-/** `quorate etcd status|health|members|snapshot|...`: etcd of a real cluster. Without a subcommand it is the embedded store's server. */
+/** `quorate etcd` manages an etcd cluster. Without a subcommand, it runs the embedded store as a server. */
 import type { Command } from 'commander'
 import { clusterStateOf, type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
 import { defragment, disarm, moveLeader } from '../../adm/etcd/operations.js'
@@ -71,7 +71,7 @@ export function addEtcd(program: Command): void {
   addRejoin(etcd)
   addExternal(etcd)
   addSnapshot(etcd.command('snapshot').description('Save, verify and restore etcd snapshots'))
-  // The server's flags have a --help of their own. Not before: the commands take over what is set here.
+  // The server handles --help itself. This call comes last, because subcommands inherit the setting when they are added.
   etcd.helpOption(false)
 }
 

@@ -1,4 +1,4 @@
-/** `quorate init`: this machine becomes the first control plane; each of its phases can be run on its own. */
+/** `quorate init` sets up this host as the first control plane node. Each phase can also run separately. */
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
@@ -191,7 +191,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     skippedPhases: [...(init.skipPhases ?? []), ...(flags.skipPhases ?? [])],
     ...(path === undefined ? { keys: keysFor('init', cluster) } : {}),
     uploadCerts: flags.uploadCerts === true,
-    // The super-admin needs no binding to exist yet, and this machine's own API server no endpoint that leads to it.
+    // The super-admin works before any RBAC binding exists, and the local API server works before the control plane endpoint does.
     client: async () =>
       (client ??= dryRun
         ? restClient(dryTransport(undefined, say))
@@ -216,7 +216,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   }
 }
 
-/** Flags as the documents that they stand for. */
+/** Converts the flags to overrides of the configuration documents. */
 function overridesOf(flags: InitFlags) {
   const token = defined({ token: flags.token, ttl: flags.tokenTtl })
   return {

@@ -1,4 +1,4 @@
-/** `quorate join`: this machine becomes a node of a cluster that is there. */
+/** `quorate join` adds this host to an existing cluster. */
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
@@ -190,7 +190,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     keys: () => (keys ??= context.configuration().then((given) => keysFor('join', given))),
     configuration: () => (configuration ??= context.client().then(readClusterConfiguration)),
     endpoint: () => (endpoint ??= context.client().then(readEndpointConfiguration)),
-    // The administrator's kubeconfig would only be written.
+    // A dry run does not write the admin kubeconfig.
     admin: async () =>
       dryRun
         ? context.client()
@@ -218,7 +218,7 @@ function controlPlaneOf(flags: JoinFlags): Record<string, unknown> {
   return defined({ localAPIEndpoint, certificateKey: flags.certificateKey })
 }
 
-/** Flags as the document that they stand for. */
+/** Converts the flags to overrides of the JoinConfiguration. */
 function overridesOf(endpoint: string | undefined, flags: JoinFlags): Record<string, unknown> {
   const token = flags.discoveryToken ?? flags.token
   const bootstrapToken = defined({

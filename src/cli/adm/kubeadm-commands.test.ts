@@ -1,4 +1,4 @@
-/** Commands, flags and phases against those that kubeadm v1.36 has; what differs is named here, with the reason. */
+/** Compares the commands, flags and phases with those of kubeadm v1.36. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -26,10 +26,10 @@ interface KnownCommand {
 const file = join(process.env.QUORATE_REFERENCE ?? '/nowhere', 'facts/kubeadm/commands.json')
 const known = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, KnownCommand>) : {}
 
-/** On every command of kubeadm: klog's, and those of kubectl's printers. */
+/** The flags that kubeadm's commands inherit, mostly from klog and kubectl's printers. */
 const everywhere = new Set(['help', 'vmodule', 'v', 'rootfs', 'show-managed-fields', 'allow-missing-template-keys'])
-describe('a phase on its own', () => {
-  it('has its flags for itself, though its command has the same', async () => {
+describe('a single phase', () => {
+  it('receives a flag that its parent command also defines', async () => {
     const root = mkdtempSync(join(tmpdir(), 'quorate-phase-'))
     const program = new Command().enablePositionalOptions()
     addInit(program)
@@ -91,7 +91,7 @@ describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFE
   const find = (path: string) =>
     path.split(' ').reduce<Command | undefined>((command, name) => command?.commands.find((each) => each.name() === name), program)
 
-  it.each(Object.keys(known))('%s is there with its flags', (path) => {
+  it.each(Object.keys(known))("%s exists with kubeadm's flags", (path) => {
     const command = find(path)
     expect(command).toBeDefined()
     const own = new Set(command?.options.map(({ long }) => long?.slice(2)))
@@ -105,7 +105,7 @@ describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFE
     ['reset', phasePaths(resetPhases)],
     ['upgrade apply', phasePaths(upgradeApplyPhases)],
     ['upgrade node', phasePaths(upgradeNodePhases)],
-  ])('%s has its phases in the same order, and more', (path, own) => {
+  ])("%s includes kubeadm's phases in the same order", (path, own) => {
     let parent = ''
     const theirs = (known[path]?.phases ?? []).map((name) => {
       if (name.startsWith(' ')) return parent + name.trim()

@@ -1,4 +1,4 @@
-/** `quorate kubeconfig user`: a kubeconfig for a further user of this control plane's cluster. */
+/** `quorate kubeconfig user` prints a kubeconfig for an additional user. */
 import type { Command } from 'commander'
 import { CertificateDirectory } from '../../adm/certs/directory.js'
 import { serverIn } from '../../adm/certs/renew.js'
@@ -37,7 +37,7 @@ export function addKubeconfigUser(kubeconfig: Command): void {
       const nowMs = realClock().now()
       const files = nodeFiles(rootfs)
       const certificates = new CertificateDirectory(files, cluster, nowMs)
-      // Without a configuration the administrator's own file says where the cluster is.
+      // Without --config, the server address comes from the admin kubeconfig.
       const known = config === undefined ? serverIn(files.read(kubeconfigPath('admin')) ?? '', kubeconfigPath('admin')) : undefined
       const server = known ?? clusterUrl(cluster, init.localAPIEndpoint)
       const asked = { clientName, organizations: org, validityPeriod, ...(token ? { token } : {}) }

@@ -1,4 +1,4 @@
-/** What the commands of a real machine share: kubeadm's flags of the same names. */
+/** The flags that the kubeadm-style commands share. They have kubeadm's names. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { ConfigSource } from '../../adm/config/load.js'
@@ -12,7 +12,7 @@ export function rootfsOption(): Option {
   return new Option('--rootfs <dir>', 'Directory to use as the root of the host file system (default: /)')
 }
 
-/** Where a configuration comes from; `overrides` are what flags say. */
+/** Returns the source of a configuration. `overrides` holds the values of command-line flags. */
 export function configSource(file: string | undefined, overrides: ConfigSource['overrides'] = {}): ConfigSource {
   if (file === undefined) return { name: 'the command-line flags', overrides }
   return { name: file, text: readText(file), overrides }
@@ -27,7 +27,6 @@ export function readText(file: string): string {
   }
 }
 
-/** What init, join and reset have in common. */
 export function dryRunOption(): Option {
   return new Option('--dry-run', 'Print what would be done without changing anything')
 }
@@ -39,7 +38,7 @@ export function patchesOption(): Option {
   )
 }
 
-/** NAME=true|false,...: which gates and values there are, the configuration judges. */
+/** Parses a list of NAME=true|false. The gate names are validated later, with the configuration. */
 export function featureGatesOption(): Option {
   return new Option('--feature-gates <gates>', 'Comma-separated kubeadm feature gates, each as NAME=true or NAME=false').argParser(
     (text: string, before: Record<string, boolean> | undefined) => {
@@ -54,16 +53,13 @@ export function featureGatesOption(): Option {
   )
 }
 
-/**
- * Of commands that kubeadm has given a flag from above and that do nothing with it, there as here: whoever moves over need not change his
- * scripts.
- */
+/** Adds hidden flags that kubeadm also accepts and ignores, so that scripts written for kubeadm keep working. */
 export function idleOptions(command: Command, ...flags: readonly string[]): Command {
   for (const each of flags) command.addOption(new Option(each, 'Accepted for compatibility with kubeadm and ignored').hideHelp())
   return command
 }
 
-/** Read by whoever prints an error. */
+/** cli/main.ts reads this flag when it prints an error. */
 export function verbosityOption(): Option {
   return new Option('-v, --v <level>', 'Log verbosity. At 5 or higher, errors include a stack trace')
 }
@@ -75,7 +71,7 @@ export function ignoredErrorsOption(): Option {
   )
 }
 
-/** A list given by commas, or by the flag several times. */
+/** Returns an option whose values can be comma-separated or repeated. */
 export function listOption(flags: string, description: string): Option {
   return new Option(flags, description).argParser((value: string, before: string[] | undefined) => [
     ...(before ?? []),
@@ -83,7 +79,7 @@ export function listOption(flags: string, description: string): Option {
   ])
 }
 
-/** Without what was not given. */
+/** Returns the fields whose value is not undefined. */
 export function defined(fields: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 }

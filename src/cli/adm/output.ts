@@ -1,4 +1,4 @@
-/** -o of those commands that kubeadm has too. */
+/** The -o flag of the kubeadm-style commands. */
 import { Option } from 'commander'
 import type { OutputObject } from '../../adm/output/objects.js'
 import { yamlDocuments } from '../../adm/output/yaml.js'
@@ -10,7 +10,7 @@ export function formatOption(): Option {
   return new Option('-o, --output <format>', 'Output format').choices(['text', 'json', 'yaml']).default('text')
 }
 
-/** One document each, as kubeadm prints them: JSON one after another, YAML with a line between. */
+/** Formats each object as a separate JSON or YAML document, as kubeadm does. */
 export function objectsText(objects: readonly OutputObject[], format: 'json' | 'yaml'): string {
   if (format === 'json') return objects.map((object) => `${escapeText(JSON.stringify(object, undefined, 4))}\n`).join('')
   return yamlDocuments(objects)

@@ -1,11 +1,11 @@
-/** `VERB phase NAME [PART]`: each phase of a command on its own, as kubeadm has them. */
+/** Adds `COMMAND phase NAME [SUBPHASE]`, which runs a single phase as in kubeadm. */
 import type { Command } from 'commander'
 import type { Phase, PhaseContext } from '../../adm/phases/phase.js'
 
 export interface PhaseCommands<F> {
-  /** The flags of the whole command. */
+  /** Adds the flags of the parent command. */
   withFlags(command: Command): Command
-  /** `words`: what stands behind the phase. */
+  /** Runs a phase. `words` holds the arguments after its name. */
   run(path: string, words: readonly string[], flags: F): Promise<void>
 }
 

@@ -1,4 +1,4 @@
-/** What --dry-run puts in the place of a machine and of its cluster. */
+/** Provides the host's files and kubelet service, or substitutes that change nothing for --dry-run. */
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { dryFiles } from '../../adm/dry-run/files.js'
 import { dryService } from '../../adm/dry-run/service.js'
@@ -10,9 +10,9 @@ import type { Launcher } from '../../adm/service/machine-service.js'
 export interface Machine {
   readonly files: NodeFiles
   readonly service: KubeletService
-  /** With --dry-run: says what would be on disk. */
+  /** With --dry-run, prints the file changes that the command would make. */
   report(): void
-  /** The same error; once something was written also with the way to take that back. */
+  /** Adds instructions for undoing the changes to the error, if any file was written. */
   halfway(error: unknown): unknown
 }
 

@@ -1,4 +1,4 @@
-/** `quorate provider`: machines for a cluster, from Vagrant or by ssh. */
+/** `quorate provider` provisions hosts with Vagrant or over SSH. */
 import { existsSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'

@@ -1,4 +1,4 @@
-/** `quorate reset`: this machine is no node any more. */
+/** `quorate reset` reverts the changes of `init` or `join` on this host. */
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { defaultCriSocket } from '../../adm/config/defaults.js'
@@ -49,7 +49,7 @@ export function addReset(program: Command): void {
 }
 
 function withFlags(command: Command): Command {
-  // What kubeadm asks the cluster for lies on this machine.
+  // Unlike kubeadm, this command reads the node's configuration from the host, so it ignores --kubeconfig.
   return idleOptions(command, '--kubeconfig <file>')
     .addOption(configOption())
     .addOption(rootfsOption())

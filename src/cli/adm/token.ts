@@ -1,4 +1,4 @@
-/** `quorate token`: what machines join with. */
+/** `quorate token` manages the bootstrap tokens with which nodes join. */
 import type { Command } from 'commander'
 import { defaultTokenTtl, nodeTokenGroup, tokenUsages } from '../../adm/config/defaults.js'
 import { faultText } from '../../adm/config/documents.js'
@@ -91,7 +91,7 @@ function onCluster(command: Command): Command {
 }
 
 async function withClient({ kubeconfig, dryRun }: ClusterFlags, work: (client: Client) => Promise<void>): Promise<void> {
-  // What is printed may be read by a script: what would be done goes beside it.
+  // Dry-run messages go to stderr, because scripts read stdout.
   const around = (transport: Transport) => dryTransport(transport, (line) => console.error(line))
   const { platform, kubeconfigVariable: variable } = localContext()
   const usual = kubeconfigFiles({ given: kubeconfig, variable, listSeparator: platform.listSeparator, home: platform.home() })
@@ -121,7 +121,7 @@ async function runCreate(given: string | undefined, flags: CreateFlags): Promise
   })
 }
 
-/** Those of a configuration file, or the one that the flags describe: a file leaves nothing for them to say. */
+/** Returns the tokens of the configuration file, or the token that the flags describe. The two cannot be combined. */
 function tokensOf(given: string | undefined, { config, ttl, usages, groups, description }: CreateFlags): readonly BootstrapToken[] {
   const said = defined({ ttl, usages, groups, description })
   if (config === undefined)

@@ -1,4 +1,4 @@
-/** `quorate upgrade plan`: who is behind, in which order they go, and what speaks against it. */
+/** `quorate upgrade plan` shows which nodes need an upgrade, in which order, and whether anything blocks it. */
 import type { Command } from 'commander'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
@@ -22,9 +22,9 @@ interface PlanFlags extends UpgradeSettings {
   readonly output: OutputFormat
 }
 
-/** `command`: with --kubeconfig and --print-config. */
+/** `command` must already have --kubeconfig and --print-config. */
 export function addUpgradePlan(command: Command): void {
-  // There is one version to go to, and no check stops a plan.
+  // These flags have no effect, because there is only one target version and planning runs no pre-flight checks.
   idleOptions(command, '--etcd-upgrade <bool>', '--ignore-preflight-errors <checks>')
     .argument(
       '[version]',

@@ -1,4 +1,4 @@
-/** `quorate upgrade plan|diff|apply|node`: a cluster goes over to the version of this package, machine by machine. */
+/** `quorate upgrade` upgrades a cluster to the installed version of Quorate, one node at a time. */
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
@@ -95,7 +95,7 @@ function onCluster(command: Command): Command {
   )
 }
 
-/** Where kubeadm could go to several versions: here there is that of the package. */
+/** Adds the flags of `plan` and `apply`. kubeadm's version selection flags are ignored, because only the installed version is available. */
 function choosing(command: Command): Command {
   return idleOptions(onCluster(command), '--allow-experimental-upgrades', '--allow-release-candidate-upgrades').option(
     '--print-config',
@@ -124,7 +124,7 @@ function boolean(text: string): boolean {
   return value
 }
 
-/** What is said by a flag goes before what the file says. */
+/** Merges the configuration file into the flags. Flags take precedence. */
 function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): UpgradeFlags {
   return flags.config === undefined ? flags : { ...readUpgradeSettings(readText(flags.config), flags.config, verb, printWarning), ...flags }
 }

@@ -4,14 +4,14 @@ import { candidates } from './candidates.js'
 
 const after = (...words: string[]) => candidates(createProgram(), words, () => ['default', 'dev'])
 
-test('commands are offered by what is written of them, hidden ones never', () => {
+test('completes commands by prefix and omits hidden ones', () => {
   expect(after('dr')).toEqual(['drill'])
   expect(after('drill', 'st')).toEqual(['start'])
   expect(after('')).toContain('up')
   expect(after('')).not.toContain('machine')
 })
 
-test('so are flags, their values, and names of clusters', () => {
+test('completes flags, flag values and cluster names', () => {
   expect(after('up', '--et')).toEqual(['--etcd'])
   expect(after('up', '--etcd', '')).toEqual(['embedded', 'stacked', 'external'])
   expect(after('status', 'de')).toEqual(['default', 'dev'])

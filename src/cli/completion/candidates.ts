@@ -1,8 +1,8 @@
-/** What may stand where the Tab key was pressed: a pure look at the tree of commands. */
+/** Computes shell completions from the command tree. */
 import type { Command, Option } from 'commander'
 import { isPlainWord } from '../../base/shell-word.js'
 
-/** `words`: those behind `quorate`; the last one is being written. `clusters` is asked only where the name of one is due. */
+/** Returns the completions for the last of `words`, the arguments after `quorate`. It calls `clusters` only to complete a cluster name. */
 export function candidates(program: Command, words: readonly string[], clusters: () => readonly string[]): readonly string[] {
   const written = words.at(-1) ?? ''
   const [command, option] = placeOf(program, words.slice(0, -1))

@@ -1,4 +1,4 @@
-/** What a shell is to read. It asks `quorate complete` at each press of the Tab key; where nothing is offered, it offers files. */
+/** The completion script for each shell. It calls `quorate complete`, and falls back to file names if there is no candidate. */
 export const completionScripts = {
   bash: `_quorate() {
   local IFS=$'\\n'

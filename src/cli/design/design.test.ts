@@ -22,7 +22,7 @@ const designs: readonly Design[] = (
   ] satisfies Partial<Requirements>[]
 ).map((given) => designCluster({ ...defaultRequirements, ...given }))
 
-test('-o config is what `init --config` takes, without a warning', () => {
+test('`init --config` accepts the output of -o config without a warning', () => {
   for (const design of designs) {
     const text = yamlDocuments(design.configuration)
     expect(validateAll(text, 'design', facts).warnings).toEqual([])
@@ -38,7 +38,7 @@ test('-o config is what `init --config` takes, without a warning', () => {
 
 const program = createProgram()
 
-/** The first word that the tree of commands does not know. */
+/** Returns the first word that is not a known command or flag. */
 function unknownWord(line: string): string | undefined {
   const words = line.trim().split(' ').slice(1)
   let command: Command = program
@@ -77,6 +77,6 @@ test('every command in the advice on where to run exists, with its flags and the
     expect(up?.options.find(({ long }) => long === flag)?.argChoices).toContain(value)
 })
 
-test('without --explain it is a screen and a half at most', () => {
+test('the output has at most 40 lines without --explain', () => {
   for (const design of designs.slice(0, 4)) expect(designText(design).split('\n').length).toBeLessThanOrEqual(40)
 })

@@ -63,7 +63,7 @@ function shouldAsk(command: Command): boolean {
   return !hasFlags && process.stdin.isTTY && process.stdout.isTTY && !process.env.CI
 }
 
-/** The file alone goes to standard output. */
+/** Prints the configuration to stdout and the warnings to stderr. */
 function printConfiguration({ configuration, warnings, topology, endpoint }: Design, purpose: Purpose | undefined): void {
   if (purpose === 'production') console.error(`warning: ${productionWarning}`)
   for (const warning of warnings) console.error(`warning: ${warning}`)

@@ -1,4 +1,4 @@
-/** A design in words and tables. */
+/** Formats a design as text. */
 import { counted } from '../../base/counted.js'
 import { table } from '../../base/table.js'
 import type { Design } from '../../design/design.js'
@@ -90,7 +90,7 @@ function etcdText({ topology: { etcd } }: Design): string[] {
   return ['The etcd addresses are placeholders. "quorate etcd create" explains how to copy its output directories to the hosts.']
 }
 
-/** What only those want to see who build it. */
+/** Returns the sections that --explain adds. */
 function explanation({ networks, ports, losses, requirements, topology }: Design): string[] {
   const { podCidr, nodeMask, nodesMax, serviceCidr } = networks
   const nodes = requirements.workers + topology.controlPlanes

@@ -24,7 +24,7 @@ export interface ExamineFlags extends TargetFlags {
   readonly bundle?: string
 }
 
-/** `name` is the cluster or the hosts, as the user knows them. */
+/** Returns the diagnosis, and the display name of the cluster or hosts. */
 export async function examineTarget(context: LocalContext, flags: ExamineFlags): Promise<{ name: string; diagnosis: Diagnosis }> {
   if (flags.image !== undefined && !flags.probe)
     throw new QuorateError('BadUsage', '--image works only with --probe', { remedy: 'Add --probe, or omit --image.' })
@@ -81,7 +81,7 @@ export async function examineBundle(path: string): Promise<{ name: string; diagn
   return { name: bundle.name, diagnosis }
 }
 
-/** A flag that refers to a kubeconfig, a namespace or test pods needs one. */
+/** Returns whether the doctor can run without a kubeconfig. Flags that refer to a context, a namespace or test pods require one. */
 function canDoWithout(context: LocalContext, { cluster, kubeconfig, context: chosen, namespace, ssh, probe }: ExamineFlags): boolean {
   if ((kubeconfig ?? chosen ?? namespace ?? probe) !== undefined) return false
   return cluster === undefined ? ssh !== undefined || isThisMachineANode() : openCluster(context, cluster).capabilities.hosts

@@ -16,7 +16,7 @@ const cause = (more: object) => ({
 
 const unhealthy = { verdict: 'unhealthy', tooYoung: [] } as const
 
-test('risks are told after failures, and do not count as such', () => {
+test('lists risks after failures and counts them separately', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
   const text = reportText({ ...unhealthy, causes, notChecked: [], checked: 9 }, 'prod')
   expect(text.split('\n')).toEqual([
@@ -32,7 +32,7 @@ test('risks are told after failures, and do not count as such', () => {
   ])
 })
 
-test('of many consequences the first are shown, and how many more there are', () => {
+test('truncates a long list of effects and counts the rest', () => {
   const leadsTo = Array.from({ length: 40 }, (_, index) => `web-${index} is down`)
   const lines = reportText({ ...unhealthy, causes: [cause({ leadsTo })], notChecked: [], checked: 9 }, 'prod').split('\n')
   expect(lines.filter((line) => line.includes('web-'))).toHaveLength(8)

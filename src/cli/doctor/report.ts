@@ -1,4 +1,4 @@
-/** A diagnosis in words. */
+/** Formats a diagnosis as text. */
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
 import { subjectText } from '../../doctor/subject.js'
@@ -6,7 +6,7 @@ import { grouped } from '../../doctor/workloads.js'
 
 const consequencesMost = 8
 
-/** `name`: of the cluster, as the reader knows it. */
+/** `name` is the display name of the cluster. */
 export function reportText({ verdict, causes, tooYoung, notChecked, checked, trafficTried }: Diagnosis, name: string): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
@@ -33,7 +33,6 @@ function causeText({ cause, confidence, evidence, leadsTo, advice, commands, ret
   const more = leadsTo.length - consequencesMost
   const rows = [
     ['Evidence:', evidence],
-    // A hundred consequences say no more than ten.
     ['Effects:', more > 1 ? [...leadsTo.slice(0, consequencesMost), `and ${more} more`] : leadsTo],
     ['Next step:', [advice, ...commands.map(indented)]],
     ['Retry:', retry.length > 0 ? [retryText, ...retry.map(indented)] : []],
@@ -63,7 +62,7 @@ function tooYoungText(objects: Diagnosis['tooYoung']): string {
 
 const checksMost = 5
 
-/** What could not be read is mostly the same for many. */
+/** Groups the skipped checks by reason, because many usually share one. */
 function notCheckedText(notChecked: Diagnosis['notChecked']): string {
   const reasons = grouped(notChecked, ({ why }) => why)
   return [

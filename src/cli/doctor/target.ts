@@ -20,7 +20,7 @@ import type { LocalContext } from '../../local/context.js'
 import { listClusterNames, reservedPorts, contextName } from '../../local/home/cluster-state.js'
 import { thisMachine } from './real-hosts.js'
 
-/** For a page of a list, over a slow line. */
+/** The request timeout. It allows for one page of a list over a slow connection. */
 const answerMs = 15_000
 
 export interface TargetFlags {
@@ -65,7 +65,7 @@ export async function kubectlTargetOf(
   return { kubeconfig: kubeconfig && resolve(kubeconfig), context: chosen }
 }
 
-/** A server that does not answer is a finding, and nobody wants to wait a minute for it. */
+/** Shortens the request timeout, so that an unresponsive server is reported quickly. */
 function impatient(wire: Transport): Transport {
   return {
     request: (request) => wire.request({ timeoutMs: answerMs, ...request }),

@@ -53,7 +53,7 @@ function addListing(parent: Command): void {
   const list = subcommand(parent, 'list', 'List the available drills (the default subcommand)', true).allowExcessArguments()
   list.addOption(domainOption('CKA domain whose drills to list'))
   list.action(({ cluster, output, domain }: ListFlags) => {
-    // `quorate drill cart` comes here too.
+    // As the default subcommand, `list` also receives unknown commands such as `quorate drill cart`.
     if (list.args.length > 0) parent.error(`error: unknown command '${list.args[0]}'`)
     const context = localContext()
     const name = clusterOf(context, cluster)

@@ -1,4 +1,4 @@
-/** What the commands of drills print. */
+/** Formats the output of the drill commands. */
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Drill } from '../../drills/drill.js'

@@ -3,12 +3,12 @@ import { impliedClusterName, type LocalContext } from '../../local/context.js'
 
 const implied = '(default: the only cluster if there is just one, otherwise "default")'
 
-/** For commands whose arguments name something in a cluster. */
+/** Returns the --cluster flag, for commands whose arguments name something inside a cluster. */
 export function clusterOption(): Option {
   return new Option('-c, --cluster <name>', `Name of the local cluster ${implied}`)
 }
 
-/** For commands about a cluster as a whole. */
+/** Returns the cluster argument, for commands that act on a whole cluster. */
 export function clusterArgument(): Argument {
   return new Argument('[cluster]', `Name of the local cluster ${implied}`)
 }

@@ -1,4 +1,4 @@
-/** The surroundings of a command: this machine, this user, this process. */
+/** Builds the LocalContext from this process's environment. */
 import { join, resolve } from 'node:path'
 import { realClock } from '../../base/real-clock.js'
 import type { LocalContext } from '../../local/context.js'

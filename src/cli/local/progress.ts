@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Progress } from '../../local/config/options.js'
 
-/** Lines with the time since the start: on a terminal the last one shows what is waited for, elsewhere only what has been reached. */
+/** Prints each completed step with the elapsed time. On a terminal, the last line also shows the step in progress. */
 export function terminalProgress(clock: Clock, out: NodeJS.WriteStream): Progress & { end(): void } {
   const startedAt = clock.monotonic()
   const seconds = () => `${((clock.monotonic() - startedAt) / 1000).toFixed(1).padStart(5)} s`
@@ -15,7 +15,7 @@ export function terminalProgress(clock: Clock, out: NodeJS.WriteStream): Progres
     working(text) {
       if (!out.isTTY) return
       clear()
-      // 0: the terminal does not say.
+      // `columns` is 0 if the terminal does not report its width.
       const line = `${seconds()}  ... ${escapeLine(text)}`
       out.write(line.slice(0, Math.max(20, (out.columns || 80) - 1)))
       open = true

@@ -30,7 +30,7 @@ export function addStatus(program: Command): void {
   ])
 }
 
-/** Beyond so many workers, a line counts them. */
+/** With more workers than this, a summary line replaces their rows. */
 const workersShown = 10
 
 function statusText(status: ClusterStatus): string {

@@ -152,12 +152,12 @@ function outcomeJson({ cluster: { state, paths }, created, started, renewed, nod
 }
 
 function readyText(name: string, { kubeconfig }: UpFlags): string {
-  // Without the flag kubectl reads the file that the context is in.
+  // Without --kubeconfig, the context is in kubectl's default file.
   const kubectl = kubeconfig === undefined ? 'kubectl' : sh`kubectl --kubeconfig ${pathArgument(kubeconfig)}`
   return `\nCluster "${name}" is up (context ${contextName(name)}). Try \`${kubectl} get nodes\` or \`${statusCommand(name)}\`.`
 }
 
-/** Commands without a name mean the default cluster, whatever kubectl's context is. */
+/** Returns the status command for a cluster. It needs the name, because `quorate status` ignores kubectl's current context. */
 function statusCommand(name: string): string {
   return name === defaultClusterName ? 'quorate status' : `quorate status ${name}`
 }

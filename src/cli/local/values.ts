@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { durationMs } from '../../component-base/flags/flags.js'
 
-/** Values of options, refused in commander's way when they are not what they should be. */
+/** Parses a flag value. Like the other parsers here, it throws Commander's InvalidArgumentError. */
 export function wholeNumber(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Specify a whole number.')
   return Number(text)
