@@ -18,7 +18,7 @@ export interface Choice {
   readonly random: Random
 }
 
-/** One that is not done yet, of those that fit; when all are done, any of them. Throws QuorateError when there is none. */
+/** Chooses a matching drill that can run on the cluster, preferring one that is not completed. Throws QuorateError if there is none. */
 export function chooseDrill({ id, area, domain, level }: Wishes, { done, cluster, random }: Choice): Drill {
   if (id !== undefined) {
     const found = drills.find((drill) => drill.id === id)

@@ -13,7 +13,7 @@ beforeAll(async () => {
 })
 afterAll(() => rehearsal.stop())
 
-/** Until the doctor is sure, and until a controller that was refused tries again. */
+/** Long enough for the doctor to report the failure, and for a controller to retry a rejected request. */
 const aWhileMs = 240_000
 
 test('ids are unique', () => {
@@ -36,7 +36,7 @@ test('the documentation lists them all', () => {
 })
 
 describe.each(drills.filter(({ id }) => rehearsed[id]))('$id', (drill) => {
-  test('is ill until it is mended, is named by the doctor, and leaves nothing behind', async () => {
+  test('fails until it is fixed, is diagnosed by the doctor, and leaves nothing behind', async () => {
     const { repair, cause } = rehearsed[drill.id] ?? {}
     const before = await outside(rehearsal.bench(drill))
     const bench = await rehearsal.begin(drill)

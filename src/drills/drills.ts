@@ -58,7 +58,7 @@ import { stock } from './workloads/stock.js'
 import { vouchers } from './workloads/vouchers.js'
 import { wishlist } from './workloads/wishlist.js'
 
-/** Every drill there is, in the order of `quorate drill list`. */
+/** All drills, in the order of `quorate drill list`. */
 export const drills: readonly Drill[] = [
   payments,
   shopfront,

@@ -1,4 +1,4 @@
-/** Judgements that many drills share: by what the cluster does, not by how its objects are written. */
+/** The checks that many drills share. They test how the cluster behaves, so any working fix passes. */
 import { ignoreNotFound } from '../api/status.js'
 import type { Pod } from '../api/types/core-v1.js'
 import { QuorateError } from '../base/errors.js'
@@ -6,7 +6,7 @@ import { pollUntil } from '../base/poll.js'
 import { resources } from '../client/resources.js'
 import type { Bench } from './drill.js'
 
-/** Whether so many replicas of a Deployment work, all of them of its newest version. */
+/** Returns a symptom unless the Deployment has `wanted` available replicas and has finished its rollout. */
 export async function replicasMissing({ client, namespace }: Bench, name: string, wanted: number): Promise<readonly string[]> {
   const found = await ignoreNotFound(client.resource(resources.deployments).get(namespace, name))
   if (!found) return [`Deployment ${name} does not exist`]
@@ -16,7 +16,7 @@ export async function replicasMissing({ client, namespace }: Bench, name: string
   return updatedReplicas < replicas ? [`Deployment ${name} still runs pods of an old version`] : []
 }
 
-/** The pods that a Service leads to now, each with the ports that it is asked at. */
+/** Returns the ready pods behind a Service, each with its target ports. */
 export async function backendsOf({ client, namespace }: Bench, name: string): Promise<readonly { pod: Pod; ports: readonly number[] }[]> {
   const slices = await client.resource(resources.endpointSlices).list({ namespace, labelSelector: `kubernetes.io/service-name=${name}` })
   const pods = await client.resource(resources.pods).list({ namespace })
@@ -31,7 +31,7 @@ export async function backendsOf({ client, namespace }: Bench, name: string): Pr
 const pollMs = 200
 const waitDefaultMs = 90_000
 
-/** `what`: as in "the cluster did not ...", for when it takes too long. */
+/** Waits until the condition holds. On a timeout, `what` completes the error message "the cluster did not ...". */
 export async function until(
   { clock }: Pick<Bench, 'clock'>,
   what: string,

@@ -1,4 +1,4 @@
-/** A drill's own namespace: most of what it makes, and what the trainee adds, goes with it. */
+/** Creates and deletes a drill's namespace. Deleting it removes most of the objects that the drill and the user created. */
 import { hasReason, ignoreNotFound } from '../api/status.js'
 import { QuorateError } from '../base/errors.js'
 import { sh } from '../base/shell-word.js'
@@ -6,7 +6,7 @@ import { resources } from '../client/resources.js'
 import type { Bench } from './drill.js'
 import { until } from './judge.js'
 
-/** Resolves when pods can be made in it. */
+/** Creates the namespace, and waits until pods can be created in it. */
 export async function createNamespace(bench: Bench): Promise<void> {
   const { client, namespace } = bench
   try {
@@ -21,7 +21,7 @@ export async function createNamespace(bench: Bench): Promise<void> {
   await until(bench, 'create the default ServiceAccount', async () => Boolean(await ignoreNotFound(accounts.get(namespace, 'default'))))
 }
 
-/** Resolves when nothing is left of it: no pod that still ends, no volume. */
+/** Deletes the namespace, and waits until its pods and volumes are deleted too. */
 export async function removeNamespace(bench: Bench): Promise<void> {
   const { client, namespace } = bench
   const namespaces = client.resource(resources.namespaces)

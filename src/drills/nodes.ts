@@ -3,7 +3,7 @@ import { resources } from '../client/resources.js'
 import type { LocalCluster } from '../local/cluster.js'
 import type { Bench } from './drill.js'
 
-/** Nodes that take any pod. */
+/** Returns the nodes on which a pod without tolerations can be scheduled. */
 export async function openNodes({ client }: Pick<Bench, 'client'>): Promise<readonly Node[]> {
   const { items } = await client.resource(resources.nodes).list()
   return items.filter(({ spec }) => !spec?.unschedulable && !spec?.taints?.some(({ effect }) => effect !== 'PreferNoSchedule'))

@@ -1,4 +1,4 @@
-/** The small shop that drills happen in, as few words as its objects need. */
+/** Builds the objects of the fictional shop in which the drills take place. */
 import { type KubeObject, parseApiVersion } from '../api/object.js'
 import { builtinKind } from '../api/registry.js'
 import type { Deployment } from '../api/types/apps-v1.js'
@@ -17,7 +17,7 @@ export interface App {
   readonly replicas?: number
   readonly container?: Partial<Container>
   readonly pod?: Partial<PodSpec>
-  /** What its containers write when they start. */
+  /** The text that the containers log at startup. */
   readonly log?: string
   /** Scripts the containers on simulated workers. The keys are those of the sim.quorate.dev/ annotations. */
   readonly simulate?: Readonly<Record<string, string>>
@@ -46,7 +46,7 @@ export function service(name: string, selector: Record<string, string>, targetPo
   return { apiVersion: 'v1', kind: 'Service', metadata: { name }, spec: { selector, ports: [{ port: 80, targetPort }] } }
 }
 
-/** One after the other, in the drill's namespace where they can be in one. */
+/** Creates the objects in order. Namespaced objects go into the drill's namespace. */
 export async function create({ client, namespace, cluster }: Bench, ...objects: readonly KubeObject[]): Promise<void> {
   for (const object of cluster.capabilities.simulatedWorkers ? objects : objects.map(withDemoImage)) {
     const { apiVersion = '', kind = '' } = object

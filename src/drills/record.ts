@@ -1,4 +1,4 @@
-/** What a cluster's directory keeps of drills: the one that runs, and those that are done. It holds while no API server answers. */
+/** Stores the running and completed drills in the cluster's directory, so that they are available while the API is down. */
 import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
 import { createExclusively, readIfPresent, remove, writeFileWhole } from '../base/node/files.js'
@@ -7,7 +7,7 @@ import type { Notes } from './drill.js'
 export interface Running {
   readonly id: string
   readonly startedAtMs: number
-  /** How many have been shown. */
+  /** The number of hints that have been shown. */
   readonly hints: number
   readonly notes: Readonly<Record<string, string>>
 }
@@ -52,12 +52,12 @@ export class DrillRecord {
     return read<Running>(this.#running)
   }
 
-  /** By id. */
+  /** Returns the completed drills by ID. */
   done(): Readonly<Record<string, Done>> {
     return read(this.#done) ?? {}
   }
 
-  /** False when a drill runs already, also when another command has begun one just now. */
+  /** Records the start of a drill atomically. Returns false if a drill is already running. */
   begin(running: Running): boolean {
     return createExclusively(this.#running, textOf(running))
   }

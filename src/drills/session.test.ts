@@ -28,7 +28,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true })
 })
 
-test('a drill is judged until it is mended, and is then done and gone', async () => {
+test('a drill fails its check until it is fixed, and is then recorded as done and cleaned up', async () => {
   const { client, record } = place
   await rehearsal.during(startDrill(place, cart))
   await expect(startDrill(place, payments)).rejects.toMatchObject({ code: 'DrillRunning' })
@@ -41,7 +41,7 @@ test('a drill is judged until it is mended, and is then done and gone', async ()
   await expect(endDrill(place)).rejects.toMatchObject({ code: 'NoDrill' })
 })
 
-test('a namespace that was there before is left alone', async () => {
+test('an existing namespace is left alone', async () => {
   const namespaces = place.client.resource(resources.namespaces)
   await namespaces.create({ metadata: { name: 'drill-payments' } })
   await expect(rehearsal.during(startDrill(place, payments))).rejects.toMatchObject({ code: 'NamespaceTaken' })
@@ -66,7 +66,7 @@ test('a drill for empty hosts starts without an API server', async () => {
   place.record.end()
 })
 
-test('the choice is among those that are wished for, fit and are not done; by a seed it is the same again', () => {
+test('the chosen drill matches the filter, fits the cluster and is not done, and a seed repeats the choice', () => {
   const { cluster } = place
   const choose = (wishes: object, done: readonly string[] = [], seed = 1) =>
     chooseDrill(wishes, { cluster, done: new Set(done), random: seededRandom(seed) }).id

@@ -1,4 +1,4 @@
-/** A drill from its start to its end. What a command did not finish, for lack of an API server or of patience, the next `end` does. */
+/** Starts, checks and ends drills. If a command stops halfway because of an API outage or a timeout, the next `drill end` cleans up. */
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
 import { poll } from '../base/poll.js'
@@ -12,7 +12,7 @@ import { createNamespace, removeNamespace } from './namespace.js'
 import { openNodes } from './nodes.js'
 import type { DrillRecord, ExamResult, Running } from './record.js'
 
-/** Where a drill takes place. */
+/** The connection to the cluster in which a drill runs, with that cluster's drill state. */
 export interface Place extends AdminConnection {
   readonly clock: Clock
   readonly cluster: LocalCluster
@@ -41,7 +41,7 @@ export async function startDrill(place: Place, drill: Drill): Promise<void> {
     await cleanUp(place, drill)
     throw error
   }
-  // Making it takes a while that is not the trainee's.
+  // The setup does not count toward the user's time.
   record.change({ startedAtMs: clock.now() })
 }
 
@@ -77,7 +77,7 @@ async function requireFit(place: Place, drill: Drill): Promise<void> {
     throw new QuorateError('NotReady', 'the cluster has no schedulable node', { remedy: 'Run `quorate node add` to add a worker.' })
 }
 
-/** Throws QuorateError when none runs. */
+/** Returns the running drill. Throws QuorateError if there is none. */
 export function runningDrill({ record }: Pick<Place, 'record'>): { readonly drill: Drill; readonly running: Running } {
   const running = record.running()
   if (!running)
@@ -92,7 +92,7 @@ export function drillNamed(id: string): Drill {
   throw new QuorateError('DrillUnknown', `the cluster is running drill ${id}, which this version of Quorate does not include`)
 }
 
-/** undefined when all of them have been shown. */
+/** Returns the next hint, or undefined if all hints have been shown. */
 export function nextHint(place: Pick<Place, 'record'>): string | undefined {
   const { drill, running } = runningDrill(place)
   const hint = drill.hints[running.hints]
@@ -102,7 +102,7 @@ export function nextHint(place: Pick<Place, 'record'>): string | undefined {
 
 export interface Verdict {
   readonly drill: Drill
-  /** What still does not hold; empty: it is mended, and nothing of the drill is left. */
+  /** The remaining symptoms. If there are none, the fault is fixed and the drill has ended. */
   readonly faults: readonly string[]
   readonly tookMs: number
 }
@@ -166,11 +166,13 @@ function benchOf({ client, clock, cluster, record }: Place, drill: Drill): Bench
 }
 
 const answerMs = 3_000
-/** Whoever has just mended something should not be told that it is broken: so long may the cluster take to notice. */
+/** The time that the cluster gets to react to a fix before a check reports a failure. */
 const settleMs = 2_000
 const pollMs = 300
 
-/** Also tries new credentials. It is not for a drill that has broken the hosts, because it could copy a broken admin.conf. */
+/**
+ * Returns whether the API responds, reloading the credentials if needed. Do not use it on broken hosts, whose admin.conf may be broken too.
+ */
 async function answersAfterInit(place: Place): Promise<boolean> {
   if (await answers(place)) return true
   await place.reloadCredentials?.()

@@ -1,4 +1,4 @@
-/** Static pod manifests of control planes, as a trainee finds them on the machine. */
+/** Reads and restores the static pod manifests of control plane nodes. */
 import { join } from 'node:path'
 import { assert } from '../../base/errors.js'
 import { remove, writeFileWhole } from '../../base/node/files.js'
@@ -10,7 +10,7 @@ import { nodesWithout } from '../nodes.js'
 export const manifestOf = ({ cluster }: Bench, node: string, component: string) =>
   join(cluster.node(node).root(), 'etc/kubernetes/manifests', `${component}.yaml`)
 
-/** The text of a manifest, which `restoreManifests` puts back. */
+/** Saves a manifest for `restoreManifests`, and returns its text. */
 export function keepManifest(bench: Bench, node: string, component: string): string {
   const text = readTextFileIfPresent(manifestOf(bench, node, component))
   assert(text !== undefined, `${node} must have a ${component} manifest`)

@@ -1,4 +1,4 @@
-/** Faults that take the whole API away: whether it answers is judged before any drill is asked. */
+/** Drills in which the whole API is down. session.ts checks that the API responds before it calls a drill's `faults`. */
 import type { Drill } from '../drill.js'
 
 const lost = (process: string): Pick<Drill, 'area' | 'domain' | 'isClusterWide' | 'unfit' | 'inject' | 'faults' | 'undo'> => ({

@@ -6,7 +6,7 @@ import { app, create } from '../objects.js'
 
 const note = 'worker'
 
-/** The API learns of a dead machine some time later than customers. */
+/** Also checks that the pod's node is on, because the API reports a failed node only after a delay. */
 async function works({ client, namespace, cluster }: Bench): Promise<boolean> {
   const { items } = await client.resource(resources.pods).list({ namespace, labelSelector: 'app=warehouse' })
   const isDead = (node: string) => cluster.workers.includes(node) && !cluster.isOn(node)

@@ -88,7 +88,7 @@ test('an interrupted setup is repeated instead of graded, and a task that does n
   expect(await run(nextTask)).toMatchObject({ report: { tasks: [{ id: 'newsletter', credit: 0 }] } })
 })
 
-test('an exam starts only with enough drills, and not beside a drill of an earlier release', async () => {
+test('an exam starts only with enough drills, and not while a drill of an earlier release is running', async () => {
   const start = (tasks: number) => run(() => startExam(place, { minutes: 5, tasks, random: seededRandom(1) }))
   await expect(start(1000)).rejects.toMatchObject({ code: 'BadUsage' })
   writeFileSync(join(directory, 'drill.json'), JSON.stringify({ id: 'cart', startedAtMs: 0, hints: 1, notes: {} }))

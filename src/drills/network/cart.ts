@@ -25,7 +25,7 @@ export const cart: Drill = {
     ],
     mend: ['kubectl set selector service cart app=cart -n drill-cart'],
   },
-  // Another application is there, so that a selector for just anything is no repair.
+  // The second application keeps a selector that matches every pod from counting as a fix.
   inject: (bench) => create(bench, app({ name: 'cart' }), app({ name: 'banners', replicas: 1 }), service('cart', { app: 'carts' }, 8080)),
   async faults(bench) {
     const backends = await backendsOf(bench, 'cart')

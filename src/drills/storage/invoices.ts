@@ -49,6 +49,6 @@ export const invoices: Drill = {
     const keeps = spec?.template.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
     return keeps ? [] : ['the invoices are not on a persistent volume and would be lost with the pod']
   },
-  // Making the class is a repair, too.
+  // The user may have fixed the fault by creating the StorageClass.
   undo: async ({ client }) => void (await ignoreNotFound(client.resource(resources.storageClasses).delete('', className))),
 }

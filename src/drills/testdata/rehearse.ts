@@ -1,4 +1,4 @@
-/** Drills in a cluster of this process: what a trainee does in an hour takes no time on a clock that the test turns. */
+/** Runs drills in an in-process cluster on a virtual clock, so that tests do not wait. */
 import type { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { checks } from '../../doctor/checks/checks.js'
@@ -13,10 +13,10 @@ export interface Rehearsal {
   readonly clock: VirtualClock
   readonly kubeconfig: string | undefined
   bench(drill: Drill): Bench
-  /** Lets time pass until it is done. */
+  /** Advances the clock until `work` settles. */
   during<T>(work: Promise<T>): Promise<T>
   begin(drill: Drill): Promise<Bench>
-  /** Takes back all of it. */
+  /** Undoes all changes of the drill. */
   end(drill: Drill, bench: Bench): Promise<void>
   /** The causes that the doctor names for the drill's namespace. */
   causes(drill: Drill): Promise<readonly string[]>
@@ -63,7 +63,7 @@ export async function startRehearsal(options: { readonly serve?: boolean } = {})
   }
 }
 
-/** What a drill must not change for good: all that is not in a namespace, and events, which go by themselves. */
+/** Returns the cluster-scoped state that a drill must restore. Events are left out, because they expire. */
 export async function outside({ client }: Bench) {
   const kinds = ['nodes', 'namespaces', 'persistentVolumes', 'storageClasses', 'validatingWebhookConfigurations', 'clusterRoles',
     'clusterRoleBindings', 'priorityClasses', 'customResourceDefinitions', 'certificateSigningRequests'] as const

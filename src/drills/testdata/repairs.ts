@@ -1,4 +1,4 @@
-/** For each drill that needs nothing but an API: one repair of many, and the cause that the doctor names, which proves it fair. */
+/** One possible fix for each drill that needs only the API, and the cause that the doctor must report to show that it can be diagnosed. */
 import type { GroupVersionResource } from '../../api/object.js'
 import { resources } from '../../client/resources.js'
 import type { Bench } from '../drill.js'
@@ -6,7 +6,7 @@ import { patchNode } from '../nodes.js'
 
 export interface Rehearsed {
   repair(bench: Bench): Promise<unknown>
-  /** undefined: what is wrong is no fault to the doctor, but what the objects ask for. */
+  /** Undefined if the doctor reports nothing, because the objects behave as they are specified. */
   readonly cause: RegExp | undefined
 }
 

@@ -8,7 +8,7 @@ import { app, create } from '../objects.js'
 
 const name = 'image-policy.shop.example.com'
 
-/** Of the drill's own namespace alone: whoever else uses the cluster must not notice. */
+/** The webhook matches only the drill's namespace, so that other users of the cluster are not affected. */
 const policy = ({ namespace }: Bench): ValidatingWebhookConfiguration => ({
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingWebhookConfiguration',
