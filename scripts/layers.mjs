@@ -27,7 +27,7 @@ const rows = [
 ]
 const rowOf = new Map(rows.flatMap((folders, row) => folders.map((folder) => [folder, row])))
 
-/** Folders where node: modules are not allowed, with the places in them that are the effectful shell. */
+/** These folders may import node: modules only in the paths listed in `shell`. */
 const pure = ['base', 'api', 'client', 'controllers', 'scheduler', 'apiserver', 'kubelet', 'storage', 'availability']
 const shell = [
   /^apiserver\/(http|authn|aggregation|webhooks|kubelet-connector|component-server)\//,
@@ -38,9 +38,9 @@ const shell = [
   /^base\/node\//,
 ]
 
-/** Who may import the store. */
+/** The folders that may import storage/. */
 const storeUsers = new Set(['apiserver', 'storage', 'components', 'local', 'cli', 'sdk', 'adm', 'doctor'])
-/** Siblings of one row do not know each other, nor the API server: they see the cluster through the client. */
+/** These components must not import the API server. They reach the cluster through the client. */
 const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'])
 
 /** Other files read and write YAML through api/codec/yaml: the library follows YAML 1.2, where 0400 and `<<` mean something else. */

@@ -25,7 +25,7 @@ export class ApiProbe {
   samples: readonly ProbeSample[] = []
   readonly #options: ApiProbeOptions
   readonly #closing = new AbortController()
-  /** Reading an object needs the store, so it shows a lost quorum. `/readyz` is the fallback for a user who may not read this one. */
+  /** Reading an object needs the store, so it reveals a lost quorum. `/readyz` is the fallback if the user lacks permission to read it. */
   #readPath = '/api/v1/namespaces/kube-system'
   readonly #inFlight = new Set<Promise<void>>()
   #answeredAtMs = 0

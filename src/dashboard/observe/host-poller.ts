@@ -1,4 +1,4 @@
-/** Polls the hosts of a local cluster. Each probe runs on its own, so a host that hangs does not delay the news of the others. */
+/** Polls the hosts of a local cluster. The probes run independently, so a host that hangs does not delay the results of the others. */
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { ClusterMonitor } from '../../local/cluster.js'

@@ -15,7 +15,7 @@ const joinMs = { ended: 3_000, waiting: 30_000 }
 
 interface Recording {
   readonly id: number
-  /** By the tracker's number and the step's ID. */
+  /** The steps, keyed by tracker number and step ID. */
   readonly steps: Map<string, Step>
   readonly trackers: Map<number, Tracker>
   /** The last time at which a step was running. */
@@ -118,7 +118,7 @@ const usualOrder = ['outage', 'drop', 'election', 'expiry', 'takeover', 'not-rea
 /** A failure can be noticed a moment after its first effects, as when a process releases its Lease before it exits. */
 const noticeMs = 500
 
-/** Sorts the steps as they finished, followed by the others as they probably will. */
+/** Sorts finished steps by their end time, followed by the unfinished steps in their usual order. */
 function byFinish(a: Step, b: Step): number {
   const finishMs = ({ kind, startMs, endMs }: Step): number =>
     (kind === 'failure' ? (startMs ?? 0) - noticeMs : endMs) ?? Number.MAX_SAFE_INTEGER

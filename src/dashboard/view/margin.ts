@@ -22,7 +22,7 @@ export function marginView(tolerance: Tolerance | undefined, { store }: Picture)
   const sentence = marginText(tolerance, store.kind)
   if (!isAvailable(tolerance)) return { level: 'down', sentence, tolerance }
   if (store.members.length === 0) return { level: 'unknown', sentence, tolerance }
-  // The embedded store never tolerates a failure. The sentence says so, and the level is left for what can change.
+  // The level ignores the embedded store, which never tolerates a failure. The accompanying sentence states that limit.
   const isExhausted = tolerance.apiServers.tolerated === 0 || (store.kind !== 'embedded' && tolerance.store.tolerated === 0)
   return { level: isExhausted ? 'exhausted' : 'tolerant', sentence, tolerance }
 }

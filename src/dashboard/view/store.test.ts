@@ -32,7 +32,7 @@ it('does not report a lost quorum during an election, unless the election fails'
   expect(membersOf({ b: candidate, c: candidate }, { electionMs: 10_000 })).toContain('leaderless false undefined')
 })
 
-it('does not believe a leader that is cut off from the majority', () => {
+it('ignores a leader that is cut off from the majority', () => {
   expect(membersOf({ a: leader(2), b: follower(2), c: follower(2) }, { partitioned: 'a' })).toEqual([
     'isolated false undefined',
     'leaderless true undefined',

@@ -10,7 +10,7 @@ import type { Remote, RemoteResult } from './remote.js'
 const version = '0.2.0'
 const build = 'a1'
 
-/** Machines that do what they are told, and fail where they are told to. */
+/** Returns fake hosts that record their commands and fail on the commands listed in `failing`. */
 function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {}, failing: Readonly<Record<string, string>> = {}) {
   const file = readHostsFile(exampleHostsFile, 'hosts.yaml')
   const log: string[] = []
@@ -51,8 +51,8 @@ function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {},
   return { file, deps, log }
 }
 
-describe('a cluster by ssh', () => {
-  it('is made in order: the first control plane, the others one by one, then workers', async () => {
+describe('installing a cluster over SSH', () => {
+  it('initializes the first control plane node, joins the others one at a time, and then joins the workers', async () => {
     const { file, deps, log } = machines()
     await installCluster(file, deps)
     const joins = log.filter((line) => / (init --config|join) /.test(line)).map((line) => line.split(' ', 4).join(' '))
@@ -63,7 +63,7 @@ describe('a cluster by ssh', () => {
     expect(log.at(-1)).not.toContain('--control-plane')
   })
 
-  it('is completed by a second run: what is there is left alone', async () => {
+  it('skips the hosts that an earlier run installed', async () => {
     const { file, deps, log } = machines({ 'cp-1': 'control-plane', 'cp-2': 'control-plane', 'cp-3': 'control-plane' })
     await installCluster(file, deps)
     expect(log.filter((line) => / (init --config|join) /.test(line))).toHaveLength(1)
@@ -80,7 +80,7 @@ describe('a cluster by ssh', () => {
     expect(lines.filter((line) => line.includes(expected))).toHaveLength(deps.remotes.size)
   })
 
-  it('names the machine that fails, and what it has said', async () => {
+  it('reports the host that failed and its output', async () => {
     const { file, deps } = machines({}, { 'cp-2': 'join' })
     await expect(installCluster(file, deps)).rejects.toMatchObject({
       code: 'HostFailed',
@@ -137,7 +137,7 @@ describe('provisioning a host', () => {
 })
 
 describe('hosts.yaml', () => {
-  it('is refused with every fault', () => {
+  it('is rejected with all of its errors', () => {
     const read = (text: string) => () => readHostsFile(`apiVersion: quorate.dev/v1alpha1\nkind: Hosts\n${text}`, 'hosts.yaml')
     expect(read('controlPlanes: [{ name: A, address: x }, { name: b, address: 10.0.0.1 }, { name: b, address: 10.0.0.1 }]')).toThrow(
       /"A" is not a valid node name[^]*"x" is not a valid IP address[^]*b is listed more than once[^]*10\.0\.0\.1 is listed more than once[^]*multiple control plane nodes require a shared endpoint/,
@@ -147,8 +147,8 @@ describe('hosts.yaml', () => {
   })
 })
 
-describe('a word for a shell', () => {
-  it.each(["a b'c", '$HOME;`id`', '', 'plain-1=2', 'zwei\nzeilen'])('%j stays what it is', (text) => {
+describe('shell quoting', () => {
+  it.each(["a b'c", '$HOME;`id`', '', 'plain-1=2', 'zwei\nzeilen'])('preserves %j', (text) => {
     expect(execFileSync('sh', ['-c', `printf %s ${shellWord(text)}`], { encoding: 'utf8' })).toBe(text)
   })
 })

@@ -57,7 +57,7 @@ interface GroupProps<T> {
   readonly title: string
   readonly items: readonly T[]
   line(item: T): ReactNode
-  /** The sentence for an empty group. Undefined if the dashboard cannot read what it would need to say so. */
+  /** The sentence for an empty group. Undefined if the dashboard lacks the data to know that the group is empty. */
   readonly none: string | undefined
 }
 
