@@ -61,7 +61,7 @@ function* files(dir) {
   }
 }
 
-const importPattern = /(?:^|\n)\s*(?:import|export)\s+(type\s+)?(?:[^'";]*?\s+from\s+)?['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g
+const importPattern = /(?:^|\n)\s*(?:import|export)\s+(?:[^'";]*?\s+from\s+)?['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g
 const problems = []
 const graph = new Map()
 
@@ -72,8 +72,8 @@ for (const file of files(src)) {
   const edges = []
   graph.set(from, edges)
   for (const match of readFileSync(file, 'utf8').matchAll(importPattern)) {
-    const typeOnly = Boolean(match[1])
-    const target = match[2] ?? match[3]
+    const target = match[1] ?? match[2]
+    const isDynamic = match[2] !== undefined
     if (target.startsWith('node:')) {
       if (pure.includes(folder) && !isTest && !shell.some((place) => place.test(from)))
         problems.push(`${from}: imports ${target}, but ${folder}/ may use node: modules only in the paths listed in scripts/layers.mjs`)
@@ -83,12 +83,13 @@ for (const file of files(src)) {
       problems.push(`${from}: imports the yaml package; use parseYamlFile or writeYaml from api/codec/yaml`)
     if (!target.startsWith('.')) continue
     const to = relative(src, join(dirname(file), target)).replace(/\.js$/, '.ts')
-    if (!typeOnly && !match[3]) edges.push(to)
+    // Type-only imports count toward cycles too, because neither file of a cycle can be understood alone.
+    if (!isDynamic) edges.push(to)
     const toFolder = to.split('/')[0]
     if (providerOf(to) && providerOf(to) !== providerOf(from) && !isTest && !providerUsers.has(from))
       problems.push(`${from}: imports ${to}, which is private to its provider; use LocalCluster from local/cluster.ts`)
     if (toFolder === folder || isTest) continue
-    if (from === componentTable && match[3]) continue
+    if (from === componentTable && isDynamic) continue
     if (!rowOf.has(folder)) problems.push(`${from}: the folder ${folder}/ has no layer in scripts/layers.mjs`)
     else if (!rowOf.has(toFolder)) problems.push(`${from}: imports ${to}, whose folder has no layer`)
     else if (rowOf.get(toFolder) >= rowOf.get(folder)) problems.push(`${from}: imports ${to}, which is not in an earlier layer`)
@@ -112,6 +113,6 @@ function visit(node, path) {
 }
 for (const node of graph.keys()) visit(node, [])
 
-for (const fault of problems) console.error(fault)
+for (const problem of problems) console.error(problem)
 console.log(`layers: ${graph.size} files, ${problems.length} problems`)
 process.exit(problems.length ? 1 : 0)
