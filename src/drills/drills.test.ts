@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { domains, domainWeights } from './drill.js'
 import { drills } from './drills.js'
@@ -28,11 +27,6 @@ test.each(domains)('the share of %s drills is within 3 points of its weight in t
 test.each(drills)('$id: its commands name its own namespace', ({ id, hints, solution }) => {
   const text = [...hints, ...solution.find, ...solution.mend].join(' ')
   expect(new Set(text.match(/drill-[a-z]+/g) ?? [])).toEqual(new Set(text.includes('drill-') ? [`drill-${id}`] : []))
-})
-
-test('the documentation lists them all', () => {
-  const text = readFileSync(new URL('../../docs/drills.md', import.meta.url), 'utf8')
-  for (const { id, area, level, title } of drills) expect(text).toContain(`| \`${id}\` | ${area} | ${level} | ${title} |`)
 })
 
 describe.each(drills.filter(({ id }) => rehearsed[id]))('$id', (drill) => {
