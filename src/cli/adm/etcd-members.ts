@@ -7,7 +7,7 @@ import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import type { NodeFiles } from '../../adm/machine/node-files.js'
 import { insist } from '../../adm/objects/ensure.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
@@ -84,11 +84,7 @@ async function deleteControlPlane(name: string, files: NodeFiles): Promise<boole
     const nodes = client.resource<Node>(resources.nodes)
     const { metadata } = await nodes.get('', name)
     if (metadata.labels?.[controlPlaneLabel] === undefined) return false
-    await insist(() =>
-      nodes.delete('', name).catch((error: unknown) => {
-        if (!hasReason(error, 'NotFound')) throw error
-      }),
-    )
+    await insist(() => ignoreNotFound(nodes.delete('', name)))
     console.log(`node "${name}" deleted`)
     return true
   } catch (error) {

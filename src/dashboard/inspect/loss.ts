@@ -1,7 +1,8 @@
 /** Prepares the input of the what-if calculation from the current picture. */
+import { isReady } from '../../api/conditions.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
+import { nodeLeaseNamespace, serviceNameLabel } from '../../api/well-known.js'
 import { type Budget, effectsOfLoss, type Leader, type PlacedService } from '../../availability/what-if.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 import type { LossView } from '../model.js'
 import type { ApiCache } from '../observe/api-cache.js'
 import { holderNode } from '../view/leases.js'
@@ -19,7 +20,7 @@ export function lossView(nodes: readonly string[], picture: Picture): LossView {
     pods: nodes.flatMap((node) =>
       cache.podsOn(node).map((pod) => {
         const { namespace = '', labels = {}, deletionTimestamp } = pod.metadata
-        return { namespace, node, labels, isReady: isPodReady(pod) && !deletionTimestamp, fate: fateOf(pod) }
+        return { namespace, node, labels, isReady: isReady(pod) && !deletionTimestamp, fate: fateOf(pod) }
       }),
     ),
     services: servicesOf(cache),
@@ -38,7 +39,7 @@ export function lossView(nodes: readonly string[], picture: Picture): LossView {
 /** Includes the leaders of operators, whose Leases are in any namespace. */
 function leadersOf({ cache, nodes, store }: Picture): Leader[] {
   const etcd = leaderOf(store)
-  const leases = cache.leases.list().filter(({ metadata }) => metadata.namespace !== 'kube-node-lease')
+  const leases = cache.leases.list().filter(({ metadata }) => metadata.namespace !== nodeLeaseNamespace)
   return [
     ...(etcd ? [{ name: 'etcd', node: etcd.name }] : []),
     ...leases.flatMap((lease) => {
@@ -53,7 +54,7 @@ function leadersOf({ cache, nodes, store }: Picture): Leader[] {
 function servicesOf(cache: ApiCache): PlacedService[] {
   const services = new Map<string, Map<string, string>>()
   for (const { metadata, endpoints } of cache.slices.list()) {
-    const service = metadata.labels?.['kubernetes.io/service-name']
+    const service = metadata.labels?.[serviceNameLabel]
     if (!service) continue
     const name = `${metadata.namespace}/${service}`
     const nodeByEndpoint = services.get(name) ?? new Map<string, string>()

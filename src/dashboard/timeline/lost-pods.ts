@@ -1,9 +1,10 @@
 /** Follows the pods of failed nodes through their eviction and replacement. */
+import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import type { Pod, Taint } from '../../api/types/core-v1.js'
+import { unreachableTaint } from '../../api/well-known.js'
 import { counted } from '../../base/counted.js'
 import { controllerOf } from '../../api/owner.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 import { evictionDelayMs } from '../../controllers/taint-eviction/delay.js'
 import type { Step } from '../model.js'
 import { type ApiCache, isMirror } from '../observe/api-cache.js'
@@ -11,7 +12,7 @@ import type { Picture } from '../view/picture.js'
 import { fateOf } from '../view/pods.js'
 import { settingOf } from './settings.js'
 
-const unreachable: Taint = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' }
+const unreachable: Taint = { key: unreachableTaint, effect: 'NoExecute' }
 
 interface Owner {
   lost: number
@@ -65,7 +66,7 @@ export class LostPods {
     const total = { lost: 0, replaced: 0 }
     for (const [uid, { lost, known }] of this.#owners) {
       total.lost += lost
-      total.replaced += Math.min(lost, cache.podsOf(uid).filter((pod) => !known.has(pod.metadata.uid) && isPodReady(pod)).length)
+      total.replaced += Math.min(lost, cache.podsOf(uid).filter((pod) => !known.has(pod.metadata.uid) && isReady(pod)).length)
     }
     return total
   }

@@ -1,5 +1,6 @@
 /** The control plane's components, from the hosts of a local cluster or from the mirror pods of any other. */
-import { isPodReady, restartsOf } from '../../api/pods/pod-state.js'
+import { isReady } from '../../api/conditions.js'
+import { restartsOf } from '../../api/pods/pod-state.js'
 import type { ComponentView, NodeView } from '../model.js'
 import type { ApiCache } from '../observe/api-cache.js'
 import type { HostReadings } from '../observe/host-poller.js'
@@ -22,11 +23,11 @@ export function mirroredComponents(cache: ApiCache, nodes: ReadonlyMap<string, N
   return ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].flatMap((name) =>
     cache.staticPods(name).map((pod) => {
       const node = pod.spec?.nodeName ?? ''
-      const { isReady, isSilent } = nodes.get(node) ?? {}
+      const { isReady: isNodeReady, isSilent } = nodes.get(node) ?? {}
       // A mirror pod keeps its last status when its kubelet stops reporting.
-      const isCurrent = isReady !== false && !isSilent
+      const isCurrent = isNodeReady !== false && !isSilent
       const state = podState(pod).replace(/^NotReady$/, 'Running')
-      return { name, node, state: isCurrent ? state : 'Unknown', ready: isCurrent && isPodReady(pod), restarts: restartsOf(pod) }
+      return { name, node, state: isCurrent ? state : 'Unknown', ready: isCurrent && isReady(pod), restarts: restartsOf(pod) }
     }),
   )
 }

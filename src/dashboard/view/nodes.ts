@@ -1,6 +1,5 @@
-import { isPodReady } from '../../api/pods/pod-state.js'
-import type { Node } from '../../api/types/core-v1.js'
-import { zoneLabel } from '../../api/well-known.js'
+import { isReady } from '../../api/conditions.js'
+import { controlPlaneLabel, zoneLabel } from '../../api/well-known.js'
 import type { NodeStatus } from '../../local/status/probes.js'
 import type { NodeView } from '../model.js'
 import { isMirror } from '../observe/api-cache.js'
@@ -13,7 +12,7 @@ const silentAfterMs = 25_000
 const sampledNodesMax = 40
 const sampledPodsMax = 4
 
-const roleLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']
+const roleLabels = [controlPlaneLabel, 'node-role.kubernetes.io/master']
 
 /** Returns the hosts of a local cluster and all Node objects, by name. */
 export function nodeViews(sources: Sources): Map<string, NodeView> {
@@ -28,25 +27,21 @@ function nodeView(name: string, host: NodeStatus | undefined, isSmall: boolean, 
   const node = cache.nodes.get(name)
   const labels = node?.metadata.labels
   const pods = cache.podsOn(name).filter((pod) => !isMirror(pod))
-  const isReady = node && isNodeReady(node)
+  const ready = node && isReady(node)
   // No heartbeat can be seen while the API is down.
   const heartbeatAtMs = Math.max(cache.heartbeatAtMs(name) ?? nowMs, api.sinceMs)
-  const isSilent = isReady && api.state === 'available' && nowMs - heartbeatAtMs > silentAfterMs
+  const isSilent = ready && api.state === 'available' && nowMs - heartbeatAtMs > silentAfterMs
   return {
     name,
     role: host?.role ?? (roleLabels.some((label) => labels?.[label] !== undefined) ? 'control-plane' : 'worker'),
     zone: (node ? labels?.[zoneLabel] : host?.zone) ?? '',
     power: host && (host.paused ? 'paused' : host.machine),
     partition: host?.partition,
-    isReady,
+    isReady: ready,
     isSilent: isSilent || undefined,
     isCordoned: node?.spec?.unschedulable || undefined,
     pods: pods.length,
-    readyPods: pods.filter(isPodReady).length,
+    readyPods: pods.filter(isReady).length,
     podSample: isSmall ? podViews(pods, sampledPodsMax) : undefined,
   }
-}
-
-function isNodeReady({ status }: Node): boolean {
-  return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false
 }

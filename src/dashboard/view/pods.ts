@@ -1,13 +1,13 @@
+import { isReady } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { PlacedPod } from '../../availability/what-if.js'
 import { controllerOf } from '../../api/owner.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 import type { PodView } from '../model.js'
 import { isMirror } from '../observe/api-cache.js'
 
 /** Returns the first pods. Those that are not ready come first, and system pods last. */
 export function podViews(pods: readonly Pod[], limit: number): PodView[] {
-  const rank = ({ isReady, namespace }: PodView): number => (isReady ? 2 : 0) + (namespace === 'kube-system' ? 1 : 0)
+  const rank = (pod: PodView): number => (pod.isReady ? 2 : 0) + (pod.namespace === 'kube-system' ? 1 : 0)
   return pods
     .map(podView)
     .toSorted((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))
@@ -16,7 +16,7 @@ export function podViews(pods: readonly Pod[], limit: number): PodView[] {
 
 function podView(pod: Pod): PodView {
   const { namespace = '', name = '', deletionTimestamp } = pod.metadata
-  return { namespace, name, state: podState(pod), isReady: isPodReady(pod) && !deletionTimestamp }
+  return { namespace, name, state: podState(pod), isReady: isReady(pod) && !deletionTimestamp }
 }
 
 /** Returns one word, such as "Running" or "CrashLoopBackOff". */
@@ -26,7 +26,7 @@ export function podState(pod: Pod): string {
   const problem = [...initContainerStatuses, ...containerStatuses]
     .map(({ state }) => state?.waiting?.reason ?? (state?.terminated?.exitCode ? (state.terminated.reason ?? 'Error') : undefined))
     .find(Boolean)
-  return problem ?? reason ?? (phase === 'Running' && !isPodReady(pod) ? 'NotReady' : phase)
+  return problem ?? reason ?? (phase === 'Running' && !isReady(pod) ? 'NotReady' : phase)
 }
 
 /** Returns what becomes of a pod whose node is lost. */

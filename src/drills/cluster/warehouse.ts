@@ -1,4 +1,5 @@
-import { isPodReady } from '../../api/pods/pod-state.js'
+import { isReady } from '../../api/conditions.js'
+import { hostnameLabel } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import type { Bench, Drill } from '../drill.js'
 import { replicasMissing, until } from '../judge.js'
@@ -10,7 +11,7 @@ const note = 'worker'
 async function works({ client, namespace, cluster }: Bench): Promise<boolean> {
   const { items } = await client.resource(resources.pods).list({ namespace, labelSelector: 'app=warehouse' })
   const isDead = (node: string) => cluster.workers.includes(node) && !cluster.isOn(node)
-  return items.some((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp && !isDead(pod.spec?.nodeName ?? ''))
+  return items.some((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !isDead(pod.spec?.nodeName ?? ''))
 }
 
 export const warehouse: Drill = {
@@ -36,7 +37,7 @@ export const warehouse: Drill = {
     const { cluster, notes } = bench
     const worker = cluster.workers.find((each) => cluster.isOn(each)) ?? ''
     notes.set(note, worker)
-    await create(bench, app({ name: 'warehouse', replicas: 1, pod: { nodeSelector: { 'kubernetes.io/hostname': worker } } }))
+    await create(bench, app({ name: 'warehouse', replicas: 1, pod: { nodeSelector: { [hostnameLabel]: worker } } }))
     await until(bench, 'start a pod', () => works(bench))
     await cluster.kill(worker)
   },

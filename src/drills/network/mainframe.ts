@@ -1,3 +1,4 @@
+import { serviceNameLabel } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
 import { lookUp } from '../lookup.js'
 import { applyCommand, task } from '../task.js'
@@ -10,7 +11,7 @@ const objects = [
   {
     apiVersion: 'discovery.k8s.io/v1',
     kind: 'EndpointSlice',
-    metadata: { name: 'accounting', labels: { 'kubernetes.io/service-name': 'accounting' } },
+    metadata: { name: 'accounting', labels: { [serviceNameLabel]: 'accounting' } },
     addressType: 'IPv4',
     ports: [{ name: 'http', port: 8443 }],
     endpoints: [{ addresses: [address] }],

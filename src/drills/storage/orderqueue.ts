@@ -1,4 +1,4 @@
-import { isPodReady } from '../../api/pods/pod-state.js'
+import { isReady } from '../../api/conditions.js'
 import { quantityValue } from '../../api/quantity.js'
 import { resources } from '../../client/resources.js'
 import { demoImage } from '../../manifests/images.js'
@@ -41,7 +41,7 @@ export const orderqueue: Drill = task({
   },
   async evaluate(bench) {
     const found = await Promise.all(['queue-0', 'queue-1'].map((name) => lookUp(bench, resources.pods, name)))
-    const pods = found.flatMap((pod) => (pod && isPodReady(pod) && pod.metadata.ownerReferences?.[0]?.kind === 'StatefulSet' ? [pod] : []))
+    const pods = found.flatMap((pod) => (pod && isReady(pod) && pod.metadata.ownerReferences?.[0]?.kind === 'StatefulSet' ? [pod] : []))
     const volumes = new Set<string>()
     for (const { spec } of pods) {
       const mount = spec?.containers[0]?.volumeMounts?.find(({ mountPath }) => mountPath === '/data')

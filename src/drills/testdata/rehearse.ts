@@ -45,16 +45,16 @@ export async function startRehearsal(options: { readonly serve?: boolean } = {})
     while (!isOver) await clock.advance(100)
     return over
   }
-  const bench = (drill: Drill): Bench => {
+  const contextOf = (drill: Drill): Bench => {
     const notes = new Map<string, string>()
     const kept = { get: (key: string) => notes.get(key), set: (key: string, value: string) => void notes.set(key, value) }
     return { client, clock, cluster: apiOnly as LocalCluster, namespace: namespaceOf(drill), notes: kept }
   }
   return {
     kubeconfig: patient.served?.kubeconfig,
-    clock, bench, during, stop: () => patient.stop(),
+    clock, bench: contextOf, during, stop: () => patient.stop(),
     begin: async (drill) => {
-      const its = bench(drill)
+      const its = contextOf(drill)
       await during(createNamespace(its).then(() => drill.inject(its)))
       return its
     },

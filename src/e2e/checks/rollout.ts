@@ -1,6 +1,6 @@
+import { isReady } from '../../api/conditions.js'
 import type { Deployment } from '../../api/types/apps-v1.js'
 import { resources } from '../../client/resources.js'
-import { isPodReady } from '../../api/pods/pod-state.js'
 import { podStartMs, startError, testPodSpec } from '../../test-pods/test-pods.js'
 import { poll } from '../../test-pods/wait.js'
 import type { CheckContext, E2eCheck } from '../check.js'
@@ -38,7 +38,7 @@ async function untilRolledOut(context: CheckContext, step: string): Promise<void
   const deployment = await poll(context, podStartMs, () => client.resource(resources.deployments).get(namespace, name), isRolledOut)
   if (isRolledOut(deployment)) return
   const { items } = await client.resource(resources.pods).list({ namespace, labelSelector: `app=${name}` })
-  const unready = items.find((pod) => !isPodReady(pod) && !pod.metadata.deletionTimestamp)
+  const unready = items.find((pod) => !isReady(pod) && !pod.metadata.deletionTimestamp)
   const condition = deployment.status?.conditions?.findLast(({ type }) => type !== 'Available')
   const why = unready ? (await startError(context, unready)).message : (condition?.message ?? 'no controller has observed the Deployment')
   throw new Error(`${step} did not finish within ${podStartMs / 1000} s: ${why}`)

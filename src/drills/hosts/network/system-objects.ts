@@ -1,9 +1,9 @@
 /** Changes the objects of the network add-ons, and restores them when the drill ends. */
+import { isReady } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
-import { isPodReady } from '../../../api/pods/pod-state.js'
 import type { Bench } from '../../drill.js'
 import { until } from '../../judge.js'
 
@@ -74,11 +74,11 @@ export async function replacePods(bench: Bench, addon: AddonLabel): Promise<void
 
 /** Replaces the pods of an add-on unless all are ready, because a pod in back-off can wait for minutes. */
 export async function reviveAddon(bench: Bench, addon: AddonLabel): Promise<void> {
-  const isReady = async () => {
+  const areAllReady = async () => {
     const pods = await podsOf(bench, addon)
-    return pods.length > 0 && pods.every((pod) => isPodReady(pod) || pod.metadata.deletionTimestamp)
+    return pods.length > 0 && pods.every((pod) => isReady(pod) || pod.metadata.deletionTimestamp)
   }
-  if (await isReady()) return
+  if (await areAllReady()) return
   await replacePods(bench, addon)
-  await until(bench, `restart ${addon}`, isReady)
+  await until(bench, `restart ${addon}`, areAllReady)
 }

@@ -1,5 +1,5 @@
 /** Grades network faults with real traffic. Each check uses a new pod and new Services, so no leftover rule or pod edit can pass it. */
-import { isPodReady } from '../../../api/pods/pod-state.js'
+import { isReady } from '../../../api/conditions.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -39,7 +39,7 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
   const [near, far] = await Promise.all(
     servers.map((name) => services.create({ metadata, spec: { selector: { app: name }, ports: [{ port: 80 }] } })),
   )
-  const backend = (await pods.list({ namespace, labelSelector: 'app=backend' })).items.find(isPodReady)
+  const backend = (await pods.list({ namespace, labelSelector: 'app=backend' })).items.find(isReady)
   const tests = {
     'the names of Services do not resolve': `nslookup ${far?.metadata.name}.${namespace}.svc.cluster.local | grep -F ${far?.spec?.clusterIP}`,
     'a new Service for a pod on the same node does not respond': `wget -qO- ${near?.spec?.clusterIP}`,
@@ -65,7 +65,7 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
 export async function forwardingSymptoms(bench: Bench): Promise<readonly string[]> {
   const { client, namespace, cluster } = bench
   const { items } = await client.resource(resources.pods).list({ namespace })
-  const [frontend, backend] = servers.map((name) => items.find((pod) => pod.metadata.labels?.app === name && isPodReady(pod)))
+  const [frontend, backend] = servers.map((name) => items.find((pod) => pod.metadata.labels?.app === name && isReady(pod)))
   const container = frontend?.status?.containerStatuses?.[0]?.containerID?.split('//')[1]
   if (container === undefined || !backend) return trafficSymptoms(bench)
   const script = sh`crictl exec ${container} timeout 3 wget -qO- ${backend.status?.podIP} >/dev/null 2>&1 || echo failed`

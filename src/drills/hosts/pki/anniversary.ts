@@ -1,5 +1,6 @@
+import { dayMs } from '../../../base/duration.js'
 import type { Bench, Drill } from '../../drill.js'
-import { dayMs, firstCertificate, pki, readCa, readFile, replacePair, servedCertificate } from './credentials.js'
+import { firstCertificate, pki, readCa, readFile, replacePair, servedCertificate } from './credentials.js'
 import { notReady, restartPods, restorePods, untilReady } from './restarts.js'
 
 const daysLeft = 9

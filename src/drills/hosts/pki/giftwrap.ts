@@ -1,6 +1,7 @@
+import { dayMs } from '../../../base/duration.js'
 import type { KeyPair } from '../../../pki/certificates.js'
 import type { Bench, Drill, Fault } from '../../drill.js'
-import { type Changes, dayMs, hasIdentity, readCa, replaceKubeletPair } from './credentials.js'
+import { type Changes, hasIdentity, readCa, replaceKubeletPair } from './credentials.js'
 import { firstWorker, hasReported, needsWorker, restartKubelet, restoreKubelet } from './restarts.js'
 
 /** Returns a fault in the client certificate of the first worker's kubelet. */

@@ -1,3 +1,5 @@
+import { isReady } from '../../../api/conditions.js'
+import { configMirrorAnnotation } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { demoImage } from '../../../manifests/images.js'
@@ -37,12 +39,11 @@ export const doorbell: Drill = {
   async faults(bench) {
     const pod = await lookUp(bench, resources.pods, mirrorName)
     if (!pod) return [`the namespace has no mirror pod for a static pod doorbell on ${worker}`]
-    if (!pod.metadata.annotations?.['kubernetes.io/config.mirror']) return [`pod ${mirrorName} is an ordinary pod, not a static pod`]
+    if (!pod.metadata.annotations?.[configMirrorAnnotation]) return [`pod ${mirrorName} is an ordinary pod, not a static pod`]
     if (!pod.spec?.containers.some(({ image }) => image === demoImage)) return [`pod ${mirrorName} does not use the image ${demoImage}`]
-    const isReady = pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')
     // Any client can create a mirror pod, but the kubelet runs only the pods of its files.
     const runs = sh`crictl pods -q --state ready --namespace ${bench.namespace} --name ${mirrorName} | grep .`
-    return isReady && (await succeeds(bench, worker, runs)) ? [] : [`pod ${mirrorName} is not running and ready on ${worker}`]
+    return isReady(pod) && (await succeeds(bench, worker, runs)) ? [] : [`pod ${mirrorName} is not running and ready on ${worker}`]
   },
   undo: (bench) => restoreKubelet(bench, worker),
 }

@@ -1,5 +1,6 @@
 import { ignoreNotFound } from '../../../api/status.js'
 import { gitVersion } from '../../../api/version.js'
+import { controlPlaneLabel } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
@@ -47,7 +48,7 @@ export const patchday: Drill = {
     find: [sh`quorate ssh ${controlPlane} -- quorate upgrade plan`],
     mend: [
       sh`quorate ssh ${controlPlane} -- quorate upgrade apply --yes`,
-      ...['node-role.kubernetes.io/control-plane', '!node-role.kubernetes.io/control-plane'].map(
+      ...[controlPlaneLabel, `!${controlPlaneLabel}`].map(
         (role) =>
           sh`for node in $(kubectl get nodes -l ${`${role},kubernetes.io/hostname!=${controlPlane}`} -o jsonpath='{.items[*].metadata.name}'); do quorate ssh "$node" -- quorate upgrade node; done`,
       ),

@@ -1,4 +1,5 @@
 /** The parts that all faults of a worker share: the choice of the node, the test of whether it works, and its restoration. */
+import { isReady } from '../../../api/conditions.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
@@ -68,9 +69,8 @@ done
 export async function nodeSymptoms(bench: Bench, node: string): Promise<readonly string[]> {
   const { client, clock, cluster, notes } = bench
   const [found, renewed] = await Promise.all([ignoreNotFound(client.resource(resources.nodes).get('', node)), renewedAt(bench, node)])
-  const isReady = found?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')
   const isFresh = renewed !== undefined && renewed !== notes.get(lastRenewal) && clock.now() - Date.parse(renewed) < leaseMs
-  if (!isReady || !isFresh || !cluster.isOn(node)) return [`${node} is not reporting that it is ready`]
+  if (!isReady(found) || !isFresh || !cluster.isOn(node)) return [`${node} is not reporting that it is ready`]
   const health = await client.raw({ method: 'GET', path: `/api/v1/nodes/${node}/proxy/healthz`, timeoutMs: 5_000 }).catch(() => undefined)
   const onHost = (await cluster.node(node).shell(hostTest)).split('\n').filter(Boolean)
   return [

@@ -1,5 +1,6 @@
 /** The optional settings of a local cluster and of its nodes. They are stored in cluster.json, for every runtime. */
 import type { Taint } from '../../../api/types/core-v1.js'
+import { controlPlaneLabel } from '../../../api/well-known.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { ComponentExtras } from '../../../manifests/static-pod.js'
 
@@ -74,7 +75,7 @@ export interface WithSettings<Settings> {
   readonly settings?: Settings
 }
 
-export const controlPlaneTaint: Taint = { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }
+export const controlPlaneTaint: Taint = { key: controlPlaneLabel, effect: 'NoSchedule' }
 
 /** Returns the field to spread into a node or a state. It leaves out empty settings, so that a plain cluster.json has none. */
 export function settingsField<Settings extends object>(settings: Settings | undefined): WithSettings<Settings> {

@@ -7,6 +7,7 @@ import { createServer } from 'node:http'
 import { BlockList, connect, type Socket } from 'node:net'
 import { rmSync } from 'node:fs'
 import { messageOf } from '../../../base/errors.js'
+import { withoutBrackets } from '../../../base/host-port.js'
 import type { Logger } from '../../../base/logger.js'
 import { join, type Relay, relay } from './relay.js'
 
@@ -56,7 +57,7 @@ export async function serveHttpsProxy({ socket, parent, logger }: HttpsProxyOpti
 
 async function tunnel(target: string, client: Socket, head: Buffer): Promise<void> {
   const { hostname, port } = new URL(`https://${target}`)
-  const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ''))
+  const { address, family } = await lookup(withoutBrackets(hostname))
   if (closed.check(address, family === 6 ? 'ipv6' : 'ipv4'))
     throw new Error(`the proxy does not connect to ${address}, which is a local address of the host`)
   const upstream = connect({ host: address, port: Number(port || 443), allowHalfOpen: true })

@@ -98,7 +98,7 @@ export function unreadyNodes(nodes: readonly Node[], bootIds: ReadonlyMap<string
 async function unreadyPods(client: Client, nodeCount: number, withoutNetwork: boolean, signal: AbortSignal): Promise<Missing[]> {
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace: 'kube-system', signal })
   const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutNetwork || spec?.hostNetwork))
-  const unready = pods.filter(({ status }) => !status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True'))
+  const unready = pods.filter((pod) => !isReady(pod))
   if (unready.length > 0) return unready.map((pod) => ({ name: `pod ${pod.metadata.name}`, cause: whyPodNotReady(pod) }))
   if (withoutNetwork) return []
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { isReady } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
+import { controlPlaneLabel } from '../../../api/well-known.js'
 import { QuorateError } from '../../../base/errors.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
@@ -56,7 +57,7 @@ export async function podsWelcome(context: LocalContext, client: Client, signal:
 }
 
 const controlPlaneLabels = {
-  'node-role.kubernetes.io/control-plane': '',
+  [controlPlaneLabel]: '',
   'node.kubernetes.io/exclude-from-external-load-balancers': '',
 }
 
@@ -91,7 +92,7 @@ export async function nodesReady(
     for (const node of nodes) {
       const { name = '' } = node.metadata
       seen.set(name, node)
-      if (unmarked.has(name) && node.metadata.labels?.['node-role.kubernetes.io/control-plane'] === undefined)
+      if (unmarked.has(name) && node.metadata.labels?.[controlPlaneLabel] === undefined)
         await client.resource<Node>(resources.nodes).patch('', name, { type: 'merge', body: { metadata: { labels: controlPlaneLabels } } })
       // This comes after the patch, so that a failed patch is retried.
       unmarked.delete(name)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { KubeObject } from '../../../api/object.js'
 import type { PodSpec } from '../../../api/types/core-v1.js'
 import { kubernetesVersion } from '../../../api/version.js'
+import { hostnameLabel } from '../../../api/well-known.js'
 import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
 import { dnsManifests } from '../../../dns/manifests.js'
 import { nativeImage } from '../../../manifests/images.js'
@@ -169,7 +170,7 @@ function onNode(object: KubeObject, node: string): KubeObject {
   if (!spec?.template?.spec) return object
   const { template } = spec
   const pod = withoutKernelModules(spec.template.spec)
-  const nodeSelector = { ...pod.nodeSelector, 'kubernetes.io/hostname': node }
+  const nodeSelector = { ...pod.nodeSelector, [hostnameLabel]: node }
   // Frequent readiness probes make DNS available sooner in a new cluster.
   const containers = pod.containers.map((container) =>
     container.readinessProbe ? { ...container, readinessProbe: { ...container.readinessProbe, periodSeconds: 1 } } : container,

@@ -4,6 +4,7 @@
  */
 import type { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
+import { dayMs } from '../../../../base/duration.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { readIfPresent, writeFileWhole } from '../../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
@@ -15,7 +16,6 @@ import type { ProcessCluster } from '../process-cluster.js'
 import { adminUser, type CertificateFile, certificateFiles, certificatesIn, parseCertificate } from './certificate-files.js'
 import { refreshMergedContexts } from './merged-contexts.js'
 
-const dayMs = 24 * 3600_000
 const renewWithinDays = 30
 const warnOfCaWithinDays = 90
 const caNames = ['ca', 'front-proxy-ca', 'etcd/ca']
