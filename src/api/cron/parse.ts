@@ -2,6 +2,7 @@
  * Reads the text of a cron schedule as Kubernetes does (CronJob API, spec.schedule): five fields, or a descriptor such as
  * "@daily" or "@every 90m", optionally after "TZ=zone" or "CRON_TZ=zone".
  */
+import { parseDurationMs } from '../../base/duration.js'
 import { everySchedule, type Field, fieldSchedule, type Schedule } from './schedule.js'
 import { zoneNamed } from './zone.js'
 
@@ -109,20 +110,11 @@ function parseNumber(text: string): number {
   return value
 }
 
-const unitMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, μs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
-
 /** Go holds a duration as an int64 of nanoseconds: about 292 years. */
 const durationMsMax = 2 ** 63 / 1e6
 
-/** A Go duration ("1h30m", "-1.5s", "0") in ms. */
 function parseDuration(text: string): number {
-  const bad = () => new CronError(`failed to parse duration @every ${text}: invalid duration "${text}"`)
-  // Each number must match in only one way: otherwise a mismatch backtracks exponentially in the number of parts.
-  const match = /^([+-]?)(0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.exec(text)
-  if (!match) throw bad()
-  let total = 0
-  for (const [, amount = '', unit = ''] of (match[2] ?? '').matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g))
-    total += Number(amount) * (unitMs[unit] ?? 0)
-  if (total > durationMsMax) throw bad()
-  return match[1] === '-' ? -total : total
+  const ms = parseDurationMs(text)
+  if (ms !== undefined && Math.abs(ms) <= durationMsMax) return ms
+  throw new CronError(`failed to parse duration @every ${text}: invalid duration "${text}"`)
 }
