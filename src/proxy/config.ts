@@ -2,7 +2,7 @@
 import { parseCidr, parseIp } from '../api/ip.js'
 import { parseDurationMs } from '../base/duration.js'
 import { QuorateError } from '../base/errors.js'
-import { withoutBrackets } from '../base/host-port.js'
+import { splitHostPort } from '../base/host-port.js'
 import type { DetectLocal, RuleConfig } from './node-view.js'
 
 export interface ConntrackConfig {
@@ -148,15 +148,8 @@ function boundAddress(text: string): string {
 }
 
 function bindAddress(path: string, text: string): string {
-  const [host, port] = hostPort(text)
-  if (!parseIp(host) || !(port >= 0 && port <= 65_535)) throw invalid(path, text, 'must be IP:port')
+  if (!parseIp(splitHostPort(text)?.host ?? '')) throw invalid(path, text, 'must be IP:port')
   return text
-}
-
-/** Splits an address such as "[::]:10256" or "0.0.0.0:10256". */
-export function hostPort(text: string): [host: string, port: number] {
-  const colon = text.lastIndexOf(':')
-  return [withoutBrackets(text.slice(0, colon)), /^\d+$/.test(text.slice(colon + 1)) ? Number(text.slice(colon + 1)) : Number.NaN]
 }
 
 function invalid(path: string, value: unknown, why: string): QuorateError {

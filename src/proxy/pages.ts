@@ -1,11 +1,12 @@
 /** kube-proxy's plain HTTP endpoints: health checks on one address, and metrics, mode and configuration on another. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { messageOf, QuorateError } from '../base/errors.js'
+import { splitHostPort } from '../base/host-port.js'
 import type { Metrics } from '../base/metrics.js'
 import type { HealthAnswer, ProxyHealth } from './health/proxy-health.js'
 import type { ProxyMetrics } from './proxy-metrics.js'
 import type { HostedDeps } from '../client/hosted.js'
-import { hostPort, type KubeProxyConfig } from './config.js'
+import type { KubeProxyConfig } from './config.js'
 
 export interface Page {
   readonly status: number
@@ -69,11 +70,10 @@ export async function servePlain(options: ServePlainOptions): Promise<void> {
 }
 
 function listen({ address, handle, signal }: ServePlainOptions): Promise<void> {
-  const [host, port] = hostPort(address)
   const server: Server = createServer((request, response) => answer(handle, request, response))
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    server.listen(port, host, () => {
+    server.listen({ ...splitHostPort(address) }, () => {
       resolve()
       signal.addEventListener('abort', () => {
         server.close()

@@ -5,6 +5,7 @@
 import type { Clock } from '../base/clock.js'
 import { socketPath } from '../base/local-socket.js'
 import { QuorateError } from '../base/errors.js'
+import { withoutBrackets } from '../base/host-port.js'
 import type { Logger } from '../base/logger.js'
 import { type Compactor, startCompactor } from './etcd/compactor.js'
 import { openEtcdStore } from './etcd/etcd.js'
@@ -88,7 +89,7 @@ function openFramed({ servers, tls, clock, resolvePath }: StoreAddress): Store {
       const { hostname, port } = new URL(first.replace(framedScheme, 'https:'))
       const { ca, cert, key } = tls
       if (!ca || !cert || !key) throw refused(servers, '--etcd-cafile, --etcd-certfile and --etcd-keyfile are required')
-      return connectFramed({ address: { host: hostname, port: Number(port), tls: { ca, cert, key } }, clock })
+      return connectFramed({ address: { host: withoutBrackets(hostname), port: Number(port), tls: { ca, cert, key } }, clock })
     }
   }
   throw refused(servers, 'expected http:// or https:// URLs of etcd members, or a single address of "quorate etcd"')

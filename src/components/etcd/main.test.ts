@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { RunningComponent } from '../../base/component.js'
@@ -14,6 +14,7 @@ import { freePorts } from '../../base/testdata/free-ports.js'
 const clock = realClock()
 const logger = silentLogger
 const resolvePath = (path: string) => path
+const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === '::1'))
 
 describe('quorate etcd and --etcd-servers', () => {
   let dir: string
@@ -72,6 +73,18 @@ describe('quorate etcd and --etcd-servers', () => {
     await anonymous.close()
     expect(await (await fetch(`http://127.0.0.1:${metrics}/health`)).json()).toEqual({ health: 'true', reason: '' })
     expect(await (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text()).toContain('etcd_debugging_mvcc_current_revision 4')
+  })
+
+  it.runIf(hasIpv6)('connects to an IPv6 address with the framed protocol', async () => {
+    const nowMs = clock.now()
+    const ca = await createAuthority('etcd-ca', { nowMs })
+    const { cert, key } = await createLeaf(ca, { commonName: 'etcd', usages: ['server', 'client'], ipAddresses: ['::1'], nowMs })
+    const tls = { ca: ca.cert, cert, key }
+    for (const [name, pem] of Object.entries(tls)) writeFileSync(join(dir, name), pem)
+    const [port] = await freePorts(1)
+    const url = `quorate+https://[::1]:${port}`
+    await start(`--listen-client-urls=${url}`, `--cert-file=${dir}/cert`, `--key-file=${dir}/key`, `--trusted-ca-file=${dir}/ca`)
+    expect(await roundTrip({ servers: [url], tls })).toEqual(['/registry/a'])
   })
 
   it('keeps clusters apart by --etcd-prefix', async () => {

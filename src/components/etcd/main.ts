@@ -3,7 +3,7 @@
  * API. unix:// and quorate+https:// URLs serve the lighter framed protocol that Quorate's own processes use.
  */
 import { QuorateError } from '../../base/errors.js'
-import { withoutBrackets } from '../../base/host-port.js'
+import { type HostPort, splitHostPort } from '../../base/host-port.js'
 import { socketPath } from '../../base/local-socket.js'
 import { isLogLevel, type LogLevel, logLevels, loggerFrom } from '../../base/logger.js'
 import { openEmbeddedStore } from '../../storage/embedded/embedded.js'
@@ -152,9 +152,9 @@ function checkUrl(flag: string, url: string, scheme: RegExp): void {
     )
 }
 
-function hostPort(url: string): { host: string; port: number } {
-  const [, host = '', port = ''] = /^\w+:\/\/(.*):(\d+)\/?$/.exec(url) ?? []
-  return { host: withoutBrackets(host), port: Number(port) }
+function hostPort(url: string): HostPort {
+  // Listening on NaN fails, whereas 0 would choose a random port.
+  return splitHostPort(url.replace(/^\w+:(\/\/)?|\/$/g, '')) ?? { host: '', port: Number.NaN }
 }
 
 /** etcd reads a bare number as hours. */

@@ -3,6 +3,7 @@
  * servers, and uses --backends only to reach the cluster.
  */
 import { QuorateError } from '../../base/errors.js'
+import { type HostPort, joinHostPort, splitHostPort } from '../../base/host-port.js'
 import { readServers, writeServers } from '../../lb/api-servers/file.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import { type Backend, type Balancer, balancerMessages, startBalancer } from '../../lb/balancer.js'
@@ -73,7 +74,7 @@ export const lb: ComponentMain = {
   start(argv, deps) {
     const { clock, logger, resolvePath } = deps
     const flags = parseFlags(table, argv)
-    const [host, port] = hostPort('listen', flags.string('listen'))
+    const { host, port } = hostPort('listen', flags.string('listen'))
     const backends = flags.list('backends').map(backendOf)
     if (backends.length === 0)
       throw new FlagError('--backends is required', 'List the API servers, for example --backends=cp-1=127.0.0.1:6444,cp-2=127.0.0.1:6445.')
@@ -90,12 +91,16 @@ export const lb: ComponentMain = {
       const ending = new AbortController()
       const healthOf = readyzCheck(ca, { keepUntil: ending.signal })
       const balancer = await startBalancer({ host, port, backends: known, healthOf, limits, clock, logger }).catch((error: unknown) => {
-        throw new QuorateError('ListenFailed', `the load balancer cannot listen on ${host}:${port}: ${(error as Error).message}`, {
+        const address = joinHostPort(host, port)
+        throw new QuorateError('ListenFailed', `the load balancer cannot listen on ${address}: ${(error as Error).message}`, {
           cause: error,
           remedy: 'Choose another port with --listen.',
         })
       })
-      logger.info(balancerMessages.started, { address: `${host}:${balancer.port}`, backends: known.map(({ name }) => name).join(',') })
+      logger.info(balancerMessages.started, {
+        address: joinHostPort(host, balancer.port),
+        backends: known.map(({ name }) => name).join(','),
+      })
       if (kubeconfig !== '') follow(balancer, { known, backends, kubeconfig, file, signal: ending.signal }, deps)
       return {
         stop() {
@@ -136,14 +141,13 @@ function follow(balancer: Balancer, { known, backends, kubeconfig, file, signal 
 
 function backendOf(text: string): Backend {
   const [name = '', address = ''] = text.split('=')
-  const [host, port] = hostPort('backends', address)
-  return { name, host, port }
+  return { name, ...hostPort('backends', address) }
 }
 
-function hostPort(flag: string, text: string): [string, number] {
-  const at = text.lastIndexOf(':')
-  const port = Number(text.slice(at + 1))
-  if (at <= 0 || !Number.isInteger(port) || port < 0 || port > 65_535)
+function hostPort(flag: string, text: string): HostPort {
+  // The port can be any spelling of a number, and an empty one means 0.
+  const address = splitHostPort(text.replace(/[^:]*$/, (port) => String(Number(port))))
+  if (!address?.host)
     throw new FlagError(`--${flag}: invalid address ${JSON.stringify(text)}`, 'Write the address as HOST:PORT, for example 127.0.0.1:6443.')
-  return [text.slice(0, at), port]
+  return address
 }

@@ -4,6 +4,7 @@ import { hostname } from 'node:os'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { Health } from '../../apiserver/health.js'
+import { type HostPort, splitHostPort } from '../../base/host-port.js'
 import { localHost } from '../../network/host/local-host.js'
 import { type NetworkOptions, removeNetwork, runNetwork } from '../../network/agent.js'
 import { pluginsNeeded } from '../../network/cni/conflist.js'
@@ -114,7 +115,7 @@ export const network: ComponentMain = {
         '--kubeconfig is required',
         'Specify a kubeconfig file, for example --kubeconfig=/var/lib/quorate-network/kubeconfig.conf.',
       )
-    const [host, port] = hostPort('healthz-bind-address', flags.string('healthz-bind-address'))
+    const { host, port } = hostPort('healthz-bind-address', flags.string('healthz-bind-address'))
     return running(async () => {
       const { clock, random, logger } = deps
       tellMissingPlugins(flags.list('cni-bin-dir'), deps)
@@ -183,11 +184,10 @@ function tellMissingPlugins(dirs: readonly string[], { resolvePath, logger }: Ho
     logger.error('CNI plugins are missing, so pods cannot join the network', { missing: missing.join(','), dirs: dirs.join(',') })
 }
 
-function hostPort(flag: string, text: string): [string, number] {
-  const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(text)
-  const host = match?.[1] ?? match?.[2] ?? ''
-  const port = Number(match?.[3])
-  if (isIP(host) === 0 || port > 65_535)
+function hostPort(flag: string, text: string): HostPort {
+  const address = splitHostPort(text)
+  // splitHostPort also accepts an IPv6 address without brackets.
+  if (!address || isIP(address.host) === 0 || !/^(\[.+\]|[\d.]+):\d{1,5}$/.test(text))
     throw new FlagError(`--${flag}: invalid address ${JSON.stringify(text)}`, 'Write the address as IP:PORT, for example 127.0.0.1:10264.')
-  return [host, port]
+  return address
 }
