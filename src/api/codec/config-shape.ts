@@ -9,9 +9,21 @@ export type Shape =
   | 'integer'
   | 'duration'
   | 'any'
+  | Check
   | { readonly list: Shape }
   | { readonly map: Shape }
   | { readonly fields: Readonly<Record<string, Shape>> }
+
+/** Checks a value as a whole, and returns the detail of the error if it is invalid. */
+type Check = (value: unknown) => string | undefined
+
+export function mustBe(wanted: string, accepts: (value: unknown) => boolean): Check {
+  return (value) => (accepts(value) ? undefined : `must be ${wanted}`)
+}
+
+/** These accept the same values as 'boolean' and 'duration', but their errors show what to write. */
+export const trueOrFalse: Check = mustBe('true or false', (value) => isScalar('boolean', value))
+export const durationString: Check = mustBe('a duration such as "10s"', (value) => isScalar('duration', value))
 
 export interface Shaped {
   /** The value without its unknown fields. */
@@ -21,9 +33,9 @@ export interface Shaped {
 }
 
 /** Checks a parsed YAML value against a shape. Null counts as absent, as in Go. */
-export function shaped(shape: Shape, value: unknown): Shaped {
+export function shaped(shape: Shape, value: unknown, path = ''): Shaped {
   const found = { faults: [], unknown: [] }
-  return { value: known(shape, value, '', found), ...found }
+  return { value: known(shape, value, path, found), ...found }
 }
 
 /** Checks a value against a shape and treats unknown fields as errors. */
@@ -50,14 +62,15 @@ interface Found {
 
 function known(shape: Shape, value: unknown, path: string, found: Found): unknown {
   if (shape === 'any' || value === null || value === undefined) return value
-  const isOther = (wanted: string) => {
-    found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail: `must be ${/^[io]/.test(wanted) ? 'an' : 'a'} ${wanted}` })
+  const report = (detail: string | undefined) => {
+    if (detail) found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail })
     return value
   }
-  if (typeof shape === 'string') return isScalar(shape, value) ? value : isOther(shape)
+  if (typeof shape === 'function') return report(shape(value))
+  if (typeof shape === 'string') return isScalar(shape, value) ? value : report(`must be ${shape === 'integer' ? 'an' : 'a'} ${shape}`)
   if ('list' in shape)
-    return Array.isArray(value) ? value.map((item, at) => known(shape.list, item, `${path}[${at}]`, found)) : isOther('list')
-  if (!isRecord(value)) return isOther('object')
+    return Array.isArray(value) ? value.map((item, at) => known(shape.list, item, `${path}[${at}]`, found)) : report('must be a list')
+  if (!isRecord(value)) return report('must be an object')
   const members = Object.keys(value).flatMap((key) => {
     if ('map' in shape) return [[key, known(shape.map, value[key], `${path}[${key}]`, found)]]
     const at = path === '' ? key : `${path}.${key}`

@@ -6,7 +6,7 @@ import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
 import { flag, list, object, optional, type Reader, text, type ValueOf } from '../config-file/shape.js'
 import { type AuditLevel, auditLevels, type AuditStage, auditStages } from './event.js'
 
-const anything: Reader<unknown> = (value) => value
+const anything: Reader<unknown> = { shape: 'any', decode: (value) => value }
 
 const policyShape = object({
   metadata: anything,

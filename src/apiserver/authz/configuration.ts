@@ -2,14 +2,10 @@
 import type { FieldErrors } from '../../api/validation/field-errors.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
-import { durationMs, list, object, optional, type Reader, text, type ValueOf } from '../config-file/shape.js'
+import { durationMs, flag, list, object, optional, type Reader, text, type ValueOf } from '../config-file/shape.js'
 import { compileCondition, type Condition } from './webhook/access-review.js'
 
-const onUnlessFalse: Reader<boolean> = (value, path, faults) => {
-  if (value === undefined || value === null || typeof value === 'boolean') return value !== false
-  faults.add({ path, reason: 'FieldValueTypeInvalid', detail: 'must be true or false' })
-  return true
-}
+const onUnlessFalse: Reader<boolean> = { shape: flag.shape, decode: (value) => value !== false }
 
 const webhook = object({
   authorizedTTL: durationMs(5 * 60_000),

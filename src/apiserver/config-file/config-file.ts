@@ -3,7 +3,7 @@ import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { describeFieldError } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import type { Reader } from './shape.js'
+import { type Reader, validateShape } from './shape.js'
 
 export interface ConfigKind<T> {
   /** The current version, followed by older versions with the same shape. */
@@ -33,7 +33,8 @@ export function readConfigFile<T>(textOfFile: string, source: string, { apiVersi
   if (given !== kind || !apiVersions.includes(String(apiVersion)))
     throw fail(`no kind ${JSON.stringify(given ?? '')} is registered for version ${JSON.stringify(apiVersion ?? '')}`)
   const faults = new FieldErrors()
-  const value = read(members, '', faults)
+  faults.addAll(validateShape(read, members))
+  const value = read.decode(members)
   if (faults.count === 0) validate?.(value, faults)
   if (faults.count > 0) throw fail(faults.list.map((fault) => describeFieldError(fault, true)).join('; '))
   return value

@@ -4,7 +4,7 @@ import { type ConfigKind, readConfigFile } from '../config-file/config-file.js'
 import { durationMs, list, object, optional, type Reader, text, type ValueOf, wholeNumber } from '../config-file/shape.js'
 
 const keys = object({ keys: list(object({ name: text, secret: text })) })
-const nothing: Reader<true> = () => true
+const nothing: Reader<true> = { shape: 'any', decode: () => true }
 
 const shape = object({
   resources: list(

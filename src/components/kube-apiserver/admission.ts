@@ -25,7 +25,7 @@ export const pluginGates = { MutatingAdmissionPolicy: 'MutatingAdmissionPolicy',
 type OnStop = (stop: () => void) => void
 type PluginSettings = Pick<AdmissionChoice, 'podSecurity' | 'staticManifests'>
 
-const anything: Reader<unknown> = (value) => value ?? undefined
+const anything: Reader<unknown> = { shape: 'any', decode: (value) => value ?? undefined }
 const shape = object({ plugins: list(object({ name: text, path: text, configuration: anything })) })
 
 const kind: ConfigKind<ValueOf<typeof shape>> = {

@@ -1,8 +1,10 @@
+import { durationString, mustBe, type Shape, shaped, shapeFaults, trueOrFalse } from '../../api/codec/config-shape.js'
 import { parseDurationMs } from '../../base/duration.js'
 import type { Field } from './fields.js'
 
 /** Reads a configuration document and applies defaults. It reports all unknown fields and type errors together, each with its path. */
 export type Document = Readonly<Record<string, unknown>>
+type Fields = Readonly<Record<string, Field>>
 
 export interface ReadFields {
   readonly values: Readonly<Record<string, unknown>>
@@ -11,53 +13,42 @@ export interface ReadFields {
   readonly faults: readonly string[]
 }
 
-export function readFields(fields: Readonly<Record<string, Field>>, document: Document, path = ''): ReadFields {
+export function readFields(fields: Fields, document: Document): ReadFields {
+  const { faults, unknown } = shaped(shapeOf({ kind: 'group', fields }), document)
+  const outermostFirst = unknown.map(({ path }) => path).sort((a, b) => a.split('.').length - b.split('.').length)
+  return {
+    ...withDefaults(fields, document),
+    faults: [...outermostFirst.map((path) => `unknown field "${path}"`), ...faults.map(({ path, detail }) => `${path}: ${detail}`)],
+  }
+}
+
+/** An invalid field gets its default too, so that every value has the declared type. */
+function withDefaults(fields: Fields, document: unknown): Pick<ReadFields, 'values' | 'document'> {
   const values: Record<string, unknown> = {}
   const shown: Record<string, unknown> = {}
-  const faults: string[] = []
-  for (const key of Object.keys(document)) if (!Object.hasOwn(fields, key)) faults.push(`unknown field "${path}${key}"`)
   for (const [key, field] of Object.entries(fields)) {
-    const given = document[key]
+    const given = isDocument(document) ? document[key] : undefined
     if (field.kind === 'group') {
-      const inner = given === undefined || given === null ? {} : given
-      if (!isDocument(inner)) faults.push(`${path}${key}: must be an object`)
-      const read = readFields(field.fields, isDocument(inner) ? inner : {}, `${path}${key}.`)
+      const read = withDefaults(field.fields, given)
       values[key] = read.values
       shown[key] = read.document
-      faults.push(...read.faults)
       continue
     }
-    const fault = given === undefined || given === null ? undefined : faultOf(field, given)
-    if (fault) faults.push(`${path}${key}: ${fault}`)
-    const value = given === undefined || given === null || fault || isUnset(field, given) ? field.default : given
+    const value = shapeFaults(shapeOf(field), given).length > 0 || isUnset(field, given) ? field.default : (given ?? field.default)
     values[key] = field.kind === 'duration' ? (parseDurationMs(String(value)) ?? 0) : value
     if (value !== undefined) shown[key] = value
   }
-  return { values, document: shown, faults }
+  return { values, document: shown }
 }
 
 /** Returns the document without its unknown fields, and the paths of those fields. */
-export function knownPart(
-  fields: Readonly<Record<string, Field>>,
-  document: Document,
-  path = '',
-): { readonly document: Document; readonly unknown: readonly string[] } {
-  const known: Record<string, unknown> = {}
-  const unknown: string[] = []
-  for (const [key, value] of Object.entries(document)) {
-    const field = Object.hasOwn(fields, key) ? fields[key] : undefined
-    if (!field) unknown.push(`${path}${key}`)
-    else if (field.kind === 'group' && isDocument(value)) {
-      const inner = knownPart(field.fields, value, `${path}${key}.`)
-      known[key] = inner.document
-      unknown.push(...inner.unknown)
-    } else known[key] = value
-  }
-  return { document: known, unknown }
+export function knownPart(fields: Fields, document: Document): { readonly document: Document; readonly unknown: readonly string[] } {
+  const { value, unknown } = shaped(shapeOf({ kind: 'group', fields }), document)
+  return { document: value as Document, unknown: unknown.map(({ path }) => path) }
 }
 
 /** Returns whether the fields expect a string at the end of a path of keys and list indexes. */
-export function isStringField(fields: Readonly<Record<string, Field>>, [key = '', ...rest]: readonly (string | number)[]): boolean {
+export function isStringField(fields: Fields, [key = '', ...rest]: readonly (string | number)[]): boolean {
   const field = Object.hasOwn(fields, key) ? fields[key] : undefined
   if (field?.kind === 'group') return isStringField(field.fields, rest)
   return field?.kind === 'text' || field?.kind === 'texts' || field?.kind === 'map' || key === 'registerWithTaints'
@@ -70,23 +61,25 @@ function isUnset(field: Field, value: unknown): boolean {
   return value === ''
 }
 
-function faultOf(field: Field, value: unknown): string | undefined {
-  switch (field.kind) {
-    case 'text':
-      if (typeof value !== 'string') return 'must be a string'
-      return field.oneOf && value !== '' && !field.oneOf.includes(value) ? `"${value}" is not one of ${field.oneOf.join(', ')}` : undefined
-    case 'bool':
-      return typeof value === 'boolean' ? undefined : 'must be true or false'
-    case 'number':
-      return typeof value === 'number' ? undefined : 'must be a number'
-    case 'duration':
-      return typeof value === 'string' && parseDurationMs(value) !== undefined ? undefined : 'must be a duration such as "10s"'
-    case 'texts':
-      return Array.isArray(value) && value.every((item) => typeof item === 'string') ? undefined : 'must be a list of strings'
-    case 'map':
-      return isDocument(value) && Object.values(value).every((item) => typeof item === 'string') ? undefined : 'must map strings to strings'
-    default:
-      return undefined
+const isString = (value: unknown): value is string => typeof value === 'string'
+
+const shapesByKind = {
+  text: 'string',
+  bool: trueOrFalse,
+  number: mustBe('a number', (value) => typeof value === 'number'),
+  duration: durationString,
+  texts: mustBe('a list of strings', (value) => Array.isArray(value) && value.every(isString)),
+  map: (value) => (isDocument(value) && Object.values(value).every(isString) ? undefined : 'must map strings to strings'),
+  any: 'any',
+} satisfies Record<string, Shape>
+
+function shapeOf(field: Field): Shape {
+  if (field.kind === 'group') return { fields: Object.fromEntries(Object.entries(field.fields).map(([key, each]) => [key, shapeOf(each)])) }
+  if (field.kind !== 'text' || !field.oneOf) return shapesByKind[field.kind]
+  const { oneOf } = field
+  return (value) => {
+    if (!isString(value)) return 'must be a string'
+    return value === '' || oneOf.includes(value) ? undefined : `"${value}" is not one of ${oneOf.join(', ')}`
   }
 }
 

@@ -3,10 +3,9 @@
  * restart.
  */
 import { messageOf, QuorateError } from '../../../base/errors.js'
-import { FieldErrors } from '../../../api/validation/field-errors.js'
 import { describeFieldError } from '../../../api/status.js'
 import type { UserInfo } from '../../authn/authenticator.js'
-import { flag, object, text, type ValueOf } from '../../config-file/shape.js'
+import { flag, object, text, type ValueOf, validateShape } from '../../config-file/shape.js'
 import type { Attributes, Authorizer } from '../authorizer.js'
 
 const apiVersion = 'abac.authorization.kubernetes.io/v1beta1'
@@ -62,10 +61,9 @@ function readPolicy(line: string, source: string): Policy {
   }
   if (document.apiVersion !== apiVersion || document.kind !== 'Policy')
     throw fail(`no kind ${JSON.stringify(document.kind ?? '')} is registered for version ${JSON.stringify(document.apiVersion ?? '')}`)
-  const faults = new FieldErrors()
-  const policy = policyShape(document.spec, 'spec', faults)
-  if (faults.count > 0) throw fail(faults.list.map((fault) => describeFieldError(fault, true)).join('; '))
-  return policy
+  const faults = validateShape(policyShape, document.spec, 'spec')
+  if (faults.length > 0) throw fail(faults.map((fault) => describeFieldError(fault, true)).join('; '))
+  return policyShape.decode(document.spec)
 }
 
 const isOne = (pattern: string, value: string): boolean => pattern === '*' || pattern === value
