@@ -1,5 +1,6 @@
+import { execFileSync } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
-import { access, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { access, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -63,6 +64,42 @@ describe('the volumes of a node', () => {
     const [mount] = await volumes.mounts(pod, container(pod))
     return mount?.hostPath ?? ''
   }
+
+  describe.runIf(process.platform === 'linux')('a fileKeyRef', () => {
+    const pod = podWith({ emptyDir: {} })
+    const read = async (path: string) => {
+      const env = [{ name: 'A', valueFrom: { fileKeyRef: { volumeName: 'v', path, key: 'A', optional: true } } }]
+      return (await volumes.environment(pod, { ...container(pod), env }, [], [])).find(({ name }) => name === 'A')?.value
+    }
+
+    it('follows links inside the volume, and creates nothing for a missing file', async () => {
+      const volume = await placed(pod)
+      await writeFile(join(volume, 'env'), "A='inside'")
+      await symlink('env', join(volume, 'link'))
+      expect(await read('link')).toBe('inside')
+      expect(await read('missing/env')).toBeUndefined()
+      expect(await readdir(volume)).toEqual(['env', 'link'])
+    })
+
+    it('rejects links that leave the volume', async () => {
+      const volume = await placed(pod)
+      await writeFile(join(root, 'env'), "A='outside'")
+      await symlink(join(root, 'env'), join(volume, 'file'))
+      await symlink(root, join(volume, 'directory'))
+      await expect(read('file')).rejects.toThrow('not within volume')
+      await expect(read('directory/env')).rejects.toThrow('not within volume')
+    })
+
+    it('rejects a large file', async () => {
+      await writeFile(join(await placed(pod), 'env'), Buffer.alloc(2 ** 20 + 1, '#'))
+      await expect(read('env')).rejects.toThrow('at most 1 MiB')
+    })
+
+    it('rejects a FIFO', async () => {
+      execFileSync('mkfifo', [join(await placed(pod), 'env')])
+      await expect(read('env')).rejects.toThrow('regular file')
+    })
+  })
 
   it('resolves a subPath without a mount for a host process', async () => {
     await maps().create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'm', namespace: 'default' }, data: { 'a.yaml': 'one' } })

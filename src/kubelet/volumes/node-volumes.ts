@@ -16,6 +16,7 @@ import { expandClaimed } from './claim-expansion.js'
 import { claimedVolume } from './claims.js'
 import { csiVolumesOnDisk } from './csi/csi.js'
 import type { NodeFacts } from './downward-api/downward-api.js'
+import { readEnvironmentFile } from './environment-file.js'
 import { hostsFile } from './hosts-file.js'
 import type { Mounter } from './mounter.js'
 import type { ObjectWatch } from './objects/object-watch.js'
@@ -406,7 +407,7 @@ export class NodeVolumes implements PodResources {
   async #environmentFile(pod: Pod, volume: string, path: string): Promise<string | undefined> {
     const ready = this.#pods.get(pod.metadata.uid ?? '')?.volumes.get(volume)?.ready
     if (!ready || path.startsWith('/') || path.split('/').includes('..')) return undefined
-    return readFile(join(ready.path, path), 'utf8').catch(() => undefined)
+    return readEnvironmentFile(ready.path, path)
   }
 
   async #hostsMount(pod: Pod, podIps: readonly string[]): Promise<Mount> {

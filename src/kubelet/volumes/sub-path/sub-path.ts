@@ -23,7 +23,7 @@ const step = pathOnly | constants.O_NOFOLLOW | constants.O_DIRECTORY
 
 export async function bindSubPath({ volume, subPath, target, mounter }: SubPathRequest): Promise<string> {
   checkText(subPath)
-  const handle = await openInside(await realpath(volume), subPath)
+  const handle = await openInside(await realpath(volume), subPath, { create: true })
   try {
     const source = `/proc/${process.pid}/fd/${handle.fd}`
     const wanted = await handle.stat()
@@ -57,8 +57,8 @@ function checkText(subPath: string): void {
   if (subPath.split('/').includes('..')) throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`)
 }
 
-/** Opens a path under `base` and creates missing directories. Links must stay inside `base`. */
-async function openInside(base: string, subPath: string): Promise<FileHandle> {
+/** Opens a path under `base` with O_PATH, and creates missing directories if `create` is true. Links must stay inside `base`. */
+export async function openInside(base: string, subPath: string, { create }: { readonly create: boolean }): Promise<FileHandle> {
   const { prefix, missing } = await existingPrefix(
     base,
     subPath.split('/').filter((part) => part !== '' && part !== '.'),
@@ -71,7 +71,7 @@ async function openInside(base: string, subPath: string): Promise<FileHandle> {
   try {
     for (const [index, part] of [...present, ...missing].entries()) {
       const path = `/proc/self/fd/${current.fd}/${part}`
-      const isMissing = index >= present.length
+      const isMissing = create && index >= present.length
       const isMade = isMissing && (await makeDirectory(path))
       const isLast = index === present.length + missing.length - 1
       const next = await open(path, isLast && !isMissing ? pathOnly | constants.O_NOFOLLOW : step)
