@@ -106,6 +106,12 @@ describe('the environment of a container', () => {
     expect(servicesFor([service('a', 'team', '10.96.0.2')], undefined, false)).toEqual([])
   })
 
+  it('takes the first entry of a key, allows a comment after it, and starts entries only after a line feed', () => {
+    expect(environmentFileValue("A='one' # note\nA='two'\n", 'A')).toBe('one')
+    expect(environmentFileValue("A='one'\r\nB='two'\r\n", 'B')).toBe('two')
+    expect(environmentFileValue("B=\rA='one'", 'A')).toBeUndefined()
+  })
+
   it('reads keys of an environment file', () => {
     const text = "# names\nA='one'\n  B='two\nlines'\nC=bare\n"
     expect(environmentFileValue(text, 'A')).toBe('one')

@@ -103,10 +103,10 @@ function keyOfObject(
 
 /** Looks up a key in a fileKeyRef file. Entries have the form NAME='value', where the value is literal and can span lines. */
 export function environmentFileValue(text: string, key: string): string | undefined {
-  const entry = /^[ \t]*(?:#[^\n]*|([^\s=#][^=\n]*)='([^']*)'[ \t]*)?(?:\n|$)/gm
-  let value: string | undefined
-  for (const [, name, found] of text.matchAll(entry)) if (name === key) value = found
-  return value
+  // The multiline flag would also start a match at each carriage return, which takes quadratic time.
+  const entry = /(?:^|\n)[ \t]*([^\s=#][^=\n]*)='([^']*)'[ \t]*(?=#|\r?\n|\r?$)/g
+  for (const [, name, value] of text.matchAll(entry)) if (name === key) return value
+  return undefined
 }
 
 export function containerOf({ spec }: Pod, name: string): Container {
