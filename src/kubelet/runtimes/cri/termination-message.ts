@@ -1,5 +1,5 @@
 /** Reads a container's termination message from its file or from the end of its log. */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import type { CriContainerStatus } from './api/types.js'
 import { annotation, defaultMessagePath } from './names.js'
 
@@ -33,12 +33,15 @@ function textOf(line: string): string {
 function readTail(path: string, bytesMax: number, from: 'start' | 'end'): string {
   let file: number
   try {
-    file = openSync(path, 'r')
+    // A pod can mount a directory or a FIFO from a volume at the message's path.
+    file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
   } catch {
     return ''
   }
   try {
-    const { size } = fstatSync(file)
+    const found = fstatSync(file)
+    if (!found.isFile()) return ''
+    const { size } = found
     const buffer = Buffer.alloc(Math.min(size, bytesMax))
     const read = readSync(file, buffer, 0, buffer.length, from === 'end' ? size - buffer.length : 0)
     return buffer.subarray(0, read).toString('utf8')
