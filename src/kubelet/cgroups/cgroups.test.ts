@@ -10,7 +10,22 @@ const pod = (uid: string, ...resources: object[]): Pod => ({
   spec: { containers: resources.map((each, index) => ({ name: `c${index}`, image: 'i', resources: each })) },
 })
 const guaranteed = pod('1-2', { limits: { cpu: '500m', memory: '64Mi' }, requests: { cpu: '500m', memory: '64Mi' } })
+const amounts = { cpu: '1', memory: '1Gi' }
+const podLevel: Pod = { metadata: { uid: 'p' }, spec: { containers: [{ name: 'c' }], resources: { limits: amounts, requests: amounts } } }
 const burstable = pod('b', { requests: { cpu: '250m' }, limits: { memory: '1Gi' } }, { requests: { cpu: '250m' } })
+
+function inMemory() {
+  const groups = new Map<string, object>()
+  const files = {
+    create: (path: string, limits = {}) => Promise.resolve(void groups.set(path, { ...groups.get(path), ...limits })),
+    limit: (path: string, limits = {}) => Promise.resolve(void groups.set(path, { ...groups.get(path), ...limits })),
+    remove: (path: string) => Promise.resolve(void groups.delete(path)),
+    children: (path: string) =>
+      Promise.resolve([...groups.keys()].filter((each) => each.startsWith(`${path}/`)).map((each) => each.slice(path.length + 1))),
+  }
+  const cgroups = new PodCgroups({ ...options, files, driver: 'cgroupfs', root: '', node: { cpuMilli: 2_000, memoryBytes: 2 ** 30 } })
+  return { groups, cgroups }
+}
 
 describe('cgroup limits', () => {
   it('converts CPU requests to shares, limits to quota, and shares to weight', () => {
@@ -38,16 +53,27 @@ describe('pod cgroups', () => {
     })
   })
 
+  it('get their class and limits from pod-level resources', async () => {
+    const { groups, cgroups } = inMemory()
+    await cgroups.ensure(podLevel)
+    expect(groups.get('/kubepods/podp')).toMatchObject({ cpuShares: 1_024, cpuQuotaUs: 100_000, memoryBytes: 2 ** 30 })
+  })
+
+  it('stay in the class where an earlier kubelet put them, until they are removed', async () => {
+    const { groups, cgroups } = inMemory()
+    const earlier = '/kubepods/besteffort/podp'
+    groups.set(earlier, {})
+    await cgroups.start()
+    await cgroups.sweep(new Set(['p']))
+    expect(groups.has(earlier)).toBe(true)
+    expect([cgroups.path(podLevel), await cgroups.ensure(podLevel)]).toEqual([earlier, earlier])
+    await cgroups.remove('p')
+    expect(groups.has(earlier)).toBe(false)
+    expect(cgroups.path(podLevel)).toBe('/kubepods/podp')
+  })
+
   it('are created top down, track the pods, and are removed when orphaned', async () => {
-    const groups = new Map<string, object>()
-    const files = {
-      create: (path: string, limits = {}) => Promise.resolve(void groups.set(path, { ...groups.get(path), ...limits })),
-      limit: (path: string, limits = {}) => Promise.resolve(void groups.set(path, { ...groups.get(path), ...limits })),
-      remove: (path: string) => Promise.resolve(void groups.delete(path)),
-      children: (path: string) =>
-        Promise.resolve([...groups.keys()].filter((each) => each.startsWith(`${path}/`)).map((each) => each.slice(path.length + 1))),
-    }
-    const cgroups = new PodCgroups({ ...options, files, driver: 'cgroupfs', root: '', node: { cpuMilli: 2_000, memoryBytes: 2 ** 30 } })
+    const { groups, cgroups } = inMemory()
     await cgroups.start()
     expect(groups.get('/kubepods')).toMatchObject({ cpuShares: 2_048, memoryBytes: 2 ** 30 })
     expect(await cgroups.ensure(burstable)).toBe('/kubepods/burstable/podb')

@@ -1,7 +1,7 @@
 import { unitsOf } from '../pods/node-usage.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
-import { qosClassOf } from '../pods/qos.js'
+import { qosClassOf } from '../../api/pods/qos.js'
 
 /** Converts a pod's requests and limits to cgroup settings, like ResourceConfigForPod in pkg/kubelet/cm. */
 export interface Limits {

@@ -1,5 +1,5 @@
 import type { Pod } from '../../api/types/core-v1.js'
-import { qosClassOf } from '../pods/qos.js'
+import { qosClassOf } from '../../api/pods/qos.js'
 import { burstableShares, cpuShares, type LimitOptions, type Limits, podLimits, widest } from './limits.js'
 import { type CgroupDriver, cgroupName, podParts, type QosClass, qosParts } from './names.js'
 
@@ -38,6 +38,8 @@ export interface PodCgroupsOptions extends LimitOptions {
 export class PodCgroups {
   readonly #options: PodCgroupsOptions
   readonly #pods = new Map<string, Pod>()
+  /** The classes of the cgroups that existed at startup. An earlier release may have chosen another class, and a running pod cannot move. */
+  readonly #inherited = new Map<string, QosClass>()
   #burstable = 0
 
   constructor(options: PodCgroupsOptions) {
@@ -51,6 +53,7 @@ export class PodCgroups {
     await files.create(this.#path(['kubepods']), { cpuShares: cpuShares(cpuMilli), memoryBytes, processes })
     await files.create(this.#path(qosParts('BestEffort')), { cpuShares: 2 })
     await files.create(this.#path(qosParts('Burstable')), { cpuShares: 2 })
+    for await (const { uid, qos } of this.#existing()) this.#inherited.set(uid, qos)
   }
 
   /** Returns the paths of the kubepods and QoS cgroups. */
@@ -60,11 +63,11 @@ export class PodCgroups {
 
   /** Returns the sandbox's cgroup_parent for the CRI. */
   parent(pod: Pod): string {
-    return this.#name(podParts(pod.metadata.uid ?? '', qosClassOf(pod))).parent
+    return this.#name(this.#partsOf(pod)).parent
   }
 
   path(pod: Pod): string {
-    return this.#path(podParts(pod.metadata.uid ?? '', qosClassOf(pod)))
+    return this.#path(this.#partsOf(pod))
   }
 
   /** Creates the pod's cgroup, or updates its limits for an in-place resize (KEP-1287). */
@@ -90,15 +93,29 @@ export class PodCgroups {
   async remove(uid: string): Promise<void> {
     this.#pods.delete(uid)
     for (const qos of ['Guaranteed', 'Burstable', 'BestEffort'] as const) await this.#options.files.remove(this.#path(podParts(uid, qos)))
+    this.#inherited.delete(uid)
     await this.#shareBurstable()
   }
 
   /** Removes orphaned pod cgroups, whose UIDs are not in `uids`. */
   async sweep(uids: ReadonlySet<string>): Promise<void> {
+    for await (const { uid, qos } of this.#existing()) {
+      if (uids.has(uid)) continue
+      await this.#options.files.remove(this.#path(podParts(uid, qos))).catch(() => undefined)
+      this.#inherited.delete(uid)
+    }
+  }
+
+  #partsOf(pod: Pod): string[] {
+    const { uid = '' } = pod.metadata
+    return podParts(uid, this.#inherited.get(uid) ?? qosClassOf(pod))
+  }
+
+  async *#existing(): AsyncIterable<{ uid: string; qos: QosClass }> {
     for (const qos of ['Guaranteed', 'Burstable', 'BestEffort'] as const) {
       for (const name of await this.#options.files.children(this.#path(qosParts(qos)))) {
         const uid = this.#uidOf(name)
-        if (uid !== undefined && !uids.has(uid)) await this.#options.files.remove(this.#path(podParts(uid, qos))).catch(() => undefined)
+        if (uid !== undefined) yield { uid, qos }
       }
     }
   }

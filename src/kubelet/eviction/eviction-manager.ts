@@ -1,7 +1,7 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import { isCritical } from '../pods/critical.js'
 import type { Verdict } from '../pods/status.js'
-import { qosClassOf } from '../pods/qos.js'
+import { qosClassOf } from '../../api/pods/qos.js'
 import { isTolerated } from '../../api/selectors/node.js'
 import { localStorageFault, type StorageLimit } from './local-storage.js'
 import { evictionMessage } from './messages.js'

@@ -1,6 +1,6 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { PodShare } from './node-usage.js'
-import { qosClassOf } from './qos.js'
+import { qosClassOf } from '../../api/pods/qos.js'
 
 /**
  * Chooses the pods to preempt for a critical pod, like pkg/kubelet/preemption. It prefers lower QoS classes, fewer pods and smaller

@@ -19,7 +19,7 @@ import {
 } from './containers.js'
 import { phaseOf, restartingAll } from './phase.js'
 import type { ProbeResults } from './plan.js'
-import { qosClassOf } from './qos.js'
+import { qosClassOf } from '../../api/pods/qos.js'
 import { wasReached } from './reached.js'
 
 /** Why a container does not run yet. */

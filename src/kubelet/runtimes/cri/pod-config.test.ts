@@ -46,7 +46,7 @@ describe('resources of a container', () => {
   const node = { memoryBytes: 10 * 2 ** 30, cgroupVersion: 1 as const }
   it('a request defaults to the limit, and the quota period is 100 ms', () => {
     const limited = { ...container, resources: { limits: { cpu: '500m', memory: '1Gi' } } }
-    expect(resourcesOf(podWith({ containers: [limited] }), limited, node)).toMatchObject({
+    expect(resourcesOf({ ...podWith({ containers: [limited] }), status: { qosClass: 'Guaranteed' } }, limited, node)).toMatchObject({
       cpuShares: 512,
       cpuQuota: 50_000,
       cpuPeriod: 100_000,

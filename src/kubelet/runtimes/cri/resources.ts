@@ -5,7 +5,7 @@ import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { isSidecar } from '../../pods/containers.js'
 import { isCritical } from '../../pods/critical.js'
 import { unitsOf } from '../../pods/node-usage.js'
-import { qosClassOf } from '../../pods/qos.js'
+import { qosClassOf } from '../../../api/pods/qos.js'
 import type { Resources } from './api/types.js'
 
 /** Converts a container's requests and limits to CRI resources, with upstream's formulas. */
