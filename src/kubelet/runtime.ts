@@ -136,6 +136,8 @@ export interface RuntimeContainer {
   /** The container ID as it appears in the pod's status, such as "sim://…". */
   readonly id: string
   readonly image: string
+  /** The image as the spec spelled it when this attempt started. If it is absent, an image change does not restart the container. */
+  readonly specImage?: string | undefined
   readonly imageId: string
   readonly attempt: number
   readonly state: 'created' | 'running' | 'exited'

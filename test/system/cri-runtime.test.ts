@@ -122,6 +122,22 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     client.close()
   })
 
+  it("reports a container's image as the spec spelled it, unless an earlier release started the container", async () => {
+    const { runtime, client } = await open()
+    const pod = podOf('spelled', 'sleep 100', { image: 'busybox:1.36' })
+    const uid = pod.metadata.uid as string
+    await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'node' })
+    await runtime.startContainer(pod, { ...pod.spec?.containers[0], name: 'main' }, 0)
+    const create = client.createContainer.bind(client)
+    vi.spyOn(client, 'createContainer').mockImplementation((id, config, sandbox) => create(id, { ...config, annotations: {} }, sandbox))
+    await runtime.startContainer(pod, { ...pod.spec?.containers[0], name: 'earlier' }, 0)
+    const images = runtime.pod(uid)?.containers.map(({ name, specImage }) => [name, specImage]) ?? []
+    expect(Object.fromEntries(images)).toStrictEqual({ main: 'busybox:1.36', earlier: undefined })
+    await runtime.removePod(uid)
+    runtime.stop()
+    client.close()
+  })
+
   it('adopts running pods unchanged after a restart', async () => {
     const first = await open()
     const pod = podOf('kept', 'sleep 1000')

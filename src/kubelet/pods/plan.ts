@@ -37,14 +37,14 @@ export interface PodPlan {
 export interface ContainerStart {
   readonly container: Container
   readonly attempt: number
-  /** The exit time of the previous attempt, or undefined for a first start. */
+  /** The exit time of the previous attempt, or undefined for the first start of an image, which adds no backoff. */
   readonly after: number | undefined
 }
 
 export interface ContainerStop {
   readonly container: Container
   /** The failed probe, or another reason for the stop. */
-  readonly why: 'liveness' | 'startup' | 'all-restart' | 'pod-ends'
+  readonly why: 'liveness' | 'startup' | 'image-changed' | 'all-restart' | 'pod-ends'
 }
 
 interface Draft {
@@ -144,7 +144,15 @@ function planMains(view: PodView, draft: Draft): boolean {
   return over
 }
 
+function hasNewImage({ image }: Container, { specImage }: RuntimeContainer): boolean {
+  return specImage !== undefined && specImage !== image
+}
+
 function planHealthy(view: PodView, draft: Draft, container: Container, current: RuntimeContainer): boolean {
+  if (hasNewImage(container, current)) {
+    draft.stop.push({ container, why: 'image-changed' })
+    return false
+  }
   if (view.probes.alive(current)) return true
   draft.stop.push({ container, why: view.probes.started(current) ? 'liveness' : 'startup' })
   return false
@@ -161,6 +169,6 @@ function planStart(view: PodView, draft: Draft, container: Container, last: Runt
   const delayMs = view.backoff.delayOf(container.name, finishedMs)
   const untilMs = finishedMs + delayMs
   if (untilMs > view.nowMs) draft.backingOff.push({ container: container.name, delayMs, untilMs })
-  else draft.start.push({ container, attempt: last.attempt + 1, after: finishedMs })
+  else draft.start.push({ container, attempt: last.attempt + 1, after: hasNewImage(container, last) ? undefined : finishedMs })
   return true
 }

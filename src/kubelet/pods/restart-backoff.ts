@@ -29,6 +29,11 @@ export class RestartBackoff {
     this.#entries.set(container, { delayMs, updatedMs: nowMs })
   }
 
+  /** Makes the container's next restart immediate. */
+  reset(container: string): void {
+    this.#entries.delete(container)
+  }
+
   #expired(entry: { updatedMs: number }, eventMs: number): boolean {
     return eventMs - entry.updatedMs > 2 * this.#maxMs
   }

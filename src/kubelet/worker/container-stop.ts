@@ -8,6 +8,7 @@ export type StopReason = ContainerStop['why'] | 'resized'
 export const stopMessages: Readonly<Record<StopReason, (name: string) => string>> = {
   liveness: (name) => `Container ${name} failed liveness probe, will be restarted`,
   startup: (name) => `Container ${name} failed startup probe, will be restarted`,
+  'image-changed': (name) => `Container ${name} definition changed, will be restarted`,
   'all-restart': () => 'killing',
   resized: (name) => `Container ${name} resize requires restart`,
   'pod-ends': (name) => `Stopping container ${name}`,
@@ -22,7 +23,7 @@ export function graceMsOf({ gone, isStatic, pod, podFailure }: PodRecord, contai
   if (podFailure?.graceSeconds !== undefined) return podFailure.graceSeconds * 1000
   if (gone && !isStatic) return leastGraceMs
   if (why === 'all-restart') return 0
-  const probe = { liveness: container.livenessProbe, startup: container.startupProbe, resized: undefined, 'pod-ends': undefined }[why]
+  const probe = why === 'liveness' || why === 'startup' ? container[`${why}Probe`] : undefined
   const ofPod = pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds
   return (pod.metadata.deletionGracePeriodSeconds ?? probe?.terminationGracePeriodSeconds ?? ofPod) * 1000
 }

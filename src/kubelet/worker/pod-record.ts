@@ -61,6 +61,8 @@ export interface PodRecord {
   busy: Set<string> | undefined
   /** The grace period of each container that is stopping. */
   stopping: Map<string, number> | undefined
+  /** The ID of each container's last attempt that was stopped for a new image. */
+  replaced: Map<string, string | undefined> | undefined
   /** True once the sandbox has been released. */
   sandboxEnded: boolean
   /** The time since which a status update has been delayed. */
@@ -96,6 +98,7 @@ export function newRecord(uid: string, host: PodHost, pod: Pod, apiPod: Pod | un
     gone: false,
     busy: undefined,
     stopping: undefined,
+    replaced: undefined,
     sandboxEnded: false,
     unwrittenSinceMs: undefined,
     deleteSent: false,

@@ -20,6 +20,7 @@ import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
 import { admissionOf, preemption } from './admission.js'
 import { keepWaiting, knownStatus, restartsBefore, setApiPod } from './api-pod.js'
 import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
+import { resetBackoffs, showReplacedAsWaiting, withImageRestarts } from './image-change.js'
 import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
 import {
@@ -136,6 +137,7 @@ export class PodWorkers {
 
   #update(record: PodRecord, pod: Pod): void {
     this.#resizes.noticed(record, pod)
+    resetBackoffs(record, pod)
     setApiPod(record, pod)
   }
 
@@ -271,9 +273,10 @@ export class PodWorkers {
   }
 
   #view(record: PodRecord, nowMs: number): PodView {
+    const runtime = this.#options.runtime.pod(record.uid)
     return {
-      pod: allocatedPod(record.pod, record.resize),
-      runtime: this.#options.runtime.pod(record.uid),
+      pod: withImageRestarts(allocatedPod(record.pod, record.resize), record.replaced, runtime),
+      runtime,
       probes: this.#probes,
       backoff: (record.backoff ??= new RestartBackoff(this.#options.restartMsMax)),
       restartsBefore: (container) =>
@@ -368,6 +371,7 @@ export class PodWorkers {
       } else this.#startContainer(record, start, nowMs)
     }
     keepWaiting(record, this.#options.runtime.pod(record.uid), waiting)
+    showReplacedAsWaiting(record, this.#options.runtime.pod(record.uid), waiting)
     return waiting
   }
 
@@ -511,6 +515,7 @@ export class PodWorkers {
     const { name } = container
     // A runtime ignores the stop of a container that it is still starting. The pod is synced again when the start ends.
     if (record.busy?.has(name) && currentAttempt(this.#options.runtime.pod(record.uid), name)?.state === 'created') return
+    if (why === 'image-changed') (record.replaced ??= new Map()).set(name, currentAttempt(this.#options.runtime.pod(record.uid), name)?.id)
     const graceMs = graceMsOf(record, container, why)
     const asked = record.stopping?.get(name)
     if (asked !== undefined && asked <= graceMs) return
@@ -522,11 +527,12 @@ export class PodWorkers {
   #compute(record: PodRecord, waiting: ReadonlyMap<string, Waiting>, ending: boolean, nowMs: number): void {
     const { devices, observer } = this.#options
     const old = knownStatus(record)
+    const runtime = this.#options.runtime.pod(record.uid)
     const computed = statusOf({
-      pod: allocatedPod(record.pod, record.resize),
+      pod: withImageRestarts(allocatedPod(record.pod, record.resize), record.replaced, runtime),
       resize: record.resize,
       old,
-      runtime: this.#options.runtime.pod(record.uid),
+      runtime,
       probes: this.#probes,
       waiting,
       podFailure: record.podFailure,

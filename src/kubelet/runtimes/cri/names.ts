@@ -20,6 +20,8 @@ export const annotation = {
   ports: 'io.kubernetes.container.ports',
   /** The `quorate/NAME` image of a component. The runtime knows only the sandbox image that stands in for it. */
   image: 'quorate.dev/image',
+  /** The image as the pod's spec spelled it. The runtime may report any other name of the same image. */
+  specImage: 'quorate.dev/spec-image',
 } as const
 
 export function podLabels({ metadata }: Pod): Record<string, string> {
@@ -35,6 +37,7 @@ export function containerAnnotations(pod: Pod, container: AnyContainer, attempt:
   const grace = pod.spec?.terminationGracePeriodSeconds
   return {
     [annotation.restartCount]: String(attempt),
+    [annotation.specImage]: container.image ?? '',
     [annotation.terminationMessagePath]: container.terminationMessagePath ?? defaultMessagePath,
     [annotation.terminationMessagePolicy]: container.terminationMessagePolicy ?? 'File',
     ...(grace === undefined ? {} : { [annotation.podGracePeriod]: String(grace) }),

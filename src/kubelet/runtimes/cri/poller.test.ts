@@ -36,3 +36,13 @@ test('the reason becomes OOMKilled if the runtime reports the OOM after the exit
   await poller.relist()
   expect(asked).toBe(2)
 })
+
+test("a component's container has no spec image, so that an image change does not restart it", () => {
+  const options = { client: {} as CriClient, clock: new VirtualClock(), logger: silentLogger, cache: new PodCache() }
+  const poller = new Poller({ ...options, runtimeName: 'containerd', logsDir: '/nowhere', hostIps: () => [], onChange: () => undefined })
+  const status = { id: 'c', annotations: { [annotation.specImage]: 'quorate/etcd:1' } }
+  const specImage = (labels: Record<string, string>) =>
+    poller.entryOf({ uid: 'u', namespace: 'n', name: 'p' }, { ...status, labels }, 's').view.specImage
+  expect(specImage({})).toBe('quorate/etcd:1')
+  expect(specImage({ [label.component]: 'etcd' })).toBeUndefined()
+})

@@ -142,6 +142,8 @@ export class Poller {
       name,
       id: `${runtimeName}://${id}`,
       image: annotations[annotation.image] ?? status.image?.image ?? '',
+      // A component runs the installed code whatever its tag is, so a new tag is no reason to restart it.
+      specImage: labels[label.component] ? undefined : annotations[annotation.specImage],
       imageId: status.imageRef ?? '',
       attempt,
       state,

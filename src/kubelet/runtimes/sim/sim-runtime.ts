@@ -209,6 +209,7 @@ export class SimRuntime implements Runtime {
       pod: owner,
       script,
       image,
+      specImage: container.image,
       attempt,
       name: container.name,
       exit: exitOf(script, attempt, init ? !isSidecar(container) : endsByItself(pod)),
