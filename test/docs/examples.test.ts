@@ -41,7 +41,7 @@ for (const { path, blocks } of readManual()) {
   if (modules.length > 0) it(`${path} has TypeScript that compiles and runs`, { timeout }, () => runModules(modules))
 }
 
-it('stops a cluster that is declared with `await using`, as docs/testing.md says', { timeout }, async () => {
+it('stops a cluster that is declared with `await using`, as docs/guides/writing-tests.md says', { timeout }, async () => {
   const source = `
     import { connect } from 'node:net'
     import { startCluster } from 'quorate'

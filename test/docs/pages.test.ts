@@ -42,19 +42,21 @@ for (const { path, blocks, links } of readManual()) {
 it('has every page and anchor that the source mentions', () => {
   const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
   const broken = files.flatMap((file) => {
-    const mentions = readFileSync(join(root, 'src', file), 'utf8').match(/(?<![\w/])docs\/[\w-]+\.md(#[\w-]+)?/g) ?? []
+    const mentions = readFileSync(join(root, 'src', file), 'utf8').match(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []
     return mentions.filter((mention) => !resolves(mention)).map((mention) => `src/${file}: ${mention}`)
   })
   expect(broken).toEqual([])
 })
 
-it('docs/sdk.md names every export of the SDK with its members and options, and uses each in an example', { timeout: 60_000 }, () => {
+it('docs/reference/sdk.md names every export of the SDK with its members and options, and uses each in an example', {
+  timeout: 60_000,
+}, () => {
   const identifiers = (text: string) => text.match(/[A-Za-z]\w*/g) ?? []
   const missingFrom = (texts: readonly string[], names: readonly string[]) => {
     const found = new Set(texts.flatMap(identifiers))
     return [...new Set(names.flatMap(identifiers))].filter((name) => !found.has(name))
   }
-  const { spans, blocks } = parsePage('docs/sdk.md')
+  const { spans, blocks } = parsePage('docs/reference/sdk.md')
   const declared = declaredNames(root)
   expect(declared).toContain('startCluster')
   expect(missingFrom(spans, declared)).toEqual([])

@@ -10,17 +10,17 @@ function undocumented(page: string, names: readonly string[]): string[] {
   return [...new Set(names)].filter((name) => !spans.includes(name))
 }
 
-it('docs/errors.md lists every error code', () => {
+it('docs/reference/errors.md lists every error code', () => {
   const codes = errorCodes(root)
   expect(codes).toContain('ClusterUnknown')
-  expect(undocumented('docs/errors.md', codes)).toEqual([])
+  expect(undocumented('docs/reference/errors.md', codes)).toEqual([])
 })
 
-it("docs/environment.md lists every variable of Quorate's own", () => {
+it("docs/reference/environment.md lists every variable of Quorate's own", () => {
   const variables = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
     .filter((file) => /(?<!\.test)\.ts$/.test(file))
     .flatMap((file) => readFileSync(join(root, 'src', file), 'utf8').match(/\bQUORATE_[A-Z_]+/g) ?? [])
   expect(variables).toContain('QUORATE_HOME')
   // The build replaces QUORATE_VERSION with a constant, so it is never read from the environment.
-  expect(undocumented('docs/environment.md', variables)).toEqual(['QUORATE_VERSION'])
+  expect(undocumented('docs/reference/environment.md', variables)).toEqual(['QUORATE_VERSION'])
 })

@@ -1,4 +1,4 @@
-/** Renders docs/cli.md from the command tree. */
+/** Renders docs/reference/cli.md from the command tree. */
 import { type Argument, type Command, Help, type Option } from 'commander'
 import { componentPurposes } from '../../src/component-base/components/mains.js'
 

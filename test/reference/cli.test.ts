@@ -1,4 +1,4 @@
-/** Keeps docs/cli.md equal to the command tree. `make docs` regenerates the page. */
+/** Keeps docs/reference/cli.md equal to the command tree. `make docs` regenerates the page. */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Command } from 'commander'
@@ -6,17 +6,17 @@ import { expect, test } from 'vitest'
 import { createProgram } from '../../src/cli/program.js'
 import { cliPage, helpFooter, isComponent, pathOf, subcommands } from './cli-page.js'
 
-const page = fileURLToPath(new URL('../../docs/cli.md', import.meta.url))
+const page = fileURLToPath(new URL('../../docs/reference/cli.md', import.meta.url))
 
 function descendants(command: Command): Command[] {
   return subcommands(command).flatMap((each) => [each, ...descendants(each)])
 }
 
-test('docs/cli.md is up to date', async () => {
+test('docs/reference/cli.md is up to date', async () => {
   // Outside CI, Vitest writes a missing snapshot and passes.
   const existed = existsSync(page)
   await expect(cliPage(createProgram())).toMatchFileSnapshot(page)
-  expect(existed, 'docs/cli.md was missing').toBe(true)
+  expect(existed, 'docs/reference/cli.md was missing').toBe(true)
 })
 
 test('every command has a description', () => {

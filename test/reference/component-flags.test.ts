@@ -1,4 +1,4 @@
-// Generates docs/component-flags.md from the components' flag tables, and fails when the page is out of date.
+// Generates docs/reference/component-flags.md from the components' flag tables, and fails when the page is out of date.
 import { expect, test } from 'vitest'
 import { switchedGates } from '../../src/components/kube-apiserver/flags.js'
 import { supportedFields } from '../../src/components/kubelet/supported-fields.js'
@@ -37,7 +37,7 @@ const configuration: Record<string, string[]> = {
         ['`--encryption-provider-config`', 'EncryptionConfiguration', 'With `--encryption-provider-config-automatic-reload`'],
       ],
     ),
-    'See [security.md](security.md) for how to use these files.',
+    'See [Securing the API server](../hosts/securing-the-api-server.md) for how to use these files.',
   ],
   'kube-scheduler': [
     '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Leader election flags override the file. `extenders` is an error. Unknown fields get a warning, and so do `parallelism`, rate limits, profiling, `filterTimeout`, and changes to the sorting and binding plugins.',
@@ -50,7 +50,7 @@ const configuration: Record<string, string[]> = {
   'kube-proxy': [
     '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`.',
   ],
-  coredns: ['`--conf` names a Corefile. See [dns.md](dns.md) for the supported plugins.'],
+  coredns: ['`--conf` names a Corefile. See [Cluster DNS](dns.md) for the supported plugins.'],
   fleet: [
     '`--config` names a file with a `nodes` list. Each entry has a `name`, and optionally `ip`, `labels`, `annotations`, `taints`, `capacity`, `allocatable`, `unschedulable` and `stopped`. A node with `stopped: true` behaves as if it were powered off.',
   ],
@@ -153,8 +153,8 @@ function page() {
   return `${paragraphs.join('\n\n')}\n`
 }
 
-test('docs/component-flags.md is up to date (run "make docs" to update it)', async () => {
-  await expect(page()).toMatchFileSnapshot('../../docs/component-flags.md')
+test('docs/reference/component-flags.md is up to date (run "make docs" to update it)', async () => {
+  await expect(page()).toMatchFileSnapshot('../../docs/reference/component-flags.md')
 })
 
 test.each(tables)('the example of $component has valid flags', (flags) => {

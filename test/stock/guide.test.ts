@@ -20,11 +20,11 @@ it.each([true, false])('installs etcd only on a control plane node (%s)', (isCon
 })
 
 it('prints the same fix as the OOMScore check', () => {
-  expect(stepsOf('deploy.md', 'Hosts that are containers').map(({ script }) => script)).toEqual([restrictOomScoreCommands.join('\n')])
+  expect(stepsOf('hosts/deploy.md', 'Hosts that are containers').map(({ script }) => script)).toEqual([restrictOomScoreCommands.join('\n')])
 })
 
 it('prints the same fix as the CNIPluginDirectory check', () => {
-  expect(stepsOf('deploy.md', 'Installing another pod network')[0]?.script).toBe(switchDirectoryCommands('/usr/lib/cni').join('\n'))
+  expect(stepsOf('hosts/deploy.md', 'Installing another pod network')[0]?.script).toBe(switchDirectoryCommands('/usr/lib/cni').join('\n'))
 })
 
 it('fills in a join command from the output of init', () => {

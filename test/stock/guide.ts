@@ -38,17 +38,17 @@ export function preparation({ debian, isControlPlane }: Target): string[] {
     if (intro.startsWith('On each host that will run an etcd member')) return isControlPlane
     return (/^On Debian (\d+)/.exec(intro)?.[1] ?? debian) === debian
   }
-  return stepsOf('deploy.md', 'Preparing a host')
+  return stepsOf('hosts/deploy.md', 'Preparing a host')
     .filter(applies)
     .map(({ script }) => script)
 }
 
 /** Returns the scripts of the stacked etcd guide, with the addresses of the namespace hosts. */
 export function creation(): Readonly<Record<'init' | 'joinControlPlane' | 'joinWorker' | 'check', string>> {
-  const scripts = stepsOf('deploy-stacked.md', 'Creating the cluster').map(({ script }) => script.replaceAll('10.0.0.', '10.89.0.'))
+  const scripts = stepsOf('hosts/stacked-etcd.md', 'Creating the cluster').map(({ script }) => script.replaceAll('10.0.0.', '10.89.0.'))
   const [init, joinControlPlane, joinWorker, check, ...others] = scripts
   if (!init || !joinControlPlane || !joinWorker || !check || others.length > 0)
-    throw new Error(`docs/deploy-stacked.md creates the cluster with ${scripts.length} blocks, but this test knows 4`)
+    throw new Error(`docs/hosts/stacked-etcd.md creates the cluster with ${scripts.length} blocks, but this test knows 4`)
   return { init, joinControlPlane, joinWorker, check }
 }
 

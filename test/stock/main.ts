@@ -30,7 +30,8 @@ async function create(lab: Lab): Promise<void> {
   const [first, ...others] = controlPlanes
   // Like a reader, the test applies this section only if the preflight check asks for it.
   if ((await lab.attempt(first, 'quorate init phase preflight')).stderr.includes('[ERROR OOMScore]'))
-    for (const node of nodes) for (const { script } of stepsOf('deploy.md', 'Hosts that are containers')) await paste(lab, node, script)
+    for (const node of nodes)
+      for (const { script } of stepsOf('hosts/deploy.md', 'Hosts that are containers')) await paste(lab, node, script)
   const printed = await paste(lab, first, init)
   for (const node of others) await paste(lab, node, fillIn(joinControlPlane, printed))
   await paste(lab, worker, fillIn(joinWorker, printed))
