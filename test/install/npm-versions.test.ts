@@ -1,4 +1,4 @@
-/** Runs the install commands of docs/guides/getting-started.md, and the GitHub Action, with each supported major version of npm. */
+/** Runs the install commands of docs/guides/installing.md, and the GitHub Action, with each supported major version of npm. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -7,7 +7,7 @@ import { parsePage, root, scriptOf } from '../docs/pages.js'
 import { type Account, copySource, createAccount, installTimeoutMs } from './account.js'
 import { checkAction } from './action.js'
 
-const guide = 'docs/guides/getting-started.md'
+const guide = 'docs/guides/installing.md'
 
 describe.each([10, 11, 12])('npm %i', { timeout: installTimeoutMs }, (major) => {
   let account: Account

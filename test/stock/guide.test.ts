@@ -24,7 +24,9 @@ it('prints the same fix as the OOMScore check', () => {
 })
 
 it('prints the same fix as the CNIPluginDirectory check', () => {
-  expect(stepsOf('hosts/deploy.md', 'Installing another pod network')[0]?.script).toBe(switchDirectoryCommands('/usr/lib/cni').join('\n'))
+  expect(stepsOf('hosts/networking.md', 'Installing another pod network')[0]?.script).toBe(
+    switchDirectoryCommands('/usr/lib/cni').join('\n'),
+  )
 })
 
 it('fills in a join command from the output of init', () => {
