@@ -39,6 +39,12 @@ for (const { path, blocks, links } of readManual()) {
   })
 }
 
+it('lists every page in docs/README.md', () => {
+  const listed = ['README.md', ...parsePage('docs/README.md').links].map((link) => posix.join('docs', link))
+  const pages = readManual().map(({ path }) => path)
+  expect(pages.filter((path) => path.startsWith('docs/') && !listed.includes(path))).toEqual([])
+})
+
 it('has every page and anchor that the source mentions', () => {
   const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
   const broken = files.flatMap((file) => {

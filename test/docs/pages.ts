@@ -27,7 +27,7 @@ export interface Page {
 
 export function readManual(): Page[] {
   const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.md'))
-  const top = ['README.md', 'CONTRIBUTING.md', 'SECURITY.md'].filter((file) => existsSync(join(root, file)))
+  const top = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].filter((file) => existsSync(join(root, file)))
   return [...top, ...docs.map((file) => `docs/${file}`)].map((path) => parsePage(path))
 }
 
