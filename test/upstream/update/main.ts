@@ -10,9 +10,11 @@ import { must } from '../../programs.js'
 import { binaryPath, buildBinaries, upstreamModule, upstreamOutput } from '../binaries.js'
 import { ControlPlane } from '../control-plane.js'
 import { collectApiFacts, type Facts } from './api-facts.js'
+import { type Discovery, updateEncodings } from './encodings.js'
 import { updateFlags } from './flags.js'
 import { type DescribedGates, updateGates } from './gates.js'
 import { pinRelease } from './go-module.js'
+import { collectKubeadmFacts } from './kubeadm-facts.js'
 
 const root = join(upstreamModule, '../..')
 const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'kubelet'] as const
@@ -40,11 +42,12 @@ async function apiFacts(): Promise<Facts> {
 
 async function main(): Promise<void> {
   await pinRelease()
-  buildBinaries(['etcd', 'describe', ...components])
+  buildBinaries(['etcd', 'describe', 'encode', 'kubeadm', ...components])
   const described = JSON.parse(await must(binaryPath('describe'), [])) as { types: object; gates: DescribedGates }
   const directory = join(upstreamOutput, 'facts')
   rmSync(directory, { recursive: true, force: true })
-  for (const [name, value] of Object.entries({ ...(await apiFacts()), 'go-types': described.types })) {
+  const facts = await apiFacts()
+  for (const [name, value] of Object.entries({ ...facts, 'go-types': described.types })) {
     writeFact(directory, name, value)
     if (testedFacts.includes(name)) writeFact(join(root, 'src/api/testdata'), name, value)
   }
@@ -55,6 +58,8 @@ async function main(): Promise<void> {
     updateFlags(join(root, 'src/component-base/flags/data', `${component}.json`), await must(binaryPath(component), ['--help']))
   }
   updateGates(join(root, 'src/component-base/features'), described.gates)
+  await updateEncodings(join(root, 'src/api/testdata/encodings.json.br'), facts.discovery as Discovery)
+  for (const [name, value] of Object.entries(collectKubeadmFacts())) writeFact(join(root, 'src/adm/testdata/kubeadm'), name, value)
   console.log('The generated files are up to date. Continue with "Updating Kubernetes" in CONTRIBUTING.md.')
 }
 
