@@ -1,14 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { DecodeError } from './codec/decode.js'
 import type { JsonValue } from './object.js'
 import { parseApiVersion } from './object.js'
 import { builtinKind, builtinResource, builtinResources } from './registry.js'
 import { kindCodec } from './scheme.js'
-import { isCurrentFixture } from './testdata/changed-fixtures.js'
+import { currentObjects } from './testdata/encodings.js'
 
-const reference = process.env.QUORATE_REFERENCE
 const codecOf = (apiVersion: string, kind: string) => {
   const codec = kindCodec({ ...parseApiVersion(apiVersion), kind })
   if (!codec) throw new Error(`no codec for ${apiVersion} ${kind}`)
@@ -137,19 +134,9 @@ describe('built-in resources', () => {
   })
 })
 
-/** Left out: objects of an older release as they look after a round trip, and WatchEvent, which is no object (no apiVersion). */
-const isObject = (file: string) =>
-  file.endsWith('.json') && !file.endsWith('.after_roundtrip.json') && !file.startsWith('core.v1.WatchEvent')
-const fixtures =
-  reference && existsSync(join(reference, 'fixtures'))
-    ? readdirSync(join(reference, 'fixtures')).filter(isObject).filter(isCurrentFixture)
-    : []
-describe.skipIf(fixtures.length === 0)('objects that the real API server printed (needs QUORATE_REFERENCE)', () => {
-  it.each(fixtures)('%s is its own canonical form', (file) => {
-    const value = JSON.parse(readFileSync(join(reference ?? '', 'fixtures', file), 'utf8')) as {
-      apiVersion: string
-      kind: string
-    } & JsonValue
+describe('objects that the real API server printed', () => {
+  it.each(currentObjects)('%s is its own canonical form', (_, { json }) => {
+    const value = JSON.parse(json) as { apiVersion: string; kind: string } & JsonValue
     const codec = kindCodec({ ...parseApiVersion(value.apiVersion), kind: value.kind })
     // Versions that are no longer served have fixtures too.
     if (!codec) return expect(builtinKind({ ...parseApiVersion(value.apiVersion), kind: value.kind })).toBeUndefined()

@@ -1,6 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { kubeadmFacts } from '../adm/testdata/kubeadm-facts.js'
 import type { UnknownObject } from '../api/object.js'
 import { resources } from '../client/resources.js'
 import { testApiServer } from '../client/testdata/api-server.js'
@@ -9,18 +8,13 @@ import { parseCorefile } from './corefile/corefile.js'
 import { implementedPlugins } from './plugins/registry.js'
 
 const options = { serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local', tag: 'v1' }
-const reference = join(process.env.QUORATE_REFERENCE ?? '/nowhere', 'facts/kubeadm/objects.json')
 
 describe("the cluster's DNS objects", () => {
-  it.skipIf(!existsSync(reference))("match kubeadm's except for the image (skipped without $QUORATE_REFERENCE)", () => {
-    const theirs = JSON.parse(readFileSync(reference, 'utf8')) as UnknownObject[]
+  it("match kubeadm's except for the image", () => {
+    const theirs = kubeadmFacts('addons')
     for (const ours of dnsManifests(options)) {
-      const same = theirs.find(({ kind, metadata }) => kind === ours.kind && metadata.name === ours.metadata.name)
-      // The recording has neither rules nor subjects, and no ConfigMap of this name.
-      if (!same || ours.kind?.startsWith('ClusterRole')) continue
-      const { status: _, ...wanted } = JSON.parse(
-        JSON.stringify(same).replace(/registry[^"]*coredns:[^"]*/, 'quorate/coredns:v1'),
-      ) as UnknownObject
+      const same = theirs[`${ours.kind}/${ours.metadata.name}`]
+      const wanted = JSON.parse(JSON.stringify(same).replace(/registry[^"]*coredns:[^"]*/, 'quorate/coredns:v1')) as UnknownObject
       delete wanted.metadata.resourceVersion
       expect(ours).toEqual(wanted)
     }

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { kubeadmFacts } from '../adm/testdata/kubeadm-facts.js'
+import { kubernetesVersion } from '../api/version.js'
 import { controlPlaneComponents, type ControlPlaneOptions, controlPlanePod } from './control-plane.js'
 import { etcdPod } from './etcd.js'
 import type { StaticPod } from './static-pod.js'
@@ -18,7 +18,7 @@ const options: ControlPlaneOptions = {
   serviceSubnet: '10.96.0.0/12',
   podSubnet: '10.244.0.0/16',
   dnsDomain: 'cluster.local',
-  image: (name) => `registry.k8s.io/${name}:v1.36.0`,
+  image: (name) => `registry.k8s.io/${name}:${kubernetesVersion}`,
   hostAuthorities: [
     ['ca-certs', '/etc/ssl/certs', 'DirectoryOrCreate'],
     ['etc-ca-certificates', '/etc/ca-certificates', 'DirectoryOrCreate'],
@@ -68,10 +68,8 @@ describe('extra settings of a component', () => {
   })
 })
 
-const reference = join(process.env.QUORATE_REFERENCE ?? '', 'facts/kubeadm/files.json')
-describe.skipIf(!process.env.QUORATE_REFERENCE || !existsSync(reference))('beside those of kubeadm (needs $QUORATE_REFERENCE)', () => {
-  const theirs = (name: string) =>
-    (JSON.parse(readFileSync(reference, 'utf8')) as Record<string, unknown>)[`/etc/kubernetes/manifests/${name}.yaml`]
+describe('beside those of kubeadm', () => {
+  const theirs = (name: string): unknown => kubeadmFacts('static-pods')[`/etc/kubernetes/manifests/${name}.yaml`]
 
   it.each(controlPlaneComponents)('%s is the same pod, to the last field', (name) => {
     expect(controlPlanePod(name, options)).toEqual(theirs(name))

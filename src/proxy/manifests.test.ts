@@ -1,28 +1,33 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
+import { kubeadmFacts } from '../adm/testdata/kubeadm-facts.js'
 import type { ConfigMap } from '../api/types/core-v1.js'
+import { kubernetesVersion } from '../api/version.js'
 import { kubeProxyManifests } from './manifests.js'
 
-interface Recorded {
-  readonly kind: string
-  readonly metadata: { readonly name: string; readonly annotations?: object }
-  readonly data?: Record<string, string>
+const options = {
+  image: `registry.k8s.io/kube-proxy:${kubernetesVersion}`,
+  server: 'https://api.example.internal:6443',
+  clusterCidr: '10.244.0.0/16',
 }
 
-const file = join(process.env['QUORATE_REFERENCE'] ?? '', 'facts/kubeadm/objects.json')
-const options = { image: 'registry.k8s.io/kube-proxy:v1.36.0', server: 'https://api.example.internal:6443', clusterCidr: '10.244.0.0/16' }
-
 describe("kube-proxy's objects", () => {
-  it.skipIf(!existsSync(file))("are kubeadm's field for field (skipped without $QUORATE_REFERENCE)", () => {
-    const recorded = JSON.parse(readFileSync(file, 'utf8')) as Recorded[]
-    for (const made of kubeProxyManifests(options)) {
-      const real = recorded.find(({ kind, metadata }) => kind === made.kind && metadata.name === made.metadata.name)
-      // The recording lacks the rules, subjects and status.
-      const { rules: _rules, subjects: _subjects, status: _status, ...bare } = { ...real } as Record<string, unknown>
-      expect(made).toMatchObject(bare)
+  it("match kubeadm's except for the proxy mode", () => {
+    const theirs = kubeadmFacts('addons')
+    for (const ours of kubeProxyManifests(options)) {
+      const expected = JSON.stringify(theirs[`${ours.kind}/${ours.metadata.name}`])
+        // kubeadm selects iptables. Quorate implements only nftables, and leaves the mode empty.
+        .replace('mode: iptables', String.raw`mode: \"\"`)
+        // kubeadm prints this default, but does not send it to the API server.
+        .replace(',"readOnly":false', '')
+      expect(ours).toMatchObject(JSON.parse(expected))
     }
+  })
+
+  it('have the hash that kubeadm v1.36 computed for the same configuration', () => {
+    expect(kubeProxyManifests(options).find(({ kind }) => kind === 'ConfigMap')?.metadata.annotations).toEqual({
+      'kubeadm.kubernetes.io/component-config.hash': 'sha256:d05ac6c4c2f12134207c15c2731a0208c9be6776dd10beb7faf86a0579c1d6c1',
+    })
   })
 
   it("include the caller's configuration fields", () => {

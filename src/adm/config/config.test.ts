@@ -1,6 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { kubeadmFacts } from '../testdata/kubeadm-facts.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset } from './defaults.js'
 import { loadInit, loadJoin, loadReset, validateAll } from './load.js'
 
@@ -27,28 +26,25 @@ describe('an empty configuration', () => {
     expect(cluster.networking).toEqual({ dnsDomain: 'cluster.local', serviceSubnet: '10.96.0.0/12' })
   })
 
-  const reference = join(process.env.QUORATE_REFERENCE ?? '', 'facts/kubeadm/config-defaults.json')
-  it.skipIf(!process.env.QUORATE_REFERENCE || !existsSync(reference))(
-    'has the defaults that kubeadm prints (needs $QUORATE_REFERENCE)',
-    () => {
-      const theirs = JSON.parse(readFileSync(reference, 'utf8')) as Record<string, Record<string, unknown>[]>
-      const documentOf = (command: string, kind: string) => {
-        const { apiVersion: _, kind: __, ...rest } = theirs[command]?.find((document) => document.kind === kind) ?? {}
-        return JSON.parse(
-          JSON.stringify(rest, (name, value: unknown) => (name === 'taints' && value === null ? undefined : value)),
-        ) as Record<string, unknown>
-      }
-      const { kubernetesVersion: _, ...cluster } = defaultCluster({})
-      const { kubernetesVersion: __, ...theirCluster } = documentOf('init-defaults', 'ClusterConfiguration')
-      expect(cluster).toEqual(theirCluster)
-      const token = { token: 'abcdef.0123456789abcdef' }
-      const init = documentOf('init-defaults', 'InitConfiguration')
-      expect(defaultInit({ bootstrapTokens: [token], nodeRegistration: { name: 'node' } }, { ...facts, address: '1.2.3.4' })).toEqual(init)
-      const join = documentOf('join-defaults', 'JoinConfiguration')
-      expect(defaultJoin({ discovery: join.discovery, nodeRegistration: { name: 'cp-1' } }, facts)).toEqual(join)
-      expect(defaultReset({})).toEqual(documentOf('reset-defaults', 'ResetConfiguration'))
-    },
-  )
+  it('has the defaults that kubeadm prints', () => {
+    const token = 'abcdef.0123456789abcdef'
+    const documentOf = (kind: string) => {
+      const text = JSON.stringify(kubeadmFacts('config-defaults')[kind], (name, value: unknown) =>
+        name === 'taints' && value === null ? undefined : value,
+      )
+      return JSON.parse(text.replaceAll('<token>', token)) as Record<string, unknown>
+    }
+    const { kubernetesVersion: _, ...cluster } = defaultCluster({})
+    const { kubernetesVersion: __, ...theirCluster } = documentOf('ClusterConfiguration')
+    expect(cluster).toEqual(theirCluster)
+    const init = documentOf('InitConfiguration')
+    expect(defaultInit({ bootstrapTokens: [{ token }], nodeRegistration: { name: 'cp-1' } }, { ...facts, address: '1.2.3.4' })).toEqual(
+      init,
+    )
+    const join = documentOf('JoinConfiguration')
+    expect(defaultJoin({ discovery: join.discovery, nodeRegistration: { name: 'cp-1' } }, facts)).toEqual(join)
+    expect(defaultReset({})).toEqual(documentOf('ResetConfiguration'))
+  })
 })
 
 describe('a configuration file', () => {

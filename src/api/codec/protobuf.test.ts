@@ -1,26 +1,15 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ProtoError } from '../../base/protowire.js'
 import { parseApiVersion } from '../object.js'
 import { kindCodec } from '../scheme.js'
 import { decodeProtobuf, encodeProtobuf } from './protobuf.js'
-import { isCurrentFixture } from '../testdata/changed-fixtures.js'
+import { currentObjects } from '../testdata/encodings.js'
 
-const fixtures = join(process.env.QUORATE_REFERENCE ?? '', 'fixtures')
-/** Left out: objects of an older release after a round trip, and WatchEvent, which is no object. */
-const names = existsSync(fixtures)
-  ? readdirSync(fixtures)
-      .filter((file) => file.endsWith('.pb') && !file.includes('after_roundtrip') && !file.startsWith('core.v1.WatchEvent'))
-      .filter(isCurrentFixture)
-      .map((file) => file.slice(0, -3))
-  : []
-
-describe.skipIf(names.length === 0)('objects as the real API server encodes them (needs QUORATE_REFERENCE)', () => {
-  it.each(names)('%s', (name) => {
-    const json = JSON.parse(readFileSync(join(fixtures, `${name}.json`), 'utf8')) as { apiVersion: string; kind: string }
+describe('objects as the real API server encodes them', () => {
+  it.each(currentObjects)('%s', (_, { json: text, protobuf: bytes, needsCodec }) => {
+    const json = JSON.parse(text) as { apiVersion: string; kind: string }
     const codec = kindCodec({ ...parseApiVersion(json.apiVersion), kind: json.kind })
-    const bytes = readFileSync(join(fixtures, `${name}.pb`))
+    if (needsCodec) expect(codec).toBeDefined()
     // Versions that are no longer served.
     if (!codec) return expect(() => decodeProtobuf(bytes)).toThrow(ProtoError)
     expect(codec.decode(decodeProtobuf(bytes))).toEqual(json)

@@ -1,9 +1,10 @@
-/** Compares the commands, flags and phases with those of kubeadm v1.36. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+/** Compares the commands, flags and phases with kubeadm's. */
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command } from 'commander'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { kubeadmFacts } from '../../adm/testdata/kubeadm-facts.js'
 import { initPhases } from '../../adm/phases/init/init.js'
 import { joinPhases } from '../../adm/phases/join/join.js'
 import { phasePaths } from '../../adm/phases/phase.js'
@@ -18,13 +19,7 @@ import { addReset } from './reset.js'
 import { addToken } from './token.js'
 import { addUpgrade } from './upgrade.js'
 
-interface KnownCommand {
-  readonly flags: Readonly<Record<string, unknown>>
-  readonly phases: readonly string[]
-}
-
-const file = join(process.env.QUORATE_REFERENCE ?? '/nowhere', 'facts/kubeadm/commands.json')
-const known = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, KnownCommand>) : {}
+const known = kubeadmFacts('commands')
 
 /** The flags that kubeadm's commands inherit, mostly from klog and kubectl's printers. */
 const everywhere = new Set(['help', 'vmodule', 'v', 'rootfs', 'show-managed-fields', 'allow-missing-template-keys'])
@@ -85,7 +80,7 @@ describe('a setting without effect, and a file that cannot be checked', () => {
   })
 })
 
-describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFERENCE)', () => {
+describe('the commands of kubeadm', () => {
   const program = new Command()
   for (const add of [addInit, addJoin, addReset, addCerts, addConfig, addToken, addKubeconfig, addUpgrade]) add(program)
   const find = (path: string) =>
@@ -95,7 +90,7 @@ describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFE
     const command = find(path)
     expect(command).toBeDefined()
     const own = new Set(command?.options.map(({ long }) => long?.slice(2)))
-    const missing = Object.keys(known[path]?.flags ?? {}).filter((flag) => !own.has(flag) && !everywhere.has(flag))
+    const missing = known[path]?.flags.filter((flag) => !own.has(flag) && !everywhere.has(flag))
     expect(missing).toEqual([])
   })
 
@@ -106,12 +101,8 @@ describe.skipIf(!existsSync(file))('the commands of kubeadm (needs $QUORATE_REFE
     ['upgrade apply', phasePaths(upgradeApplyPhases)],
     ['upgrade node', phasePaths(upgradeNodePhases)],
   ])("%s includes kubeadm's phases in the same order", (path, own) => {
-    let parent = ''
-    const theirs = (known[path]?.phases ?? []).map((name) => {
-      if (name.startsWith(' ')) return parent + name.trim()
-      parent = name
-      return name
-    })
+    const theirs = known[path]?.phases ?? []
+    expect(theirs).not.toEqual([])
     expect(own.filter((each) => theirs.includes(each))).toEqual(theirs)
   })
 })

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { kubeadmFacts } from '../../../adm/testdata/kubeadm-facts.js'
 import { kubernetesVersion } from '../../../api/version.js'
 import { controlPlaneComponents, controlPlanePod } from '../../../manifests/control-plane.js'
 import { etcdPod } from '../../../manifests/etcd.js'
@@ -116,18 +115,14 @@ test('a healthy control plane has no findings', async () => {
   expect(await diagnoseHosts(checks, cluster({}))).toMatchObject({ causes: [], notChecked: [] })
 })
 
-const recorded = join(process.env.QUORATE_REFERENCE ?? '', 'facts/kubeadm/files.json')
-test.skipIf(!existsSync(recorded))(
-  'the manifests that kubeadm has written are not blamed for a component that is down (needs QUORATE_REFERENCE)',
-  async () => {
-    const pods = JSON.parse(readFileSync(recorded, 'utf8'))
-    const manifests = Object.fromEntries(componentNames.map(manifestPathOf).map((file) => [file, manifestText(pods[file])]))
-    for (const down of componentNames) {
-      const host = controlPlane(1, { manifests, down, programs: { 'ip -o': { code: 127 } } })
-      expect((await diagnoseHosts([staticPodManifests, componentConfiguration], [host])).causes).toEqual([])
-    }
-  },
-)
+test('the manifests that kubeadm has written are not blamed for a component that is down', async () => {
+  const manifests = Object.fromEntries(Object.entries(kubeadmFacts('static-pods')).map(([file, pod]) => [file, manifestText(pod)]))
+  expect(Object.keys(manifests)).toEqual(componentNames.map(manifestPathOf).toSorted())
+  for (const down of componentNames) {
+    const host = controlPlane(1, { manifests, down, programs: { 'ip -o': { code: 127 } } })
+    expect((await diagnoseHosts([staticPodManifests, componentConfiguration], [host])).causes).toEqual([])
+  }
+})
 
 test.each(componentNames)('a correct manifest is not blamed if %s is down', async (down) => {
   expect((await causesOn(controlPlane(1, { down }))).map(({ check }) => check)).toEqual(['components'])

@@ -1,7 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
+import { kubeadmFacts } from '../../../adm/testdata/kubeadm-facts.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { plannedControlPlane } from './create.js'
 import { controlPlaneManifests } from './manifests.js'
@@ -54,11 +53,9 @@ describe('the manifests of a control plane', () => {
   })
 })
 
-const reference = process.env.QUORATE_REFERENCE
-const files = join(reference ?? '', 'facts/kubeadm/files.json')
-describe.skipIf(!reference || !existsSync(files))("compared with kubeadm's manifests (needs $QUORATE_REFERENCE)", () => {
+describe("compared with kubeadm's manifests", () => {
   it("have kubeadm's flags, apart from the listed exceptions", () => {
-    const theirs = JSON.parse(readFileSync(files, 'utf8')) as Record<string, Manifest>
+    const theirs = kubeadmFacts('static-pods') as unknown as Record<string, Manifest>
     const flagsOf = (command: readonly string[]) => command.slice(1).map((flag) => flag.split('=')[0])
     const added = {
       'kube-apiserver': ['--bind-address', '--enable-resource-metrics'],
