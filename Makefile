@@ -46,7 +46,7 @@ test-flannel: build packages ## Test labs with Flannel as their pod network, as 
 test-faults: build packages ## Inject, diagnose and repair every host fault on --runtime hosts, as root (FAULTS=name of a file in test/faults)
 	@npx --no-install vitest run --config vitest.lab.config.ts test/faults/$(FAULTS)
 
-test-stock: package packages ## Follow docs/deploy.md on stock Debian roots, as root (DEBIAN=12 or 13, default both; KEEP=1 keeps the hosts)
+test-stock: package packages ## Follow docs/hosts/deploy.md on stock Debian roots, as root (DEBIAN=12 or 13, default both; KEEP=1 keeps the hosts)
 	@node scripts/bundle.mjs test/stock/main.ts node_modules/.cache/quorate/stock.cjs
 	@node node_modules/.cache/quorate/stock.cjs
 

@@ -1,5 +1,5 @@
 // Runs bench/*.ts one after the other (each bundled, then run in a fresh process). `make bench` runs all;
-// `node scripts/bench.mjs NAME` one. docs/benchmarks.md describes them.
+// `node scripts/bench.mjs NAME` one. docs/internals/benchmarks.md describes them.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -52,7 +52,7 @@ export const kwokNodeAnnotation = 'kwok.x-k8s.io/node'
  */
 export const kubeletEndpointAnnotation = 'quorate.dev/kubelet-endpoint'
 
-/** Prefix of the annotations that script a simulated pod (docs/simulation.md). */
+/** Prefix of the annotations that script a simulated pod (docs/guides/simulation.md). */
 export const simulationPrefix = 'sim.quorate.dev/'
 
 /** With the value "container", a static pod of a Quorate component runs in the container runtime instead of the kubelet's process. */

@@ -1,6 +1,6 @@
 /**
  * Assembles the command tree, in the order and groups that `quorate --help` shows. Each `add...` function registers commands that parse
- * their flags, call into another layer and print the result. Shell completion and docs/cli.md are derived from this tree.
+ * their flags, call into another layer and print the result. Shell completion and docs/reference/cli.md are derived from this tree.
  */
 import { Command, Option } from 'commander'
 import { packageDigest, runningPackage } from '../adm/provider/build-digest.js'

@@ -53,7 +53,7 @@ export interface WayToApi {
   readonly how: string
 }
 
-/** The ways to provide the endpoint. See docs/deploy.md for details. */
+/** The ways to provide the endpoint. See docs/hosts/networking.md for details. */
 export const waysToApi: readonly WayToApi[] = [
   {
     way: 'virtual IP',

@@ -25,13 +25,12 @@ export interface Recommendation {
 const smallWorkersMax = 10
 
 export const productionWarning =
-  'Quorate is not recommended for production. It is young, is not certified by the CNCF, lacks some features (docs/limits.md), ' +
-  'and does not confine users who can create pods (SECURITY.md).'
+  'Quorate is not recommended for production. It is young, is not certified by the CNCF, and lacks some features (docs/reference/limitations.md).'
 
 const realContainers = 'To run real containers on Linux without Docker, use "quorate up --runtime cri".'
 const realHosts =
   'If you have root on Linux, "quorate up --runtime hosts" runs several nodes with real systemd, containerd and networking on your machine. ' +
-  'Add --no-init to run "quorate init" and "quorate join" yourself (docs/hosts-runtime.md).'
+  'Add --no-init to run "quorate init" and "quorate join" yourself (docs/guides/labs.md).'
 const hostPractice =
   'To practice installing and upgrading upstream Kubernetes, use kubeadm on VMs. "quorate provider vagrant" and "quorate provider ssh" set up a similar lab with Quorate.'
 
@@ -76,7 +75,7 @@ function forDevelopment(design: Design): Recommendation {
   return {
     id: 'kind',
     reasons: [
-      'kind runs your containers on upstream Kubernetes. Quorate is an independent implementation, and it differs in places (docs/limits.md).',
+      'kind runs your containers on upstream Kubernetes. Quorate is an independent implementation, and it differs in places (docs/reference/limitations.md).',
       `It supports several nodes${design.topology.controlPlanes > 1 ? ' and a highly available control plane' : ''} on Linux, macOS and Windows.`,
     ],
     otherwise: [

@@ -1,4 +1,4 @@
-/** Describes the effect of each failure and its remedy. See docs/etcd.md for details. */
+/** Describes the effect of each failure and its remedy. See docs/hosts/etcd.md for details. */
 import { quorumOf } from '../base/quorum.js'
 import { zoneName } from './placement.js'
 import { survivesAnyZone, type Topology } from './topology.js'

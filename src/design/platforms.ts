@@ -1,5 +1,5 @@
 /**
- * The places where a cluster can run. docs/design.md names the source of every statement about another product. Prices and version
+ * The places where a cluster can run. docs/hosts/design.md names the source of every statement about another product. Prices and version
  * numbers are left out, because they go stale.
  */
 

@@ -88,7 +88,9 @@ export function readScenario(file: string): Scenario {
     return scenarioOf(document, dirname(file))
   } catch (error) {
     if (error instanceof QuorateError) throw error
-    throw new QuorateError('BadConfig', `${file}: ${messageOf(error)}`, { remedy: 'See docs/explore.md for the format of a scenario.' })
+    throw new QuorateError('BadConfig', `${file}: ${messageOf(error)}`, {
+      remedy: 'See docs/guides/explore.md for the format of a scenario.',
+    })
   }
 }
 

@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** The interface of a test cluster. docs/sdk.md has an example for each member. */
+/** The interface of a test cluster. docs/reference/sdk.md has an example for each member. */
 import type { UnknownObject } from '../api/object.js'
 import type { UserInfo } from '../apiserver/authn/authenticator.js'
 import type { FaultRuleSpec } from '../apiserver/faults/fault-rule.js'

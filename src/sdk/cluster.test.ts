@@ -31,7 +31,7 @@ const isReady = ({ status }: Node) => status?.conditions?.find(({ type }) => typ
 describe('a cluster in one process', () => {
   it('runs a Deployment on its nodes', async () => {
     cluster = await startCluster({ nodes: 2 })
-    // The object type is inferred from the resource, as docs/testing.md shows.
+    // The object type is inferred from the resource, as docs/guides/writing-tests.md shows.
     const deployments = cluster.client.resource(resources.deployments)
     await deployments.create(deployment(3))
     await vi.waitFor(async () => expect((await deployments.get('default', 'web')).status?.availableReplicas).toBe(3), 10_000)

@@ -1,4 +1,4 @@
-/** The public SDK: everything that users can import from 'quorate'. docs/sdk.md documents each export. */
+/** The public SDK: everything that users can import from 'quorate'. docs/reference/sdk.md documents each export. */
 export type { KubeObject, UnknownObject } from '../api/object.js'
 export { StatusError } from '../api/status.js'
 export type { UserInfo } from '../apiserver/authn/authenticator.js'

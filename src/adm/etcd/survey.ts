@@ -44,7 +44,7 @@ export async function findMembers(options: SurveyOptions): Promise<EtcdMember[]>
   if (own !== undefined) faults.push(own)
   throw new QuorateError('EtcdUnreachable', `no etcd member is reachable:\n  ${faults.join('\n  ')}`, {
     remedy:
-      'Check that etcd is running (see docs/etcd.md). To try other members, pass --endpoints https://HOST:2379. To use other certificates, pass --cacert, --cert and --key.',
+      'Check that etcd is running (see docs/hosts/etcd.md). To try other members, pass --endpoints https://HOST:2379. To use other certificates, pass --cacert, --cert and --key.',
   })
 }
 

@@ -18,7 +18,7 @@ describe('packing an installation', () => {
     const root = join(dir, 'a clone')
     const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as object
     writeFileWhole(join(root, 'package.json'), JSON.stringify({ ...manifest, scripts: { prepare: 'exit 1', prepack: 'exit 1' } }))
-    const published = ['LICENSE', 'README.md', 'bin/quorate.js', 'dist/quorate.cjs', 'docs/cli.md']
+    const published = ['LICENSE', 'README.md', 'bin/quorate.js', 'dist/quorate.cjs', 'docs/reference/cli.md']
     const others = ['.env', 'src/main.ts', 'node_modules/a/index.js', 'dist/bench/a.js', 'dist/a.cache', 'dist/a.cache.12']
     for (const name of [...published, ...others]) writeFileWhole(join(root, name), name)
     const before = readdirSync(root, { recursive: true })

@@ -1,4 +1,4 @@
-/** The FaultRule resource. docs/faults.md describes it for users. */
+/** The FaultRule resource. docs/guides/api-faults.md describes it for users. */
 import type { TypedResource } from '../../api/object.js'
 import type { UserInfo } from '../../api/types/authentication-v1.js'
 import type { ObjectMeta } from '../../api/types/meta-v1.js'

@@ -107,14 +107,17 @@ function statusText(state: EtcdClusterState): string {
     table([['MEMBER', 'ID', 'ROLE', 'HEALTHY', 'VERSION', 'SIZE', 'TERM', 'INDEX', 'LAG'], ...rows]),
     '',
     ...faults.map(escapeLine),
-    ...state.alarms.map(({ member, alarm }) => `ALARM ${alarm} on ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'See docs/etcd.md.'}`),
+    ...state.alarms.map(
+      ({ member, alarm }) => `ALARM ${alarm} on ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'See docs/hosts/etcd.md.'}`,
+    ),
     quorumText(state),
   ].join('\n')
 }
 
 const alarmAdvice: Readonly<Record<string, string>> = {
-  NOSPACE: 'The database is full, so etcd rejects writes. Run "quorate etcd defrag", then "quorate etcd alarm disarm" (see docs/etcd.md).',
-  CORRUPT: 'The data of this member differs from the data of the other members. Replace the member (see docs/etcd.md).',
+  NOSPACE:
+    'The database is full, so etcd rejects writes. Run "quorate etcd defrag", then "quorate etcd alarm disarm" (see docs/hosts/etcd.md).',
+  CORRUPT: 'The data of this member differs from the data of the other members. Replace the member (see docs/hosts/etcd.md).',
 }
 
 function sizeText({ dbSizeBytes, dbSizeInUseBytes, quotaBytes }: MemberState): string {

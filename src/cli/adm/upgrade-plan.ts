@@ -84,6 +84,6 @@ export function assertOwnVersion(version: string | undefined): void {
       `[upgrade] WARNING: ignoring the version ${escapeLine(version)}, because the installed Quorate upgrades only to ${kubernetesVersion}.`,
     )
   throw new QuorateError('BadUsage', `cannot upgrade to ${version}: the installed Quorate provides ${gitVersion}`, {
-    remedy: 'Install the Quorate release that provides that version first. See docs/getting-started.md#installing-quorate.',
+    remedy: 'Install the Quorate release that provides that version first. See docs/guides/installing.md.',
   })
 }

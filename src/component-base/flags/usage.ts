@@ -1,7 +1,7 @@
 /** Formats a component's --help. */
 import type { FlagDefinition, FlagTable } from './flags.js'
 
-/** A flag table with the text that --help and docs/component-flags.md print around it. */
+/** A flag table with the text that --help and docs/reference/component-flags.md print around it. */
 export interface DocumentedFlags extends FlagTable {
   /** The purpose of the component. The first sentence starts with a verb. */
   readonly description: string

@@ -38,7 +38,7 @@ export async function startPatient(options: Omit<ClusterOptions, 'clock'> = {}):
   }
 }
 
-/** `annotations` script its simulated containers: docs/simulation.md. */
+/** `annotations` script its simulated containers: docs/guides/simulation.md. */
 export interface Parts {
   readonly annotations?: Record<string, string>
   readonly labels?: Record<string, string>

@@ -6,7 +6,7 @@ import { simulationPrefix } from '../../../api/well-known.js'
 import { isSidecar } from '../../pods/containers.js'
 
 /**
- * The behavior of a simulated container, from its pod's annotations (docs/simulation.md). `sim.quorate.dev/KEY` applies to all containers,
+ * The behavior of a simulated container, from its pod's annotations (docs/guides/simulation.md). `sim.quorate.dev/KEY` applies to all containers,
  * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value is ignored, and `scriptProblems` reports it.
  */
 export interface ContainerScript {

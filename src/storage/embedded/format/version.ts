@@ -1,4 +1,4 @@
-/** The version of the on-disk format, and the errors that its parsers throw. docs/etcd.md lists the versions. */
+/** The version of the on-disk format, and the errors that its parsers throw. docs/hosts/etcd.md lists the versions. */
 
 /** The format that this release writes. */
 export const formatVersion = 2

@@ -37,8 +37,8 @@ export async function etcdCommands(hosts: Hosts, ...operations: readonly Operati
 export async function rejoinAdvice(hosts: Hosts, etcd: Instance | undefined): Promise<{ remedy: string; scripts?: readonly string[] }> {
   const others = (await etcdAnswers(hosts)).filter(({ node, status }) => node !== etcd?.host.node && status && status.leaderId !== '0')
   const [url] = others.flatMap(({ status }) => status?.members.find(({ id }) => id === status.memberId)?.clientUrls ?? [])
-  if (url === undefined) return { remedy: 'No other member is known to work, so restore a snapshot of etcd (docs/etcd.md).' }
-  if (!etcd?.view.canRun) return { remedy: 'Save a snapshot from a working member, and restore it to all members (docs/etcd.md).' }
+  if (url === undefined) return { remedy: 'No other member is known to work, so restore a snapshot of etcd (docs/hosts/etcd.md).' }
+  if (!etcd?.view.canRun) return { remedy: 'Save a snapshot from a working member, and restore it to all members (docs/hosts/etcd.md).' }
   if (!isQuorates(etcd))
     return {
       remedy: 'Remove the member with etcdctl, move its data directory away, and add it again with --initial-cluster-state=existing.',

@@ -47,7 +47,7 @@ async function corrupt(hosts: Hosts, alarm: string, names: readonly string[]): P
   return {
     cause: `the store reports the alarm ${alarm} for ${names.join(', ')}`,
     evidence: [],
-    remedy: 'Replace the data of that member, and then disarm the alarm (docs/etcd.md).',
+    remedy: 'Replace the data of that member, and then disarm the alarm (docs/hosts/etcd.md).',
     commands: await etcdCommands(hosts, { quorate: 'status', etcdctl: 'endpoint status --cluster -w table' }),
   }
 }
@@ -68,7 +68,8 @@ async function noSpace(hosts: Hosts, statuses: readonly EtcdStatus[]): Promise<E
     return {
       cause: 'the store has exceeded its quota and rejects writes',
       evidence,
-      remedy: 'Delete objects that you do not need, or raise the quota (docs/etcd.md). Then free the unused space and disarm the alarm.',
+      remedy:
+        'Delete objects that you do not need, or raise the quota (docs/hosts/etcd.md). Then free the unused space and disarm the alarm.',
       commands: await etcdCommands(hosts, ...shrink, disarm),
     }
   const quota = quotaOf(smallest)

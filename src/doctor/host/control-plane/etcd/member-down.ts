@@ -75,7 +75,7 @@ async function notServing({ name, answer, instance }: Seat): Promise<Explanation
     return {
       ...shared,
       cause: `etcd member ${name} has no quorum, because it cannot reach the members at ${peers.join(', ')}`,
-      remedy: 'Start those members. If they cannot return, restore a snapshot (docs/etcd.md).',
+      remedy: 'Start those members. If they cannot return, restore a snapshot (docs/hosts/etcd.md).',
       confidence: 'likely',
     }
   const isSlow = log.some((line) => /slow fdatasync|took too long/.test(line))

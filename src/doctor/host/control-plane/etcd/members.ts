@@ -68,7 +68,7 @@ function quorumLost(voters: readonly Seat[], failed: readonly Seat[]): Finding {
     ...shared,
     cause: `etcd has lost quorum, with ${up.length} of ${voters.length} members up and ${needed} needed`,
     because: down.map(({ name }) => etcdMemberSubject(name)),
-    remedy: 'If too few members can return, restore a snapshot (docs/etcd.md).',
+    remedy: 'If too few members can return, restore a snapshot (docs/hosts/etcd.md).',
     isJoint: true,
   }
 }

@@ -154,7 +154,7 @@ async function emptyStore(site: Site): Promise<Problem | undefined> {
   if (await hasClusterObjects(site, data.createdMs)) return undefined
   return {
     what: `sets --data-dir=${site.flags.get('data-dir')}, which has lost its data, so etcd has started an empty cluster`,
-    remedy: 'Put the original data directory back, or restore a snapshot (docs/etcd.md).',
+    remedy: 'Put the original data directory back, or restore a snapshot (docs/hosts/etcd.md).',
     evidence: [`${directory}/member was created at ${new Date(data.createdMs).toISOString()}, after the node had joined the cluster`],
     scripts: [sh`find / -xdev '(' -name '*.db' -o -path '*/member/snap/db' ')' -ls`],
     isLikely: true,

@@ -1,5 +1,5 @@
 /**
- * Turns a booted host into an empty node, as "Preparing a host" in docs/deploy.md does. Configuration, services and images are set up
+ * Turns a booted host into an empty node, as "Preparing a host" in docs/hosts/deploy.md does. Configuration, services and images are set up
  * only once, so a user's changes to them survive a reboot. Quorate's commands and the proxy setting are refreshed on every call.
  */
 import { type ImageFile, tar } from '../../../linux/container-host/image-archive.js'
