@@ -1,6 +1,7 @@
 /** Certificates, keys, kubeconfigs and encryption. A fault is on the last control plane node unless it names others. */
 import { randomBytes } from 'node:crypto'
 import { expect, it, vi } from 'vitest'
+import { dayMs } from '../../src/base/duration.js'
 import { sh } from '../../src/base/shell-word.js'
 import { resources } from '../../src/client/resources.js'
 import type { Bench, Fault } from '../../src/drills/drill.js'
@@ -10,7 +11,6 @@ import { badge } from '../../src/drills/hosts/pki/badge.js'
 import { cashbook } from '../../src/drills/hosts/pki/cashbook.js'
 import {
   type Changes,
-  dayMs,
   lastControlPlane,
   pki,
   readCa,

@@ -19,10 +19,6 @@ export function isPodStopped(pod: Pod): boolean {
   )
 }
 
-export function isPodReady(pod: Pod): boolean {
-  return findCondition(pod, 'Ready')?.status === 'True'
-}
-
 /** When the pod became Ready, in ms since 1970; undefined when it is not. */
 export function readySinceMs(pod: Pod): number | undefined {
   const ready = findCondition(pod, 'Ready')

@@ -1,3 +1,4 @@
+import { parseDurationMs } from '../../base/duration.js'
 import { isRequestUri } from '../request-uri.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 
@@ -32,7 +33,6 @@ const atom = '[^\\s@<>()[\\],;:\\\\".]+'
 const address = `(?:${atom}(?:\\.${atom})*|"(?:[^"\\\\]|\\\\.)*")@(?:${atom}(?:\\.${atom})*|\\[[^\\]\\s]*\\])`
 /** Allows a display name. The prefix is unambiguous, which avoids quadratic backtracking. */
 const email = new RegExp(`^(?:\\s*${address}|[^@<>,]*<${address}>)\\s*$`)
-const goDuration = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/
 const unit = /^(?:ns|nano.*|us|µs|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|week.*)$/i
 const cardNumber =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/
@@ -76,7 +76,7 @@ function isMac(text: string): boolean {
 
 /** Accepts a Go duration, or any string that contains a number with a unit. */
 function isDuration(text: string): boolean {
-  return goDuration.test(text) || [...text.matchAll(/\d\s*([A-Za-zµ]+)/g)].some(([, word]) => unit.test(word as string))
+  return parseDurationMs(text) !== undefined || [...text.matchAll(/\d\s*([A-Za-zµ]+)/g)].some(([, word]) => unit.test(word as string))
 }
 
 function isIpv6(text: string): boolean {

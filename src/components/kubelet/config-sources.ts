@@ -8,10 +8,11 @@ import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Taint } from '../../api/types/core-v1.js'
+import { isRecord } from '../../base/record.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../component-base/flags/flags.js'
 import type { Field } from '../../kubelet/configuration/fields.js'
 import { flagPaths, type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
-import { type Document, isDocument, isStringField, merged, readFields, withPath } from '../../kubelet/configuration/read.js'
+import { type Document, isStringField, merged, readFields, withPath } from '../../kubelet/configuration/read.js'
 import { configurationFaults } from '../../kubelet/configuration/validate.js'
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { parseBool } from '../../base/parse-bool.js'
@@ -77,7 +78,7 @@ const laxDefaults: Document = {
 function readDocument(flag: string, file: string): Document {
   const parse = (text: string): Document => {
     const parsed = parseYamlFile(text, file, { isString: ({ path }) => isStringField(kubeletFields, path) })
-    const { apiVersion: version, kind: found, ...document }: Document = isDocument(parsed) ? parsed : {}
+    const { apiVersion: version, kind: found, ...document }: Document = isRecord(parsed) ? parsed : {}
     if (found !== kind || version !== apiVersion) throw new Error(`the file must have kind ${kind} and apiVersion ${apiVersion}`)
     const unknown = readFields(kubeletFields, document).faults
     if (unknown.length > 0) throw new Error(`strict decoding error: ${unknown.join(', ')}`)

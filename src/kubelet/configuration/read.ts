@@ -1,5 +1,6 @@
 import { durationString, mustBe, type Shape, shaped, shapeFaults, trueOrFalse } from '../../api/codec/config-shape.js'
 import { parseDurationMs } from '../../base/duration.js'
+import { isRecord } from '../../base/record.js'
 import type { Field } from './fields.js'
 
 /** Reads a configuration document and applies defaults. It reports all unknown fields and type errors together, each with its path. */
@@ -27,7 +28,7 @@ function withDefaults(fields: Fields, document: unknown): Pick<ReadFields, 'valu
   const values: Record<string, unknown> = {}
   const shown: Record<string, unknown> = {}
   for (const [key, field] of Object.entries(fields)) {
-    const given = isDocument(document) ? document[key] : undefined
+    const given = isRecord(document) ? document[key] : undefined
     if (field.kind === 'group') {
       const read = withDefaults(field.fields, given)
       values[key] = read.values
@@ -69,7 +70,7 @@ const shapesByKind = {
   number: mustBe('a number', (value) => typeof value === 'number'),
   duration: durationString,
   texts: mustBe('a list of strings', (value) => Array.isArray(value) && value.every(isString)),
-  map: (value) => (isDocument(value) && Object.values(value).every(isString) ? undefined : 'must map strings to strings'),
+  map: (value) => (isRecord(value) && Object.values(value).every(isString) ? undefined : 'must map strings to strings'),
   any: 'any',
 } satisfies Record<string, Shape>
 
@@ -83,16 +84,12 @@ function shapeOf(field: Field): Shape {
   }
 }
 
-export function isDocument(value: unknown): value is Document {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
 /** Applies a drop-in (KEP-3983). Objects are merged recursively, and other values are replaced. */
 export function merged(under: Document, over: Document): Document {
   const result: Record<string, unknown> = { ...under }
   for (const [key, value] of Object.entries(over)) {
     const before = result[key]
-    result[key] = isDocument(before) && isDocument(value) ? merged(before, value) : value
+    result[key] = isRecord(before) && isRecord(value) ? merged(before, value) : value
   }
   return result
 }

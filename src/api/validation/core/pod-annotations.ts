@@ -1,11 +1,16 @@
 /** Validates special pod annotations, such as legacy AppArmor and seccomp profiles and the deletion cost. */
 import type { AppArmorProfile, PodSpec } from '../../types/core-v1.js'
-import { configMirrorAnnotation, deletionCostAnnotation, seccompContainerPrefix, seccompPodAnnotation } from '../../well-known.js'
+import {
+  appArmorContainerPrefix,
+  configMirrorAnnotation,
+  deletionCostAnnotation,
+  seccompContainerPrefix,
+  seccompPodAnnotation,
+} from '../../well-known.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath } from '../names.js'
 import { everyContainer } from './pod-spec.js'
 
-export const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/'
 export const appArmorAdvice = 'deprecated since v1.30; use the "appArmorProfile" field instead'
 
 /** Converts an AppArmor annotation to the equivalent field. */
@@ -23,7 +28,7 @@ type Annotations = Readonly<Record<string, string>>
 /** Returns whether any annotation sets a seccomp or AppArmor profile. Few pods have one, so callers can skip their containers. */
 export function namesProfiles(annotations: Annotations | undefined): annotations is Annotations {
   for (const key in annotations)
-    if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix) || key.startsWith(appArmorPrefix)) return true
+    if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix) || key.startsWith(appArmorContainerPrefix)) return true
   return false
 }
 
@@ -43,9 +48,9 @@ export function podAnnotationFaults(
       faults.invalid(`${path}[${key}]`, value, 'must set spec.nodeName if mirror pod annotation is set')
     else if (key === deletionCostAnnotation) {
       if (isCost(before?.[key] ?? '0') && !isCost(value)) faults.invalid(`${path}[${key}]`, value, 'must be a 32bit integer')
-    } else if (key.startsWith(appArmorPrefix)) {
+    } else if (key.startsWith(appArmorContainerPrefix)) {
       containers ??= new Set(everyContainer('', spec).map(([{ name }]) => name))
-      appArmorFaults(faults, `${path}[${key}]`, key.slice(appArmorPrefix.length), value, containers)
+      appArmorFaults(faults, `${path}[${key}]`, key.slice(appArmorContainerPrefix.length), value, containers)
     } else if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix)) seccompFaults(faults, `${path}.${key}`, value)
   }
 }
@@ -53,7 +58,7 @@ export function podAnnotationFaults(
 /** The mirror pod and AppArmor annotations cannot be added, changed or removed. */
 export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
   const kindOf = (key: string) =>
-    key === configMirrorAnnotation ? 'mirror pod annotation' : key.startsWith(appArmorPrefix) ? 'AppArmor annotations' : ''
+    key === configMirrorAnnotation ? 'mirror pod annotation' : key.startsWith(appArmorContainerPrefix) ? 'AppArmor annotations' : ''
   const refuse = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
   for (const key in before) if (now[key] !== before[key]) refuse(key, 'remove or update')
   for (const key in now) if (before[key] === undefined) refuse(key, 'add')
@@ -71,7 +76,7 @@ export function profileMatchFaults(faults: FieldErrors, path: string, annotation
     seccomp(at, seccompContainerPrefix + name, securityContext?.seccompProfile)
     const appArmor = securityContext?.appArmorProfile ?? own?.appArmorProfile
     if (spec.os?.name !== 'windows')
-      profileFaults(faults, `${at}.appArmorProfile`, annotations[appArmorPrefix + name], appArmor, ['runtime/default'])
+      profileFaults(faults, `${at}.appArmorProfile`, annotations[appArmorContainerPrefix + name], appArmor, ['runtime/default'])
   }
 }
 

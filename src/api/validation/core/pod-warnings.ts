@@ -3,12 +3,12 @@ import { warningsMax } from '../../error-limits.js'
 import { append, repeatedIndexes } from '../../lists.js'
 import type { Container, ContainerPort, EnvVar, Pod, PodSpec, PodTemplateSpec, Volume } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
-import { seccompContainerPrefix, seccompPodAnnotation } from '../../well-known.js'
+import { appArmorContainerPrefix, seccompContainerPrefix, seccompPodAnnotation } from '../../well-known.js'
 import { labelErrors } from '../name-errors.js'
 import { isLabel } from '../names.js'
 import { addressWarnings, fractionWarnings, isFraction, nodeTermWarnings, labelAdvice, oldLabelWarnings } from '../warnings.js'
 import { claimWarnings } from './persistent-volume-claim-spec.js'
-import { appArmorAdvice, appArmorPrefix, appArmorProfileOf, namesProfiles } from './pod-annotations.js'
+import { appArmorAdvice, appArmorProfileOf, namesProfiles } from './pod-annotations.js'
 import { everyContainer } from './pod-spec.js'
 import { overlapWarnings } from './volume-overlaps.js'
 
@@ -140,7 +140,7 @@ function profileWarnings(
   { securityContext }: PodSpec,
   { name, securityContext: own }: Container,
 ): void {
-  const [seccomp, appArmor] = [seccompContainerPrefix + name, `${appArmorPrefix}${name}`]
+  const [seccomp, appArmor] = [seccompContainerPrefix + name, `${appArmorContainerPrefix}${name}`]
   if (Object.hasOwn(annotations, seccomp) && !own?.seccompProfile) warnings.push(`${path}[${seccomp}]: ${seccompAdvice}`)
   // For a pod, the API server has already copied the annotation to the field and warned about it.
   if (path === 'metadata.annotations' || !Object.hasOwn(annotations, appArmor) || own?.appArmorProfile) return

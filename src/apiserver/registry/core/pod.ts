@@ -3,7 +3,8 @@ import { cloneJson } from '../../../api/clone-json.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import type { Container, Pod, PodAffinityTerm, PodSpec, PodStatus } from '../../../api/types/core-v1.js'
 import { qosClassOf } from '../../../api/pods/qos.js'
-import { appArmorAdvice, appArmorPrefix, appArmorProfileOf, namesProfiles } from '../../../api/validation/core/pod-annotations.js'
+import { appArmorAdvice, appArmorProfileOf, namesProfiles } from '../../../api/validation/core/pod-annotations.js'
+import { appArmorContainerPrefix } from '../../../api/well-known.js'
 import { timestamp } from '../../../base/clock.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Strategy } from '../strategy.js'
@@ -142,7 +143,7 @@ function keepClaimStatuses(status: PodStatus, { resourceClaimStatuses, extendedR
 function takeAppArmorProfiles(spec: PodSpec, annotations: Readonly<Record<string, string>>, warn: (message: string) => void): void {
   if (spec.os?.name === 'windows') return
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-    const key = appArmorPrefix + container.name
+    const key = appArmorContainerPrefix + container.name
     if (!Object.hasOwn(annotations, key)) continue
     const profile = appArmorProfileOf(annotations[key])
     const isTaken = profile && !container.securityContext?.appArmorProfile && !sameJson(profile, spec.securityContext?.appArmorProfile)

@@ -2,8 +2,9 @@
 import { posix } from 'node:path'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { messageOf } from '../../../base/errors.js'
+import { isRecord } from '../../../base/record.js'
 import { flagPaths, kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
-import { type Document, isDocument, isStringField } from '../../../kubelet/configuration/read.js'
+import { type Document, isStringField } from '../../../kubelet/configuration/read.js'
 import { commandLineOf, type Unit, unitOn } from '../systemd.js'
 import type { HostView } from '../view.js'
 
@@ -97,7 +98,7 @@ function parseConfigFile(path: string, text: string | undefined): ConfigFile {
   try {
     // The Kubernetes kubelet only warns about a duplicate key.
     const parsed = parseYamlFile(text, path, { onDuplicateKey() {}, isString: (word) => isStringField(kubeletFields, word.path) })
-    return { path, text, document: isDocument(parsed) ? parsed : {} }
+    return { path, text, document: isRecord(parsed) ? parsed : {} }
   } catch (error) {
     return { path, text, syntaxError: messageOf(error).replace(`${path}: `, '') }
   }
@@ -106,7 +107,7 @@ function parseConfigFile(path: string, text: string | undefined): ConfigFile {
 function settingOf(field: string, flags: ReadonlyMap<string, Setting>, files: readonly ConfigFile[]): Setting | undefined {
   const flag = Object.keys(flagPaths).find((name) => flagPaths[name] === field) ?? field.replace(/[A-Z]/g, '-$&').toLowerCase()
   const inFiles = files.flatMap(({ path, document }) => {
-    const value = field.split('.').reduce<unknown>((at, key) => (isDocument(at) ? at[key] : undefined), document)
+    const value = field.split('.').reduce<unknown>((at, key) => (isRecord(at) ? at[key] : undefined), document)
     return value === undefined || value === null || value === '' ? [] : [{ name: field, value: textOf(value), file: path }]
   })
   return flags.get(flag) ?? inFiles.at(-1)
@@ -114,7 +115,7 @@ function settingOf(field: string, flags: ReadonlyMap<string, Setting>, files: re
 
 /** Writes a value as its flag takes it. */
 function textOf(value: unknown): string {
-  return isDocument(value)
+  return isRecord(value)
     ? Object.entries(value)
         .map((pair) => pair.join('='))
         .join(',')

@@ -11,7 +11,6 @@ import type { Bench } from '../../drill.js'
 import { saveFile, writeFile } from '../host-files.js'
 
 export const pki = '/etc/kubernetes/pki'
-export { dayMs } from '../../../base/duration.js'
 
 export const firstControlPlane = ({ cluster }: Bench): string => cluster.controlPlanes[0] ?? ''
 export const lastControlPlane = ({ cluster }: Bench): string => cluster.controlPlanes.at(-1) ?? ''
