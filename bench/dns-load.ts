@@ -2,7 +2,7 @@
 import { createSocket, type Socket } from 'node:dgram'
 import { seededRandom } from '../src/base/random.js'
 import { types } from '../src/dns/wire/constants.js'
-import { ownQuery } from '../src/dns/wire/reader.js'
+import { internalQuery } from '../src/dns/wire/reader.js'
 import { MessageWriter } from '../src/dns/wire/writer.js'
 import { services } from './dns-server.js'
 import { clock } from './processes.js'
@@ -41,7 +41,7 @@ function packets(): Buffer[] {
   const random = seededRandom(2)
   return Array.from({ length: 50_000 }, (_, id) => {
     const { name, type } = queryOf(random)
-    return writer.query(id, ownQuery(name, type))
+    return writer.query(id, internalQuery(name, type))
   })
 }
 

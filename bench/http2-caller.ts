@@ -1,7 +1,7 @@
 /** A minimal HTTP/2 API client, so that the benchmark's own overhead does not hide the server's cost. */
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2'
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number
   /** Concatenates the body on demand, because a list is 25 MB. */
   readonly body: () => Buffer
@@ -24,16 +24,16 @@ export class Caller {
     })
   }
 
-  request(method: string, path: string, body?: string, contentType = 'application/json'): Promise<Answer> {
+  request(method: string, path: string, body?: string, contentType = 'application/json'): Promise<ApiResponse> {
     return this.#ask(method, path, body === undefined ? {} : { 'content-type': contentType }, body)
   }
 
   /** Sends a GET with the given Accept header. */
-  getAs(accept: string, path: string): Promise<Answer> {
+  getAs(accept: string, path: string): Promise<ApiResponse> {
     return this.#ask('GET', path, { accept })
   }
 
-  #ask(method: string, path: string, headers: Record<string, string>, body?: string): Promise<Answer> {
+  #ask(method: string, path: string, headers: Record<string, string>, body?: string): Promise<ApiResponse> {
     return new Promise((resolve, reject) => {
       const stream = this.#open(method, path, headers, body === undefined)
       const chunks: Buffer[] = []

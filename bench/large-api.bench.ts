@@ -32,13 +32,13 @@ async function listEverything(caller: Caller, pid: number): Promise<void> {
       await caller.request('PATCH', `${namespace}/pods/pod-${i}`, patch, 'application/merge-patch+json')
       times.push(await timeOfList(caller, pid, accept))
     }
-    tell(`a later list of ${pods} pods as ${name}`, times)
+    printTimes(`a later list of ${pods} pods as ${name}`, times)
   }
 }
 
 interface ListTime {
   readonly ms: number
-  readonly processorMs: number
+  readonly cpuMs: number
 }
 
 async function timeOfList(caller: Caller, pid: number, accept: string): Promise<ListTime> {
@@ -46,12 +46,12 @@ async function timeOfList(caller: Caller, pid: number, accept: string): Promise<
   const startedAtMs = clock.monotonic()
   const { status } = await caller.getAs(accept, `${namespace}/pods`)
   if (status !== 200) throw new Error(`a list was answered ${status}`)
-  return { ms: clock.monotonic() - startedAtMs, processorMs: (cpuSeconds(pid) - cpu) * 1000 }
+  return { ms: clock.monotonic() - startedAtMs, cpuMs: (cpuSeconds(pid) - cpu) * 1000 }
 }
 
-function tell(name: string, times: readonly ListTime[]): void {
+function printTimes(name: string, times: readonly ListTime[]): void {
   figure(`${name} (median)`, median(times.map(({ ms }) => ms)), 'ms')
-  figure(`${name}: CPU time`, median(times.map(({ processorMs }) => processorMs)), 'ms')
+  figure(`${name}: CPU time`, median(times.map(({ cpuMs: processorMs }) => processorMs)), 'ms')
 }
 
 /** Measures the first list after a restart, when the server has the pods only as JSON. */
@@ -65,7 +65,7 @@ async function listFirst(api: ServedApi): Promise<void> {
       await caller.request('GET', `${namespace}/pods/pod-0`)
       times[i]?.push(await timeOfList(caller, pid, accept))
     }
-  for (const [i, name] of Object.keys(forms).entries()) tell(`the first list of ${pods} pods as ${name}`, times[i] ?? [])
+  for (const [i, name] of Object.keys(forms).entries()) printTimes(`the first list of ${pods} pods as ${name}`, times[i] ?? [])
 }
 
 /** Returns the time from the creation of a CRD until a list of its objects succeeds. */

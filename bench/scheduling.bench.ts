@@ -68,9 +68,9 @@ function cycleCost(nodeCount: number, shape: string): void {
   const infos = Array.from({ length: 6_000 }, (_, i) => new PodInfo(pod(i, shape)))
   const run = (from: number, to: number) => {
     for (const info of infos.slice(from, to)) {
-      const result = cycle.run(info, profile)
+      const result = cycle.schedulePod(info, profile)
       if (result.kind !== 'fits') throw new Error('no node fits')
-      cache.assume(info, cache.nodes.names[result.slot] as string)
+      cache.assumePod(info, cache.nodes.names[result.slot] as string)
     }
   }
   run(0, 1_000)

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
-import { hostNameOf, isRequestUri, parseRequestUri, portOf, urlFault } from './request-uri.js'
+import { hostNameOf, isRequestUri, parseRequestUri, portOf, urlError } from './request-uri.js'
 
-const faultOf = (text: string) => {
+const errorOf = (text: string) => {
   const url = parseRequestUri(text)
   return 'fault' in url ? url.fault : undefined
 }
 
 describe('a request URI', () => {
   it('validates a fragment as part of the preceding component', () => {
-    expect(faultOf('https://a.io:80#x')).toBe('parse "https://a.io:80#x": invalid port ":80#x" after host')
-    expect(faultOf('https://a.io#x')).toBe('parse "https://a.io#x": invalid character "#" in host name')
+    expect(errorOf('https://a.io:80#x')).toBe('parse "https://a.io:80#x": invalid port ":80#x" after host')
+    expect(errorOf('https://a.io#x')).toBe('parse "https://a.io#x": invalid character "#" in host name')
     expect(parseRequestUri('https://a.io/b#x')).toMatchObject({ host: 'a.io', path: '/b' })
-    expect(faultOf('https://a.io/?a#%zz')).toBe('parse "https://a.io/?a#%zz": invalid URL escape "%zz"')
+    expect(errorOf('https://a.io/?a#%zz')).toBe('parse "https://a.io/?a#%zz": invalid URL escape "%zz"')
   })
 
   it.each([
@@ -26,7 +26,7 @@ describe('a request URI', () => {
     ['http://a|b@c/', 'net/url: invalid userinfo'],
   ])('rejects %j: %s', (text, fault) => {
     expect(isRequestUri(text)).toBe(false)
-    expect(faultOf(text)).toBe(`parse ${JSON.stringify(text)}: ${fault}`)
+    expect(errorOf(text)).toBe(`parse ${JSON.stringify(text)}: ${fault}`)
   })
 
   it('may list several hosts if the scheme is not HTTP', () => {
@@ -35,9 +35,9 @@ describe('a request URI', () => {
   })
 
   it('may be relative when parsed as a general URL', () => {
-    for (const text of ['', 'a', 'a/b:c', '/a#b', 'a:b', 'https://a.io/']) expect(urlFault(text)).toBeUndefined()
-    expect(urlFault('10.0.0.1:80/a')).toBe('parse "10.0.0.1:80/a": first path segment in URL cannot contain colon')
-    expect(urlFault('a%zz')).toBe('parse "a%zz": invalid URL escape "%zz"')
-    expect(urlFault('a#%zz')).toBe('parse "a#%zz": invalid URL escape "%zz"')
+    for (const text of ['', 'a', 'a/b:c', '/a#b', 'a:b', 'https://a.io/']) expect(urlError(text)).toBeUndefined()
+    expect(urlError('10.0.0.1:80/a')).toBe('parse "10.0.0.1:80/a": first path segment in URL cannot contain colon')
+    expect(urlError('a%zz')).toBe('parse "a%zz": invalid URL escape "%zz"')
+    expect(urlError('a#%zz')).toBe('parse "a#%zz": invalid URL escape "%zz"')
   })
 })

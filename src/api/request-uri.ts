@@ -12,7 +12,7 @@ export interface ParsedUrl {
 }
 
 /** A parse error. The message is Go's, because API clients see it. */
-export interface UrlFault {
+export interface UrlError {
   readonly fault: string
 }
 
@@ -20,27 +20,27 @@ export interface UrlFault {
 export const isRequestUri = (text: string) => !('fault' in readUrl(text, true))
 
 /** Validates the text as a request URI, in which "#" is an ordinary character, and then parses it as a URL with a fragment. */
-export function parseRequestUri(text: string): ParsedUrl | UrlFault {
-  const asked = readUrl(text, true)
-  if ('fault' in asked) return told(text, asked)
+export function parseRequestUri(text: string): ParsedUrl | UrlError {
+  const requestUri = readUrl(text, true)
+  if ('fault' in requestUri) return parseError(text, requestUri)
   const [whole, fragment] = cut(text, '#')
   const url = readUrl(whole, false)
-  if ('fault' in url) return told(whole, url)
-  const wrong = escapeFault(fragment)
-  return wrong === undefined ? url : told(text, { fault: wrong })
+  if ('fault' in url) return parseError(whole, url)
+  const wrong = escapeError(fragment)
+  return wrong === undefined ? url : parseError(text, { fault: wrong })
 }
 
 /** Returns the parse error of an absolute or relative URL, if any. */
-export function urlFault(text: string): string | undefined {
+export function urlError(text: string): string | undefined {
   const [whole, fragment] = cut(text, '#')
   const url = readUrl(whole, false)
-  const fault = 'fault' in url ? url.fault : escapeFault(fragment)
-  return fault === undefined ? undefined : told(text, { fault }).fault
+  const fault = 'fault' in url ? url.fault : escapeError(fragment)
+  return fault === undefined ? undefined : parseError(text, { fault }).fault
 }
 
-const told = (text: string, { fault }: UrlFault): UrlFault => ({ fault: `parse ${JSON.stringify(text)}: ${fault}` })
+const parseError = (text: string, { fault }: UrlError): UrlError => ({ fault: `parse ${JSON.stringify(text)}: ${fault}` })
 
-function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlFault {
+function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlError {
   if (hasControl(text)) return { fault: 'net/url: invalid control character in URL' }
   if (text === '' && isRequest) return { fault: 'empty url' }
   if (text === '*') return { scheme: '', host: '', path: '*', query: new Map() }
@@ -62,10 +62,10 @@ function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlFault {
     path = end < 0 ? '' : whole.slice(end)
     const at = authority.lastIndexOf('@')
     host = authority.slice(at + 1)
-    const fault = hostFault(host, scheme) ?? (at >= 0 ? userFault(authority.slice(0, at)) : undefined)
+    const fault = hostError(host, scheme) ?? (at >= 0 ? userInfoError(authority.slice(0, at)) : undefined)
     if (fault !== undefined) return { fault }
   }
-  const fault = escapeFault(path)
+  const fault = escapeError(path)
   return fault === undefined ? { scheme, host, path: escapedPath(path), query: queryOf(query) } : { fault }
 }
 
@@ -92,12 +92,12 @@ function cut(text: string, by: string): [string, string] {
 }
 
 const userInfo = /^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/
-const userFault = (text: string) => (userInfo.test(text) ? escapeFault(text) : 'net/url: invalid userinfo')
+const userInfoError = (text: string) => (userInfo.test(text) ? escapeError(text) : 'net/url: invalid userinfo')
 
 /** Matches a character that is invalid in a host. Percent-encoding is allowed only for non-ASCII bytes and "%". */
-const oddInHost = /%(?![89A-Fa-f][0-9A-Fa-f]|25).{0,2}|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/
+const invalidInHost = /%(?![89A-Fa-f][0-9A-Fa-f]|25).{0,2}|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/
 
-function hostFault(host: string, scheme: string): string | undefined {
+function hostError(host: string, scheme: string): string | undefined {
   const bracket = host.lastIndexOf('[')
   if (bracket > 0) return 'invalid IP-literal'
   const end = host.lastIndexOf(']')
@@ -106,7 +106,7 @@ function hostFault(host: string, scheme: string): string | undefined {
   const colon = /^https?$/.test(scheme) ? host.indexOf(':') : host.lastIndexOf(':')
   const behind = bracket === 0 ? host.slice(end + 1) : colon < 0 ? '' : host.slice(colon)
   if (!/^(?::\d*)?$/.test(behind)) return `invalid port ${JSON.stringify(behind)} after host`
-  const [odd] = oddInHost.exec(host) ?? []
+  const [odd] = invalidInHost.exec(host) ?? []
   if (odd !== undefined) return odd.startsWith('%') ? badEscape(odd) : `invalid character ${JSON.stringify(odd)} in host name`
   if (bracket < 0) return undefined
   const address = host.slice(1, end)
@@ -117,17 +117,17 @@ function hostFault(host: string, scheme: string): string | undefined {
 
 const badEscape = (text: string) => `invalid URL escape ${JSON.stringify(text)}`
 
-function escapeFault(text: string): string | undefined {
+function escapeError(text: string): string | undefined {
   const [odd] = /%(?![0-9A-Fa-f]{2}).{0,2}/.exec(text) ?? []
   return odd === undefined ? undefined : badEscape(odd)
 }
 
-const isWellEscaped = (text: string) => escapeFault(text) === undefined
-const mayStand = /^[A-Za-z0-9\-_.~$&+,/:;=@!'()*[\]%]*$/
+const isWellEscaped = (text: string) => escapeError(text) === undefined
+const validEncodedPath = /^[A-Za-z0-9\-_.~$&+,/:;=@!'()*[\]%]*$/
 const plainInPath = /[A-Za-z0-9\-_.~$&+,/:;=@]/
 
 function escapedPath(path: string): string {
-  if (mayStand.test(path)) return path
+  if (validEncodedPath.test(path)) return path
   let escaped = ''
   for (const byte of unescapedBytes(path)) {
     const char = String.fromCharCode(byte)

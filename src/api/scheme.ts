@@ -21,7 +21,7 @@ export interface KindCodec {
 }
 
 /** The API server validates CRDs separately. */
-const judgedElsewhere = new Set(['apiextensions.k8s.io'])
+const validatedElsewhere = new Set(['apiextensions.k8s.io'])
 
 const codecs = new Map<string, KindCodec | undefined>()
 
@@ -44,6 +44,6 @@ function makeCodec(of: GroupVersionKind): KindCodec | undefined {
     decode: (value, unknown) => decode(schema, value, unknown) as unknown as UnknownObject,
     applyDefaults: (object) => applyDefaults(object),
     ...(toStored ? { toStored } : {}),
-    ...(judgedElsewhere.has(of.group) ? {} : { validateShape: (object, old) => (validator ??= shapeValidatorOf(schema))(object, old) }),
+    ...(validatedElsewhere.has(of.group) ? {} : { validateShape: (object, old) => (validator ??= shapeValidatorOf(schema))(object, old) }),
   }
 }

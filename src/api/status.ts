@@ -120,10 +120,10 @@ export const forbidden = (of: ResourceName, name: string, why: string) =>
     kind: of.resource,
   })
 export const invalid = (kind: { group: string; kind: string }, name: string, faults: readonly FieldError[]) => {
-  const causes = limitedCauses(faults, (fault) => ({
-    reason: fault.reason,
-    message: describeFieldError(fault, false),
-    field: abbreviate(fault.path, lengthMax.name),
+  const causes = limitedCauses(faults, (fieldError) => ({
+    reason: fieldError.reason,
+    message: describeFieldError(fieldError, false),
+    field: abbreviate(fieldError.path, lengthMax.name),
   }))
   // The message lists duplicate errors only once.
   const list = [...new Set(causes.map(({ field, message }) => (field ? `${field}: ${message}` : message)))]
@@ -175,7 +175,7 @@ export class AccessError extends StatusError {}
 export const unknownPath = () =>
   new UnknownPathError(failure(404, 'NotFound', 'the server could not find the requested resource', {}).status)
 
-const faultTitles: Record<FieldError['reason'], string> = {
+const errorTitles: Record<FieldError['reason'], string> = {
   FieldValueRequired: 'Required value',
   FieldValueInvalid: 'Invalid value',
   FieldValueNotSupported: 'Unsupported value',
@@ -195,7 +195,10 @@ const valueless = new Set<FieldError['reason']>(['FieldValueRequired', 'FieldVal
 const valueText = (value: unknown) => (typeof value === 'number' && !Number.isSafeInteger(value) ? doubleText(value) : stringifyJson(value))
 
 /** Formats a field error as upstream does, such as "spec.x: Invalid value: 1: detail". */
-export function describeFieldError(fault: FieldError, withPath: boolean): string {
-  const value = valueless.has(fault.reason) || fault.value === undefined ? '' : `: ${abbreviate(valueText(fault.value), lengthMax.value)}`
-  return `${withPath && fault.path ? `${fault.path}: ` : ''}${faultTitles[fault.reason]}${value}${fault.detail ? `: ${abbreviate(fault.detail, lengthMax.detail)}` : ''}`
+export function describeFieldError(fieldError: FieldError, withPath: boolean): string {
+  const value =
+    valueless.has(fieldError.reason) || fieldError.value === undefined
+      ? ''
+      : `: ${abbreviate(valueText(fieldError.value), lengthMax.value)}`
+  return `${withPath && fieldError.path ? `${fieldError.path}: ` : ''}${errorTitles[fieldError.reason]}${value}${fieldError.detail ? `: ${abbreviate(fieldError.detail, lengthMax.detail)}` : ''}`
 }

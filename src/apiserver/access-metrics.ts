@@ -16,14 +16,14 @@ export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, cl
     buckets,
   )
   const users = metrics.counter('authenticated_user_requests', 'Number of authenticated requests, by category of user.', ['username'])
-  const told = (result: string) => {
+  const recorder = (result: string) => {
     const [count, observe] = [attempts.of([result]), durations.of([result])]
     return (ms: number) => {
       count()
       observe(ms / 1000)
     }
   }
-  const [succeeded, failed, broke] = [told('success'), told('failure'), told('error')]
+  const [succeeded, failed, broke] = [recorder('success'), recorder('failure'), recorder('error')]
   const kinds = new Map([...wellKnownUsers, 'email_id', 'other'].map((kind) => [kind, users.of([kind])]))
   const done = (user: UserInfo | undefined, ms: number) => {
     if (!user) failed(ms)
@@ -48,9 +48,9 @@ export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, cl
     authenticate(credentials) {
       try {
         const user = inner.authenticate(credentials)
-        return user instanceof Promise ? later(user) : done(user, atOnce)
+        return user instanceof Promise ? later(user) : done(user, synchronousMs)
       } catch (error) {
-        broke(atOnce)
+        broke(synchronousMs)
         throw error
       }
     },
@@ -58,7 +58,7 @@ export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, cl
 }
 
 /** The duration recorded for a synchronous result. It takes microseconds, which is not worth reading the clock twice per request. */
-const atOnce = 0
+const synchronousMs = 0
 
 const wellKnownUsers = new Set(['admin', 'client', 'kube_proxy', 'kubelet', 'system:serviceaccount:kube-system:default'])
 
@@ -89,7 +89,7 @@ export function measuredAuthorizer(inner: Authorizer, metrics: Metrics, clock: C
     ...inner,
     authorize(attributes) {
       const decision = inner.authorize(attributes)
-      if (!(decision instanceof Promise)) return done(decision, atOnce)
+      if (!(decision instanceof Promise)) return done(decision, synchronousMs)
       const startMs = clock.monotonic()
       return decision.then((settled) => done(settled, clock.monotonic() - startMs))
     },

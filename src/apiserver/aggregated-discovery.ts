@@ -12,7 +12,7 @@ export const aggregatedType = 'application/json;g=apidiscovery.k8s.io;v=v2;as=AP
 /** Selects /api (`core`) or /apis (`groups`). */
 export type Part = 'core' | 'groups'
 
-interface Kept {
+interface CachedDocument {
   readonly infos: readonly ResourceInfo[]
   readonly remoteVersion: number
   readonly bytes: Uint8Array
@@ -22,7 +22,7 @@ interface Kept {
 export class AggregatedDiscovery {
   readonly #resources: Resources
   readonly #remotes: RemoteApis
-  readonly #kept = new Map<Part, Kept>()
+  readonly #cache = new Map<Part, CachedDocument>()
 
   constructor(resources: Resources, remotes: RemoteApis) {
     this.#resources = resources
@@ -36,15 +36,15 @@ export class AggregatedDiscovery {
     else responder.respond(200, headers, [bytes])
   }
 
-  #document(part: Part): Kept {
+  #document(part: Part): CachedDocument {
     const infos = this.#resources.infos()
     const { version: remoteVersion } = this.#remotes
-    const known = this.#kept.get(part)
+    const known = this.#cache.get(part)
     if (known?.infos === infos && known.remoteVersion === remoteVersion) return known
     const own = aggregated(infos, part === 'core')
     const text = JSON.stringify(part === 'core' ? own : withRemoteResources(own, this.#remotes))
     const made = { infos, remoteVersion, bytes: new TextEncoder().encode(text), etag: `"${fingerprint(text).toUpperCase()}"` }
-    this.#kept.set(part, made)
+    this.#cache.set(part, made)
     return made
   }
 }

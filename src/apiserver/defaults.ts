@@ -29,7 +29,7 @@ import { nodeAuthorizer } from './authz/node/node.js'
 import { type RbacAuthorizer, rbacAuthorizer } from './authz/rbac/rbac.js'
 import { alwaysAllow, alwaysDeny, observed, privilegedGroup, unionAuthorizers } from './authz/union.js'
 import { nodeRules } from './bootstrap/objects.js'
-import { claimStatusRights } from './admission/claim-status-rights/claim-status-rights.js'
+import { claimStatusAuthorization } from './admission/claim-status-authorization/claim-status-authorization.js'
 import { parameterAccess } from './admission/policies/parameter-access.js'
 import { deviceAdminAccess } from './admission/device-admin-access/device-admin-access.js'
 import { faultRuleAuthorPlugins } from './faults/author.js'
@@ -234,7 +234,7 @@ export function defaultAuthorizers(choices: readonly AuthorizerChoice[], { acces
 
 /** Returns the admission chain. Checks for specific kinds come first, and the RBAC escalation check comes last. */
 export function defaultAdmission(deps: AdmissionDeps, rbac: RbacAuthorizer | undefined, choice: AdmissionChoice = {}): AdmissionPlugin[] {
-  const ofKinds = [parameterAccess(deps), deviceAdminAccess(deps.access), claimStatusRights(deps.authorizer)]
+  const ofKinds = [parameterAccess(deps), deviceAdminAccess(deps.access), claimStatusAuthorization(deps.authorizer)]
   return [
     ...ofKinds,
     ...buildAdmission(deps, choice),

@@ -24,7 +24,7 @@ import { asksToImpersonate, impersonate } from './authn/impersonation.js'
 import { anonymous, type Authenticator, type UserInfo } from './authn/authenticator.js'
 import type { Attributes, Authorizer, Decision } from './authz/authorizer.js'
 import { forbiddenRequest } from './authz/forbidden.js'
-import type { Admitted, FlowControl, Place } from './flowcontrol/flow-control.js'
+import type { Admitted, FlowControl, Classification } from './flowcontrol/flow-control.js'
 import { type ApiRequest, type Headers, type Responder, sizeOf } from './handler.js'
 import type { NonResources } from './non-resources.js'
 import { type RequestInfo, requestInfo } from './request-info.js'
@@ -76,7 +76,7 @@ const longRunning = new Set(['log', 'exec', 'attach', 'portforward', 'proxy'])
 /** The state of one request in the filter chain. */
 interface Exchange {
   readonly request: ApiRequest
-  readonly once: AnswerOnce
+  readonly once: RespondOnce
   readonly info: RequestInfo
   /** Is undefined if the path does not name a served resource. */
   readonly served: ServedResource | undefined
@@ -101,20 +101,20 @@ export class FilterChain {
   }
 
   /** Serves a request. Errors go to `respondWithError` with the wrapped responder, so that they are measured and audited too. */
-  async run(request: ApiRequest, plain: Responder, refuse: (responder: Responder, error: unknown) => void): Promise<void> {
+  async run(request: ApiRequest, plain: Responder, respondWithError: (responder: Responder, error: unknown) => void): Promise<void> {
     const info = requestInfo(request.method, request.path, request.query)
     const served = info.isResource ? this.#deps.resources.get(info.group, info.version, info.resource) : undefined
     const audit = this.#deps.auditor?.begin(request, info)
     const measured = { request, info, served, arrivedMs: this.#deps.clock.monotonic() }
-    const once: AnswerOnce = new AnswerOnce(audit ? audit.watched(plain) : plain, (status, body) => {
-      this.#measures.answered(measured, status, body && sizeOf(body))
+    const once: RespondOnce = new RespondOnce(audit ? audit.watched(plain) : plain, (status, body) => {
+      this.#measures.record(measured, status, body && sizeOf(body))
       this.#deps.onResponse?.({ request, info, user: once.user, status, body })
     })
     try {
       await this.#run({ request, once, info, served, audit })
     } catch (error) {
       // After a timeout, the response has already been sent.
-      if (!once.answered) refuse(once, error instanceof UnknownPathError && !this.#deps.knowsAllPaths() ? tooEarly() : error)
+      if (!once.answered) respondWithError(once, error instanceof UnknownPathError && !this.#deps.knowsAllPaths() ? tooEarly() : error)
     }
   }
 
@@ -170,7 +170,7 @@ export class FilterChain {
   }
 
   #authorize(attributes: Attributes, audit?: RequestAudit): Promise<void> | undefined {
-    const judge = ({ verdict, reason, error }: Decision) => {
+    const enforce = ({ verdict, reason, error }: Decision) => {
       audit?.annotate('authorization.k8s.io/decision', verdict === 'allow' ? 'allow' : 'forbid')
       audit?.annotate('authorization.k8s.io/reason', reason)
       if (verdict === 'allow') return
@@ -178,8 +178,8 @@ export class FilterChain {
       throw error === undefined ? forbiddenRequest(attributes, reason) : internalError(error)
     }
     const asked = this.#deps.authorizer.authorize(attributes)
-    if (asked instanceof Promise) return asked.then(judge)
-    judge(asked)
+    if (asked instanceof Promise) return asked.then(enforce)
+    enforce(asked)
     return undefined
   }
 
@@ -221,13 +221,13 @@ const tooEarly = () => serviceUnavailable('the request has been made before all 
 type Count = (status: number, body?: readonly Uint8Array[]) => void
 
 /** Sends and records only the first response, because a handler can finish after the timeout has responded. */
-class AnswerOnce implements Responder {
+class RespondOnce implements Responder {
   readonly #responder: Responder
   readonly #count: Count
   readonly takeOver?: NonNullable<Responder['takeOver']>
   answered = false
   /** Set once the request is classified. */
-  place: Place | undefined
+  place: Classification | undefined
   user: UserInfo | undefined
 
   constructor(responder: Responder, count: Count) {
@@ -236,24 +236,24 @@ class AnswerOnce implements Responder {
     const { takeOver } = responder
     if (!takeOver) return
     this.takeOver = () => {
-      this.#answer(101)
+      this.#markResponded(101)
       return takeOver()
     }
   }
 
-  #answer(status: number, body?: readonly Uint8Array[]): void {
+  #markResponded(status: number, body?: readonly Uint8Array[]): void {
     this.answered = true
     this.#count(status, body)
   }
 
   respond(status: number, headers: Headers, chunks: readonly Uint8Array[]): void {
     if (this.answered) return
-    this.#answer(status, chunks)
+    this.#markResponded(status, chunks)
     this.#responder.respond(status, this.place?.marked(headers) ?? headers, chunks)
   }
 
   stream(status: number, headers: Headers): ReturnType<Responder['stream']> {
-    this.#answer(status)
+    this.#markResponded(status)
     return this.#responder.stream(status, this.place?.marked(headers) ?? headers)
   }
 

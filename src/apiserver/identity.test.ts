@@ -12,7 +12,7 @@ import { seededRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
 import { resources } from '../client/resources.js'
 import { testApiServer } from '../client/testdata/api-server.js'
-import { createAuthority, createLeaf, extension, issue, oids } from '../pki/certificates.js'
+import { createCa, createLeaf, extension, issue, oids } from '../pki/certificates.js'
 import { boolean, oid, sequence, set, utf8 } from '../pki/der.js'
 import { apiServices } from './aggregation/available-controller.js'
 import { remoteServers } from './aggregation/remote-server.js'
@@ -21,7 +21,7 @@ import { listen } from './http/listen.js'
 
 const clock = realClock()
 const nowMs = clock.now()
-const [ca, frontProxyCa] = await Promise.all(['kubernetes', 'front-proxy-ca'].map((name) => createAuthority(name, { nowMs })))
+const [ca, frontProxyCa] = await Promise.all(['kubernetes', 'front-proxy-ca'].map((name) => createCa(name, { nowMs })))
 const serving = await createLeaf(ca, { commonName: 'server', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
 const client = (issuer, commonName, ...organizations) => createLeaf(issuer, { commonName, organizations, usages: ['client'], nowMs })
 const admin = await client(ca, 'admin', 'system:masters')

@@ -25,7 +25,7 @@ export function inProcessTransport(handle: Handle, caller: Caller, options: { ma
           resolve({ status, headers: flat(headers), body: concat(chunks) })
         // Proxied responses are always streamed, so collect the body.
         const stream = (status: number, headers: Headers) =>
-          new Whole((body) => resolve({ status, headers: flat(headers), body }), request.signal)
+          new BufferingSink((body) => resolve({ status, headers: flat(headers), body }), request.signal)
         try {
           send(request, { respond, stream }, () => reject(connectionLost()))
         } catch (error) {
@@ -108,7 +108,7 @@ async function* once(chunk: Uint8Array): AsyncIterable<Uint8Array> {
 }
 
 /** Collects a streamed response into one buffer. */
-class Whole implements ByteSink {
+class BufferingSink implements ByteSink {
   readonly #chunks: Uint8Array[] = []
   readonly #done: (body: Uint8Array) => void
   readonly #signal: AbortSignal | undefined

@@ -12,7 +12,7 @@ import type { Health } from './health.js'
 import type { OpenApi } from './openapi.js'
 import type { Resources } from './resources.js'
 import { encodeValue } from './rest/encode.js'
-import { assertTaken, negotiate } from './rest/negotiation.js'
+import { assertAccepts, negotiate } from './rest/negotiation.js'
 import { respondPage } from './rest/respond.js'
 
 export interface NonResourcesDeps {
@@ -62,14 +62,14 @@ export class NonResources {
     const clean = path.endsWith('/') ? path.slice(0, -1) : path
     if (clean === '/version') {
       assertRead(request)
-      assertTaken(accept, 'application/json')
+      assertAccepts(accept, 'application/json')
       return respondPage(responder, this.#version())
     }
     const openId = this.#deps.openId.get(clean)
     if (openId) {
       assertRead(request)
       const { contentType, body } = await openId()
-      assertTaken(accept, contentType)
+      assertAccepts(accept, contentType)
       return responder.respond(200, { 'content-type': contentType, 'cache-control': 'public, max-age=3600' }, [encoder.encode(body)])
     }
     const body = this.#discovery(clean, request)

@@ -1,8 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import protobuf from 'protobufjs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { documentThree, documentTwo, type Part, partsThree } from '../api/openapi/documents.js'
-import { encodeOpenApiTwo } from '../api/openapi/protobuf-two.js'
+import { documentV3, documentV2, type Part, partsV3 } from '../api/openapi/documents.js'
+import { encodeOpenApiV2 } from '../api/openapi/protobuf-v2.js'
 import { builtinResources } from '../api/registry.js'
 import { type TestApiServer, testApiServer } from '../client/testdata/api-server.js'
 import type { Headers } from './handler.js'
@@ -14,12 +14,12 @@ type Document = {
   components: { schemas: Record<string, Record<string, unknown>> }
 }
 const all = builtinResources().map((info) => ({ info }))
-const partOf = (path: string) => partsThree(all).get(path) as Part
+const partOf = (path: string) => partsV3(all).get(path) as Part
 const ofGroup = (group: string, version: string) => all.filter(({ info }) => info.group === group && info.version === version)
 
 describe('OpenAPI documents', () => {
   it('tell kubectl where fieldValidation and strategic merge are served', () => {
-    const { paths } = documentThree(partOf('apis/apps/v1'), 'v1') as unknown as Document
+    const { paths } = documentV3(partOf('apis/apps/v1'), 'v1') as unknown as Document
     const patch = paths['/apis/apps/v1/namespaces/{namespace}/deployments/{name}']?.patch as unknown as {
       parameters: { name: string }[]
       requestBody: { content: object }
@@ -33,7 +33,7 @@ describe('OpenAPI documents', () => {
   })
 
   it('have merge keys and list types where patches need them, and every schema that is referred to', () => {
-    const document = documentThree(partOf('api/v1'), 'v1') as unknown as Document
+    const document = documentV3(partOf('api/v1'), 'v1') as unknown as Document
     const { schemas } = document.components
     expect(schemas['io.k8s.api.core.v1.PodSpec']?.properties).toMatchObject({
       containers: {
@@ -48,7 +48,7 @@ describe('OpenAPI documents', () => {
   })
 
   it('go over protobuf as gnostic reads them', () => {
-    const bytes = encodeOpenApiTwo(documentTwo(ofGroup('apps', 'v1'), 'v1'))
+    const bytes = encodeOpenApiV2(documentV2(ofGroup('apps', 'v1'), 'v1'))
     const { root } = protobuf.parse(`syntax = "proto3";
       message Document { string swagger = 1; Paths paths = 8; Definitions definitions = 9; }
       message Paths { repeated NamedPath path = 2; } message NamedPath { string name = 1; PathItem value = 2; }

@@ -3,9 +3,9 @@
  * Clients cache v3 documents by the hash in the URL, so the content for a hash must never change.
  */
 import { stringifyJson } from '../api/codec/exact-json.js'
-import { documentThree, documentTwo, partsThree } from '../api/openapi/documents.js'
-import { encodeOpenApiThree } from '../api/openapi/protobuf-three.js'
-import { encodeOpenApiTwo } from '../api/openapi/protobuf-two.js'
+import { documentV3, documentV2, partsV3 } from '../api/openapi/documents.js'
+import { encodeOpenApiV3 } from '../api/openapi/protobuf-v3.js'
+import { encodeOpenApiV2 } from '../api/openapi/protobuf-v2.js'
 import { notAcceptable } from '../api/status.js'
 import { fingerprint } from '../base/fingerprint.js'
 import { type DocumentPart, withPart } from './aggregation/document-part.js'
@@ -50,14 +50,14 @@ function formsWith(protobuf: string): ReadonlyMap<string, Form> {
 /** The suffix of the cache keys for protobuf documents. */
 const protobufSuffix = ' protobuf'
 
-interface Kept {
+interface CachedDocument {
   readonly hash: string
   readonly bytes: Uint8Array
 }
 
 export class OpenApi {
   readonly #deps: OpenApiDeps
-  readonly #documents = new Map<string, Kept>()
+  readonly #documents = new Map<string, CachedDocument>()
 
   constructor(deps: OpenApiDeps) {
     this.#deps = deps
@@ -78,15 +78,15 @@ export class OpenApi {
     const form = formOf(request, formsTwo)
     const served = this.#deps.resources.shown()
     const { remotes, gitVersion } = this.#deps
-    const parts = remotes.all.flatMap((api) => remotes.learnt(api)?.documentPart ?? [])
+    const parts = remotes.all.flatMap((api) => remotes.discoveryOf(api)?.documentPart ?? [])
     const hash = this.#hashOf(['v2', ...parts.map((part) => part.hash)].join(' '), served)
     const document = () =>
-      parts.reduce((whole, { text }) => withPart(whole, JSON.parse(text) as DocumentPart), documentTwo(served, apiLevel(gitVersion)))
-    const kept = this.#kept(`v2/${form}`, hash, () =>
-      form === 'json' ? encoder.encode(stringifyJson(document())) : encodeOpenApiTwo(document()),
+      parts.reduce((whole, { text }) => withPart(whole, JSON.parse(text) as DocumentPart), documentV2(served, apiLevel(gitVersion)))
+    const kept = this.#cached(`v2/${form}`, hash, () =>
+      form === 'json' ? encoder.encode(stringifyJson(document())) : encodeOpenApiV2(document()),
     )
     const type = form === 'json' ? 'application/json' : protobufTwo
-    this.#answer(request, responder, kept, { 'content-type': type, 'cache-control': 'no-cache, private', vary: 'Accept-Encoding, Accept' })
+    this.#respond(request, responder, kept, { 'content-type': type, 'cache-control': 'no-cache, private', vary: 'Accept-Encoding, Accept' })
   }
 
   #serveIndex(responder: Responder): void {
@@ -94,7 +94,7 @@ export class OpenApi {
     for (const [path, { resources }] of this.#parts())
       paths[path] = { serverRelativeURL: `${root}/${path}?hash=${this.#hashOf(path, resources)}` }
     for (const api of this.#deps.remotes.all) {
-      const serverRelativeURL = this.#deps.remotes.learnt(api)?.openApiUrl
+      const serverRelativeURL = this.#deps.remotes.discoveryOf(api)?.openApiUrl
       if (serverRelativeURL) paths[`apis/${api.group}/${api.version}`] = { serverRelativeURL }
     }
     responder.respond(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' }, [
@@ -112,13 +112,13 @@ export class OpenApi {
       responder.respond(301, { location: `${root}/${path}?hash=${hash}`, 'cache-control': 'no-cache, private' }, [])
       return true
     }
-    const kept = this.#kept(form === 'json' ? path : path + protobufSuffix, hash, () => {
-      const document = documentThree(part, apiLevel(this.#deps.gitVersion))
-      return form === 'json' ? encoder.encode(stringifyJson(document)) : encodeOpenApiThree(document)
+    const kept = this.#cached(form === 'json' ? path : path + protobufSuffix, hash, () => {
+      const document = documentV3(part, apiLevel(this.#deps.gitVersion))
+      return form === 'json' ? encoder.encode(stringifyJson(document)) : encodeOpenApiV3(document)
     })
     const caching = asked === hash ? 'public, immutable' : 'no-cache, private'
     const expires: Headers = asked === hash ? { expires: 'Fri, 31 Dec 9999 23:59:59 GMT' } : {}
-    this.#answer(request, responder, kept, {
+    this.#respond(request, responder, kept, {
       'content-type': form === 'json' ? 'application/json' : protobufThree,
       'cache-control': caching,
       vary: 'Accept-Encoding, Accept',
@@ -127,7 +127,7 @@ export class OpenApi {
     return true
   }
 
-  #answer(request: ApiRequest, responder: Responder, { hash, bytes }: Kept, headers: Headers): void {
+  #respond(request: ApiRequest, responder: Responder, { hash, bytes }: CachedDocument, headers: Headers): void {
     const tagged: Headers = { ...headers, etag: `"${hash}"` }
     if (request.credentials.header('if-none-match')?.includes(hash)) return responder.respond(304, tagged, [])
     const { compression } = this.#deps
@@ -138,7 +138,7 @@ export class OpenApi {
   }
 
   #parts() {
-    return partsThree(this.#deps.resources.shown())
+    return partsV3(this.#deps.resources.shown())
   }
 
   #hashOf(path: string, served: readonly ServedResource[]): string {
@@ -147,7 +147,7 @@ export class OpenApi {
     return fingerprint([this.#deps.gitVersion, path, ...custom].join('\n')).toUpperCase()
   }
 
-  #kept(key: string, hash: string, make: () => Uint8Array): Kept {
+  #cached(key: string, hash: string, make: () => Uint8Array): CachedDocument {
     const known = this.#documents.get(key)
     if (known?.hash === hash) return known
     const bytes = make()

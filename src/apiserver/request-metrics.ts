@@ -54,7 +54,7 @@ export class RequestMetrics {
   }
 
   /** Records a response. `bytes` is undefined for a stream. */
-  answered(measured: Measured, status: number, bytes?: number): void {
+  record(measured: Measured, status: number, bytes?: number): void {
     const series = this.#seriesOf(status, labelsOf(measured))
     series.count()
     if (measured.info.verb !== 'watch') series.seconds((this.#clock.monotonic() - measured.arrivedMs) / 1000)

@@ -49,7 +49,7 @@ import {
 import { sharedLeases } from './event-leases.js'
 import { FaultInjector, type Serve } from './faults/injector.js'
 import { FilterChain, type SentResponse } from './filter-chain.js'
-import { refuseLate } from './lifecycle/refuse-late.js'
+import { rejectDuringShutdown } from './lifecycle/reject-during-shutdown.js'
 import { flowControlOf } from './flowcontrol/flow-control-of.js'
 import type { FlowControl } from './flowcontrol/flow-control.js'
 import type { ApiRequest, Responder } from './handler.js'
@@ -166,7 +166,7 @@ export class ApiServer {
   readonly #flowControl: FlowControl
   #retiring: Promise<void> | undefined
   #hasSynced = false
-  #refuses = false
+  #rejectsRequests = false
   #stopping = false
 
   constructor(options: ApiServerOptions) {
@@ -301,11 +301,11 @@ export class ApiServer {
 
   /** Runs the post-start hooks; resolves when the server is ready. Rejects with the first hook that fails. */
   async start(): Promise<void> {
-    await this.#insist(this.#synced)
+    await this.#retryUntilStoreReady(this.#synced)
     this.#hasSynced = true
     await Promise.all(
       this.#hooks.map(async (hook) => {
-        await this.#insist(() => hook.start(this.#abort.signal))
+        await this.#retryUntilStoreReady(() => hook.start(this.#abort.signal))
         this.#hooksDone.add(hook.name)
       }),
     )
@@ -315,11 +315,11 @@ export class ApiServer {
 
   /** Resolves when the server's caches, and so its authorizers and admission plugins, have seen every acknowledged write. */
   async catchUp(): Promise<void> {
-    await Promise.all(this.#cachers().map((cacher) => this.#insist(() => cacher.fresh())))
+    await Promise.all(this.#cachers().map((cacher) => this.#retryUntilStoreReady(() => cacher.fresh())))
   }
 
   /** A starting server waits for a store that is unavailable. It also waits for an unreadable object, so that a client can delete it. */
-  async #insist(work: () => Promise<void>): Promise<void> {
+  async #retryUntilStoreReady(work: () => Promise<void>): Promise<void> {
     const { clock, logger } = this.#options
     for (;;) {
       try {
@@ -337,7 +337,7 @@ export class ApiServer {
   }
 
   handle(request: ApiRequest, responder: Responder): void {
-    if (this.#refuses && refuseLate(request, responder)) return
+    if (this.#rejectsRequests && rejectDuringShutdown(request, responder)) return
     void this.#chain.run(request, responder, (measured, error) => this.#respondError(request, measured, error))
   }
 
@@ -358,8 +358,8 @@ export class ApiServer {
   }
 
   /** Starts rejecting new requests with 429, so that clients retry on another server. */
-  refuse(): void {
-    this.#refuses = true
+  rejectNewRequests(): void {
+    this.#rejectsRequests = true
   }
 
   /** Ends every watch; resolves when no other request is under way. */

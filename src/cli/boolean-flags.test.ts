@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { createProgram } from './program.js'
-import { plainBooleans } from './boolean-flags.js'
+import { normalizeBooleanFlags } from './boolean-flags.js'
 
 const program = createProgram()
-const plain = (line: string) => plainBooleans(program, line.split(' ')).join(' ')
+const plain = (line: string) => normalizeBooleanFlags(program, line.split(' ')).join(' ')
 
 it.each([
   ['init --upload-certs=true --dry-run=false --node-name=a', 'init --upload-certs --node-name=a'],

@@ -5,7 +5,7 @@ import { parseBool } from '../base/parse-bool.js'
 const truth = /<bool>$/
 
 /** Rewrites boolean flags in pflag's syntax (--dry-run=true, --dry-run=false) for Commander, which accepts only the bare flag. */
-export function plainBooleans(program: Command, argv: readonly string[]): string[] {
+export function normalizeBooleanFlags(program: Command, argv: readonly string[]): string[] {
   const words: string[] = []
   let command = program
   let isValue = false

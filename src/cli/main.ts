@@ -6,8 +6,8 @@ import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { logSettingsIn } from '../component-base/components/component-logging.js'
-import { plainBooleans } from './boolean-flags.js'
-import { rejectForeignCommand } from './habits.js'
+import { normalizeBooleanFlags } from './boolean-flags.js'
+import { rejectForeignCommand } from './foreign-commands.js'
 import { createProgram } from './program.js'
 import { errorText, escapeConsole } from './safe-output.js'
 
@@ -48,7 +48,7 @@ run(process.argv.slice(2)).catch((error: unknown) => {
 
 async function run(argv: readonly string[]): Promise<void> {
   rejectForeignCommand(argv)
-  await program.parseAsync(plainBooleans(program, argv), { from: 'user' })
+  await program.parseAsync(normalizeBooleanFlags(program, argv), { from: 'user' })
 }
 
 /** Returns the line from which a script reads the error code. It goes to stderr, so stdout holds only results. */

@@ -6,7 +6,7 @@ import { table } from '../base/table.js'
 import { hasShell, pasted } from '../base/testdata/pasted.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { cart } from '../drills/network/cart.js'
-import { createAuthority } from '../pki/certificates.js'
+import { createCa } from '../pki/certificates.js'
 import { objectsText } from './adm/output.js'
 import { notYetText } from './drill/text.js'
 import { terminalProgress } from './local/progress.js'
@@ -43,7 +43,7 @@ test.each(['a\u202eb', 'a\u009bb', 'a\u2028b', 'a\u007f', 'a\r\nb', `${'long '.r
 )
 
 test.skipIf(!hasShell('sh'))("the join command passes the cluster's endpoint as one argument (needs /bin/sh)", async () => {
-  const { cert: caPem } = await createAuthority('kubernetes', { nowMs: 0 })
+  const { cert: caPem } = await createCa('kubernetes', { nowMs: 0 })
   const command = (endpoint: string) => joinCommand({ endpoint, token: 'abcdef.0123456789abcdef', caPem })
   // The URL parser accepts these characters in a host name.
   expect(pasted(command('a$(injected);b:6443')).map((call) => call.slice(0, 4))).toEqual([

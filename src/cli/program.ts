@@ -104,7 +104,7 @@ export function createProgram(): Command {
   addVersion(program)
   addCompletion(program)
   addHelp(program)
-  leadToHelp(program, 'quorate')
+  addHelpHints(program, 'quorate')
   return withExamples(program, [
     ['quorate up', 'Create a local cluster and point kubectl at it'],
     ['quorate status', 'Show its nodes and control plane components'],
@@ -147,9 +147,9 @@ function addHelp(program: Command): void {
 }
 
 /** Ends each usage error with a pointer to the command's help, and removes the `help` subcommand that Commander adds to every group. */
-function leadToHelp(command: Command, path: string): void {
+function addHelpHints(command: Command, path: string): void {
   command.helpCommand(false).showHelpAfterError(`See \`${path} --help\`.`)
-  for (const each of command.commands) leadToHelp(each, `${path} ${each.name()}`)
+  for (const each of command.commands) addHelpHints(each, `${path} ${each.name()}`)
 }
 
 /** The JSON and YAML forms follow kubectl and kubeadm, and add Quorate's own version. */

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import type { Command } from 'commander'
-import { makeDirectory, writeFileWhole } from '../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import { processStart } from '../base/node/process-start.js'
 import { realClock } from '../base/real-clock.js'
@@ -28,7 +28,7 @@ async function supervise(command: readonly string[], { pidFile, logFile }: { pid
   const stopping = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopping.abort())
   makeDirectory(dirname(logFile))
-  writeFileWhole(pidFile, `${process.pid} ${processStart(process.pid) ?? ''}\n`)
+  writeFileAtomically(pidFile, `${process.pid} ${processStart(process.pid) ?? ''}\n`)
   while (!stopping.signal.aborted) {
     const log = openProcessLog(logFile)
     const child = spawn(process.execPath, [process.argv[1] as string, ...command], {

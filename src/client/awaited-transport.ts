@@ -5,9 +5,9 @@ import { ConnectionError, type Transport, type TransportRequest } from './client
 /** Matches the response timeout of the HTTPS transport. */
 const waitMsDefault = 70_000
 
-export function awaitedTransport(coming: Promise<Transport>, clock: Clock): Transport {
+export function awaitedTransport(pending: Promise<Transport>, clock: Clock): Transport {
   // Each request reports the failure.
-  coming.catch(() => undefined)
+  pending.catch(() => undefined)
   const arrival = ({ signal, timeoutMs = waitMsDefault }: TransportRequest) =>
     new Promise<Transport>((resolve, reject) => {
       const onAbort = () => reject(signal?.reason as Error)
@@ -16,7 +16,7 @@ export function awaitedTransport(coming: Promise<Transport>, clock: Clock): Tran
       )
       if (signal?.aborted) onAbort()
       else signal?.addEventListener('abort', onAbort, { once: true })
-      coming.then(resolve, reject).finally(() => {
+      pending.then(resolve, reject).finally(() => {
         cancel()
         signal?.removeEventListener('abort', onAbort)
       })
@@ -25,7 +25,7 @@ export function awaitedTransport(coming: Promise<Transport>, clock: Clock): Tran
     request: async (request) => (await arrival(request)).request(request),
     stream: async (request) => (await arrival(request)).stream(request),
     close: () =>
-      coming.then(
+      pending.then(
         (transport) => transport.close(),
         () => undefined,
       ),

@@ -44,10 +44,10 @@ const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscovery
 
 export async function discover(client: Client): Promise<Discovery> {
   const failures = new Map<string, string>()
-  const ask = async <T>(path: string) => parseResponse<T>(await client.raw({ method: 'GET', path, headers: { accept } }))
+  const getDocument = async <T>(path: string) => parseResponse<T>(await client.raw({ method: 'GET', path, headers: { accept } }))
   const [core, groups] = await Promise.all([
-    ask<AggregatedList | { kind: 'APIVersions' }>('/api'),
-    ask<AggregatedList | (APIGroupList & { kind: 'APIGroupList' })>('/apis'),
+    getDocument<AggregatedList | { kind: 'APIVersions' }>('/api'),
+    getDocument<AggregatedList | (APIGroupList & { kind: 'APIGroupList' })>('/apis'),
   ])
   const all: DiscoveredResource[] = []
   for (const document of [core, groups]) if (document.kind === 'APIGroupDiscoveryList') all.push(...aggregatedResources(document, failures))
@@ -57,7 +57,7 @@ export async function discover(client: Client): Promise<Discovery> {
   ]
   for (const apiVersion of old) {
     try {
-      all.push(...listedResources(apiVersion, await ask<APIResourceList>(apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`)))
+      all.push(...listedResources(apiVersion, await getDocument<APIResourceList>(apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`)))
     } catch (error) {
       failures.set(apiVersion, messageOf(error))
     }

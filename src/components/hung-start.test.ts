@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:net'
 import { silentLogger } from '../base/logger.js'
 import { seededRandom } from '../base/random.js'
 import { freePort, freePorts } from '../base/testdata/free-ports.js'
-import { createAuthority } from '../pki/certificates.js'
+import { createCa } from '../pki/certificates.js'
 import { createKubeconfig, kubeconfigText } from '../pki/kubeconfig.js'
 import { etcd } from './etcd/main.js'
 import { fleet } from './fleet/main.js'
@@ -80,7 +80,7 @@ it('stops an API server although a client has not finished its TLS handshake', a
 it('frees the port of a fleet without an API server', async () => {
   const [port = 0, unused] = await freePorts(2)
   const nowMs = host.clock.now()
-  const ca = await createAuthority('ca', { nowMs })
+  const ca = await createCa('ca', { nowMs })
   host.write('fleet.conf', kubeconfigText(await createKubeconfig({ ca, server: `https://127.0.0.1:${unused}`, user: 'fleet', nowMs })))
   const component = fleet.start(['--kubeconfig=/fleet.conf', '--nodes=a', '--address=127.0.0.1', `--port=${port}`], deps)
   await vi.waitFor(() => ask(port, '/healthz'), 10_000)

@@ -124,15 +124,15 @@ export function selectControllers(words: readonly string[]): {
   const canonical = (word: string) => controllerAliases[word] ?? word
   const unknown = words.filter((word) => word !== '*' && !known.has(canonical(word.replace(/^-/, ''))))
   const named = new Set<string>()
-  const verdict = new Map<string, boolean>()
+  const overrides = new Map<string, boolean>()
   for (const word of words) {
     if (word === '*') continue
     const isOff = word.startsWith('-')
     const name = canonical(isOff ? word.slice(1) : word)
-    if (!verdict.has(name)) verdict.set(name, !isOff)
+    if (!overrides.has(name)) overrides.set(name, !isOff)
     if (!isOff) named.add(name)
   }
   const star = words.length === 0 || words.includes('*')
-  const isEnabled = (name: string) => verdict.get(name) ?? (star && !disabledByDefault.has(name))
+  const isEnabled = (name: string) => overrides.get(name) ?? (star && !disabledByDefault.has(name))
   return { enabled: new Set(controllerNames.filter(isEnabled)), named, unknown }
 }

@@ -47,7 +47,7 @@ import { legacyTokenCleanerController } from './legacy-serviceaccount-token-clea
 import { horizontalPodAutoscalerController } from './horizontal-pod-autoscaler/horizontal-pod-autoscaler.js'
 import { controllerNames } from './names.js'
 import type { ControllerOptions } from './options.js'
-import { replicaController, replicaSetFlavour, replicationControllerFlavour } from './replicaset/replicaset.js'
+import { replicaController, replicaSetFlavor, replicationControllerFlavor } from './replicaset/replicaset.js'
 import { statefulSetController } from './statefulset/statefulset.js'
 import { ttlAfterFinishedController } from './ttl-after-finished/ttl-after-finished.js'
 import { resourceQuotaController } from './resourcequota/resourcequota.js'
@@ -137,8 +137,8 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'taint-eviction-controller': () => taintEvictionController(),
   'horizontal-pod-autoscaler-controller': ({ horizontalPodAutoscaler }) => horizontalPodAutoscalerController(horizontalPodAutoscaler),
   'deployment-controller': () => deploymentController(),
-  'replicaset-controller': () => replicaController(replicaSetFlavour),
-  'replicationcontroller-controller': () => replicaController(replicationControllerFlavour),
+  'replicaset-controller': () => replicaController(replicaSetFlavor),
+  'replicationcontroller-controller': () => replicaController(replicationControllerFlavor),
   'daemonset-controller': () => daemonSetController(),
   'statefulset-controller': () => statefulSetController(),
   'job-controller': () => jobController(),

@@ -5,7 +5,7 @@ import {
   machineCount,
   stackedWorkersMax,
   survivalText,
-  survivedMachines,
+  toleratedHostFailures,
   survivesAnyZone,
   type Topology,
   topologyOf,
@@ -38,10 +38,10 @@ export function alternativesTo(chosen: Topology, { survive, zones }: Pick<Requir
   }))
 }
 
-function remarkOn(topology: Topology, chosen: Topology, wish: Pick<Requirements, 'survive' | 'zones'>): string {
+function remarkOn(topology: Topology, chosen: Topology, requirements: Pick<Requirements, 'survive' | 'zones'>): string {
   const { members, kind } = topology.etcd
   if (members % 2 === 0) return `tolerates no more failures than ${members - 1} members, because quorum is ${quorumOf(members)}`
-  if (!meets(topology, wish)) return `does not meet --survive ${wish.survive}`
+  if (!meets(topology, requirements)) return `does not meet --survive ${requirements.survive}`
   const more = machineCount(topology) - machineCount(chosen)
   if (kind === 'stacked' && more < 0)
     return `${counted(-more, 'fewer host')}, but etcd shares disk and CPU with the API server (up to ${counted(stackedWorkersMax, 'worker')})`
@@ -51,5 +51,5 @@ function remarkOn(topology: Topology, chosen: Topology, wish: Pick<Requirements,
 
 function meets(topology: Topology, { survive, zones }: Pick<Requirements, 'survive' | 'zones'>): boolean {
   if (survive === 'zone') return survivesAnyZone(topology, zones)
-  return survivedMachines(topology) >= { none: 0, machine: 1, 'two-machines': 2 }[survive]
+  return toleratedHostFailures(topology) >= { none: 0, machine: 1, 'two-machines': 2 }[survive]
 }

@@ -1,5 +1,5 @@
 /** Checks that the pods still fit after the failure that the cluster must tolerate. */
-import { refusal, type Requirements } from './requirements.js'
+import { requirementError, type Requirements } from './requirements.js'
 import type { Topology } from './topology.js'
 import { counted } from '../base/counted.js'
 
@@ -30,14 +30,14 @@ export function capacityOf({ workers, pods: given, zones, survive }: Requirement
   const lost = { none: 0, machine: 1, 'two-machines': 2, zone: Math.ceil(hosts / zones) }[survive]
   const left = hosts - lost
   if (left < 1)
-    throw refusal(
+    throw requirementError(
       `cannot meet --survive ${survive} with ${counted(workers, 'worker')}: losing ${lost} would leave none to run the pods`,
       `Specify --workers ${lost + 1} or more, or --workers 0 to run the pods on the control plane nodes.`,
     )
   const pods = given ?? usualPodsPerNode * hosts
   const podsPerHostAfterLoss = Math.ceil(pods / left)
   if (podsPerHostAfterLoss > podAddressesPerNode)
-    throw refusal(
+    throw requirementError(
       `cannot fit ${counted(pods, 'pod')} on ${counted(left, 'node')}${lost > 0 ? ` after losing ${lost}` : ''}: that is ${podsPerHostAfterLoss} pods per node, ` +
         `but a node's /24 has only ${podAddressesPerNode} pod addresses`,
       `Specify --workers ${workersFor(pods, { survive, zones })} or more to stay within ${upstreamLimits.podsPerNode} pods per node.`,

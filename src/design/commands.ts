@@ -54,12 +54,12 @@ export function etcdAddresses(members: number): string[] {
 }
 
 function initCommand({ topology, endpoint, networks }: Plan): string {
-  const hasCompany = topology.controlPlanes > 1
+  const isHighlyAvailable = topology.controlPlanes > 1
   return [
     'quorate init',
     ...(topology.etcd.kind === 'external' ? ['--config control-planes/kubeadm.yaml'] : []),
     endpoint.kind === 'virtual-ip' ? sh`--virtual-ip ${endpoint.host}` : sh`--control-plane-endpoint ${endpoint.address}`,
-    ...(hasCompany ? ['--node-load-balancer', '--upload-certs'] : []),
+    ...(isHighlyAvailable ? ['--node-load-balancer', '--upload-certs'] : []),
     sh`--pod-network-cidr ${networks.podCidr}`,
     ...(networks.serviceCidr === defaultServiceCidr ? [] : [sh`--service-cidr ${networks.serviceCidr}`]),
   ].join(' ')

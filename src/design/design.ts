@@ -15,7 +15,7 @@ import { type OpenPort, openPorts } from './ports.js'
 import { reasonsFor, zoneWarnings } from './reasons.js'
 import { checkZones, type Requirements } from './requirements.js'
 import { type MachineSize, sizesOf } from './sizes.js'
-import { chooseTopology, survivedMachines, survivesAnyZone, type Topology } from './topology.js'
+import { chooseTopology, toleratedHostFailures, survivesAnyZone, type Topology } from './topology.js'
 
 /** A recommended cluster design. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Design {
@@ -54,7 +54,7 @@ export function designCluster(requirements: Requirements): Design {
     capacity,
     endpoint,
     networks,
-    survives: { machines: survivedMachines(topology), anyZone: survivesAnyZone(topology, zones) },
+    survives: { machines: toleratedHostFailures(topology), anyZone: survivesAnyZone(topology, zones) },
     machines: placeMachines(topology, requirements),
     warnings: [...zoneWarnings(topology, zones), ...limitWarnings(requirements, capacity)],
     reasons: reasonsFor(topology, requirements, capacity),

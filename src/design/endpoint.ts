@@ -2,7 +2,7 @@
 import { parseIp } from '../api/ip.js'
 import { isSubdomain } from '../api/validation/names.js'
 import { joinHostPort } from '../base/host-port.js'
-import { refusal } from './requirements.js'
+import { requirementError } from './requirements.js'
 
 export interface Endpoint {
   readonly host: string
@@ -41,7 +41,7 @@ function parseEndpoint(text: string): { host: string; port: number } {
   const port = digits === undefined ? apiPort : Number(digits)
   const isHost = bracketed === undefined ? parseIp(host) !== undefined || isSubdomain(host) : parseIp(host)?.family === 'IPv6'
   if (isHost && port >= 1 && port <= 65_535) return { host, port }
-  throw refusal(
+  throw requirementError(
     `--endpoint: ${JSON.stringify(text)} is not a valid HOST:PORT`,
     'Use a value such as api.example.com:6443, 10.0.0.5:6443 or [fd00::5]:6443.',
   )

@@ -1,6 +1,6 @@
 /** Plans pod and Service CIDRs that are large enough and do not overlap. */
 import { type Cidr, contains, formatIp, type IpFamily, parseCidr, parseIp } from '../api/ip.js'
-import { refusal, type Requirements } from './requirements.js'
+import { requirementError, type Requirements } from './requirements.js'
 import { counted } from '../base/counted.js'
 
 export interface Networks {
@@ -39,10 +39,10 @@ export function planNetworks({ podCidr, serviceCidr }: Given, nodes: number, tak
   for (const range of givenServices ?? []) checkServiceRange(range)
   const pods = givenPods ?? [freePodRange(nodes, givenServices ?? rangesOf('--service-cidr', serviceRanges[0] ?? ''))]
   const services = givenServices ?? [freeServiceRange(pods)]
-  checkApart(pods, services)
+  checkNoOverlap(pods, services)
   if (taken !== undefined) checkOutside(taken, [...pods, ...services])
   if (pods[0]?.family !== services[0]?.family)
-    throw refusal(
+    throw requirementError(
       `the primary IP family is ${pods[0]?.family} for pods but ${services[0]?.family} for Services`,
       'Specify the same IP family first in --pod-cidr and --service-cidr.',
     )
@@ -58,10 +58,13 @@ function rangesOf(flag: string, text: string): Cidr[] {
   const ranges = text.split(',').map((part) => {
     const range = parseCidr(part.trim())
     if (range) return range
-    throw refusal(`${flag}: ${JSON.stringify(part)} is not a valid CIDR`, 'Use a value such as 10.244.0.0/16.')
+    throw requirementError(`${flag}: ${JSON.stringify(part)} is not a valid CIDR`, 'Use a value such as 10.244.0.0/16.')
   })
   if (ranges.length > 2 || (ranges.length === 2 && ranges[0]?.family === ranges[1]?.family))
-    throw refusal(`${flag}: ${text} must be one CIDR, or one IPv4 and one IPv6 CIDR`, 'Use a value such as 10.244.0.0/16,fd00:10:244::/56.')
+    throw requirementError(
+      `${flag}: ${text} must be one CIDR, or one IPv4 and one IPv6 CIDR`,
+      'Use a value such as 10.244.0.0/16,fd00:10:244::/56.',
+    )
   return ranges
 }
 
@@ -73,12 +76,12 @@ function checkPodRange(range: Cidr, nodes: number): void {
   const { family, prefix } = range
   const mask = nodeMasks[family]
   if (nodesIn(range) < nodes)
-    throw refusal(
+    throw requirementError(
       `--pod-cidr ${cidrText(range)} has room for ${counted(nodesIn(range), 'node')} (a /${mask} each), but the cluster has ${counted(nodes, 'node')}`,
       `Specify a /${prefixFor(nodes, mask)} or a larger range.`,
     )
   if (family === 'IPv6' && mask - prefix > 16)
-    throw refusal(
+    throw requirementError(
       `--pod-cidr ${cidrText(range)} is too large: kubeadm allows at most 65,536 node subnets of size /${mask}`,
       `Specify a /${mask - 16} or a smaller range.`,
     )
@@ -87,7 +90,7 @@ function checkPodRange(range: Cidr, nodes: number): void {
 function checkServiceRange(range: Cidr): void {
   const { min, max } = servicePrefixes[range.family]
   if (range.prefix < min || range.prefix > max)
-    throw refusal(
+    throw requirementError(
       `--service-cidr ${cidrText(range)}: kubeadm requires a prefix length from /${min} to /${max}`,
       `Specify a range of that size, such as a /${range.family === 'IPv4' ? 16 : 112}.`,
     )
@@ -103,7 +106,7 @@ function freePodRange(nodes: number, services: readonly Cidr[]): Cidr {
   const ranges = podBases.map((base) => parseCidr(`${base}/${prefix}`)).filter((range) => range !== undefined)
   const free = prefix < podPrefixMin ? undefined : ranges.find((range) => !services.some((each) => overlap(range, each)))
   if (free) return free
-  throw refusal(
+  throw requirementError(
     `cannot find a free private /${prefix} range for the pods of ${counted(nodes, 'node')}`,
     'Specify --pod-cidr and --service-cidr.',
   )
@@ -113,14 +116,17 @@ function freeServiceRange(pods: readonly Cidr[]): Cidr {
   const ranges = serviceRanges.map((text) => parseCidr(text)).filter((range) => range !== undefined)
   const free = ranges.find((range) => !pods.some((each) => overlap(range, each)))
   if (free) return free
-  throw refusal(`cannot find a private range for Services that does not overlap ${pods.map(cidrText).join(',')}`, 'Specify --service-cidr.')
+  throw requirementError(
+    `cannot find a private range for Services that does not overlap ${pods.map(cidrText).join(',')}`,
+    'Specify --service-cidr.',
+  )
 }
 
-function checkApart(pods: readonly Cidr[], services: readonly Cidr[]): void {
+function checkNoOverlap(pods: readonly Cidr[], services: readonly Cidr[]): void {
   for (const pod of pods)
     for (const service of services)
       if (overlap(pod, service))
-        throw refusal(
+        throw requirementError(
           `--pod-cidr ${cidrText(pod)} and --service-cidr ${cidrText(service)} overlap, so a pod and a Service could get the same address`,
           'Omit one of the two flags, and Quorate chooses a range that does not overlap.',
         )
@@ -130,7 +136,7 @@ function checkOutside(address: string, ranges: readonly Cidr[]): void {
   const ip = parseIp(address)
   const around = ip && ranges.find((range) => contains(range, ip))
   if (around)
-    throw refusal(
+    throw requirementError(
       `--endpoint ${address} is inside the pod or Service range ${cidrText(around)}, so nodes could not reach it`,
       'Use --pod-cidr and --service-cidr to specify ranges that do not overlap the network of the hosts.',
     )

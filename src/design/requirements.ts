@@ -30,13 +30,13 @@ const zonesMax = 26
 
 export function checkZones(zones: number): void {
   if (zones < 1 || zones > zonesMax)
-    throw refusal(
+    throw requirementError(
       `--zones ${zones}: the number of zones must be from 1 to ${zonesMax}`,
       'Count each group of hosts that can fail together, such as a rack, room or site, as one zone.',
     )
 }
 
 /** Returns the error for a requirement that is invalid or cannot be met. */
-export function refusal(message: string, remedy: string): QuorateError {
+export function requirementError(message: string, remedy: string): QuorateError {
   return new QuorateError('BadUsage', message, { remedy })
 }

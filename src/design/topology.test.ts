@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { defaultRequirements, type EtcdChoice, type Survival } from './requirements.js'
-import { chooseTopology, survivedMachines, survivesAnyZone, topologyOf } from './topology.js'
+import { chooseTopology, toleratedHostFailures, survivesAnyZone, topologyOf } from './topology.js'
 
 const choose = (survive: Survival, zones: number, workers = 3, etcd: EtcdChoice = 'auto') =>
   chooseTopology({ survive, zones, workers, etcd })
@@ -39,7 +39,7 @@ test('pairs external etcd with three control plane nodes, as kubeadm recommends'
   expect(choose('machine', 1, 3, 'external')).toEqual({ controlPlanes: 3, etcd: { kind: 'external', members: 3 } })
   const two = choose('two-machines', 1, 3, 'external')
   expect(two).toEqual({ controlPlanes: 3, etcd: { kind: 'external', members: 5 } })
-  expect(survivedMachines(two)).toBe(2)
+  expect(toleratedHostFailures(two)).toBe(2)
 })
 
 test('chooses external etcd automatically above 1,000 workers', () => {

@@ -1,6 +1,6 @@
 /** Calculates how many control plane nodes and etcd members the requirements need. */
 import { type Replica, type Tolerance, toleranceOf } from '../availability/tolerance.js'
-import { type EtcdChoice, refusal, type Requirements, type Survival } from './requirements.js'
+import { type EtcdChoice, requirementError, type Requirements, type Survival } from './requirements.js'
 import { counted } from '../base/counted.js'
 
 export interface Topology {
@@ -40,9 +40,10 @@ function etcdKind(choice: EtcdChoice, survive: Survival, workers: number): Topol
 /** A majority must survive a zone failure, but one of two zones always holds at least half of the members. */
 function checkThirdZone(zones: number): void {
   const accept = 'To accept an outage when a zone fails, specify --survive machine.'
-  if (zones === 1) throw refusal('cannot meet --survive zone with 1 zone: all hosts are in that zone', `Specify --zones 3. ${accept}`)
+  if (zones === 1)
+    throw requirementError('cannot meet --survive zone with 1 zone: all hosts are in that zone', `Specify --zones 3. ${accept}`)
   if (zones === 2)
-    throw refusal(
+    throw requirementError(
       'cannot meet --survive zone with 2 zones: etcd needs a majority of its members, and one zone always holds at least half of them ' +
         '(3 members split 2 + 1 and need 2; 4 split 2 + 2 and need 3; 5 split 3 + 2 and need 3)',
       `Specify --zones 3. The third zone needs only one small host, for a control plane node or an external etcd member. ${accept}`,
@@ -54,7 +55,7 @@ export function machineCount({ controlPlanes, etcd }: Topology): number {
 }
 
 /** Returns the number of hosts that may fail, whichever they are. */
-export function survivedMachines(topology: Topology): number {
+export function toleratedHostFailures(topology: Topology): number {
   const { apiServers, store } = plannedTolerance(topology, 1)
   return Math.min(apiServers.tolerated, store.tolerated)
 }
@@ -80,7 +81,7 @@ export function topologyText({ controlPlanes, etcd }: Topology): string {
 }
 
 export function survivalText(topology: Topology, zones: number): string {
-  const machines = survivedMachines(topology)
+  const machines = toleratedHostFailures(topology)
   if (machines === 0) return 'no failure'
   return `${counted(machines, 'host')}${survivesAnyZone(topology, zones) ? ' or 1 zone' : ''}`
 }

@@ -63,6 +63,6 @@ export function authoritative(plugin: string, body: Body, rcode: number = rcodes
 }
 
 /** Passes the answer to `fn`, synchronously if possible, because a promise costs more than most answers. */
-export function afterwards<T>(answer: Answer | Promise<Answer>, fn: (answer: Answer) => T): T | Promise<T> {
+export function mapAnswer<T>(answer: Answer | Promise<Answer>, fn: (answer: Answer) => T): T | Promise<T> {
   return answer instanceof Promise ? answer.then(fn) : fn(answer)
 }

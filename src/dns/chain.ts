@@ -82,7 +82,7 @@ interface Shared {
 function setUp(block: ServerBlock, deps: DnsDeps, { servers, instance }: Shared): { chain: Linked[]; hosts: string[] } {
   const byName = new Map<string, Directive[]>()
   for (const directive of block.directives) {
-    known(directive)
+    assertImplemented(directive)
     byName.set(directive.name, [...(byName.get(directive.name) ?? []), directive])
   }
   const plugins = new Map<string, Link>()
@@ -128,7 +128,7 @@ function setUpPlugin(plugin: Plugin, directives: readonly Directive[], setup: Se
   }
 }
 
-function known(directive: Directive): void {
+function assertImplemented(directive: Directive): void {
   const { name } = directive
   if (pluginOf(name)) return
   if (knownPlugins.includes(name)) throw new CorefileError(directive, `Quorate does not implement the CoreDNS plugin '${name}'`)

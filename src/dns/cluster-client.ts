@@ -2,7 +2,7 @@
 import { QuorateError } from '../base/errors.js'
 import { joinHostPort } from '../base/host-port.js'
 import { restClient } from '../client/rest-client.js'
-import { patientTransport } from '../client/patient-transport.js'
+import { retryingTransport } from '../client/retrying-transport.js'
 import type { Client } from '../client/client.js'
 import type { ClusterAccessOptions } from './plugin.js'
 import type { HostedDeps } from '../client/hosted.js'
@@ -17,7 +17,7 @@ export function clusterClient(access: ClusterAccessOptions, deps: HostedDeps): C
   if (access.kubeconfig !== undefined) return connectKubeconfig(access.kubeconfig, deps, { userAgent: name, context: access.context })
   const to = access.endpoint === undefined ? inCluster(deps) : { server: endpointUrl(access.endpoint), ...certificates(access, deps) }
   const transport = accessTransport({ insecureSkipVerify: false, headers: {}, ...to }, deps)
-  return restClient(patientTransport(transport, { clock: deps.clock }), { userAgent: userAgentOf(name) })
+  return restClient(retryingTransport(transport, { clock: deps.clock }), { userAgent: userAgentOf(name) })
 }
 
 function endpointUrl(endpoint: string): string {

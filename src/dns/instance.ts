@@ -32,7 +32,7 @@ export class DnsInstance {
   readonly #sockets = new Map<string, Socket>()
   #running: Configured | undefined
   #hash = ''
-  #refused = ''
+  #lastReloadError = ''
   #busy: Promise<void> = Promise.resolve()
   #stopped = false
 
@@ -51,7 +51,7 @@ export class DnsInstance {
     const { log, banner, quiet } = this.#options
     const read = this.#read()
     assert(read, 'the first read must return a configuration')
-    await this.#take(read.configured, read.hash)
+    await this.#activate(read.configured, read.hash)
     if (quiet) return
     for (const { host, server, zones } of read.configured.endpoints)
       for (const zone of zones) log.line(`${zone}:${server.port}${host === '' ? '' : ` on ${host}`}`)
@@ -97,7 +97,7 @@ export class DnsInstance {
   }
 
   /** Prepares the new configuration and opens its listeners before stopping the old one. */
-  async #take(configured: Configured, hash: string): Promise<void> {
+  async #activate(configured: Configured, hash: string): Promise<void> {
     const opened: string[] = []
     try {
       for (const { link } of configured.instance.links) await link.prepare?.()
@@ -144,19 +144,19 @@ export class DnsInstance {
     try {
       const changed = this.#read()
       if (!changed) {
-        this.#refused = ''
+        this.#lastReloadError = ''
         return
       }
       log.info('Reloading')
-      await this.#take(changed.configured, changed.hash)
+      await this.#activate(changed.configured, changed.hash)
       this.#logHash()
       log.info('Reloading complete')
     } catch (error) {
       metrics.reloadFailed.inc()
       // Log an error once instead of at every check.
       const text = messageOf(error)
-      if (text !== this.#refused) log.of('reload').error(`Corefile changed but reload failed: ${text}`)
-      this.#refused = text
+      if (text !== this.#lastReloadError) log.of('reload').error(`Corefile changed but reload failed: ${text}`)
+      this.#lastReloadError = text
     }
   }
 

@@ -126,7 +126,7 @@ function podSpec(tag: string) {
   return {
     priorityClassName: 'system-cluster-critical',
     serviceAccountName: 'coredns',
-    affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [apart] } },
+    affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [antiAffinityTerm] } },
     tolerations: [
       { key: 'CriticalAddonsOnly', operator: 'Exists' },
       { key: controlPlaneLabel, effect: 'NoSchedule' },
@@ -140,7 +140,7 @@ function podSpec(tag: string) {
 }
 
 /** Spreads the replicas, so that one node failure does not stop all of them. */
-const apart = {
+const antiAffinityTerm = {
   weight: 100,
   podAffinityTerm: {
     labelSelector: { matchExpressions: [{ key: 'k8s-app', operator: 'In', values: ['kube-dns'] }] },

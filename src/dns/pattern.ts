@@ -2,7 +2,7 @@
 import { RE2JS } from 're2js'
 import { messageOf } from '../base/errors.js'
 import type { Place } from './corefile/error.js'
-import { fault } from './plugin.js'
+import { corefileError } from './plugin.js'
 
 const lengthMax = 10_000
 
@@ -18,12 +18,12 @@ export interface Pattern {
 
 /** Throws CorefileError. */
 export function pattern(place: Place, text: string): Pattern {
-  if (text.length > lengthMax) throw fault(place, `regex pattern too long: ${text.length} characters`)
+  if (text.length > lengthMax) throw corefileError(place, `regex pattern too long: ${text.length} characters`)
   let compiled: RE2JS
   try {
     compiled = RE2JS.compile(text)
   } catch (error) {
-    throw fault(place, `invalid regex pattern ${JSON.stringify(text)}: ${messageOf(error)}`)
+    throw corefileError(place, `invalid regex pattern ${JSON.stringify(text)}: ${messageOf(error)}`)
   }
   const names = Object.entries(compiled.namedGroups())
   return {

@@ -131,6 +131,6 @@ export function notImplemented({ file, line, name }: Directive): CorefileError {
   return new CorefileError({ file, line }, `Quorate does not implement the CoreDNS property '${name}'`)
 }
 
-export function fault(place: Place, message: string): CorefileError {
+export function corefileError(place: Place, message: string): CorefileError {
   return new CorefileError(place, message)
 }

@@ -12,7 +12,7 @@ import type { Link } from './plugin.js'
 import type { Serve } from './sockets/network.js'
 import { classes, rcodes, types } from './wire/constants.js'
 import { type Client, type Query, readQuery } from './wire/reader.js'
-import { MessageWriter, refusal } from './wire/writer.js'
+import { MessageWriter, errorResponse } from './wire/writer.js'
 
 /** A zone of a server block on one port. */
 export interface Site {
@@ -41,7 +41,7 @@ export class DnsServer {
   readonly #options: ServerOptions
   readonly #sites: ReadonlyMap<string, Site>
   readonly #writer: MessageWriter
-  readonly #nowhere: Site
+  readonly #unmatchedSite: Site
   /** The listening port, or 0 until the server listens. */
   port = 0
 
@@ -49,19 +49,19 @@ export class DnsServer {
     this.#options = options
     this.#sites = new Map(options.sites.map((site) => [site.zone, site]))
     this.#writer = new MessageWriter(options.random)
-    this.#nowhere = { zone: 'dropped', handler: refusing, observers: options.unmatched }
+    this.#unmatchedSite = { zone: 'dropped', handler: refusing, observers: options.unmatched }
   }
 
   readonly serve: Serve = (bytes, client, send) => {
     const startedAtMs = this.#options.clock.monotonic()
     const packet = readQuery(bytes, client)
     if (!packet) return
-    if ('refuse' in packet) return send(refusal(bytes, rcodes[packet.refuse]))
+    if ('refuse' in packet) return send(errorResponse(bytes, rcodes[packet.refuse]))
     const { query } = packet
     const site = this.#siteOf(query.key)
     const finish = (answer: Answer) => this.#finish(site, query, answer, startedAtMs, send)
-    const answer = this.#ask(site, query)
-    if (answer instanceof Promise) answer.then(finish, (error: unknown) => finish(this.#broken(error)))
+    const answer = this.#handle(site, query)
+    if (answer instanceof Promise) answer.then(finish, (error: unknown) => finish(this.#internalError(error)))
     else finish(answer)
   }
 
@@ -70,13 +70,13 @@ export class DnsServer {
     // A CNAME can lead back to itself, for example through a rewrite.
     if (query.depth > depthMax) return failure(rcodes.SERVFAIL)
     try {
-      return await this.#ask(this.#siteOf(query.key), query)
+      return await this.#handle(this.#siteOf(query.key), query)
     } catch (error) {
-      return this.#broken(error)
+      return this.#internalError(error)
     }
   }
 
-  #ask(site: Site, query: Query): Answer | Promise<Answer> {
+  #handle(site: Site, query: Query): Answer | Promise<Answer> {
     if (query.edns !== undefined && query.edns.version !== 0) return failure(rcodes.BADVERS)
     if (query.class !== classes.IN) return failure(rcodes.REFUSED)
     // Zone transfers are rejected, because the transfer plugin is not implemented.
@@ -84,11 +84,11 @@ export class DnsServer {
     try {
       return site.handler(query)
     } catch (error) {
-      return this.#broken(error)
+      return this.#internalError(error)
     }
   }
 
-  #broken(error: unknown): Answer {
+  #internalError(error: unknown): Answer {
     const { metrics, log } = this.#options
     metrics.panics.inc()
     log.error(
@@ -104,7 +104,7 @@ export class DnsServer {
       const dot = key.indexOf('.', from)
       from = dot < 0 ? key.length : dot + 1
     }
-    return this.#sites.get('.') ?? this.#nowhere
+    return this.#sites.get('.') ?? this.#unmatchedSite
   }
 
   #finish(site: Site, query: Query, answer: Answer, startedAtMs: number, send: (reply: Buffer) => void): void {
@@ -112,7 +112,7 @@ export class DnsServer {
     try {
       reply = this.#writer.answer(query, answer)
     } catch (error) {
-      reply = this.#writer.answer(query, this.#broken(error))
+      reply = this.#writer.answer(query, this.#internalError(error))
     }
     send(reply)
     if (site.observers.length === 0) return

@@ -2,7 +2,7 @@ import { createServer as createPlainServer, type Server } from 'node:net'
 import type { AddressInfo } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { createAuthority, createLeaf, type KeyPair } from '../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../pki/certificates.js'
 import { type Connection, connection } from './connection.js'
 import { fakeHost } from './testdata/fake-view.js'
 
@@ -13,7 +13,7 @@ let otherCa: KeyPair
 const servers: Server[] = []
 
 beforeAll(async () => {
-  ;[ca, otherCa] = await Promise.all([createAuthority('kubernetes', { nowMs: nowMs - 3 * yearMs }), createAuthority('other', { nowMs })])
+  ;[ca, otherCa] = await Promise.all([createCa('kubernetes', { nowMs: nowMs - 3 * yearMs }), createCa('other', { nowMs })])
 })
 afterAll(() => {
   for (const server of servers) server.close()

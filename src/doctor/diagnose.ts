@@ -10,7 +10,7 @@ import { joinCauses } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 import { PartlyChecked } from './partly-checked.js'
 import { rootCauses } from './root-causes.js'
-import { isFoundation, subjectText } from './subject.js'
+import { isInfrastructure, subjectText } from './subject.js'
 import { clipped } from './text.js'
 import type { YoungObject } from './too-young.js'
 
@@ -135,7 +135,7 @@ function causesOf(found: readonly Found[], namespace: string | undefined, target
     .sort((a, b) => rankOf(a) - rankOf(b) || b.leadsTo.length - a.leadsTo.length || compare(a.cause, b.cause))
 }
 
-const retriesMost = 3
+const retriesMax = 3
 
 function causeOf({ because: _, remedy, ...finding }: Found, effects: readonly Found[], target: KubectlTarget): Cause {
   const aimed = (commands: readonly string[] = []) => commands.map((command) => aimedAt(target, command))
@@ -146,12 +146,12 @@ function causeOf({ because: _, remedy, ...finding }: Found, effects: readonly Fo
     remedy: commands.length > 0 ? `${remedy} Run: ${commands.join(' && ')}` : remedy,
     advice: remedy,
     commands,
-    retry: aimed([...retries].slice(0, retriesMost)).filter((command) => !commands.includes(command)),
+    retry: aimed([...retries].slice(0, retriesMax)).filter((command) => !commands.includes(command)),
     leadsTo: effects.map(({ cause }) => cause),
   }
 }
 
 /** Infrastructure problems come first, because their effects may not be visible yet. */
-const rankOf = ({ isRisk, about }: Pick<Cause, 'isRisk' | 'about'>) => (isRisk ? 2 : 0) + (about.some(isFoundation) ? 0 : 1)
+const rankOf = ({ isRisk, about }: Pick<Cause, 'isRisk' | 'about'>) => (isRisk ? 2 : 0) + (about.some(isInfrastructure) ? 0 : 1)
 
 const compare = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0)

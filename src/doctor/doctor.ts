@@ -20,7 +20,7 @@ import { probeCluster, withoutGuesses } from './probe/probe.js'
 import { adminCredentialsSubject, componentSubject, machineSubject, processSubject, type Subject } from './subject.js'
 import { youngObjects } from './too-young.js'
 
-export interface Patient {
+export interface DoctorTarget {
   readonly access: ClusterAccess
   readonly client: Client
   /** The cluster's hosts that the doctor can inspect, if any. */
@@ -29,7 +29,7 @@ export interface Patient {
   readonly examineAccess?: (run: () => Promise<Examination>) => Promise<Examination>
 }
 
-export interface Examining {
+export interface ExamineOptions {
   readonly nowMs: number
   /** Limits the report to the problems in this namespace and their causes. Defaults to all namespaces. */
   readonly namespace?: string
@@ -41,7 +41,7 @@ export interface Examining {
 }
 
 /** An unhealthy cluster never causes an exception. Throws QuorateError TargetUnknown if the selected namespace does not exist. */
-export async function examineCluster(patient: Patient, options: Examining): Promise<Diagnosis> {
+export async function examineCluster(patient: DoctorTarget, options: ExamineOptions): Promise<Diagnosis> {
   const hosts = { ...patient.machines, nowMs: options.nowMs }
   const { api, ...cluster } = await examineByApi(patient, hosts, options)
   const machines = await examineMachines({ ...hosts, api })
@@ -55,13 +55,13 @@ export async function examineCluster(patient: Patient, options: Examining): Prom
 }
 
 /** Inspects hosts without a kubeconfig. The result is inconclusive unless the doctor could read the kubelet of each host. */
-export async function examineHosts(machines: Patient['machines'], options: Examining): Promise<Diagnosis> {
+export async function examineHosts(machines: DoctorTarget['machines'], options: ExamineOptions): Promise<Diagnosis> {
   const examination = reviewed(await examineMachines({ ...machines, nowMs: options.nowMs, lacksKubeconfig: true }), options)
   const isIncomplete = examination.isIncomplete || examination.notChecked.some(({ check }) => check === kubeletService.id)
   return diagnose([{ ...unexamined('no kubeconfig was found, so only hosts were inspected'), isIncomplete }, examination])
 }
 
-function reviewed(examination: Examination, { review }: Examining): Examination {
+function reviewed(examination: Examination, { review }: ExamineOptions): Examination {
   return review ? { ...examination, found: review(examination.found) } : examination
 }
 
@@ -70,12 +70,12 @@ async function examineMachines(hosts: Hosts): Promise<Examination> {
   return { ...examination, isIncomplete: examination.isIncomplete || hosts.hosts.some(({ accessError }) => accessError) }
 }
 
-const firstAnswerMs = 10_000
+const firstResponseMs = 10_000
 
 async function examineByApi(
-  { access, client, examineAccess = (run) => run() }: Patient,
+  { access, client, examineAccess = (run) => run() }: DoctorTarget,
   hosts: Hosts,
-  options: Examining,
+  options: ExamineOptions,
 ): Promise<Examination & { readonly api?: ClusterView }> {
   // Without the store, running API servers fail every request, and starting ones make clients hang.
   if (hosts.shared.some(({ name, isServing }) => name === 'store' && !isServing))
@@ -88,9 +88,9 @@ async function examineByApi(
       .flatMap(({ node }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
   ]
   try {
-    const response = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstAnswerMs })
+    const response = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstResponseMs })
     const { status } = response
-    if (status === 401) return await examineAccess(() => examine([stranger], { ...access, behind }))
+    if (status === 401) return await examineAccess(() => examine([rejectedCredentials], { ...access, behind }))
     if (!isFromApiServer(response)) return await examine([notAnApiServer], { server: access.server, response })
     const cluster = viewCluster(client, { ...options, local: localAccess(hosts) })
     const { failures, isAnyReadable } = await listEssentials(cluster)
@@ -117,7 +117,7 @@ function localAccess({ hosts, cluster }: Hosts): LocalAccess {
 
 /** Without this check, a mistyped namespace would be reported as healthy. */
 async function assertNamespace(client: Client, name: string): Promise<void> {
-  const { status } = await client.raw({ method: 'GET', path: `/api/v1/namespaces/${encodeURIComponent(name)}`, timeoutMs: firstAnswerMs })
+  const { status } = await client.raw({ method: 'GET', path: `/api/v1/namespaces/${encodeURIComponent(name)}`, timeoutMs: firstResponseMs })
   if (status === 404)
     throw new QuorateError('TargetUnknown', `namespace ${name} does not exist`, {
       remedy: 'Run `kubectl get namespaces` to list the namespaces.',
@@ -128,7 +128,7 @@ function unexamined(why: string): Examination {
   return { found: [], notChecked: checks.map(({ id }) => ({ check: id, why })), checked: 0, isIncomplete: true }
 }
 
-const stranger: Check<ClusterAccess & { readonly behind: readonly Subject[] }> = {
+const rejectedCredentials: Check<ClusterAccess & { readonly behind: readonly Subject[] }> = {
   id: 'credentials',
   area: 'control-plane',
   title: 'credentials that the API server rejects',
@@ -149,7 +149,7 @@ const stranger: Check<ClusterAccess & { readonly behind: readonly Subject[] }> =
 }
 
 /** The checks that run instead of the others if the doctor cannot use the API. */
-export const accessChecks = [connection, stranger] as const
+export const accessChecks = [connection, rejectedCredentials] as const
 
 function credentialsText({ server, cert, token, tokenFile, credentials, headers }: ClusterAccess): string {
   if (cert || credentials?.latest?.cert) return 'a client certificate'

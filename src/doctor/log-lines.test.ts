@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { shownLines, tellingLine } from './log-lines.js'
+import { shownLines, errorLine } from './log-lines.js'
 
 test('the exception counts, not the stack trace below it', () => {
   const go = ['starting', 'panic: open /etc/app.yaml: no such file or directory', '', 'goroutine 1 [running]:', 'main.main()']
-  expect(tellingLine(go)).toBe('panic: open /etc/app.yaml: no such file or directory')
+  expect(errorLine(go)).toBe('panic: open /etc/app.yaml: no such file or directory')
   const node = [
     'throw err;',
     '^',
@@ -13,28 +13,28 @@ test('the exception counts, not the stack trace below it', () => {
     "  code: 'MODULE_NOT_FOUND',",
     '}',
   ]
-  expect(tellingLine([...node, '', 'Node.js v20.20.2'])).toBe("Error: Cannot find module 'express'")
+  expect(errorLine([...node, '', 'Node.js v20.20.2'])).toBe("Error: Cannot find module 'express'")
   const java = ['Exception in thread "main" java.lang.IllegalStateException: no pool', '\tat App.main(App.java:3)']
-  expect(tellingLine([...java, 'Caused by: java.net.ConnectException: Connection refused', '\t... 5 more'])).toBe(
+  expect(errorLine([...java, 'Caused by: java.net.ConnectException: Connection refused', '\t... 5 more'])).toBe(
     'Caused by: java.net.ConnectException: Connection refused',
   )
   const rust = ["thread 'main' panicked at src/main.rs:2:5:", 'port is taken', 'note: run with `RUST_BACKTRACE=1`']
-  expect(tellingLine(rust)).toBe("thread 'main' panicked at src/main.rs:2:5: port is taken")
+  expect(errorLine(rust)).toBe("thread 'main' panicked at src/main.rs:2:5: port is taken")
 })
 
 test('selects the error about a wrong flag, not the usage text', () => {
-  expect(tellingLine(['flag provided but not defined: -feature-gates', 'Usage:', '  etcd [flags]', '    Start an etcd server.'])).toBe(
+  expect(errorLine(['flag provided but not defined: -feature-gates', 'Usage:', '  etcd [flags]', '    Start an etcd server.'])).toBe(
     'flag provided but not defined: -feature-gates',
   )
 })
 
 test('strips timestamps and structured log framing, and selects nothing from a log without errors', () => {
-  expect(tellingLine(['E1224 12:44:06.000000       1 run.go:72] "command failed" err="unknown flag"'])).toBe(
+  expect(errorLine(['E1224 12:44:06.000000       1 run.go:72] "command failed" err="unknown flag"'])).toBe(
     '"command failed" err="unknown flag"',
   )
-  expect(tellingLine(['2026/12/24 12:44:06 listen tcp :80: bind: permission denied'])).toBe('listen tcp :80: bind: permission denied')
-  expect(tellingLine(['{"level":"fatal","ts":1,"msg":"no database","error":"EOF"}'])).toBe('no database: EOF')
-  expect(tellingLine(['serving', 'all done'])).toBeUndefined()
+  expect(errorLine(['2026/12/24 12:44:06 listen tcp :80: bind: permission denied'])).toBe('listen tcp :80: bind: permission denied')
+  expect(errorLine(['{"level":"fatal","ts":1,"msg":"no database","error":"EOF"}'])).toBe('no database: EOF')
+  expect(errorLine(['serving', 'all done'])).toBeUndefined()
 })
 
 test('shows a long log from its error line, or else its end', () => {

@@ -1,15 +1,15 @@
 /** Selects the line of a log that explains a failure, and the lines to show as evidence. */
 import { clipped } from './text.js'
 
-const shownMost = 5
-const complaint =
+const shownMax = 5
+const errorPattern =
   /error|fatal|panic|exception|fail|invalid|unknown|unrecognized|denied|refused|cannot|can't|could not|unable|unbound|no such|not (?:found|set|defined|exist|permitted|allowed)|required|missing|read-only|out of memory|no space|timed out|timeout|unreachable/i
 /** Matches the klog header or timestamp at the start of a line. */
 const head = /^(?:[EFIW]\d{4} \S+ +\d+ \S+\] |\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-]\d\d:?\d\d)? +)/
 
 /** Returns the last error line, if any. The last is best, because the cause of an exception is printed after the exception. */
-export function tellingLine(lines: readonly string[]): string | undefined {
-  const at = tellingIndex(lines)
+export function errorLine(lines: readonly string[]): string | undefined {
+  const at = errorLineIndex(lines)
   const line = lines[at]
   if (line === undefined) return undefined
   // Some errors have only a location on the first line, and the message on the next.
@@ -19,14 +19,14 @@ export function tellingLine(lines: readonly string[]): string | undefined {
 
 /** Returns the last lines, or the lines from the error onward if a stack trace follows it. */
 export function shownLines(lines: readonly string[]): readonly string[] {
-  const last = Math.max(0, lines.length - shownMost)
-  const telling = tellingIndex(lines)
+  const last = Math.max(0, lines.length - shownMax)
+  const telling = errorLineIndex(lines)
   const from = telling < 0 ? last : Math.min(last, telling)
-  return lines.slice(from, from + shownMost).map((line) => `log: ${clipped(line)}`)
+  return lines.slice(from, from + shownMax).map((line) => `log: ${clipped(line)}`)
 }
 
 /** Frames of a stack trace, and details of an error, are indented. */
-const tellingIndex = (lines: readonly string[]) => lines.findLastIndex((line) => /^\S/.test(line) && complaint.test(line))
+const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex((line) => /^\S/.test(line) && errorPattern.test(line))
 
 /** Extracts the message and the error from a JSON line. */
 function textOf(line: string): string {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasShell, pasted } from '../base/testdata/pasted.js'
 import { missingConfig } from './checks/application/missing-config.js'
 import { backendOf } from './checks/control-plane/backend.js'
-import { refusalOf } from './checks/workload/refusal.js'
+import { rejectionOf } from './checks/workload/rejection.js'
 import { viewCluster } from './cluster-view.js'
 import { type Patient, podOf, resources, startPatient } from './testdata/patient.js'
 
@@ -38,7 +38,7 @@ describe.skipIf(!hasShell('sh'))('pasted into /bin/sh', () => {
       'get endpointslices -n $(injected) -l kubernetes.io/service-name=`injected`',
     ],
   ])('a name from an event message stays an argument: %s', (message, words) => {
-    expect(refusalOf(message, 'shop').commands?.flatMap((command) => pasted(command))).toEqual([['kubectl', ...words.split(' ')]])
+    expect(rejectionOf(message, 'shop').commands?.flatMap((command) => pasted(command))).toEqual([['kubectl', ...words.split(' ')]])
   })
 })
 

@@ -10,7 +10,7 @@ import { grouped } from './workloads.js'
 const backOffReasons: ReadonlySet<string> = new Set(['CrashLoopBackOff', 'ImagePullBackOff', 'ErrImagePull', 'CreateContainerConfigError'])
 /** Nothing replaces a pod without an owner, and a Job counts a deleted pod as a failure. */
 const replacingKinds: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet'])
-const podsMost = 5
+const podsMax = 5
 
 /** Returns the same check, with `retry` commands in the findings that concern pods that wait in a back-off. */
 export function withPodRetry(check: Check): Check {
@@ -30,7 +30,7 @@ export function withPodRetry(check: Check): Check {
 
 function podRetry(pods: readonly Pod[]): readonly string[] {
   return grouped(pods.filter(isReplacedInBackOff), ({ metadata }) => metadata.namespace ?? '').map((group) => {
-    const names = group.slice(0, podsMost).map(({ metadata }) => metadata.name)
+    const names = group.slice(0, podsMax).map(({ metadata }) => metadata.name)
     return sh`kubectl delete pod ${names} -n ${group[0].metadata.namespace}`
   })
 }

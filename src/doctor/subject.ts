@@ -91,4 +91,4 @@ const foundations: ReadonlySet<string> = new Set([
 ])
 
 /** Returns whether the subject is cluster infrastructure, such as a host, a control plane component or DNS. */
-export const isFoundation = ({ kind, namespace }: Subject): boolean => foundations.has(kind) || namespace === 'kube-system'
+export const isInfrastructure = ({ kind, namespace }: Subject): boolean => foundations.has(kind) || namespace === 'kube-system'

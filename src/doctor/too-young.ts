@@ -8,7 +8,7 @@ import { resources } from '../client/resources.js'
 import { changedAt, msSince, startMs } from './age.js'
 import type { ClusterView } from './cluster-view.js'
 import { type Subject, subjectOf } from './subject.js'
-import { isStatic, isToRun } from './workloads.js'
+import { isStatic, isActivePod } from './workloads.js'
 
 /** An object that is not healthy, but may only need more time. */
 export interface YoungObject extends Subject {
@@ -62,7 +62,7 @@ function workloadState(workload: Deployment | StatefulSet, nowMs: number): strin
 
 /** Skips mirror pods, whose status lags behind a control plane that already serves. */
 function podState(pod: Pod, nowMs: number): string | undefined {
-  if (!isToRun(pod) || isStatic(pod) || isReady(pod)) return undefined
+  if (!isActivePod(pod) || isStatic(pod) || isReady(pod)) return undefined
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
   const since = findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
   if (msSince(nowMs, since) >= longestWaitMs) return undefined

@@ -30,16 +30,16 @@ const keyOfOwner = (kind: string, { namespace = '', name = '' }: { readonly name
   `${kind}/${namespace}/${name}`
 
 /** A container of an active pod, with its status. */
-export interface ContainerSeen {
+export interface PodContainer {
   readonly pod: Pod
   readonly container: Container
   readonly status: ContainerStatus | undefined
 }
 
 /** Returns the containers of all active pods, with each pod's init containers first. */
-export async function containersSeen(cluster: ClusterView): Promise<readonly ContainerSeen[]> {
+export async function activeContainers(cluster: ClusterView): Promise<readonly PodContainer[]> {
   const pods = await cluster.list(resources.pods)
-  return pods.filter(isToRun).flatMap((pod) => {
+  return pods.filter(isActivePod).flatMap((pod) => {
     const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
     const statuses = [...initContainerStatuses, ...containerStatuses]
     return [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map((container) => ({
@@ -56,7 +56,7 @@ export function isStatic({ metadata }: Pod): boolean {
 }
 
 /** Returns whether the pod is neither terminated nor being deleted. */
-export function isToRun({ metadata, status }: Pod): boolean {
+export function isActivePod({ metadata, status }: Pod): boolean {
   return !metadata.deletionTimestamp && status?.phase !== 'Succeeded' && status?.phase !== 'Failed'
 }
 

@@ -5,7 +5,7 @@ import type { Area, Domain, Drill, Level } from './drill.js'
 import { drills } from './drills.js'
 import { whyUnfit } from './fit.js'
 
-export interface Wishes {
+export interface DrillFilter {
   readonly id?: string | undefined
   readonly area?: Area | undefined
   readonly domain?: Domain | undefined
@@ -19,7 +19,7 @@ export interface Choice {
 }
 
 /** Chooses a matching drill that can run on the cluster, preferring one that is not completed. Throws QuorateError if there is none. */
-export function chooseDrill({ id, area, domain, level }: Wishes, { done, cluster, random }: Choice): Drill {
+export function chooseDrill({ id, area, domain, level }: DrillFilter, { done, cluster, random }: Choice): Drill {
   if (id !== undefined) {
     const found = drills.find((drill) => drill.id === id)
     if (found) return found

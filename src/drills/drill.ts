@@ -23,14 +23,14 @@ export interface Fault {
   /** Returns the reason why the drill cannot run on this cluster, or undefined if it can. */
   unfit?(cluster: LocalCluster): string | undefined
   /** Creates the drill's objects and injects the fault. */
-  inject(bench: Bench): Promise<void>
+  inject(context: DrillContext): Promise<void>
   /** Returns the remaining symptoms without revealing the cause, or none once the fault is fixed. Called only while the API is ready. */
-  faults(bench: Bench): Promise<readonly string[]>
+  faults(context: DrillContext): Promise<readonly string[]>
   /**
    * Reverts changes outside the drill's namespace, whether or not the fault was fixed. It must be safe to call again after a failure.
    * The API can be down, so it restores the hosts before it uses the client.
    */
-  undo?(bench: Bench): Promise<void>
+  undo?(context: DrillContext): Promise<void>
   /** Marks a fault that affects the whole cluster. Such a drill has no namespace. */
   readonly isClusterWide?: true
 }
@@ -62,7 +62,7 @@ export interface Drill extends Fault {
   /** The files that the user works with, by relative path. The commands of the solution run in their directory. */
   readonly files?: Readonly<Record<string, string>>
   /** Returns the share of the work that is done, from 0 to 1. Without it, an exam counts the drill as all or nothing. */
-  credit?(bench: Bench): Promise<number>
+  credit?(context: DrillContext): Promise<number>
 }
 
 /** The explanation that is shown when a drill ends. `-o json` prints it as it is, so its keys are a public interface. */
@@ -76,7 +76,7 @@ export interface Solution {
 }
 
 /** The cluster and the services that a running drill can use. */
-export interface Bench {
+export interface DrillContext {
   /** A client that authenticates as a member of system:masters. */
   readonly client: Client
   readonly namespace: string

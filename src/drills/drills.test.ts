@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { domains, domainWeights } from './drill.js'
 import { drills } from './drills.js'
-import { outside, startRehearsal, type Rehearsal } from './testdata/rehearse.js'
+import { clusterScopedState, startRehearsal, type Rehearsal } from './testdata/rehearse.js'
 import { rehearsed } from './testdata/repairs.js'
 
 let rehearsal: Rehearsal
@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => rehearsal.stop())
 
 /** Long enough for the doctor to report the failure, and for a controller to retry a rejected request. */
-const aWhileMs = 240_000
+const settleMs = 240_000
 
 test('ids are unique', () => {
   expect(new Set(drills.map(({ id }) => id)).size).toBe(drills.length)
@@ -32,18 +32,18 @@ test.each(drills)('$id: its commands name its own namespace', ({ id, hints, solu
 describe.each(drills.filter(({ id }) => rehearsed[id]))('$id', (drill) => {
   test('fails until it is fixed, is diagnosed by the doctor, and leaves nothing behind', async () => {
     const { repair, cause } = rehearsed[drill.id] ?? {}
-    const before = await outside(rehearsal.bench(drill))
-    const bench = await rehearsal.begin(drill)
-    expect(await drill.faults(bench)).not.toEqual([])
-    await rehearsal.clock.advance(aWhileMs)
-    expect(await drill.faults(bench)).not.toEqual([])
+    const before = await clusterScopedState(rehearsal.contextOf(drill))
+    const context = await rehearsal.begin(drill)
+    expect(await drill.faults(context)).not.toEqual([])
+    await rehearsal.clock.advance(settleMs)
+    expect(await drill.faults(context)).not.toEqual([])
     const causes = await rehearsal.causes(drill)
     if (cause) expect(causes).toEqual([expect.stringMatching(cause)])
     else expect(causes).toEqual([])
-    await repair?.(bench)
-    await rehearsal.clock.advance(aWhileMs)
-    expect(await drill.faults(bench)).toEqual([])
-    await rehearsal.end(drill, bench)
-    expect(await outside(bench)).toEqual(before)
+    await repair?.(context)
+    await rehearsal.clock.advance(settleMs)
+    expect(await drill.faults(context)).toEqual([])
+    await rehearsal.end(drill, context)
+    expect(await clusterScopedState(context)).toEqual(before)
   })
 })

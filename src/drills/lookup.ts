@@ -4,39 +4,39 @@ import { ignoreNotFound } from '../api/status.js'
 import type { Pod } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import { isPodActive } from '../api/pods/pod-state.js'
-import type { Bench } from './drill.js'
-import { replicasMissing } from './judge.js'
+import type { DrillContext } from './drill.js'
+import { replicasMissing } from './checks.js'
 import type { Requirement } from './task.js'
 
 /** Returns an object of the drill's namespace, or undefined if it does not exist. */
-export function lookUp<T extends KubeObject>(bench: Bench, of: TypedResource<T>, name: string): Promise<T | undefined> {
-  return ignoreNotFound(bench.client.resource(of).get(bench.namespace, name))
+export function lookUp<T extends KubeObject>(context: DrillContext, of: TypedResource<T>, name: string): Promise<T | undefined> {
+  return ignoreNotFound(context.client.resource(of).get(context.namespace, name))
 }
 
 /** Returns a cluster-scoped object, or undefined if it does not exist. */
-export function lookUpGlobal<T extends KubeObject>(bench: Bench, of: TypedResource<T>, name: string): Promise<T | undefined> {
-  return ignoreNotFound(bench.client.resource(of).get('', name))
+export function lookUpGlobal<T extends KubeObject>(context: DrillContext, of: TypedResource<T>, name: string): Promise<T | undefined> {
+  return ignoreNotFound(context.client.resource(of).get('', name))
 }
 
 /** Deletes a cluster-scoped object if it exists. */
-export async function removeGlobal({ client }: Bench, of: GroupVersionResource, name: string): Promise<void> {
+export async function removeGlobal({ client }: DrillContext, of: GroupVersionResource, name: string): Promise<void> {
   await ignoreNotFound(client.resource(of).delete('', name))
 }
 
 /** Returns the pods of an application that have not finished and are not being deleted. */
-export async function livePods({ client, namespace }: Bench, name: string): Promise<readonly Pod[]> {
+export async function livePods({ client, namespace }: DrillContext, name: string): Promise<readonly Pod[]> {
   const { items } = await client.resource(resources.pods).list({ namespace, labelSelector: `app=${name}` })
   return items.filter(isPodActive)
 }
 
 /** Returns whether a Deployment has finished its rollout with at least this many available replicas. */
-export async function isRunning(bench: Bench, name: string, replicas: number): Promise<boolean> {
-  return (await replicasMissing(bench, name, replicas)).length === 0
+export async function isRunning(context: DrillContext, name: string, replicas: number): Promise<boolean> {
+  return (await replicasMissing(context, name, replicas)).length === 0
 }
 
 /** Returns the rule that a Deployment keeps this many available replicas. It also holds during a rolling update. */
-export async function stillRuns(bench: Bench, name: string, replicas: number): Promise<Requirement> {
-  const { spec, status } = (await lookUp(bench, resources.deployments, name)) ?? {}
+export async function stillRuns(context: DrillContext, name: string, replicas: number): Promise<Requirement> {
+  const { spec, status } = (await lookUp(context, resources.deployments, name)) ?? {}
   const available = Math.min(spec?.replicas ?? 0, status?.availableReplicas ?? 0)
   return [available >= replicas, `Deployment ${name} has ${available} of ${replicas} required replicas available`]
 }

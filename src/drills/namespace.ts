@@ -3,12 +3,12 @@ import { hasReason, ignoreNotFound } from '../api/status.js'
 import { QuorateError } from '../base/errors.js'
 import { sh } from '../base/shell-word.js'
 import { resources } from '../client/resources.js'
-import type { Bench } from './drill.js'
-import { until } from './judge.js'
+import type { DrillContext } from './drill.js'
+import { until } from './checks.js'
 
 /** Creates the namespace, and waits until pods can be created in it. */
-export async function createNamespace(bench: Bench): Promise<void> {
-  const { client, namespace } = bench
+export async function createNamespace(context: DrillContext): Promise<void> {
+  const { client, namespace } = context
   try {
     await client.resource(resources.namespaces).create({ metadata: { name: namespace } })
   } catch (error) {
@@ -18,22 +18,22 @@ export async function createNamespace(bench: Bench): Promise<void> {
     })
   }
   const accounts = client.resource(resources.serviceAccounts)
-  await until(bench, 'create the default ServiceAccount', async () => Boolean(await ignoreNotFound(accounts.get(namespace, 'default'))))
+  await until(context, 'create the default ServiceAccount', async () => Boolean(await ignoreNotFound(accounts.get(namespace, 'default'))))
 }
 
 /** Deletes the namespace, and waits until its pods and volumes are deleted too. */
-export async function removeNamespace(bench: Bench): Promise<void> {
-  const { client, namespace } = bench
+export async function removeNamespace(context: DrillContext): Promise<void> {
+  const { client, namespace } = context
   const namespaces = client.resource(resources.namespaces)
   const volumes = client.resource(resources.persistentVolumes)
   await ignoreNotFound(namespaces.delete('', namespace))
-  await until(bench, `delete the namespace ${namespace}`, async () => !(await ignoreNotFound(namespaces.get('', namespace))))
+  await until(context, `delete the namespace ${namespace}`, async () => !(await ignoreNotFound(namespaces.get('', namespace))))
   const { items } = await volumes.list()
   const own = items.filter(({ spec }) => spec?.claimRef?.namespace === namespace)
   for (const {
     metadata: { name = '' },
   } of own) {
     await ignoreNotFound(volumes.delete('', name))
-    await until(bench, `delete the PersistentVolume ${name}`, async () => !(await ignoreNotFound(volumes.get('', name))))
+    await until(context, `delete the PersistentVolume ${name}`, async () => !(await ignoreNotFound(volumes.get('', name))))
   }
 }

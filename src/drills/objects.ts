@@ -5,8 +5,8 @@ import type { Deployment } from '../api/types/apps-v1.js'
 import type { Container, PodSpec, Service } from '../api/types/core-v1.js'
 import { assert } from '../base/errors.js'
 import { demoImage } from '../manifests/images.js'
-import type { Bench } from './drill.js'
-import { replicasMissing, until } from './judge.js'
+import type { DrillContext } from './drill.js'
+import { replicasMissing, until } from './checks.js'
 
 /** The registry of the shop's images. It does not exist, but simulated workers can pull from it. */
 const registry = 'registry.example.com/shop'
@@ -47,7 +47,7 @@ export function service(name: string, selector: Record<string, string>, targetPo
 }
 
 /** Creates the objects in order. Namespaced objects go into the drill's namespace. */
-export async function create({ client, namespace, cluster }: Bench, ...objects: readonly KubeObject[]): Promise<void> {
+export async function create({ client, namespace, cluster }: DrillContext, ...objects: readonly KubeObject[]): Promise<void> {
   for (const object of cluster.capabilities.simulatedWorkers ? objects : objects.map(withDemoImage)) {
     const { apiVersion = '', kind = '' } = object
     const of = builtinKind({ ...parseApiVersion(apiVersion), kind })
@@ -58,10 +58,10 @@ export async function create({ client, namespace, cluster }: Bench, ...objects: 
 }
 
 /** Creates a Deployment, and waits until its replicas are available. */
-export async function createRunning(bench: Bench, wanted: App): Promise<void> {
+export async function createRunning(context: DrillContext, wanted: App): Promise<void> {
   const { name, replicas = defaultReplicas } = wanted
-  await create(bench, app(wanted))
-  await until(bench, `start the Deployment ${name}`, async () => (await replicasMissing(bench, name, replicas)).length === 0)
+  await create(context, app(wanted))
+  await until(context, `start the Deployment ${name}`, async () => (await replicasMissing(context, name, replicas)).length === 0)
 }
 
 /** Replaces the shop's images with the one that every host of a lab has. */

@@ -1,7 +1,7 @@
 /** Stores the running and completed drills in the cluster's directory, so that they are available while the API is down. */
 import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
-import { createExclusively, readIfPresent, remove, writeFileWhole } from '../base/node/files.js'
+import { createExclusively, readIfPresent, remove, writeFileAtomically } from '../base/node/files.js'
 import type { Notes } from './drill.js'
 
 export interface Running {
@@ -64,15 +64,15 @@ export class DrillRecord {
 
   change(change: Partial<Running>): void {
     const running = this.running()
-    if (running) writeFileWhole(this.#running, textOf({ ...running, ...change }))
+    if (running) writeFileAtomically(this.#running, textOf({ ...running, ...change }))
   }
 
   finish(id: string, done: Done): void {
-    writeFileWhole(this.#done, textOf({ ...this.done(), [id]: done }))
+    writeFileAtomically(this.#done, textOf({ ...this.done(), [id]: done }))
   }
 
   writeFiles(files: Readonly<Record<string, string>>): void {
-    for (const [path, text] of Object.entries(files)) writeFileWhole(join(this.filesDirectory, path), text)
+    for (const [path, text] of Object.entries(files)) writeFileAtomically(join(this.filesDirectory, path), text)
   }
 
   end(): void {
@@ -85,7 +85,7 @@ export class DrillRecord {
   }
 
   saveExam(exam: Exam): void {
-    writeFileWhole(this.#exam, textOf(exam))
+    writeFileAtomically(this.#exam, textOf(exam))
   }
 
   endExam(): void {

@@ -9,19 +9,19 @@ import { chooseDrill } from './choose.js'
 import { drills } from './drills.js'
 import { cart } from './network/cart.js'
 import { DrillRecord } from './record.js'
-import { checkDrill, endDrill, nextHint, type Place, startDrill } from './session.js'
+import { checkDrill, endDrill, nextHint, type DrillSession, startDrill } from './session.js'
 import { type Rehearsal, startRehearsal } from './testdata/rehearse.js'
 import { storefinder } from './troubleshooting/storefinder.js'
 import { payments } from './workloads/payments.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'quorate-drills-'))
 let rehearsal: Rehearsal
-let place: Place
+let session: DrillSession
 beforeAll(async () => {
   rehearsal = await startRehearsal()
   await rehearsal.clock.advance(10_000)
-  const { client, clock, cluster } = rehearsal.bench(cart)
-  place = { client, clock, cluster, record: new DrillRecord(directory) }
+  const { client, clock, cluster } = rehearsal.contextOf(cart)
+  session = { client, clock, cluster, record: new DrillRecord(directory) }
 })
 afterAll(async () => {
   await rehearsal.stop()
@@ -29,45 +29,45 @@ afterAll(async () => {
 })
 
 test('a drill fails its check until it is fixed, and is then recorded as done and cleaned up', async () => {
-  const { client, record } = place
-  await rehearsal.during(startDrill(place, cart))
-  await expect(startDrill(place, payments)).rejects.toMatchObject({ code: 'DrillRunning' })
-  expect([nextHint(place), nextHint(place)]).toEqual(cart.hints.slice(0, 2))
-  expect((await rehearsal.during(checkDrill(place))).faults).toEqual(['connections to Service cart are refused'])
+  const { client, record } = session
+  await rehearsal.during(startDrill(session, cart))
+  await expect(startDrill(session, payments)).rejects.toMatchObject({ code: 'DrillRunning' })
+  expect([nextHint(session), nextHint(session)]).toEqual(cart.hints.slice(0, 2))
+  expect((await rehearsal.during(checkDrill(session))).faults).toEqual(['connections to Service cart are refused'])
   await client.resource(resources.services).patch('drill-cart', 'cart', { type: 'merge', body: { spec: { selector: { app: 'cart' } } } })
-  expect(await rehearsal.during(checkDrill(place))).toMatchObject({ drill: { id: 'cart' }, faults: [] })
+  expect(await rehearsal.during(checkDrill(session))).toMatchObject({ drill: { id: 'cart' }, faults: [] })
   expect(record.done()).toMatchObject({ cart: { hints: 2 } })
   expect(record.running()).toBeUndefined()
-  await expect(endDrill(place)).rejects.toMatchObject({ code: 'NoDrill' })
+  await expect(endDrill(session)).rejects.toMatchObject({ code: 'NoDrill' })
 })
 
 test('an existing namespace is left alone', async () => {
-  const namespaces = place.client.resource(resources.namespaces)
+  const namespaces = session.client.resource(resources.namespaces)
   await namespaces.create({ metadata: { name: 'drill-payments' } })
-  await expect(rehearsal.during(startDrill(place, payments))).rejects.toMatchObject({ code: 'NamespaceTaken' })
-  expect(place.record.running()).toBeUndefined()
+  await expect(rehearsal.during(startDrill(session, payments))).rejects.toMatchObject({ code: 'NamespaceTaken' })
+  expect(session.record.running()).toBeUndefined()
   expect((await namespaces.get('', 'drill-payments')).metadata.deletionTimestamp).toBeUndefined()
 })
 
 test('a drill that needs hosts is rejected with the command that creates a lab', async () => {
-  await expect(startDrill(place, storefinder)).rejects.toMatchObject({
+  await expect(startDrill(session, storefinder)).rejects.toMatchObject({
     code: 'DrillUnfit',
     remedy: expect.stringContaining('`quorate up NAME --runtime hosts`'),
   })
 })
 
 test('a drill for empty hosts starts without an API server', async () => {
-  const client = { ...place.client, raw: () => Promise.reject(new Error('no kubeconfig')) }
+  const client = { ...session.client, raw: () => Promise.reject(new Error('no kubeconfig')) }
   const drill = { ...cart, runsOn: 'hosts', needsEmptyHosts: true, isClusterWide: true, inject: async () => undefined } as const
-  const lab = { ...place, client, cluster: { ...place.cluster, capabilities: capabilitiesOf.hosts, isNoInit: true } } as const
-  await expect(startDrill({ ...lab, client: place.client }, drill)).rejects.toThrow('already run a cluster')
+  const lab = { ...session, client, cluster: { ...session.cluster, capabilities: capabilitiesOf.hosts, isNoInit: true } } as const
+  await expect(startDrill({ ...lab, client: session.client }, drill)).rejects.toThrow('already run a cluster')
   await startDrill(lab, drill)
-  expect(place.record.running()?.id).toBe('cart')
-  place.record.end()
+  expect(session.record.running()?.id).toBe('cart')
+  session.record.end()
 })
 
 test('the chosen drill matches the filter, fits the cluster and is not done, and a seed repeats the choice', () => {
-  const { cluster } = place
+  const { cluster } = session
   const choose = (wishes: object, done: readonly string[] = [], seed = 1) =>
     chooseDrill(wishes, { cluster, done: new Set(done), random: seededRandom(seed) }).id
   expect(choose({ area: 'access', level: 3 })).toBe('bookkeeper')

@@ -4,16 +4,16 @@ import { QuorateError } from '../base/errors.js'
 import { poll } from '../base/poll.js'
 import { ConnectionError } from '../client/client.js'
 import type { LocalCluster, AdminConnection } from '../local/cluster.js'
-import type { Bench, Drill } from './drill.js'
+import type { DrillContext, Drill } from './drill.js'
 import { drills } from './drills.js'
 import { upCommandFor, whyUnfit } from './fit.js'
-import { until } from './judge.js'
+import { until } from './checks.js'
 import { createNamespace, removeNamespace } from './namespace.js'
-import { openNodes } from './nodes.js'
+import { schedulableNodes } from './nodes.js'
 import type { DrillRecord, ExamResult, Running } from './record.js'
 
 /** The connection to the cluster in which a drill runs, with that cluster's drill state. */
-export interface Place extends AdminConnection {
+export interface DrillSession extends AdminConnection {
   readonly clock: Clock
   readonly cluster: LocalCluster
   readonly record: DrillRecord
@@ -21,24 +21,24 @@ export interface Place extends AdminConnection {
 
 export const namespaceOf = ({ id }: Drill) => `drill-${id}`
 
-export async function startDrill(place: Place, drill: Drill): Promise<void> {
-  const { record, clock } = place
+export async function startDrill(session: DrillSession, drill: Drill): Promise<void> {
+  const { record, clock } = session
   requireNoDrill(record)
-  await requireFit(place, drill)
+  await requireFit(session, drill)
   // This fails if another command has just started a drill.
   if (!record.begin({ id: drill.id, startedAtMs: clock.now(), hints: 0, notes: {} })) throw alreadyRunning(record)
-  const bench = benchOf(place, drill)
+  const context = contextOf(session, drill)
   try {
-    if (!drill.isClusterWide) await createNamespace(bench)
+    if (!drill.isClusterWide) await createNamespace(context)
   } catch (error) {
     record.end()
     throw error
   }
   try {
     record.writeFiles(drill.files ?? {})
-    await drill.inject(bench)
+    await drill.inject(context)
   } catch (error) {
-    await cleanUp(place, drill)
+    await cleanUp(session, drill)
     throw error
   }
   // The setup does not count toward the user's time.
@@ -56,15 +56,15 @@ function alreadyRunning(record: DrillRecord): QuorateError {
   })
 }
 
-async function requireFit(place: Place, drill: Drill): Promise<void> {
-  const { cluster } = place
+async function requireFit(session: DrillSession, drill: Drill): Promise<void> {
+  const { cluster } = session
   const unfit = (why: string) =>
     new QuorateError('DrillUnfit', `drill ${drill.id} cannot run on this cluster: ${why}`, {
       remedy: `Create a cluster that fits with \`${upCommandFor(drill)}\`, then run \`quorate drill start ${drill.id} -c NAME\`.`,
     })
   const why = whyUnfit(drill, cluster)
   if (why) throw unfit(why)
-  const isUp = await answersAfterInit(place)
+  const isUp = await isApiReadyAfterInit(session)
   if (drill.needsEmptyHosts) {
     if (isUp) throw unfit('it needs empty hosts, but these already run a cluster')
     return
@@ -73,12 +73,12 @@ async function requireFit(place: Place, drill: Drill): Promise<void> {
     throw new QuorateError('NotReady', 'the API server is not responding', {
       remedy: `Run \`quorate up\` to start the cluster.${cluster.isNoInit ? ' If its hosts are empty, run `quorate init` on one of them.' : ''}`,
     })
-  if (!drill.isClusterWide && (await openNodes(place)).length === 0)
+  if (!drill.isClusterWide && (await schedulableNodes(session)).length === 0)
     throw new QuorateError('NotReady', 'the cluster has no schedulable node', { remedy: 'Run `quorate node add` to add a worker.' })
 }
 
 /** Returns the running drill. Throws QuorateError if there is none. */
-export function runningDrill({ record }: Pick<Place, 'record'>): { readonly drill: Drill; readonly running: Running } {
+export function runningDrill({ record }: Pick<DrillSession, 'record'>): { readonly drill: Drill; readonly running: Running } {
   const running = record.running()
   if (!running)
     throw new QuorateError('NoDrill', 'no drill is running in this cluster', { remedy: 'Run `quorate drill start` to start one.' })
@@ -93,64 +93,64 @@ export function drillNamed(id: string): Drill {
 }
 
 /** Returns the next hint, or undefined if all hints have been shown. */
-export function nextHint(place: Pick<Place, 'record'>): string | undefined {
-  const { drill, running } = runningDrill(place)
+export function nextHint(session: Pick<DrillSession, 'record'>): string | undefined {
+  const { drill, running } = runningDrill(session)
   const hint = drill.hints[running.hints]
-  if (hint !== undefined) place.record.change({ hints: running.hints + 1 })
+  if (hint !== undefined) session.record.change({ hints: running.hints + 1 })
   return hint
 }
 
-export interface Verdict {
+export interface DrillCheckResult {
   readonly drill: Drill
   /** The remaining symptoms. If there are none, the fault is fixed and the drill has ended. */
   readonly faults: readonly string[]
   readonly tookMs: number
 }
 
-export async function checkDrill(place: Place): Promise<Verdict> {
-  const { drill, running } = runningDrill(place)
-  const tookMs = place.clock.now() - running.startedAtMs
-  const faults = await settledFaults(place, drill)
+export async function checkDrill(session: DrillSession): Promise<DrillCheckResult> {
+  const { drill, running } = runningDrill(session)
+  const tookMs = session.clock.now() - running.startedAtMs
+  const faults = await settledSymptoms(session, drill)
   if (faults.length === 0) {
-    place.record.finish(drill.id, { tookMs, hints: running.hints })
+    session.record.finish(drill.id, { tookMs, hints: running.hints })
     // The cluster that the user has built stays, so that other drills can run on it.
-    if (drill.needsEmptyHosts) place.record.end()
-    else await cleanUp(place, drill)
+    if (drill.needsEmptyHosts) session.record.end()
+    else await cleanUp(session, drill)
   }
   return { drill, faults, tookMs }
 }
 
 /** Evaluates the running drill for an exam, and leaves it running. */
-export async function gradeDrill(place: Place): Promise<ExamResult> {
-  const { drill, running } = runningDrill(place)
-  const tookMs = place.clock.now() - running.startedAtMs
-  const faults = await settledFaults(place, drill)
+export async function gradeDrill(session: DrillSession): Promise<ExamResult> {
+  const { drill, running } = runningDrill(session)
+  const tookMs = session.clock.now() - running.startedAtMs
+  const faults = await settledSymptoms(session, drill)
   if (faults.length === 0) return { credit: 1, tookMs, faults }
-  const credit = (await answers(place)) ? await drill.credit?.(benchOf(place, drill)) : 0
+  const credit = (await isApiReady(session)) ? await drill.credit?.(contextOf(session, drill)) : 0
   return { credit: credit ?? 0, tookMs, faults }
 }
 
-function settledFaults(place: Place, drill: Drill): Promise<readonly string[]> {
-  const { clock } = place
+function settledSymptoms(session: DrillSession, drill: Drill): Promise<readonly string[]> {
+  const { clock } = session
   const read = async (): Promise<readonly string[]> => {
-    const isUp = await (drill.needsEmptyHosts ? answersAfterInit(place) : answers(place))
-    return isUp ? await drill.faults(benchOf(place, drill)) : ['the API server is not responding']
+    const isUp = await (drill.needsEmptyHosts ? isApiReadyAfterInit(session) : isApiReady(session))
+    return isUp ? await drill.faults(contextOf(session, drill)) : ['the API server is not responding']
   }
   return poll({ clock, timeoutMs: settleMs, intervalMs: pollMs }, read, (faults) => faults.length === 0)
 }
 
-export async function endDrill(place: Place): Promise<Drill> {
-  const { drill } = runningDrill(place)
-  await cleanUp(place, drill)
+export async function endDrill(session: DrillSession): Promise<Drill> {
+  const { drill } = runningDrill(session)
+  await cleanUp(session, drill)
   return drill
 }
 
-async function cleanUp(place: Place, drill: Drill): Promise<void> {
-  const bench = benchOf(place, drill)
+async function cleanUp(session: DrillSession, drill: Drill): Promise<void> {
+  const context = contextOf(session, drill)
   try {
-    await drill.undo?.(bench)
-    if (!drill.needsEmptyHosts) await until(bench, 'become ready', () => answers(place))
-    if (!drill.isClusterWide) await removeNamespace(bench)
+    await drill.undo?.(context)
+    if (!drill.needsEmptyHosts) await until(context, 'become ready', () => isApiReady(session))
+    if (!drill.isClusterWide) await removeNamespace(context)
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
     throw new QuorateError('NotReady', `lost the connection to the API server: ${error.message}`, {
@@ -158,14 +158,14 @@ async function cleanUp(place: Place, drill: Drill): Promise<void> {
       cause: error,
     })
   }
-  place.record.end()
+  session.record.end()
 }
 
-function benchOf({ client, clock, cluster, record }: Place, drill: Drill): Bench {
+function contextOf({ client, clock, cluster, record }: DrillSession, drill: Drill): DrillContext {
   return { client, clock, cluster, namespace: namespaceOf(drill), notes: record.notes() }
 }
 
-const answerMs = 3_000
+const requestTimeoutMs = 3_000
 /** The time that the cluster gets to react to a fix before a check reports a failure. */
 const settleMs = 2_000
 const pollMs = 300
@@ -173,15 +173,15 @@ const pollMs = 300
 /**
  * Returns whether the API responds, reloading the credentials if needed. Do not use it on broken hosts, whose admin.conf may be broken too.
  */
-async function answersAfterInit(place: Place): Promise<boolean> {
-  if (await answers(place)) return true
-  await place.reloadCredentials?.()
-  return answers(place)
+async function isApiReadyAfterInit(session: DrillSession): Promise<boolean> {
+  if (await isApiReady(session)) return true
+  await session.reloadCredentials?.()
+  return isApiReady(session)
 }
 
-async function answers({ client }: Place): Promise<boolean> {
+async function isApiReady({ client }: DrillSession): Promise<boolean> {
   try {
-    return (await client.raw({ method: 'GET', path: '/readyz', timeoutMs: answerMs })).status === 200
+    return (await client.raw({ method: 'GET', path: '/readyz', timeoutMs: requestTimeoutMs })).status === 200
   } catch {
     return false
   }

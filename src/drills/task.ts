@@ -1,6 +1,6 @@
 /** Builds drills that have several requirements, and so can earn partial credit. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
-import type { Bench, Drill } from './drill.js'
+import type { DrillContext, Drill } from './drill.js'
 
 /** A condition, and the symptom to report when it does not hold. */
 export type Requirement = readonly [holds: boolean | undefined, symptom: string]
@@ -12,7 +12,7 @@ export interface Progress {
   readonly rules?: readonly Requirement[]
 }
 
-type Evaluate = (bench: Bench) => Promise<Progress>
+type Evaluate = (context: DrillContext) => Promise<Progress>
 
 type TaskDefinition = Omit<Drill, 'inject' | 'faults' | 'credit' | 'isTask'> &
   Partial<Pick<Drill, 'inject'>> & { readonly evaluate: Evaluate }
@@ -22,12 +22,12 @@ const unmet = (requirements: readonly Requirement[]) => requirements.flatMap(([h
 /** Returns a drill's `faults` and `credit`, both from one evaluation function. */
 export function graded(evaluate: Evaluate): Pick<Drill, 'faults' | 'credit'> {
   return {
-    async faults(bench) {
-      const { goals, rules = [] } = await evaluate(bench)
+    async faults(context) {
+      const { goals, rules = [] } = await evaluate(context)
       return unmet([...rules, ...goals])
     },
-    async credit(bench) {
-      const { goals, rules = [] } = await evaluate(bench)
+    async credit(context) {
+      const { goals, rules = [] } = await evaluate(context)
       return unmet(rules).length > 0 ? 0 : 1 - unmet(goals).length / goals.length
     },
   }

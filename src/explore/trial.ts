@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { splitKey, type UnknownObject } from '../api/object.js'
 import { messageOf, QuorateError } from '../base/errors.js'
-import { writeFileWhole } from '../base/node/files.js'
+import { writeFileAtomically } from '../base/node/files.js'
 import { type Cluster, clusterOf } from '../sdk/cluster.js'
 import { testHelperUser } from '../apiserver/control-plane-users.js'
 import { masterUser } from '../sdk/runtime/control-plane.js'
@@ -130,7 +130,7 @@ export class Trial {
     try {
       await this.#cluster.apply(setup)
       const kubeconfig = serviceAccount ? await this.#cluster.kubeconfigFor(serviceAccount) : (this.#cluster.served?.kubeconfig ?? '')
-      writeFileWhole(join(this.#directory, 'kubeconfig'), kubeconfig)
+      writeFileAtomically(join(this.#directory, 'kubeconfig'), kubeconfig)
     } catch (error) {
       throw new QuorateError('ScenarioFailed', `the scenario's setup failed: ${messageOf(error)}`, {
         remedy: 'Correct its setup or serviceAccount.',

@@ -7,11 +7,11 @@ import { eventRecorder } from '../client/event-recorder/recorder.js'
 import { informerFactory } from '../client/informers/informers.js'
 import { resources } from '../client/resources.js'
 import type { KubeletMetrics } from './metrics/kubelet-metrics.js'
-import { NodeKeeper } from './nodes/node-keeper.js'
+import { NodeStatusManager } from './nodes/node-status-manager.js'
 import type { NodeDescription } from './nodes/node-object.js'
 import { type NodeEvent, NodeRecord } from './nodes/node-record.js'
 import { Prober, type ProbeTarget } from './probes/prober.js'
-import type { Verdict } from './pods/status.js'
+import type { PodFailure } from './pods/status.js'
 import type { Runtime } from './runtime.js'
 import { isMirror, StaticPods } from './static-pods/static-pods.js'
 import { CsiNode } from './volumes/csi/csi-node.js'
@@ -33,7 +33,7 @@ export interface KubeletOptions extends ComponentDeps {
   /** --register-node */
   readonly registerNode?: boolean
   /** Returns the reason to reject a pod, such as node pressure or shutdown. */
-  readonly admissionCheck?: (pod: Pod) => Verdict | undefined
+  readonly admissionCheck?: (pod: Pod) => PodFailure | undefined
   /** The DRA claims, which are unprepared before a pod's termination is reported. */
   readonly claims?: PodClaims
   readonly devices?: PodWorkersOptions['devices']
@@ -48,7 +48,7 @@ export interface KubeletOptions extends ComponentDeps {
 
 export interface Kubelet {
   readonly workers: PodWorkers
-  readonly keeper: NodeKeeper
+  readonly keeper: NodeStatusManager
   readonly node: NodeRecord
   readonly recorder: EventRecorder
   /** Records an event about the node. An event from before the registration waits for the Node's UID. */
@@ -88,9 +88,9 @@ export function startKubelet(options: KubeletOptions): Kubelet {
       probe,
       onChange: (uid) => workers.wake(uid),
       recordEvent: (uid, container, reason, message) => workers.recordEvent(uid, container, reason, message),
-      answered(target, result, seconds) {
+      onResult(target, result, seconds) {
         const record = workers.get(target.uid)
-        if (record) metrics?.probes.answered(record, target, result, seconds)
+        if (record) metrics?.probes.recordResult(record, target, result, seconds)
       },
     })
   const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet', host: name })
@@ -117,7 +117,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     },
   })
   const statics = new StaticPods({ host: node, workers, pods, writes, logger })
-  const keeper = new NodeKeeper({
+  const keeper = new NodeStatusManager({
     clock,
     random,
     logger,
@@ -150,7 +150,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
       syncCsiNode()
     },
     onUpdate: nodeSeen,
-    onDelete: () => keeper.vanished(name),
+    onDelete: () => keeper.deleted(name),
     onRelist(relist) {
       keeper.relisted(nodeInformer.lister, relist)
       if (nodeInformer.lister.get(name)) syncCsiNode()
@@ -159,7 +159,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   podInformer.addHandler({
     onAdd: podSeen,
     onUpdate: podSeen,
-    onDelete: (pod) => (isMirror(pod) ? statics.mirrorGone(pod) : workers.vanished(pod.metadata.uid ?? '')),
+    onDelete: (pod) => (isMirror(pod) ? statics.mirrorGone(pod) : workers.deleted(pod.metadata.uid ?? '')),
     onRelist() {
       workers.relisted(podInformer.lister)
       statics.relisted(podInformer.lister.list().filter(isMirror))

@@ -18,13 +18,13 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
   describe(`${name} keeps the runtime contract`, () => {
     let under: RuntimeUnderTest
     let runtime: Runtime
-    let told: string[]
+    let notified: string[]
 
     beforeEach(async () => {
       under = await make()
       runtime = under.runtime
-      told = []
-      runtime.events((uid) => void told.push(uid))
+      notified = []
+      runtime.events((uid) => void notified.push(uid))
     })
     afterEach(() => under.close())
 
@@ -60,7 +60,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
       const pod = under.pods.steady
       await start(pod)
       expect(attempts(pod)).toMatchObject([{ name: 'main', state: 'running', attempt: 0 }])
-      expect(told).toContain(uidOf(pod))
+      expect(notified).toContain(uidOf(pod))
       await runtime.startContainer(pod, main(pod), 0)
       expect(attempts(pod)).toHaveLength(1)
       expect(attempts(pod)[0]?.startedAtMs).toBeLessThanOrEqual(under.clock.now())
@@ -69,11 +69,11 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
     test('an exit has a code, a reason and a time, and sends an event', async () => {
       const pod = under.pods.failing
       await start(pod)
-      told = []
+      notified = []
       await pass(5_000)
       expect(attempts(pod)).toMatchObject([{ state: 'exited', exitCode: 3, reason: 'Error' }])
       expect(attempts(pod)[0]?.finishedAtMs).toBeLessThanOrEqual(under.clock.now())
-      expect(told).toContain(uidOf(pod))
+      expect(notified).toContain(uidOf(pod))
     })
 
     test('stopContainer returns immediately, is idempotent, and ignores unknown pods', async () => {

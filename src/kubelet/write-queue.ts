@@ -81,15 +81,15 @@ export class WriteQueue {
 
   #failed(key: string, task: WriteTask, error: unknown): void {
     if (this.#stopped) return
-    if (!isPassing(error)) {
+    if (!isTransient(error)) {
       this.#failures.delete(key)
       this.#logger.warn('A write to the API server failed, will not retry', { key, error: messageOf(error) })
       return
     }
     const failures = (this.#failures.get(key) ?? 0) + 1
     this.#failures.set(key, failures)
-    const asked = error instanceof StatusError ? (error.status.details?.retryAfterSeconds ?? 0) * 1000 : 0
-    const delayMs = Math.max(asked, Math.min(200 * 2 ** Math.min(failures - 1, 10), 5_000))
+    const retryAfterMs = error instanceof StatusError ? (error.status.details?.retryAfterSeconds ?? 0) * 1000 : 0
+    const delayMs = Math.max(retryAfterMs, Math.min(200 * 2 ** Math.min(failures - 1, 10), 5_000))
     if (failures === 1 || failures % 10 === 0)
       this.#logger.info('A write to the API server failed, will retry', { key, failures, error: messageOf(error) })
     if (this.#waiting.has(key)) return
@@ -115,7 +115,7 @@ export async function endWrites(clock: Clock, queues: readonly WriteQueue[]): Pr
 }
 
 /** Returns whether a retry may succeed. This includes 401 and 403, because permissions may still be being set up. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   if (!(error instanceof StatusError)) return true
   return error.code >= 500 || error.code === 429 || error.code === 401 || error.code === 403
 }

@@ -93,7 +93,7 @@ class Target {
   failedChecks = 0
   /** When the first of the failed checks ended, and when a check succeeded last. */
   failingSinceMs = 0
-  wellAtMs = Number.NEGATIVE_INFINITY
+  lastHealthyAtMs = Number.NEGATIVE_INFINITY
 
   constructor(backend: Backend) {
     this.backend = backend
@@ -102,7 +102,7 @@ class Target {
 
 const retryMs = 50
 /** The host probe allows for one TCP retransmission, which takes a second. */
-const silenceMs = 1_200
+const probeTimeoutMs = 1_200
 
 export async function startBalancer(options: BalancerOptions): Promise<Balancer> {
   const limits = { ...defaults, ...options.limits }
@@ -158,7 +158,7 @@ interface Serving {
 async function serve(client: Socket, { targets, limits, options }: Serving): Promise<void> {
   const { clock, logger } = options
   const deadline = clock.monotonic() + limits.patienceMs
-  const said: Buffer[] = []
+  const sent: Buffer[] = []
   for (;;) {
     for (const target of inOrder(targets)) {
       if (client.destroyed) return
@@ -167,10 +167,10 @@ async function serve(client: Socket, { targets, limits, options }: Serving): Pro
       if (upstream) {
         target.connections.add(upstream)
         upstream.once('close', () => target.connections.delete(upstream))
-        if (await firstAnswer(client, upstream, said)) return join(client, upstream)
+        if (await firstAnswer(client, upstream, sent)) return join(client, upstream)
         upstream.destroy()
       }
-      if (target.healthy) fall(target, 'a connection to it failed', logger)
+      if (target.healthy) markUnhealthy(target, 'a connection to it failed', logger)
     }
     if (clock.monotonic() >= deadline) break
     await clock.sleep(retryMs)
@@ -220,14 +220,14 @@ async function watchHealth(target: Target, { targets, limits, options, signal }:
   const { clock, logger } = options
   while (!signal.aborted && !(target.removed && target.connections.size === 0)) {
     const startedAtMs = clock.monotonic()
-    const health = await checked(target.backend, limits, options)
+    const health = await checkBackend(target.backend, limits, options)
     if (signal.aborted) return
-    if (health === 'ready') recovered(target, options)
+    if (health === 'ready') onPassedCheck(target, options)
     else {
       target.badChecks++
-      if (health === 'leaving') left(target, logger)
-      else if (health === 'gone') gone(target, targets, { startedAtMs, logger })
-      else failed(target, { targets, limits, options })
+      if (health === 'leaving') onLeaving(target, logger)
+      else if (health === 'gone') onUnreachable(target, targets, { startedAtMs, logger })
+      else onFailedCheck(target, { targets, limits, options })
     }
     const againMs = limits.recheckMs * 2 ** Math.min(Math.max(0, target.badChecks - 1), 10)
     const waitMs = target.healthy ? clock.roughly(limits.checkEveryMs) : Math.min(limits.checkEveryMs, againMs)
@@ -235,52 +235,53 @@ async function watchHealth(target: Target, { targets, limits, options, signal }:
   }
 }
 
-function recovered(target: Target, { clock, logger }: BalancerOptions): void {
+function onPassedCheck(target: Target, { clock, logger }: BalancerOptions): void {
   target.badChecks = 0
   target.failedChecks = 0
-  target.wellAtMs = clock.monotonic()
+  target.lastHealthyAtMs = clock.monotonic()
   if (!target.healthy) logger.info(balancerMessages.recovered, { server: target.backend.name })
   target.healthy = true
 }
 
-function left(target: Target, logger: Logger): void {
+function onLeaving(target: Target, logger: Logger): void {
   target.failedChecks = 0
-  if (target.healthy) fall(target, 'it is not accepting new connections', logger)
+  if (target.healthy) markUnhealthy(target, 'it is not accepting new connections', logger)
 }
 
-function failed(target: Target, { targets, limits, options }: Serving): void {
+function onFailedCheck(target: Target, { targets, limits, options }: Serving): void {
   if (++target.failedChecks === 1) target.failingSinceMs = options.clock.monotonic()
   if (target.failedChecks < limits.checksToFall) return
-  if (target.healthy) fall(target, 'it failed its health checks', options.logger)
+  if (target.healthy) markUnhealthy(target, 'it failed its health checks', options.logger)
   // If all backends fail together, they share a cause such as a lost etcd quorum. Keep the connections, so that clients get the error.
-  if (targets.some((other) => other.wellAtMs > target.failingSinceMs)) for (const connection of target.connections) connection.destroy()
+  if (targets.some((other) => other.lastHealthyAtMs > target.failingSinceMs))
+    for (const connection of target.connections) connection.destroy()
 }
 
 /** An unreachable host is not caused by a shared dependency, so its connections are closed if any backend passed a check meanwhile. */
-function gone(target: Target, targets: readonly Target[], { startedAtMs, logger }: { startedAtMs: number; logger: Logger }): void {
-  if (target.healthy) fall(target, 'its host is unreachable', logger)
-  if (targets.some((other) => other.wellAtMs > startedAtMs)) for (const connection of target.connections) connection.destroy()
+function onUnreachable(target: Target, targets: readonly Target[], { startedAtMs, logger }: { startedAtMs: number; logger: Logger }): void {
+  if (target.healthy) markUnhealthy(target, 'its host is unreachable', logger)
+  if (targets.some((other) => other.lastHealthyAtMs > startedAtMs)) for (const connection of target.connections) connection.destroy()
 }
 
-function fall(target: Target, why: string, logger: Logger): void {
+function markUnhealthy(target: Target, why: string, logger: Logger): void {
   target.healthy = false
   logger.warn(balancerMessages.dropped, { server: target.backend.name, why })
 }
 
-async function checked(
+async function checkBackend(
   backend: Backend,
   { checkTimeoutMs, doubtMs }: BalancerLimits,
-  { healthOf, clock, isThere = (each) => answersTcp(each, silenceMs, clock) }: BalancerOptions,
+  { healthOf, clock, isThere = (each) => answersTcp(each, probeTimeoutMs, clock) }: BalancerOptions,
 ): Promise<BackendHealth | 'gone'> {
   const ending = new AbortController()
   let verdict: 'failing' | 'gone' = 'failing'
   const cancelTimeout = clock.timer(checkTimeoutMs, () => ending.abort(new Error(`no response within ${checkTimeoutMs} ms`)))
-  const doubt = async () => {
+  const probeHost = async () => {
     if (await isThere(backend)) return
     verdict = 'gone'
     ending.abort(new Error('its host is unreachable'))
   }
-  const cancelDoubt = clock.timer(doubtMs, () => void doubt())
+  const cancelProbe = clock.timer(doubtMs, () => void probeHost())
   try {
     return await healthOf(backend, ending.signal)
   } catch {
@@ -288,7 +289,7 @@ async function checked(
     return ending.signal.aborted ? verdict : 'leaving'
   } finally {
     cancelTimeout()
-    cancelDoubt()
+    cancelProbe()
   }
 }
 

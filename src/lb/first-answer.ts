@@ -7,13 +7,13 @@ const heldBytesMax = 65_536
  * Forwards the client's data to a backend until it responds. Resolves with false if the backend closes without sending anything, so that
  * another one can be tried. `sent` keeps the client's data for that replay.
  */
-export function firstAnswer(client: Socket, upstream: Socket, said: Buffer[]): Promise<boolean> {
+export function firstAnswer(client: Socket, upstream: Socket, sent: Buffer[]): Promise<boolean> {
   return new Promise((resolve) => {
-    for (const chunk of said) upstream.write(chunk)
-    const onWords = (chunk: Buffer) => {
-      said.push(chunk)
+    for (const chunk of sent) upstream.write(chunk)
+    const onClientData = (chunk: Buffer) => {
+      sent.push(chunk)
       upstream.write(chunk)
-      if (said.reduce((sum, { length }) => sum + length, 0) > heldBytesMax) finish(true)
+      if (sent.reduce((sum, { length }) => sum + length, 0) > heldBytesMax) finish(true)
     }
     const onAnswer = (chunk: Buffer) => {
       client.write(chunk)
@@ -22,11 +22,11 @@ export function firstAnswer(client: Socket, upstream: Socket, said: Buffer[]): P
     const onSilence = () => finish(false)
     const onClientEnd = () => finish(true)
     const finish = (answered: boolean) => {
-      client.off('data', onWords).off('end', onClientEnd).off('close', onClientEnd).pause()
+      client.off('data', onClientData).off('end', onClientEnd).off('close', onClientEnd).pause()
       upstream.off('data', onAnswer).off('end', onSilence).off('close', onSilence).pause()
       resolve(answered)
     }
-    client.on('data', onWords).once('end', onClientEnd).once('close', onClientEnd).resume()
+    client.on('data', onClientData).once('end', onClientEnd).once('close', onClientEnd).resume()
     upstream.on('data', onAnswer).once('end', onSilence).once('close', onSilence)
   })
 }

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { createAuthority, createLeaf, type KeyPair } from '../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../pki/certificates.js'
 import { isAnyReady, readyzCheck } from './readyz.js'
 
 const signal = () => AbortSignal.timeout(5_000)
@@ -18,7 +18,7 @@ describe('the health check of an API server', () => {
   let answer: { status: number; body: string; chunked?: boolean } | 'nothing'
   beforeEach(async () => {
     const nowMs = Date.now()
-    ca = await createAuthority('kubernetes', { nowMs })
+    ca = await createCa('kubernetes', { nowMs })
     const leaf = await createLeaf(ca, { commonName: 'a', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
     answer = { status: 200, body: 'ok' }
     connections = 0
@@ -85,7 +85,7 @@ describe('the health check of an API server', () => {
   })
 
   it('rejects for an untrusted certificate, a refused connection and a hung server', async () => {
-    const stranger = await createAuthority('kubernetes', { nowMs: Date.now() })
+    const stranger = await createCa('kubernetes', { nowMs: Date.now() })
     await expect(readyzCheck(stranger.cert)(backend(), signal())).rejects.toThrow()
     answer = 'nothing'
     await expect(readyzCheck(ca.cert)(backend(), AbortSignal.timeout(50))).rejects.toThrow('the health check timed out')

@@ -3,7 +3,7 @@
  * it writes a fixed request and parses as little of the response as possible.
  */
 import { connect, type TLSSocket } from 'node:tls'
-import { trustingEach } from '../base/node/trust.js'
+import { partialChainTrust } from '../base/node/trust.js'
 import type { Backend, BackendHealth } from './balancer.js'
 
 export type ReadyzCheck = (backend: Backend, signal: AbortSignal) => Promise<BackendHealth>
@@ -24,7 +24,7 @@ export function readyzCheck(ca: string | Buffer, { keepUntil }: { keepUntil?: Ab
     const before = kept.get(address)
     kept.delete(address)
     const socket =
-      before && !before.destroyed ? before : connect({ host, port, ca, ...trustingEach, servername: '', ALPNProtocols: ['http/1.1'] })
+      before && !before.destroyed ? before : connect({ host, port, ca, ...partialChainTrust, servername: '', ALPNProtocols: ['http/1.1'] })
     if (socket !== before) {
       open.add(socket)
       socket.once('close', () => open.delete(socket))

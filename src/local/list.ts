@@ -8,9 +8,9 @@ import type { ClusterSummary } from './providers/provider.js'
 /** A cluster is Damaged if its cluster.json is invalid, and NeedsUpgrade if a newer release of Quorate wrote that file. */
 type Unusable = 'Damaged' | 'NeedsUpgrade'
 
-export type ListedCluster = SoundCluster | { readonly name: string; readonly state: Unusable }
+export type ListedCluster = ReadableCluster | { readonly name: string; readonly state: Unusable }
 
-interface SoundCluster {
+interface ReadableCluster {
   readonly name: string
   readonly state: 'Running' | 'Degraded' | 'Down'
   readonly controlPlanes: number
@@ -38,7 +38,7 @@ function listedCluster(context: LocalContext, name: string): ListedCluster {
   return { name, state: overallState(parts), controlPlanes, workers, store: state.store, server: apiUrl(state) }
 }
 
-function overallState(parts: ClusterSummary['parts']): SoundCluster['state'] {
+function overallState(parts: ClusterSummary['parts']): ReadableCluster['state'] {
   if (!parts.some(({ running }) => running)) return 'Down'
   return parts.every(({ running, paused }) => running && !paused) ? 'Running' : 'Degraded'
 }

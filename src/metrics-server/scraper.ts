@@ -21,7 +21,7 @@ export interface ScraperOptions {
   connect?(host: string, port: number): Transport
 }
 
-const answerMs = 10_000
+const scrapeTimeoutMs = 10_000
 export const resourcePage = '/metrics/resource'
 
 /** Throws if the kubelet responded with an error. */
@@ -57,7 +57,7 @@ export class Scraper {
     const { items } = await client.resource<Node>(resources.nodes).list()
     store.keep(new Set(items.map(({ metadata }) => metadata.name ?? '')))
     const used = new Set<string>()
-    await Promise.all(items.map((node) => this.#ask(node, used)))
+    await Promise.all(items.map((node) => this.#scrapeNode(node, used)))
     for (const [address, transport] of this.#kubelets) {
       if (used.has(address)) continue
       this.#kubelets.delete(address)
@@ -65,7 +65,7 @@ export class Scraper {
     }
   }
 
-  async #ask(node: Node, used: Set<string>): Promise<void> {
+  async #scrapeNode(node: Node, used: Set<string>): Promise<void> {
     const { clock, logger, store } = this.#options
     const { name = '' } = node.metadata
     try {
@@ -78,7 +78,7 @@ export class Scraper {
 
   #pageOf(node: Node, name: string, used: Set<string>): Promise<TransportResponse> {
     const { client, addressTypes, connect } = this.#options
-    const request = { method: 'GET' as const, path: resourcePage, timeoutMs: answerMs }
+    const request = { method: 'GET' as const, path: resourcePage, timeoutMs: scrapeTimeoutMs }
     if (!connect) return client.raw({ ...request, path: `/api/v1/nodes/${name}/proxy${request.path}` })
     const { host, port } = endpointOfNode(node, addressTypes)
     const address = `${host}:${port}`

@@ -83,7 +83,7 @@ class Agent implements NetworkAgent {
   #ruleset: RulesetKeeper | undefined
   #feed: PolicyFeed | undefined
   #nodesSynced = false
-  #stoodBackFor: string | undefined
+  #yieldedTo: string | undefined
   #nodeUid = ''
   #lastWarning: string | undefined
   #cancelPoll: Cancel | undefined
@@ -136,7 +136,7 @@ class Agent implements NetworkAgent {
   }
 
   check(): void {
-    if (this.#stoodBackFor !== undefined) return
+    if (this.#yieldedTo !== undefined) return
     const { nodeName } = this.#options.network
     if (!this.#nodes.has(nodeName)) throw new Error(`the node ${nodeName} has not been found in the API yet`)
     for (const { error } of [this.#routeLoop, this.#rulesetLoop]) if (error !== undefined) throw new Error(error)
@@ -165,7 +165,7 @@ class Agent implements NetworkAgent {
   #deleteNode({ metadata: { name = '' } }: Node): void {
     this.#nodes.delete(name)
     // A recreated Node needs the NetworkUnavailable condition again.
-    if (name === this.#options.network.nodeName) this.#routes.unsaid()
+    if (name === this.#options.network.nodeName) this.#routes.resetCondition()
     this.#ruleset?.deleteNode(name)
     this.#nodesChanged()
   }
@@ -181,7 +181,7 @@ class Agent implements NetworkAgent {
     if (!this.#nodesSynced) return
     const { preceding, hidden } = otherNetworks(await this.#confDir.others())
     if (preceding) {
-      const obstacle = await this.#standBack(preceding)
+      const obstacle = await this.#yieldTo(preceding)
       if (obstacle === undefined) return
       this.#warn(`${preceding.name} takes precedence, but new pods cannot start with it: ${obstacle}. Fix or remove that file.`)
       this.#cancelPoll?.()
@@ -191,9 +191,8 @@ class Agent implements NetworkAgent {
         `The built-in pod network hides ${hidden.join(', ')}. To use that network instead, rename its file so that it sorts before ${conflistName}.`,
       )
     else this.#lastWarning = undefined
-    if (this.#stoodBackFor !== undefined)
-      logger.info('The CNI configuration of the other pod network was removed', { file: this.#stoodBackFor })
-    this.#stoodBackFor = undefined
+    if (this.#yieldedTo !== undefined) logger.info('The CNI configuration of the other pod network was removed', { file: this.#yieldedTo })
+    this.#yieldedTo = undefined
     const local = this.#nodes.get(network.nodeName)
     if (!local || local.podCidrs.length === 0) {
       logger.warn('The node has no pod CIDR yet. kube-controller-manager assigns one when --allocate-node-cidrs is set', {
@@ -248,8 +247,8 @@ class Agent implements NetworkAgent {
   }
 
   /** Removes the built-in network from the node. If running pods still need it, returns the reason why `other` cannot take over. */
-  async #standBack(other: CniConfig): Promise<string | undefined> {
-    if (this.#stoodBackFor === other.name) return undefined
+  async #yieldTo(other: CniConfig): Promise<string | undefined> {
+    if (this.#yieldedTo === other.name) return undefined
     const { host, network } = this.#options
     const obstacle = await releasePods(this.#handover, other)
     if (obstacle !== undefined) return obstacle
@@ -263,7 +262,7 @@ class Agent implements NetworkAgent {
     // Later, a bridge of this name can belong to the other network.
     if (files.includes(conflistName) || files.includes(closedConflistName)) await removeIdleBridge(host, network.bridge)
     await this.#confDir.remove(closedConflistName)
-    this.#stoodBackFor = other.name
+    this.#yieldedTo = other.name
     this.#isUp()
     return undefined
   }

@@ -1,7 +1,7 @@
 /** The ServiceAccount, RBAC rules, kubeconfig and DaemonSet of the built-in pod network. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { osLabel } from '../api/well-known.js'
-import { accountKubeconfig } from '../pki/kubeconfig.js'
+import { serviceAccountKubeconfig } from '../pki/kubeconfig.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
 import type { ClusterRole, ClusterRoleBinding } from '../api/types/rbac-v1.js'
@@ -55,7 +55,7 @@ export function networkManifests(options: NetworkManifestOptions): NetworkManife
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name, namespace, labels },
-      data: { 'kubeconfig.conf': writeYaml(accountKubeconfig(options.server)) },
+      data: { 'kubeconfig.conf': writeYaml(serviceAccountKubeconfig(options.server)) },
     },
     daemonSet(options),
   ]

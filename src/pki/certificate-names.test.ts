@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { readCertificateNames, requireNames } from './certificate-names.js'
-import { createAuthority, createLeaf } from './certificates.js'
+import { createCa, createLeaf } from './certificates.js'
 
 const names = {
   commonName: 'Doe, Jane + CN=admin',
@@ -11,7 +11,7 @@ const names = {
   uris: [],
   ipAddresses: ['10.0.0.1', 'fd00::1'],
 }
-const { cert } = await createLeaf(await createAuthority('ca', { nowMs: 0 }), { ...names, usages: ['client'], nowMs: 0 })
+const { cert } = await createLeaf(await createCa('ca', { nowMs: 0 }), { ...names, usages: ['client'], nowMs: 0 })
 
 it('reads names that contain separators exactly', () => {
   expect(readCertificateNames(new X509Certificate(cert))).toEqual(names)

@@ -1,14 +1,14 @@
 import { createPrivateKey, sign, X509Certificate } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { createAuthority, createLeaf, createRequest } from './certificates.js'
+import { createCa, createLeaf, createRequest } from './certificates.js'
 import { elements } from './der-reader.js'
 import { bits, sequence } from './der.js'
 import { issueForRequest, readRequest } from './signing-requests.js'
 
 it('signs leaf certificates that have the requested names and verify against the CA', async () => {
   const nowMs = Date.now()
-  const authority = await createAuthority('kubernetes', { nowMs })
-  const leaf = await createLeaf(authority, {
+  const issuingCa = await createCa('kubernetes', { nowMs })
+  const leaf = await createLeaf(issuingCa, {
     commonName: 'system:node:a',
     organizations: ['system:nodes', 'extra'],
     usages: ['client', 'server'],
@@ -16,7 +16,7 @@ it('signs leaf certificates that have the requested names and verify against the
     ipAddresses: ['127.0.0.1'],
     nowMs,
   })
-  const [ca, cert] = [new X509Certificate(authority.cert), new X509Certificate(leaf.cert)]
+  const [ca, cert] = [new X509Certificate(issuingCa.cert), new X509Certificate(leaf.cert)]
   expect(cert.verify(ca.publicKey)).toBe(true)
   expect(ca.ca).toBe(true)
   expect(cert.ca).toBe(false)
@@ -30,15 +30,15 @@ it('signs leaf certificates that have the requested names and verify against the
 
 it('signs with a version 1 CA certificate, which has no extensions', async () => {
   const nowMs = Date.now()
-  const { key, cert } = await createAuthority('old', { nowMs })
+  const { key, cert } = await createCa('old', { nowMs })
   const [body, algorithm] = elements(elements(new X509Certificate(cert).raw)[0]?.content ?? Buffer.of())
   const [version, extensions] = [0xa0, 0xa3]
   const fields = elements(body?.content ?? Buffer.of()).filter(({ tag }) => tag !== version && tag !== extensions)
   const old = sequence(...fields.map(({ whole }) => whole))
   const raw = sequence(old, algorithm?.whole ?? Buffer.of(), bits(sign('sha256', old, createPrivateKey(key))))
-  const authority = new X509Certificate(raw)
-  const leaf = await createLeaf({ key, cert: authority.toString() }, { commonName: 'a', usages: ['client'], nowMs })
-  expect(new X509Certificate(leaf.cert).checkIssued(authority)).toBe(true)
+  const issuingCa = new X509Certificate(raw)
+  const leaf = await createLeaf({ key, cert: issuingCa.toString() }, { commonName: 'a', usages: ['client'], nowMs })
+  expect(new X509Certificate(leaf.cert).checkIssued(issuingCa)).toBe(true)
 })
 
 it('produces certificates that an independent X.509 library reads correctly', async () => {
@@ -51,15 +51,15 @@ it('produces certificates that an independent X.509 library reads correctly', as
   } = await import('@peculiar/x509')
   const nowMs = Date.UTC(2049, 11, 1)
   for (const algorithm of ['ECDSA-P256', 'RSA-2048'] as const) {
-    const authority = await createAuthority('etcd-ca', { nowMs, keys: algorithm })
-    const leaf = await createLeaf(authority, {
+    const issuingCa = await createCa('etcd-ca', { nowMs, keys: algorithm })
+    const leaf = await createLeaf(issuingCa, {
       commonName: 'naïve',
       usages: ['server'],
       dnsNames: ['a.local'],
       ipAddresses: ['10.96.0.1', '::1', 'fd00:0:0:1::a'],
       nowMs,
     })
-    const [ca, cert] = [new Other(authority.cert), new Other(leaf.cert)]
+    const [ca, cert] = [new Other(issuingCa.cert), new Other(leaf.cert)]
     expect(await cert.verify({ publicKey: ca.publicKey, date: new Date(nowMs) })).toBe(true)
     expect(cert.issuer).toBe('CN=etcd-ca')
     expect(cert.subject).toBe('CN=naïve')
@@ -92,8 +92,8 @@ describe('a request for a certificate', () => {
         dnsNames: ['a'],
         ipAddressCount: 1,
       })
-      const authority = await createAuthority('kubernetes', { nowMs: Date.now() })
-      const cert = issueForRequest(authority, request, {
+      const issuingCa = await createCa('kubernetes', { nowMs: Date.now() })
+      const cert = issueForRequest(issuingCa, request, {
         usages: ['client auth'],
         notBeforeMs: Date.now(),
         notAfterMs: Date.now() + 60_000,

@@ -7,7 +7,7 @@ import { parseOldIp } from '../api/ip.js'
 import { dayMs } from '../base/duration.js'
 import { bits, boolean, type Der, explicit, implicit, integer, nothing, octets, oid, sequence, set, time, utf8 } from './der.js'
 import { elements } from './der-reader.js'
-import { generateKeys, type KeyAlgorithm, KeyStock, type Keys } from './key-stock.js'
+import { generateKeys, type KeyAlgorithm, KeyPool, type Keys } from './key-pool.js'
 
 export interface KeyPair {
   /** PEM, PKCS #8. */
@@ -30,7 +30,7 @@ export interface LeafOptions extends Subject {
 }
 
 /** An algorithm to generate a key with, or a pool of pregenerated keys. */
-export type KeySource = KeyAlgorithm | KeyStock
+export type KeySource = KeyAlgorithm | KeyPool
 
 const caDays = 3650
 const leafDays = 365
@@ -55,9 +55,9 @@ export const oids = {
 
 /** The KeyUsage bits are digitalSignature and keyEncipherment, plus keyCertSign for CAs. */
 const leafUsage = bits(Uint8Array.of(0b1010_0000), 5)
-const authorityUsage = bits(Uint8Array.of(0b1010_0100), 2)
+const caUsage = bits(Uint8Array.of(0b1010_0100), 2)
 
-export async function createAuthority(commonName: string, options: { nowMs: number; days?: number; keys?: KeySource }): Promise<KeyPair> {
+export async function createCa(commonName: string, options: { nowMs: number; days?: number; keys?: KeySource }): Promise<KeyPair> {
   const keys = await newKeys(options.keys)
   const name = nameOf({ commonName })
   const cert = signed({
@@ -68,7 +68,7 @@ export async function createAuthority(commonName: string, options: { nowMs: numb
     publicKey: keys.publicKey,
     signingKey: keys.privateKey,
     extensions: [
-      extension(oids.keyUsage, authorityUsage, { critical: true }),
+      extension(oids.keyUsage, caUsage, { critical: true }),
       extension(oids.basicConstraints, sequence(boolean(true)), { critical: true }),
       extension(oids.subjectKeyIdentifier, octets(keyIdentifier(keys.publicKey))),
       extension(oids.subjectAltName, sequence(dnsName(commonName))),
@@ -77,9 +77,9 @@ export async function createAuthority(commonName: string, options: { nowMs: numb
   return { cert, key: privatePem(keys.privateKey) }
 }
 
-export async function createLeaf(authority: KeyPair, options: LeafOptions & { nowMs: number }): Promise<KeyPair> {
+export async function createLeaf(ca: KeyPair, options: LeafOptions & { nowMs: number }): Promise<KeyPair> {
   const keys = await newKeys(options.keys)
-  return { cert: signFor(authority, keys.publicKey, options), key: privatePem(keys.privateKey) }
+  return { cert: signFor(ca, keys.publicKey, options), key: privatePem(keys.privateKey) }
 }
 
 /** Returns a new key and a certificate signing request (RFC 2986) for it, both as PEM. */
@@ -115,9 +115,9 @@ export function signatureAlgorithm(key: KeyObject): Der {
   return key.asymmetricKeyType === 'ec' ? sequence(oid(oids.ecdsaWithSha256)) : sequence(oid(oids.rsaWithSha256), nothing)
 }
 
-function signFor(authority: KeyPair, publicKey: KeyObject, options: LeafOptions & { nowMs: number }): string {
+function signFor(ca: KeyPair, publicKey: KeyObject, options: LeafOptions & { nowMs: number }): string {
   const names = alternativeNames(options)
-  return issue(authority, {
+  return issue(ca, {
     subject: nameOf(options),
     notBeforeMs: options.nowMs - backdateMs,
     notAfterMs: options.nowMs + (options.days ?? leafDays) * dayMs,
@@ -132,13 +132,13 @@ function signFor(authority: KeyPair, publicKey: KeyObject, options: LeafOptions 
 }
 
 /** Returns a PEM certificate signed by the CA. It expires no later than the CA. */
-export function issue(authority: KeyPair, certificate: Omit<Unsigned, 'issuer' | 'signingKey'>): string {
-  const issuer = readIssuer(authority.cert)
+export function issue(ca: KeyPair, certificate: Omit<Unsigned, 'issuer' | 'signingKey'>): string {
+  const issuer = readIssuer(ca.cert)
   return signed({
     ...certificate,
     issuer: issuer.name,
     notAfterMs: Math.min(certificate.notAfterMs, issuer.notAfterMs),
-    signingKey: createPrivateKey(authority.key),
+    signingKey: createPrivateKey(ca.key),
     extensions: [
       ...certificate.extensions,
       ...(issuer.keyIdentifier ? [extension(oids.authorityKeyIdentifier, sequence(implicit(0, issuer.keyIdentifier)))] : []),
@@ -156,7 +156,7 @@ export async function createSigningKey(source?: KeySource): Promise<{ key: strin
 }
 
 function newKeys(source: KeySource = 'ECDSA-P256'): Promise<Keys> {
-  return source instanceof KeyStock ? source.take() : generateKeys(source)
+  return source instanceof KeyPool ? source.take() : generateKeys(source)
 }
 
 export interface Unsigned {

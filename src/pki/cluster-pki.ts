@@ -4,7 +4,7 @@
  *
  * The keys are ECDSA P-256 instead of kubeadm's default of RSA 2048, because they are much faster to generate and at least as strong.
  */
-import { createAuthority, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from './certificates.js'
+import { createCa, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from './certificates.js'
 
 export interface ClusterPki {
   /** Signs the API server, its clients and the kubelets: `ca.crt`. */
@@ -33,9 +33,9 @@ export type PkiFiles = Readonly<Record<string, string>>
 
 export async function createClusterPki(nowMs: number): Promise<ClusterPki> {
   const [ca, frontProxyCa, etcdCa, serviceAccount] = await Promise.all([
-    createAuthority('kubernetes', { nowMs }),
-    createAuthority('front-proxy-ca', { nowMs }),
-    createAuthority('etcd-ca', { nowMs }),
+    createCa('kubernetes', { nowMs }),
+    createCa('front-proxy-ca', { nowMs }),
+    createCa('etcd-ca', { nowMs }),
     createSigningKey(),
   ])
   return { ca, frontProxyCa, etcdCa, serviceAccount }
@@ -104,7 +104,7 @@ export async function etcdMemberFiles(
 
 async function leaves(wanted: Readonly<Record<string, readonly [KeyPair, LeafOptions]>>, nowMs: number): Promise<PkiFiles> {
   const made = await Promise.all(
-    Object.entries(wanted).map(async ([name, [authority, options]]) => pair(name, await createLeaf(authority, { ...options, nowMs }))),
+    Object.entries(wanted).map(async ([name, [issuer, options]]) => pair(name, await createLeaf(issuer, { ...options, nowMs }))),
   )
   return Object.assign({}, ...made) as PkiFiles
 }

@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto'
 import { renameSync, rmSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { writeFileWhole } from '../base/node/files.js'
+import { writeFileAtomically } from '../base/node/files.js'
 import type { KeyPair } from './certificates.js'
 import { readTextFile } from '../base/node/text-file.js'
 import { pemBlocks, pemCertificates } from '../base/pem.js'
@@ -20,12 +20,12 @@ export function currentFile(certDir: string, name: StoreName): string {
 export function storePair(certDir: string, name: StoreName, { cert, key }: KeyPair, nowMs: number): void {
   const stamp = new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '-').replace('T', '-')
   const file = join(certDir, `${name}-${stamp}.pem`)
-  writeFileWhole(file, `${cert.trimEnd()}\n${key}`, { durable: true })
+  writeFileAtomically(file, `${cert.trimEnd()}\n${key}`, { durable: true })
   const current = currentFile(certDir, name)
-  const beside = `${current}.new`
-  rmSync(beside, { force: true })
-  symlinkSync(basename(file), beside)
-  renameSync(beside, current)
+  const temporary = `${current}.new`
+  rmSync(temporary, { force: true })
+  symlinkSync(basename(file), temporary)
+  renameSync(temporary, current)
 }
 
 /** Returns the current key pair, or undefined if it is missing or unreadable. */
@@ -60,12 +60,12 @@ export function isSignedBy(cert: string, ca: string): boolean {
 }
 
 /** Returns whether the stored certificate is a renewal of `own`, rather than a leftover from another user or cluster. */
-export function succeeds(stored: string, own: string, ca: string | undefined): boolean {
+export function isRenewalOf(stored: string, own: string, ca: string | undefined): boolean {
   if (new X509Certificate(stored).subject !== new X509Certificate(own).subject) return false
   return lifetimeOf(stored).toMs > lifetimeOf(own).toMs && (ca === undefined || isSignedBy(stored, ca))
 }
 
-export function isInForce(cert: string, nowMs: number): boolean {
+export function isValidAt(cert: string, nowMs: number): boolean {
   const { fromMs, toMs } = lifetimeOf(cert)
   return fromMs <= nowMs && nowMs < toMs
 }

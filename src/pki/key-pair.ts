@@ -4,7 +4,7 @@ import { messageOf } from '../base/errors.js'
 import { pemBlocks } from '../base/pem.js'
 
 /** Returns the reason that the pair is unusable, if any. The first certificate is the leaf, and the others are its chain. */
-export function keyPairFault(certificates: string, key: string): string | undefined {
+export function keyPairError(certificates: string, key: string): string | undefined {
   const own = pemBlocks(certificates).find(({ type }) => type === 'CERTIFICATE')
   if (!own) return 'tls: failed to find any PEM data in certificate input'
   const secret = pemBlocks(key).find(({ type }) => /(?:^| )PRIVATE KEY$/.test(type))

@@ -55,7 +55,7 @@ export async function createKubeconfig(options: KubeconfigOptions): Promise<Kube
 }
 
 /** Returns a kubeconfig that uses a pod's ServiceAccount token files, as kube-proxy does. */
-export function accountKubeconfig(
+export function serviceAccountKubeconfig(
   server: string,
   { directory = accountDirectory, namespace = 'default' } = {},
 ): Readonly<Record<string, unknown>> {

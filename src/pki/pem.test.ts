@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { createAuthority } from './certificates.js'
+import { createCa } from './certificates.js'
 import { requireCertificates } from './pem.js'
 
 const block = (type: string, body: string) => `-----BEGIN ${type}-----\n${body}\n-----END ${type}-----\n`
 
 it('accepts only valid certificates', async () => {
-  const { cert, key } = await createAuthority('a', { nowMs: 0 })
+  const { cert, key } = await createCa('a', { nowMs: 0 })
   requireCertificates(`# mine\n${cert}${cert}`)
   expect(() => requireCertificates('junk')).toThrow('at least one')
   expect(() => requireCertificates(cert + key)).toThrow('only CERTIFICATE')

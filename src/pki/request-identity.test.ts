@@ -1,12 +1,12 @@
 import { generateKeyPairSync, sign, X509Certificate } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createAuthority, createLeaf, extension, oids } from './certificates.js'
+import { createCa, createLeaf, extension, oids } from './certificates.js'
 import { bits, explicit, implicit, integer, oid, sequence, set, tagged, utf8 } from './der.js'
 import { issueForRequest, readRequest } from './signing-requests.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
-const ca = await createAuthority('kubernetes', { nowMs })
+const ca = await createCa('kubernetes', { nowMs })
 const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const bytes = (...values) => Uint8Array.from(values)
 const attribute = (id, value) => set(sequence(id, value))

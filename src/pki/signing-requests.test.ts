@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { createAuthority } from './certificates.js'
+import { createCa } from './certificates.js'
 import { issueForRequest, notAfterMsOf, readRequest } from './signing-requests.js'
 import { signingRequest } from './testdata/request.js'
 
@@ -37,13 +37,13 @@ describe('signing requests', () => {
   })
 
   it('yield certificates with the requested names and the granted usages', async () => {
-    const authority = await createAuthority('kubernetes', { nowMs })
+    const issuingCa = await createCa('kubernetes', { nowMs })
     const pem = await signingRequest({ commonName: 'system:node:n', organizations: ['system:nodes'], names })
     const usages = ['digital signature', 'key encipherment', 'server auth', 'client auth']
     const notAfterMs = nowMs + 3600_000
-    const text = issueForRequest(authority, pem, { usages, notBeforeMs: nowMs, notAfterMs })
+    const text = issueForRequest(issuingCa, pem, { usages, notBeforeMs: nowMs, notAfterMs })
     const certificate = new X509Certificate(text)
-    expect(certificate.verify(new X509Certificate(authority.cert).publicKey)).toBe(true)
+    expect(certificate.verify(new X509Certificate(issuingCa.cert).publicKey)).toBe(true)
     expect(certificate.subject).toBe('O=system:nodes\nCN=system:node:n')
     expect(certificate.subjectAltName).toBe('DNS:node-1.example.com, IP Address:10.0.0.1, email:a@example.com, URI:spiffe://example.com/a')
     expect(certificate.keyUsage).toEqual(['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'])
@@ -53,10 +53,10 @@ describe('signing requests', () => {
   })
 
   it('yield no certificate that outlives the CA or has an unknown usage', async () => {
-    const authority = await createAuthority('kubernetes', { nowMs, days: 1 })
+    const issuingCa = await createCa('kubernetes', { nowMs, days: 1 })
     const pem = await signingRequest({ commonName: 'x' })
     const options = { usages: ['client auth'], notBeforeMs: nowMs, notAfterMs: nowMs + 10 * 86_400_000 }
-    expect(notAfterMsOf(issueForRequest(authority, pem, options))).toBe(nowMs + 86_400_000)
-    expect(() => issueForRequest(authority, pem, { ...options, usages: ['dancing'] })).toThrow('unrecognized usage: dancing')
+    expect(notAfterMsOf(issueForRequest(issuingCa, pem, options))).toBe(nowMs + 86_400_000)
+    expect(() => issueForRequest(issuingCa, pem, { ...options, usages: ['dancing'] })).toThrow('unrecognized usage: dancing')
   })
 })

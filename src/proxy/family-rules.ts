@@ -4,13 +4,13 @@ import type { Service } from '../api/types/core-v1.js'
 import type { EndpointSlice } from '../api/types/discovery-v1.js'
 import type { NodeTopology } from './model/categorize.js'
 import { type Frontend, type ProxiedService, proxiedService } from './model/frontend.js'
-import type { RememberedClients } from './nftables/remembered-clients.js'
+import type { AffinityEntries } from './nftables/affinity-entries.js'
 import { Ruleset, type RulesetOptions } from './nftables/ruleset.js'
 
 export class FamilyRules {
   readonly family: IpFamily
   readonly #ruleset: Ruleset
-  readonly #lacking = { internal: new Set<string>(), external: new Set<string>() }
+  readonly #noLocalEndpoints = { internal: new Set<string>(), external: new Set<string>() }
   /** Endpoints of UDP frontends that have changed in a way that may leave stale connections behind. */
   #live = new Map<string, ReadonlySet<string>>()
 
@@ -23,7 +23,7 @@ export class FamilyRules {
   put(key: string, service: Service | undefined, slices: readonly EndpointSlice[], node: NodeTopology): number {
     const now = proxiedService(service, slices, this.family, node)
     const old = this.#ruleset.put(key, now)
-    this.#noteLacking(key, now)
+    this.#trackNoLocalEndpoints(key, now)
     this.#noteLive(old, now)
     return now.localEndpoints
   }
@@ -32,7 +32,7 @@ export class FamilyRules {
     return this.#ruleset.transaction()
   }
 
-  replacement(remembered: RememberedClients): Iterable<string> {
+  replacement(remembered: AffinityEntries): Iterable<string> {
     return this.#ruleset.replacement(remembered)
   }
 
@@ -44,16 +44,16 @@ export class FamilyRules {
   }
 
   /** Counts the Services with a Local traffic policy whose endpoints are all on other nodes. */
-  lacking(policy: 'internal' | 'external'): number {
-    return this.#lacking[policy].size
+  countNoLocalEndpoints(policy: 'internal' | 'external'): number {
+    return this.#noLocalEndpoints[policy].size
   }
 
-  #noteLacking(key: string, { frontends }: ProxiedService): void {
+  #trackNoLocalEndpoints(key: string, { frontends }: ProxiedService): void {
     const lacks = { internal: false, external: false }
     for (const { refuse, outside } of frontends) if (refuse === 'drop') lacks[outside ? 'external' : 'internal'] = true
     for (const policy of ['internal', 'external'] as const) {
-      if (lacks[policy]) this.#lacking[policy].add(key)
-      else this.#lacking[policy].delete(key)
+      if (lacks[policy]) this.#noLocalEndpoints[policy].add(key)
+      else this.#noLocalEndpoints[policy].delete(key)
     }
   }
 

@@ -15,7 +15,7 @@ import { deleteStaleFlows } from './conntrack/conntrack.js'
 import { FamilyRules } from './family-rules.js'
 import type { ProxyHealth } from './health/proxy-health.js'
 import { dialectOf, tableName } from './nftables/base.js'
-import { rememberedClients } from './nftables/remembered-clients.js'
+import { readAffinityEntries } from './nftables/affinity-entries.js'
 import { type RuleConfig, rulesetOptions, topologyOf } from './node-view.js'
 import { PendingChanges } from './pending-changes.js'
 import type { RunProgram } from './program.js'
@@ -64,7 +64,7 @@ export class FamilySync {
   #rules: FamilyRules | undefined
   #runner: SyncRunner | undefined
   /** A failing family that no Service uses must not take the node out of load balancers, or make the kubelet restart kube-proxy. */
-  #isExcused = false
+  #ignoresFailures = false
   #isReady: () => void = () => undefined
 
   constructor(family: IpFamily, settings: SyncSettings, source: SyncSource) {
@@ -77,7 +77,7 @@ export class FamilySync {
   start(): void {
     const { clock, logger, minSyncMs, syncMs } = this.#settings
     const periods = { minPeriodMs: minSyncMs, maxPeriodMs: syncMs }
-    this.#runner = new SyncRunner({ clock, logger, ...periods, sync: () => this.#sync(), idle: () => this.#check() })
+    this.#runner = new SyncRunner({ clock, logger, ...periods, sync: () => this.#syncProxyRules(), idle: () => this.#check() })
     this.request()
   }
 
@@ -91,7 +91,7 @@ export class FamilySync {
     const { metrics, health, clock } = this.#settings
     this.#reportPending()
     metrics.lastQueued.set([this.family], clock.now() / 1000)
-    if (!this.#isExcused) health.queued(this.family)
+    if (!this.#ignoresFailures) health.queued(this.family)
     this.#runner.request()
   }
 
@@ -107,7 +107,7 @@ export class FamilySync {
     metrics.endpointsPending.set([], this.pending.slices)
   }
 
-  async #sync(): Promise<void> {
+  async #syncProxyRules(): Promise<void> {
     const { family } = this
     const { clock, metrics, health } = this.#settings
     const { run, nft } = this.#source
@@ -119,16 +119,17 @@ export class FamilySync {
     const keys = replaces ? new Set([...Array.from(this.#source.services(), keyOf), ...taken.keys]) : taken.keys
     try {
       await this.#compute(rules, keys)
-      if (replaces) await nft.run(rules.replacement(await rememberedClients(run, family)))
+      if (replaces) await nft.run(rules.replacement(await readAffinityEntries(run, family)))
       else await this.#writeDifference(rules)
-      for (const policy of ['internal', 'external'] as const) metrics.noLocalEndpoints.set([family, policy], rules.lacking(policy))
+      for (const policy of ['internal', 'external'] as const)
+        metrics.noLocalEndpoints.set([family, policy], rules.countNoLocalEndpoints(policy))
       await this.#source.written(keys)
     } catch (error) {
       this.#rules = undefined
       this.pending.giveBack(taken)
       metrics.syncFailures.inc([family])
-      this.#isExcused = !this.#isUsed()
-      if (this.#isExcused) this.#settle()
+      this.#ignoresFailures = !this.#isUsed()
+      if (this.#ignoresFailures) this.#settle()
       else health.queued(family)
       throw new Error(`cannot write the ${family} rules: ${messageOf(error)}`, { cause: error })
     }
@@ -138,7 +139,7 @@ export class FamilySync {
     metrics[replaces ? 'fullSyncs' : 'partialSyncs'].observe([family], seconds)
     metrics.lastSync.set([family], clock.now() / 1000)
     for (const atMs of taken.triggeredMs) metrics.programming.observe([family], (clock.now() - atMs) / 1000)
-    this.#isExcused = false
+    this.#ignoresFailures = false
     this.#settle()
     if (this.pending.services + this.pending.slices > 0) health.queued(family)
   }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { osLabel } from '../api/well-known.js'
-import { accountKubeconfig } from '../pki/kubeconfig.js'
+import { serviceAccountKubeconfig } from '../pki/kubeconfig.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
 import type { ClusterRoleBinding, Role, RoleBinding } from '../api/types/rbac-v1.js'
@@ -62,7 +62,7 @@ function configMap({ server, clusterCidr, config }: KubeProxyManifestOptions): C
   const clientConnection = { ...(defaults.clientConnection as object), ...(config?.clientConnection as object | undefined) }
   const data = {
     'config.conf': yaml({ ...defaults, ...config, clientConnection }),
-    'kubeconfig.conf': yaml(accountKubeconfig(server)),
+    'kubeconfig.conf': yaml(serviceAccountKubeconfig(server)),
   }
   return {
     apiVersion: 'v1',

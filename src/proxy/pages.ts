@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { messageOf, QuorateError } from '../base/errors.js'
 import { splitHostPort } from '../base/host-port.js'
 import type { Metrics } from '../base/metrics.js'
-import type { HealthAnswer, ProxyHealth } from './health/proxy-health.js'
+import type { HealthResponse, ProxyHealth } from './health/proxy-health.js'
 import type { ProxyMetrics } from './proxy-metrics.js'
 import type { HostedDeps } from '../client/hosted.js'
 import type { KubeProxyConfig } from './config.js'
@@ -21,7 +21,7 @@ const plain = 'text/plain; charset=utf-8'
 const bindRetryMs = 5_000
 
 export function healthPages(health: ProxyHealth, metrics: ProxyMetrics): Pages {
-  const page = ({ status, text }: HealthAnswer): Page => ({ status, type: 'application/json', text })
+  const page = ({ status, text }: HealthResponse): Page => ({ status, type: 'application/json', text })
   return (path) => {
     if (path !== '/healthz' && path !== '/livez') return undefined
     const answer = path === '/healthz' ? health.healthz() : health.livez()

@@ -27,7 +27,7 @@ export class SyncRunner {
   readonly #options: SyncRunnerOptions
   readonly #bucket: TokenBucket | undefined
   #cancel: Cancel | undefined
-  #asked = false
+  #isRequested = false
   #running: Promise<void> | undefined
   #failures = 0
   #stopped = false
@@ -40,8 +40,8 @@ export class SyncRunner {
   }
 
   request(): void {
-    if (this.#asked || this.#stopped) return
-    this.#asked = true
+    if (this.#isRequested || this.#stopped) return
+    this.#isRequested = true
     if (!this.#running) this.#scheduleSync()
   }
 
@@ -57,7 +57,7 @@ export class SyncRunner {
     const bucketMs = this.#bucket?.reserve(clock.monotonic()) ?? 0
     const retryMs = this.#failures === 0 ? 0 : Math.min(retryMsMax, retryMsMin * 2 ** (this.#failures - 1))
     this.#schedule(Math.max(bucketMs, retryMs), () => {
-      this.#asked = false
+      this.#isRequested = false
       this.#run(sync)
     })
   }
@@ -70,14 +70,14 @@ export class SyncRunner {
         },
         (error: unknown) => {
           this.#failures++
-          this.#asked = true
+          this.#isRequested = true
           this.#options.logger.error('Failed to sync the proxy rules, will retry', { error: messageOf(error) })
         },
       )
       .finally(() => {
         this.#running = undefined
         if (this.#stopped) return
-        if (this.#asked) this.#scheduleSync()
+        if (this.#isRequested) this.#scheduleSync()
         else this.#schedule(this.#options.maxPeriodMs, () => this.#run(() => this.#options.idle()))
       })
   }

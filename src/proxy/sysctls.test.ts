@@ -22,16 +22,16 @@ describe('settings of connection tracking', () => {
     const file = (name: string) => join(dir, `nf_conntrack_${name}`)
     writeFileSync(file('tcp_timeout_established'), '432000\n')
     writeFileSync(file('udp_timeout'), '30\n')
-    const told: unknown[] = []
+    const logged: unknown[] = []
     const logger = {
       ...silentLogger,
-      warn: (_message: string, fields?: Readonly<Record<string, unknown>>) => void told.push(fields?.['name']),
+      warn: (_message: string, fields?: Readonly<Record<string, unknown>>) => void logged.push(fields?.['name']),
     }
     const settings = { max: 131_072, tcpEstablishedMs: 86_400_000, tcpCloseWaitMs: 0, tcpBeLiberal: false, udpMs: 0, udpStreamMs: 0 }
     await setConntrack(settings, logger, dir)
     expect(readFileSync(file('tcp_timeout_established'), 'utf8')).toBe('86400')
     expect(readFileSync(file('udp_timeout'), 'utf8')).toBe('30\n')
     // This also happens in a network namespace, where the maximum belongs to the host.
-    expect(told).toEqual(['nf_conntrack_max'])
+    expect(logged).toEqual(['nf_conntrack_max'])
   })
 })

@@ -39,7 +39,7 @@ const watched: Readonly<Record<WatchedKind, GroupVersionResource>> = {
   DeviceTaintRule: resources.deviceTaintRules,
 }
 
-export function listen(informers: InformerFactory, sink: Sink): void {
+export function addAllEventHandlers(informers: InformerFactory, sink: Sink): void {
   listenToPods(informers.informer<Pod>(resources.pods, livePods), sink)
   listenToNodes(informers.informer<Node>(resources.nodes), sink)
   listenToNamespaces(informers.informer<Namespace>(resources.namespaces), sink)
@@ -56,16 +56,16 @@ function listenToObjects(kind: WatchedKind, informer: Informer<KubeObject>, { qu
 
 function listenToPods(informer: Informer<Pod>, sink: Sink): void {
   informer.addHandler({
-    onAdd: (pod) => (pod.spec?.nodeName ? assigned(pod, undefined, sink) : waiting(pod, undefined, sink)),
+    onAdd: (pod) => (pod.spec?.nodeName ? onAssignedPod(pod, undefined, sink) : onPendingPod(pod, undefined, sink)),
     onUpdate: (pod, old) => {
-      if (pod.spec?.nodeName) assigned(pod, old.spec?.nodeName ? old : undefined, sink)
-      else waiting(pod, old, sink)
+      if (pod.spec?.nodeName) onAssignedPod(pod, old.spec?.nodeName ? old : undefined, sink)
+      else onPendingPod(pod, old, sink)
     },
-    onDelete: (pod) => gone(pod, sink),
+    onDelete: (pod) => onPodDeleted(pod, sink),
   })
 }
 
-function waiting(pod: Pod, old: Pod | undefined, { cache, queue, nominator, isOurs }: Sink): void {
+function onPendingPod(pod: Pod, old: Pod | undefined, { cache, queue, nominator, isOurs }: Sink): void {
   const info = new PodInfo(pod)
   // An assumed pod still looks unscheduled until the watch catches up.
   if (!isOurs(info) || cache.isAssumed(info.key)) return
@@ -78,15 +78,16 @@ function waiting(pod: Pod, old: Pod | undefined, { cache, queue, nominator, isOu
   const isNew = info.nominatedNodeName !== (old?.status?.nominatedNodeName ?? '')
   if (isNew && info.nominatedNodeName && !nominator.nodeOf(info.key)) nominator.nominate(info, info.nominatedNodeName)
   queue.update(info)
-  if (old?.status?.nominatedNodeName && info.nominatedNodeName !== old.status.nominatedNodeName) promiseEnded(new PodInfo(old), queue)
+  if (old?.status?.nominatedNodeName && info.nominatedNodeName !== old.status.nominatedNodeName)
+    onNominationCleared(new PodInfo(old), queue)
 }
 
 /** Treats a cleared nomination as a pod deletion, because it frees resources for pods of equal or lower priority. */
-function promiseEnded(info: PodInfo, queue: SchedulingQueue): void {
+function onNominationCleared(info: PodInfo, queue: SchedulingQueue): void {
   queue.event({ kind: 'AssignedPodDelete', pod: info }, ({ priority }) => priority <= info.priority)
 }
 
-function assigned(pod: Pod, old: Pod | undefined, { cache, queue, nominator }: Sink): void {
+function onAssignedPod(pod: Pod, old: Pod | undefined, { cache, queue, nominator }: Sink): void {
   const info = new PodInfo(pod)
   const known = cache.has(info.key)
   cache.setPod(pod)
@@ -97,14 +98,14 @@ function assigned(pod: Pod, old: Pod | undefined, { cache, queue, nominator }: S
   } else if (known) queue.event({ kind: 'AssignedPodUpdate', pod: info, old: new PodInfo(old) })
 }
 
-function gone(pod: Pod, { cache, queue, nominator }: Sink): void {
+function onPodDeleted(pod: Pod, { cache, queue, nominator }: Sink): void {
   const info = new PodInfo(pod)
   queue.delete(info.key)
   nominator.remove(info.key)
   const held = cache.has(info.key)
   cache.removePod(info.key)
   if (held || info.nodeName) queue.event({ kind: 'AssignedPodDelete', pod: info })
-  else if (info.nominatedNodeName) promiseEnded(info, queue)
+  else if (info.nominatedNodeName) onNominationCleared(info, queue)
 }
 
 function listenToNodes(informer: Informer<Node>, { cache, queue }: Sink): void {

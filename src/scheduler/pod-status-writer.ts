@@ -19,7 +19,7 @@ interface Options {
   readonly signal: AbortSignal
 }
 
-interface Verdict {
+interface StatusUpdate {
   readonly pod: Pod
   readonly reason: string
   readonly message: string
@@ -31,7 +31,7 @@ const writesMax = 16
 
 export class PodStatusWriter {
   readonly #options: Options
-  readonly #waiting = new Map<string, Verdict>()
+  readonly #waiting = new Map<string, StatusUpdate>()
   readonly #writing = new Set<string>()
 
   constructor(options: Options) {
@@ -40,7 +40,7 @@ export class PodStatusWriter {
 
   /** Queues a PodScheduled=False update. A `nominatedNode` of '' clears the nomination, and undefined leaves it unchanged. */
   write(pod: Pod, reason: string, message: string, nominatedNode: string | undefined): void {
-    if (isSaid({ pod, reason, message, nominatedNode })) return
+    if (isUpToDate({ pod, reason, message, nominatedNode })) return
     const key = keyOf(pod)
     // Keep a queued nomination if the newer update does not specify one.
     const before = this.#waiting.get(key)
@@ -49,30 +49,30 @@ export class PodStatusWriter {
   }
 
   /** Clears the pod's nominatedNodeName and keeps its condition. */
-  withdrawPromise(pod: Pod): void {
+  clearNomination(pod: Pod): void {
     const condition = findCondition(pod, 'PodScheduled')
     this.write(pod, condition?.reason ?? 'Unschedulable', condition?.message ?? '', '')
   }
 
   /** Sets nominatedNodeName on a pod that is about to be bound. Resolves even if the write fails. */
-  async promise(pod: Pod, nominatedNode: string): Promise<void> {
+  async nominate(pod: Pod, nominatedNode: string): Promise<void> {
     if (pod.status?.nominatedNodeName !== nominatedNode) await this.#send(pod, { nominatedNodeName: nominatedNode })
   }
 
   #next(): void {
-    for (const [key, verdict] of this.#waiting) {
+    for (const [key, update] of this.#waiting) {
       if (this.#writing.size >= writesMax) return
       if (this.#writing.has(key)) continue
       this.#waiting.delete(key)
       this.#writing.add(key)
-      void this.#patch(verdict).finally(() => {
+      void this.#patch(update).finally(() => {
         this.#writing.delete(key)
         this.#next()
       })
     }
   }
 
-  async #patch({ pod, reason, message, nominatedNode }: Verdict): Promise<void> {
+  async #patch({ pod, reason, message, nominatedNode }: StatusUpdate): Promise<void> {
     const { clock } = this.#options
     const old = findCondition(pod, 'PodScheduled')
     const condition: PodCondition = {
@@ -104,7 +104,7 @@ export class PodStatusWriter {
   }
 }
 
-function isSaid({ pod, reason, message, nominatedNode }: Verdict): boolean {
+function isUpToDate({ pod, reason, message, nominatedNode }: StatusUpdate): boolean {
   const condition = findCondition(pod, 'PodScheduled')
   if (nominatedNode !== undefined && (pod.status?.nominatedNodeName ?? '') !== nominatedNode) return false
   return condition?.status === 'False' && condition.reason === reason && condition.message === message

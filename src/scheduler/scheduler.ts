@@ -17,7 +17,7 @@ import { resources } from '../client/resources.js'
 import { Cache } from './cache/cache.js'
 import type { PodInfo } from './cache/pod-info.js'
 import type { PodDisruptionBudget } from '../api/types/policy-v1.js'
-import { listen, livePods } from './cluster-events.js'
+import { addAllEventHandlers, livePods } from './cluster-events.js'
 import { Cycle, type Failure } from './framework/cycle.js'
 import { fitMessage } from './framework/fit-error.js'
 import type { Snapshot } from './framework/plugin.js'
@@ -147,7 +147,7 @@ class Scheduler {
   async start(): Promise<void> {
     const { signal, clock, logger } = this.#options
     if (signal.aborted) return this.#stop()
-    listen(this.#informers, {
+    addAllEventHandlers(this.#informers, {
       cache: this.#cache,
       queue: this.#queue,
       nominator: this.#nominator,
@@ -159,7 +159,7 @@ class Scheduler {
     if (signal.aborted) return
     this.#running = true
     this.#cancelFlush = this.#every(flushEveryMs, () => {
-      this.#queue.flushOld()
+      this.#queue.flushUnschedulablePods()
       for (const { key } of this.#cache.expire(clock.monotonic()))
         logger.warn('Removed an assumed pod from the cache because the watch never confirmed its binding', { pod: key })
     })
@@ -214,7 +214,7 @@ class Scheduler {
     while (this.#running && this.#bindings < bindingsMax) {
       const pod = this.#queue.pop()
       if (!pod) return this.#waitForTime()
-      this.#schedule(pod)
+      this.#scheduleOne(pod)
       if (clock.monotonic() < until) continue
       this.#isPumpDue = true
       clock.timer(0, () => this.#pump())
@@ -229,26 +229,26 @@ class Scheduler {
     this.#cancelDue = due === undefined ? undefined : clock.timer(Math.max(0, due - clock.now()), () => this.#wake())
   }
 
-  #schedule(queued: QueuedPod): void {
+  #scheduleOne(queued: QueuedPod): void {
     const { clock } = this.#options
     const { info } = queued
     const profile = this.#profiles.get(info.schedulerName) as Profile
     const startedMs = clock.monotonic()
     if (info.isTerminating) return this.#queue.delete(info.key)
-    const result = this.#cycle.run(info, profile)
+    const result = this.#cycle.schedulePod(info, profile)
     this.#metrics.algorithmSeconds.observe([], (clock.monotonic() - startedMs) / 1_000)
     if (result.kind === 'error') return this.#failed(queued, profile, result.message, startedMs)
-    if (result.kind === 'none') return this.#noNode(queued, profile, result.failure, startedMs)
-    const refusal = profile.reserve(info, result.slot, this.#snapshot)
-    if (refusal) return this.#reserveFailed(queued, profile, refusal, startedMs)
+    if (result.kind === 'none') return this.#handleUnschedulable(queued, profile, result.failure, startedMs)
+    const rejection = profile.reserve(info, result.slot, this.#snapshot)
+    if (rejection) return this.#reserveFailed(queued, profile, rejection, startedMs)
     const node = this.#cache.nodes.names[result.slot] as string
-    this.#cache.assume(info, node)
+    this.#cache.assumePod(info, node)
     this.#nominator.remove(info.key)
     this.#bindings++
-    void this.#bind(queued, profile, node, startedMs)
+    void this.#bindingCycle(queued, profile, node, startedMs)
   }
 
-  #noNode(queued: QueuedPod, profile: Profile, failure: Failure, startedMs: number): void {
+  #handleUnschedulable(queued: QueuedPod, profile: Profile, failure: Failure, startedMs: number): void {
     const { info } = queued
     const { message, nominatedNode } = this.#preempt(queued, profile, failure)
     const statuses = failure.statuses.filter((status) => status !== undefined)
@@ -284,7 +284,7 @@ class Scheduler {
     const node = this.#cache.nodes.names[slot] as string
     const staying = victims.filter(({ isTerminating }) => !isTerminating)
     // If all victims are already terminating, other pods keep their nominations. The freed resources may be enough for them too.
-    if (staying.length > 0) this.#withdrawLowerPromises(info, node)
+    if (staying.length > 0) this.#clearLowerPriorityNominations(info, node)
     this.#nominator.nominate(info, node)
     if (staying.length === 0) return { message: '', nominatedNode: node }
     this.#metrics.preemptionVictims.observe([], victims.length)
@@ -294,11 +294,11 @@ class Scheduler {
   }
 
   /** Clears the node's nominations for pods of lower priority. They are requeued when the watch reports the change. */
-  #withdrawLowerPromises(info: PodInfo, node: string): void {
+  #clearLowerPriorityNominations(info: PodInfo, node: string): void {
     for (const other of [...this.#nominator.on(node)]) {
       if (other.priority >= info.priority) continue
       this.#nominator.remove(other.key)
-      this.#statuses.withdrawPromise(this.#queue.get(other.key)?.info.pod ?? other.pod)
+      this.#statuses.clearNomination(this.#queue.get(other.key)?.info.pod ?? other.pod)
     }
   }
 
@@ -315,7 +315,7 @@ class Scheduler {
     this.#statuses.write(this.#pods.get(info.key) ?? info.pod, reason, message, nominatedNode)
   }
 
-  async #bind(queued: QueuedPod, profile: Profile, node: string, startedMs: number): Promise<void> {
+  async #bindingCycle(queued: QueuedPod, profile: Profile, node: string, startedMs: number): Promise<void> {
     const { client, signal } = this.#options
     const { info } = queued
     const { namespace, name, uid } = info
@@ -326,11 +326,11 @@ class Scheduler {
         this.#bindings--
         this.#wake()
         // Publish the chosen node early for components such as autoscalers (KEP-5278).
-        const told = this.#statuses.promise(info.pod, node)
+        const nominationWritten = this.#statuses.nominate(info.pod, node)
         try {
           await prepared
         } finally {
-          await told
+          await nominationWritten
           this.#bindings++
         }
       }
@@ -354,7 +354,7 @@ class Scheduler {
   #bound(queued: QueuedPod, profile: Profile, node: string, startedMs: number): void {
     const { clock, events } = this.#options
     const { info, attempts, firstSeenMs } = queued
-    this.#cache.bound(info.key, clock.monotonic())
+    this.#cache.finishBinding(info.key, clock.monotonic())
     this.#queue.delete(info.key)
     events.event(withKind(info.pod), 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${node}`, { action: 'Binding' })
     this.#observe(profile, 'scheduled', startedMs)
@@ -366,7 +366,7 @@ class Scheduler {
     const { info } = queued
     const { logger } = this.#options
     profile.unreserve(info, node)
-    this.#cache.forget(info.key)
+    this.#cache.forgetPod(info.key)
     this.#queue.event({ kind: 'AssignedPodDelete', pod: info })
     const current = this.#pods.get(info.key)
     const isGone = hasReason(error, 'NotFound') || !current || current.metadata.uid !== info.uid

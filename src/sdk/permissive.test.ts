@@ -8,7 +8,7 @@ import type { PodSpec } from '../api/types/core-v1.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { resources } from '../client/resources.js'
 import { discover } from '../client/served-resources.js'
-import { createAuthority, createLeaf } from '../pki/certificates.js'
+import { createCa, createLeaf } from '../pki/certificates.js'
 import { startCluster } from './cluster.js'
 
 const service = { namespace: 'default', name: 'backend', port: 443 }
@@ -21,7 +21,7 @@ const soon = { timeout: 15_000, interval: 20 }
 /** Listens on a free loopback port as the developer's server for the Service, and denies every request. */
 async function developerServer() {
   const nowMs = Date.now()
-  const ca = await createAuthority('hooks', { nowMs })
+  const ca = await createCa('hooks', { nowMs })
   const leaf = await createLeaf(ca, { commonName: 'hook', usages: ['server'], dnsNames: ['backend.default.svc'], nowMs })
   async function deny(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const { uid } = JSON.parse(Buffer.concat(await message.toArray()).toString()).request

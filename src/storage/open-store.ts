@@ -44,11 +44,11 @@ function isEtcd(servers: readonly string[]): boolean {
 
 async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: StoreAddress): Promise<Store> {
   for (const server of servers) {
-    if (!URL.canParse(server) || new URL(server).port === '') throw refused(servers, `${server} must be a URL with a port`)
+    if (!URL.canParse(server) || new URL(server).port === '') throw invalidServers(servers, `${server} must be a URL with a port`)
   }
   const secure = servers.some((server) => server.startsWith('https:'))
-  if (!secure && (tls.ca || tls.cert)) throw refused(servers, '--etcd-cafile and --etcd-certfile require https:// URLs')
-  if (Boolean(tls.cert) !== Boolean(tls.key)) throw refused(servers, '--etcd-certfile and --etcd-keyfile must be set together')
+  if (!secure && (tls.ca || tls.cert)) throw invalidServers(servers, '--etcd-cafile and --etcd-certfile require https:// URLs')
+  if (Boolean(tls.cert) !== Boolean(tls.key)) throw invalidServers(servers, '--etcd-certfile and --etcd-keyfile must be set together')
   const [url = ''] = servers
   // Several servers are members of one etcd cluster, and need the failover of the gRPC client.
   if (servers.length === 1 && (await offersFrames({ url, tls }, clock))) return connectFramed({ address: { url, tls }, clock })
@@ -65,7 +65,7 @@ async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: S
 
 /** How long to wait for a store that is still starting. After that, the client uses gRPC, which every store supports. */
 const startingMs = 1_000
-const askAgainMs = 50
+const retryMs = 50
 
 async function offersFrames(address: UpgradeAddress, clock: Clock): Promise<boolean> {
   const until = clock.monotonic() + startingMs
@@ -75,7 +75,7 @@ async function offersFrames(address: UpgradeAddress, clock: Clock): Promise<bool
       return true
     } catch (error) {
       if (error instanceof FramesNotOffered || clock.monotonic() >= until) return false
-      await clock.sleep(askAgainMs)
+      await clock.sleep(retryMs)
     }
   }
 }
@@ -88,14 +88,14 @@ function openFramed({ servers, tls, clock, resolvePath }: StoreAddress): Store {
     if (first.startsWith(framedScheme)) {
       const { hostname, port } = new URL(first.replace(framedScheme, 'https:'))
       const { ca, cert, key } = tls
-      if (!ca || !cert || !key) throw refused(servers, '--etcd-cafile, --etcd-certfile and --etcd-keyfile are required')
+      if (!ca || !cert || !key) throw invalidServers(servers, '--etcd-cafile, --etcd-certfile and --etcd-keyfile are required')
       return connectFramed({ address: { host: withoutBrackets(hostname), port: Number(port), tls: { ca, cert, key } }, clock })
     }
   }
-  throw refused(servers, 'expected http:// or https:// URLs of etcd members, or a single address of "quorate etcd"')
+  throw invalidServers(servers, 'expected http:// or https:// URLs of etcd members, or a single address of "quorate etcd"')
 }
 
-function refused(servers: readonly string[], why: string): QuorateError {
+function invalidServers(servers: readonly string[], why: string): QuorateError {
   return new QuorateError('StoreUnknown', `cannot use --etcd-servers=${servers.join(',')}: ${why}`, {
     remedy: 'Specify a URL such as https://127.0.0.1:2379, or unix:///PATH for the socket of "quorate etcd".',
   })

@@ -12,7 +12,7 @@ const holdMs = 500
 const patienceMs = 60_000
 const heartbeatMs = 8_000
 
-interface Answer {
+interface ApiResponse {
   readonly code: number
   readonly object: unknown
 }
@@ -127,7 +127,7 @@ export class Replayer {
     }
   }
 
-  send(method: string, path: string, body?: unknown, type = 'application/json'): Promise<Answer> {
+  send(method: string, path: string, body?: unknown, type = 'application/json'): Promise<ApiResponse> {
     const headers = { authorization: `Bearer ${this.#cluster.token}`, accept: 'application/json', 'content-type': type }
     return new Promise((resolve, reject) => {
       const sent = httpsRequest(new URL(path, this.#cluster.url), { method, headers, agent: this.#agent }, (message) => {

@@ -1,7 +1,7 @@
 /** Finds the `quorate` command lines in a code block and checks them against the command tree, without running them. */
 import { type Command, CommanderError } from 'commander'
 import { parse } from 'shell-quote'
-import { plainBooleans } from '../../src/cli/boolean-flags.js'
+import { normalizeBooleanFlags } from '../../src/cli/boolean-flags.js'
 import { createProgram } from '../../src/cli/program.js'
 import { command as quorate } from '../cluster.js'
 import { must } from '../programs.js'
@@ -46,7 +46,7 @@ export async function usageError(argv: readonly string[]): Promise<string | unde
     throw new CommanderError(0, 'docs.parsed', 'stopped before the action')
   })
   try {
-    await program.parseAsync(plainBooleans(program, argv), { from: 'user' })
+    await program.parseAsync(normalizeBooleanFlags(program, argv), { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError && error.exitCode === 0)) return (error as Error).message
   }

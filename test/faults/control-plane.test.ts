@@ -1,7 +1,7 @@
 /** Faults in the manifests, the etcd members and the virtual IP of a lab with stacked etcd. */
 import { expect, it, vi } from 'vitest'
 import { sh } from '../../src/base/shell-word.js'
-import type { Bench, Fault } from '../../src/drills/drill.js'
+import type { DrillContext, Fault } from '../../src/drills/drill.js'
 import { ledger, logbook, turnstile } from '../../src/drills/hosts/control-plane/api-server.js'
 import {
   brokenManifest,
@@ -19,7 +19,7 @@ import {
 import { restock, sorting } from '../../src/drills/hosts/control-plane/controllers.js'
 import { backlog, etcdctl, expansion, relocation } from '../../src/drills/hosts/control-plane/etcd.js'
 import { editFile, saveFile, writeFile } from '../../src/drills/hosts/host-files.js'
-import { until } from '../../src/drills/judge.js'
+import { until } from '../../src/drills/checks.js'
 import { describeLab, soon, symptomsOf, testFaults } from './matrix.js'
 
 const scheduler = 'kube-scheduler'
@@ -28,94 +28,94 @@ const controllerManager = 'kube-controller-manager'
 const replacing = (component: Component, from: string | RegExp, to: string) => brokenManifest(component, (text) => text.replace(from, to))
 
 /** A fault with which the component keeps running. It lasts as long as the script succeeds on the last control plane node. */
-function lasting(component: Component, inject: (bench: Bench) => Promise<unknown>, script: string): Fault {
+function lasting(component: Component, inject: (context: DrillContext) => Promise<unknown>, script: string): Fault {
   return {
     isClusterWide: true,
-    inject: async (bench) => void (await inject(bench)),
-    faults: async (bench) =>
-      (await succeeds(bench, lastControlPlane(bench.cluster), script)) ? ['the fault remains'] : unhealthy(bench, component),
-    undo: (bench) => restore(bench, component),
+    inject: async (context) => void (await inject(context)),
+    faults: async (context) =>
+      (await succeeds(context, lastControlPlane(context.cluster), script)) ? ['the fault remains'] : unhealthy(context, component),
+    undo: (context) => restore(context, component),
   }
 }
 
 const edited = (component: Component, change: (text: string) => string, word: string) =>
   lasting(
     component,
-    (bench) => editFile(bench, lastControlPlane(bench.cluster), manifestOf(component), change),
+    (context) => editFile(context, lastControlPlane(context.cluster), manifestOf(component), change),
     sh`grep -F ${word} ${manifestOf(component)}`,
   )
 
-const movedAway = stoppedBy(scheduler, async (bench, node) => {
-  await saveFile(bench, node, manifestOf(scheduler))
-  await saveFile(bench, node, '/root/kube-scheduler.yaml')
-  await bench.cluster.node(node).shell(sh`mv ${manifestOf(scheduler)} /root/`)
+const movedAway = stoppedBy(scheduler, async (context, node) => {
+  await saveFile(context, node, manifestOf(scheduler))
+  await saveFile(context, node, '/root/kube-scheduler.yaml')
+  await context.cluster.node(node).shell(sh`mv ${manifestOf(scheduler)} /root/`)
 })
 
 const copy = `${manifestOf(scheduler)}.bak`
 const strayCopy = lasting(
   scheduler,
-  async (bench) =>
-    writeFile(bench, 'cp-1', copy, withFlags('--v=2')(await bench.cluster.node('cp-1').shell(sh`cat ${manifestOf(scheduler)}`))),
+  async (context) =>
+    writeFile(context, 'cp-1', copy, withFlags('--v=2')(await context.cluster.node('cp-1').shell(sh`cat ${manifestOf(scheduler)}`))),
   sh`test -e ${copy}`,
 )
 
 const portTaken: Fault = {
-  ...stoppedBy(scheduler, async (bench, node) => {
-    await editFile(bench, node, manifestOf(scheduler), (text) => text.replace('kind: Pod', 'kind: None'))
-    await until(bench, 'free the port', () => succeeds(bench, node, '! ss -Hltn | grep :10259'), restartMs)
-    await bench.cluster
+  ...stoppedBy(scheduler, async (context, node) => {
+    await editFile(context, node, manifestOf(scheduler), (text) => text.replace('kind: Pod', 'kind: None'))
+    await until(context, 'free the port', () => succeeds(context, node, '! ss -Hltn | grep :10259'), restartMs)
+    await context.cluster
       .node(node)
       .shell(
         sh`systemd-run --collect --unit squatter ${process.execPath} -e ${"require('net').createServer((s) => s.destroy()).listen(10259, '127.0.0.1')"}`,
       )
-    await until(bench, 'take the port', () => succeeds(bench, node, 'ss -Hltn | grep :10259'))
-    await editFile(bench, node, manifestOf(scheduler), (text) => text.replace('kind: None', 'kind: Pod'))
+    await until(context, 'take the port', () => succeeds(context, node, 'ss -Hltn | grep :10259'))
+    await editFile(context, node, manifestOf(scheduler), (text) => text.replace('kind: None', 'kind: Pod'))
   }),
-  async undo(bench) {
-    await succeeds(bench, lastControlPlane(bench.cluster), 'systemctl stop squatter')
-    await restore(bench, scheduler)
+  async undo(context) {
+    await succeeds(context, lastControlPlane(context.cluster), 'systemctl stop squatter')
+    await restore(context, scheduler)
   },
 }
 
 const twoHostsOff: Fault = {
   isClusterWide: true,
   inject: async ({ cluster }) => void (await Promise.all([cluster.kill('cp-2'), cluster.kill('cp-3')])),
-  faults: (bench) => unhealthy(bench, 'etcd'),
-  async undo(bench) {
-    await Promise.all([bench.cluster.start('cp-2'), bench.cluster.start('cp-3')])
-    await restore(bench, 'etcd')
+  faults: (context) => unhealthy(context, 'etcd'),
+  async undo(context) {
+    await Promise.all([context.cluster.start('cp-2'), context.cluster.start('cp-3')])
+    await restore(context, 'etcd')
   },
 }
 
 const idOfThird = `$(${etcdctl} member list | grep cp-3 | cut -d, -f1)`
-const setPeerPort = (bench: Bench, port: number) =>
-  bench.cluster.node('cp-1').shell(`${etcdctl} member update ${idOfThird} --peer-urls https://10.89.0.13:${port}`)
+const setPeerPort = (context: DrillContext, port: number) =>
+  context.cluster.node('cp-1').shell(`${etcdctl} member update ${idOfThird} --peer-urls https://10.89.0.13:${port}`)
 const wrongPeerUrl: Fault = {
-  ...lasting('etcd', (bench) => setPeerPort(bench, 2390), `${etcdctl} member list | grep :2390`),
-  undo: async (bench) => void (await setPeerPort(bench, 2380)),
+  ...lasting('etcd', (context) => setPeerPort(context, 2390), `${etcdctl} member list | grep :2390`),
+  undo: async (context) => void (await setPeerPort(context, 2380)),
 }
 
 const lostData: Fault = {
-  ...stoppedBy('etcd', (bench, node) =>
-    bench.cluster.node(node).shell('rm -rf /var/lib/etcd/member; crictl stop $(crictl ps -q --name etcd)'),
+  ...stoppedBy('etcd', (context, node) =>
+    context.cluster.node(node).shell('rm -rf /var/lib/etcd/member; crictl stop $(crictl ps -q --name etcd)'),
   ),
-  async undo(bench) {
-    if ((await unhealthy(bench, 'etcd')).length > 0)
-      await bench.cluster.node('cp-3').shell('quorate etcd rejoin --endpoints https://10.89.0.11:2379')
-    await restore(bench, 'etcd')
+  async undo(context) {
+    if ((await unhealthy(context, 'etcd')).length > 0)
+      await context.cluster.node('cp-3').shell('quorate etcd rejoin --endpoints https://10.89.0.11:2379')
+    await restore(context, 'etcd')
   },
 }
 
 const wrongVirtualIp: Fault = {
   isClusterWide: true,
-  async inject(bench) {
-    for (const node of bench.cluster.controlPlanes)
-      await editFile(bench, node, manifestOf('quorate-virtual-ip'), withValue('address', '10.89.0.6'))
+  async inject(context) {
+    for (const node of context.cluster.controlPlanes)
+      await editFile(context, node, manifestOf('quorate-virtual-ip'), withValue('address', '10.89.0.6'))
   },
-  faults: (bench) => unhealthy(bench, apiServer),
-  async undo(bench) {
-    await restore(bench, apiServer)
-    await until(bench, 'get its virtual IP back', async () => (await symptomsOf(wrongVirtualIp, bench)).length === 0)
+  faults: (context) => unhealthy(context, apiServer),
+  async undo(context) {
+    await restore(context, apiServer)
+    await until(context, 'get its virtual IP back', async () => (await symptomsOf(wrongVirtualIp, context)).length === 0)
   },
 }
 
@@ -179,9 +179,9 @@ describeLab('one control plane node', ['--control-planes=1', '--workers=0'], (la
   ])
 
   it('cheat: logbook does not accept an API server without auditing', async () => {
-    const bench = await lab().inject(logbook)
-    await editFile(bench, 'cp-1', manifestOf(apiServer), (text) => text.replace(/^.*--audit-.*\n/gm, ''))
-    await vi.waitFor(async () => expect(await symptomsOf(logbook, bench)).toEqual([expect.stringContaining('does not appear')]), soon)
+    const context = await lab().inject(logbook)
+    await editFile(context, 'cp-1', manifestOf(apiServer), (text) => text.replace(/^.*--audit-.*\n/gm, ''))
+    await vi.waitFor(async () => expect(await symptomsOf(logbook, context)).toEqual([expect.stringContaining('does not appear')]), soon)
   })
 })
 

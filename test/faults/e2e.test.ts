@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { expect, it, vi } from 'vitest'
 import { resources } from '../../src/client/resources.js'
 import type { Diagnosis } from '../../src/doctor/diagnose.js'
-import type { Bench, Fault } from '../../src/drills/drill.js'
+import type { DrillContext, Fault } from '../../src/drills/drill.js'
 import type { E2eReport } from '../../src/e2e/e2e.js'
 import { demoImage } from '../../src/manifests/images.js'
 import { scratchLabel } from '../../src/test-pods/scratch.js'
@@ -16,23 +16,24 @@ type Patched = typeof resources.daemonSets | typeof resources.deployments
 
 /** Removes the pods of a workload in kube-system with one patch, and brings them back with another. */
 function withoutPods(of: Patched, name: string, app: string, [breaking, repair]: readonly [object, object]): Fault {
-  const patch = ({ client }: Bench, spec: object) => client.resource(of).patch('kube-system', name, { type: 'merge', body: { spec } })
-  const podsOf = async ({ client }: Bench) =>
+  const patch = ({ client }: DrillContext, spec: object) =>
+    client.resource(of).patch('kube-system', name, { type: 'merge', body: { spec } })
+  const podsOf = async ({ client }: DrillContext) =>
     (await client.resource(resources.pods).list({ namespace: 'kube-system', labelSelector: `k8s-app=${app}` })).items
-  const faults = async (bench: Bench) => {
-    const pods = await podsOf(bench)
+  const faults = async (context: DrillContext) => {
+    const pods = await podsOf(context)
     return pods.length > 0 && pods.every(({ status }) => status?.containerStatuses?.[0]?.ready) ? [] : [`${name} is not ready`]
   }
   return {
     isClusterWide: true,
     faults,
-    async inject(bench) {
-      await patch(bench, breaking)
-      await vi.waitFor(async () => expect(await podsOf(bench)).toEqual([]), soon)
+    async inject(context) {
+      await patch(context, breaking)
+      await vi.waitFor(async () => expect(await podsOf(context)).toEqual([]), soon)
     },
-    async undo(bench) {
-      await patch(bench, repair)
-      await vi.waitFor(async () => expect(await faults(bench)).toEqual([]), soon)
+    async undo(context) {
+      await patch(context, repair)
+      await vi.waitFor(async () => expect(await faults(context)).toEqual([]), soon)
     },
   }
 }
@@ -55,18 +56,18 @@ const firewall: Fault = {
 
 /** A server that declares no port, behind a Service with targetPort 8080. */
 function serverOn(address: string): Fault {
-  const isReady = async ({ client, namespace }: Bench) =>
+  const isReady = async ({ client, namespace }: DrillContext) =>
     (await client.resource(resources.pods).get(namespace, 'web')).status?.containerStatuses?.[0]?.ready
   return {
-    faults: async (bench) => ((await isReady(bench)) ? [] : ['the pod is not ready']),
-    async inject(bench) {
-      const { client, namespace } = bench
+    faults: async (context) => ((await isReady(context)) ? [] : ['the pod is not ready']),
+    async inject(context) {
+      const { client, namespace } = context
       const labels = { app: 'web' }
       const containers = [{ name: 'web', image: demoImage, env: [{ name: 'PORT', value: address }] }]
       await client.resource(resources.pods).create({ metadata: { name: 'web', namespace, labels }, spec: { containers } })
       const spec = { selector: labels, ports: [{ port: 80, targetPort: 8080 }] }
       await client.resource(resources.services).create({ metadata: { name: 'web', namespace }, spec })
-      await vi.waitFor(async () => expect(await isReady(bench)).toBe(true), soon)
+      await vi.waitFor(async () => expect(await isReady(context)).toBe(true), soon)
     },
   }
 }

@@ -1,34 +1,34 @@
 /** Faults of an external etcd cluster, and of the API server's connection to it. */
 import { sh } from '../../src/base/shell-word.js'
-import type { Bench, Fault } from '../../src/drills/drill.js'
+import type { DrillContext, Fault } from '../../src/drills/drill.js'
 import { ledger } from '../../src/drills/hosts/control-plane/api-server.js'
 import { restartMs, restore, succeeds } from '../../src/drills/hosts/control-plane/components.js'
 import { etcdctl } from '../../src/drills/hosts/control-plane/etcd.js'
 import { editFile, restoreFiles } from '../../src/drills/hosts/host-files.js'
-import { until } from '../../src/drills/judge.js'
+import { until } from '../../src/drills/checks.js'
 import { describeLab, testFaults } from './matrix.js'
 
 const members = ['etcd-1', 'etcd-2', 'etcd-3']
 const flagsFile = '/etc/etcd/etcd.env'
 
-async function memberFaults(bench: Bench): Promise<readonly string[]> {
+async function memberFaults(context: DrillContext): Promise<readonly string[]> {
   const isWell = await Promise.all(
-    members.map((node) => succeeds(bench, node, `${etcdctl} endpoint health && ${etcdctl} member list | grep -c started | grep -x 3`)),
+    members.map((node) => succeeds(context, node, `${etcdctl} endpoint health && ${etcdctl} member list | grep -c started | grep -x 3`)),
   )
   return members.filter((_, at) => !isWell[at]).map((node) => `${node} is not a healthy member`)
 }
 
-function memberFault(inject: (bench: Bench) => Promise<unknown>, repair?: string): Fault {
+function memberFault(inject: (context: DrillContext) => Promise<unknown>, repair?: string): Fault {
   return {
     isClusterWide: true,
-    inject: async (bench) => void (await inject(bench)),
+    inject: async (context) => void (await inject(context)),
     faults: memberFaults,
-    async undo(bench) {
-      await restoreFiles(bench)
-      if (repair && (await memberFaults(bench)).length > 0) await bench.cluster.node('etcd-3').shell(repair)
-      await Promise.all(members.map((node) => bench.cluster.node(node).shell('systemctl start etcd')))
-      await until(bench, 'start its members', async () => (await memberFaults(bench)).length === 0, restartMs)
-      await restore(bench, 'kube-apiserver')
+    async undo(context) {
+      await restoreFiles(context)
+      if (repair && (await memberFaults(context)).length > 0) await context.cluster.node('etcd-3').shell(repair)
+      await Promise.all(members.map((node) => context.cluster.node(node).shell('systemctl start etcd')))
+      await until(context, 'start its members', async () => (await memberFaults(context)).length === 0, restartMs)
+      await restore(context, 'kube-apiserver')
     },
   }
 }
@@ -36,9 +36,9 @@ function memberFault(inject: (bench: Bench) => Promise<unknown>, repair?: string
 const stopped = (...nodes: readonly string[]) =>
   memberFault(({ cluster }) => Promise.all(nodes.map((node) => cluster.node(node).shell('systemctl stop etcd'))))
 
-const missingCertificate = memberFault(async (bench) => {
-  await editFile(bench, 'etcd-3', flagsFile, (text) => text.replace('server.crt', 'server.pem'))
-  await bench.cluster.node('etcd-3').shell('systemctl restart --no-block etcd')
+const missingCertificate = memberFault(async (context) => {
+  await editFile(context, 'etcd-3', flagsFile, (text) => text.replace('server.crt', 'server.pem'))
+  await context.cluster.node('etcd-3').shell('systemctl restart --no-block etcd')
 })
 
 const separateCluster = memberFault(async ({ cluster }) => {

@@ -40,14 +40,14 @@ describeLab('access to hosts', ['--control-planes=1', '--workers=1'], (lab) => {
       `mkdir -p /run/sshd ${directory}; cd ${directory}; ssh-keygen -q -t ed25519 -N '' -f host; ${sh`echo ${key.trim()}`} > keys
       systemd-run --collect --unit test-sshd /usr/sbin/sshd -D -f /dev/null -h $PWD/host -o AuthorizedKeysFile=$PWD/keys`,
     )
-    const bench = await lab().inject(dispatch)
+    const context = await lab().inject(dispatch)
     expect(failuresOf(await doctorOn('worker-1'))).toMatchObject([{ cause: stopped, commands: ['systemctl enable --now kubelet'] }])
 
     const command = "ssh root@shop-node 'systemctl enable --now kubelet'"
     for (const flags of ['--ssh root@shop-node', '--ssh root@shop-node --kubeconfig /etc/kubernetes/admin.conf'])
       expect(failuresOf(await doctorOn('cp-1', flags))).toMatchObject([{ cause: stopped, commands: [command] }])
     await on('cp-1', command)
-    await vi.waitFor(async () => expect(await symptomsOf(dispatch, bench)).toEqual([]), soon)
+    await vi.waitFor(async () => expect(await symptomsOf(dispatch, context)).toEqual([]), soon)
   })
 
   it('is inconclusive if a host of --ssh cannot be reached', async () => {

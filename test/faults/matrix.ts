@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { sh } from '../../src/base/shell-word.js'
 import { localContext } from '../../src/cli/local/context.js'
 import type { Diagnosis } from '../../src/doctor/diagnose.js'
-import type { Bench, Fault } from '../../src/drills/drill.js'
+import type { DrillContext, Fault } from '../../src/drills/drill.js'
 import { createNamespace, removeNamespace } from '../../src/drills/namespace.js'
-import { openPlace } from '../../src/drills/place.js'
+import { openDrillSession } from '../../src/drills/open-session.js'
 import { clusterIn, command, type TestCluster, upCluster } from '../cluster.js'
 import { missingForHosts } from '../hosts/hosts.js'
 import { must } from '../programs.js'
@@ -17,7 +17,7 @@ export interface TestLab extends TestCluster {
   paste(commandLine: string): Promise<string>
   diagnosis(...flags: string[]): Promise<Diagnosis>
   /** Injects a fault. The end of the test undoes it. */
-  inject(fault: Fault & { readonly id?: string }): Promise<Bench>
+  inject(fault: Fault & { readonly id?: string }): Promise<DrillContext>
 }
 
 export interface FaultCase {
@@ -28,7 +28,7 @@ export interface FaultCase {
   /** Additional flags for the doctor. */
   readonly flags?: readonly string[]
   /** The repair of a fault that has no mechanical fix. By default, the test pastes the doctor's commands. */
-  repair?(lab: TestLab, bench: Bench): Promise<unknown>
+  repair?(lab: TestLab, drillContext: DrillContext): Promise<unknown>
 }
 
 export const soon = { timeout: 120_000, interval: 2_000 }
@@ -52,7 +52,7 @@ export function describeLab(title: string, flags: readonly string[], declare: (l
 
 export function testFaults(lab: () => TestLab, cases: readonly FaultCase[]): void {
   it.each(cases)('$name', async ({ fault, cause, flags = [], repair }) => {
-    const bench = await lab().inject(fault)
+    const drillContext = await lab().inject(fault)
     const found = await vi.waitFor(async () => {
       const failures = (await lab().diagnosis(...flags)).causes.filter(({ isRisk }) => !isRisk)
       expect(
@@ -61,13 +61,13 @@ export function testFaults(lab: () => TestLab, cases: readonly FaultCase[]): voi
       ).toEqual([expect.stringMatching(cause)])
       return failures[0]
     }, soon)
-    expect(await symptomsOf(fault, bench)).not.toEqual([])
-    if (repair) await repair(lab(), bench)
+    expect(await symptomsOf(fault, drillContext)).not.toEqual([])
+    if (repair) await repair(lab(), drillContext)
     else {
       expect(found?.commands).not.toEqual([])
       for (const commandLine of found?.commands ?? []) await lab().paste(commandLine)
     }
-    await untilRecovered(lab(), async () => expect(await symptomsOf(fault, bench)).toEqual([]))
+    await untilRecovered(lab(), async () => expect(await symptomsOf(fault, drillContext)).toEqual([]))
     await untilHealthy(lab())
   })
 }
@@ -83,9 +83,9 @@ async function untilRecovered(lab: TestLab, isRecovered: () => Promise<void>): P
 }
 
 /** Evaluates a fault as `quorate drill check` does. */
-export async function symptomsOf(fault: Fault, bench: Bench): Promise<readonly string[]> {
-  const response = await bench.client.raw({ method: 'GET', path: '/readyz', timeoutMs: 3_000 }).catch(() => undefined)
-  return response?.status === 200 ? fault.faults(bench) : ['the API server is not responding']
+export async function symptomsOf(fault: Fault, drillContext: DrillContext): Promise<readonly string[]> {
+  const response = await drillContext.client.raw({ method: 'GET', path: '/readyz', timeoutMs: 3_000 }).catch(() => undefined)
+  return response?.status === 200 ? fault.faults(drillContext) : ['the API server is not responding']
 }
 
 export async function untilHealthy(lab: TestLab): Promise<void> {
@@ -114,17 +114,17 @@ function testLab(cluster: TestCluster): TestLab {
       return JSON.parse(stdout)
     },
     async inject(fault) {
-      const { client, clock, cluster: local } = openPlace(context, name)
+      const { client, clock, cluster: local } = openDrillSession(context, name)
       const notes = new Map<string, string>()
-      const bench = { client, clock, cluster: local, notes, namespace: `drill-${fault.id ?? 'test'}` }
+      const drillContext = { client, clock, cluster: local, notes, namespace: `drill-${fault.id ?? 'test'}` }
       onTestFinished(async () => {
-        await fault.undo?.(bench)
-        if (!fault.isClusterWide) await vi.waitFor(() => removeNamespace(bench), soon)
+        await fault.undo?.(drillContext)
+        if (!fault.isClusterWide) await vi.waitFor(() => removeNamespace(drillContext), soon)
         await client.close()
       }, 400_000)
-      if (!fault.isClusterWide) await createNamespace(bench)
-      await fault.inject(bench)
-      return bench
+      if (!fault.isClusterWide) await createNamespace(drillContext)
+      await fault.inject(drillContext)
+      return drillContext
     },
   }
 }

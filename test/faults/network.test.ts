@@ -1,7 +1,7 @@
 /** Breaks the network of a lab. SELinux cannot be enabled in a lab, so a unit test covers its error message. */
 import { expect, it } from 'vitest'
 import { resources } from '../../src/client/resources.js'
-import type { Bench } from '../../src/drills/drill.js'
+import type { DrillContext } from '../../src/drills/drill.js'
 import { editFile, saveFile, writeFile } from '../../src/drills/hosts/host-files.js'
 import { addCniFile, couriers, lockers, engraving } from '../../src/drills/hosts/network/cni.js'
 import { brands, corefileFault, currencies, wholesale } from '../../src/drills/hosts/network/dns.js'
@@ -13,8 +13,9 @@ import { describeLab, type FaultCase, type TestLab, testFaults } from './matrix.
 const broken = (apply: Breakage['apply'], more: Omit<Breakage, 'apply'> = {}) => networkFault({ apply, ...more })
 const scripted = (script: string, undoScript: string) => broken(({ cluster }, node) => cluster.node(node).shell(script), { undoScript })
 const proxyConfig = (key: string, from: string | RegExp, to: string) =>
-  broken((bench) => editConfig(bench, 'kube-proxy', key, (text) => text.replace(from, to)), { restarts: 'kube-proxy' })
-const patchPods = (bench: Bench, name: string, spec: object) => patchObject(bench, 'daemonSets', name, { spec: { template: { spec } } })
+  broken((context) => editConfig(context, 'kube-proxy', key, (text) => text.replace(from, to)), { restarts: 'kube-proxy' })
+const patchPods = (context: DrillContext, name: string, spec: object) =>
+  patchObject(context, 'daemonSets', name, { spec: { template: { spec } } })
 
 /** Repairs a syntax error as a user would in `kubectl edit`. */
 const edited = (name: string, workload: string, script: string) => (lab: TestLab) =>
@@ -24,18 +25,18 @@ const edited = (name: string, workload: string, script: string) => (lab: TestLab
 
 /** The doctor's repair adds a binding of its own. */
 function withoutBinding(name: string, account: string, restarts: Breakage['restarts']) {
-  const apply = async (bench: Bench) => {
-    await bench.client.raw({ method: 'DELETE', path: `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kube-system:${account}` })
-    await deleteObject(bench, 'clusterRoleBindings', name)
+  const apply = async (context: DrillContext) => {
+    await context.client.raw({ method: 'DELETE', path: `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kube-system:${account}` })
+    await deleteObject(context, 'clusterRoleBindings', name)
   }
   return broken(apply, { restarts })
 }
 
 function kubeletSetting(change: (text: string) => string, before?: Breakage['apply'], restarts?: Breakage['restarts']) {
-  const apply = async (bench: Bench, node: string) => {
-    await before?.(bench, node)
-    await editFile(bench, node, '/var/lib/kubelet/config.yaml', change)
-    await bench.cluster.node(node).shell('systemctl restart kubelet')
+  const apply = async (context: DrillContext, node: string) => {
+    await before?.(context, node)
+    await editFile(context, node, '/var/lib/kubelet/config.yaml', change)
+    await context.cluster.node(node).shell('systemctl restart kubelet')
   }
   return broken(apply, { undoScript: 'systemctl restart kubelet', restarts })
 }
@@ -62,22 +63,22 @@ const dns: readonly FaultCase[] = [
   },
   {
     name: 'CoreDNS scaled to zero',
-    fault: broken((bench) => patchObject(bench, 'deployments', 'coredns', { spec: { replicas: 0 } })),
+    fault: broken((context) => patchObject(context, 'deployments', 'coredns', { spec: { replicas: 0 } })),
     cause: /scaled to 0/,
   },
-  { name: 'CoreDNS deleted', fault: broken((bench) => deleteObject(bench, 'deployments', 'coredns')), cause: /coredns does not exist/ },
+  { name: 'CoreDNS deleted', fault: broken((context) => deleteObject(context, 'deployments', 'coredns')), cause: /coredns does not exist/ },
   {
     name: 'a wrong DNS targetPort',
-    fault: broken((bench) =>
-      patchObject(bench, 'services', 'kube-dns', { spec: { ports: [{ port: 53, protocol: 'UDP', targetPort: 5353 }] } }),
+    fault: broken((context) =>
+      patchObject(context, 'services', 'kube-dns', { spec: { ports: [{ port: 53, protocol: 'UDP', targetPort: 5353 }] } }),
     ),
     cause: /has targetPort 5353/,
   },
   {
     name: 'a DNS Service with another cluster IP',
-    fault: broken(async (bench) => {
-      const { metadata, spec } = await deleteObject(bench, 'services', 'kube-dns')
-      await bench.client
+    fault: broken(async (context) => {
+      const { metadata, spec } = await deleteObject(context, 'services', 'kube-dns')
+      await context.client
         .resource(resources.services)
         .create({ metadata, spec: { ...spec, clusterIP: '10.96.0.53', clusterIPs: undefined } })
     }),
@@ -95,13 +96,13 @@ const dns: readonly FaultCase[] = [
   },
   {
     name: 'CoreDNS without NET_BIND_SERVICE',
-    fault: broken((bench) => {
+    fault: broken((context) => {
       // A lab's containerd lets every process bind port 53, unlike containerd 1.x by default.
       const spec = {
         securityContext: { sysctls: [{ name: 'net.ipv4.ip_unprivileged_port_start', value: '1024' }] },
         containers: [{ name: 'coredns', securityContext: { capabilities: { add: [] } } }],
       }
-      return patchObject(bench, 'deployments', 'coredns', {
+      return patchObject(context, 'deployments', 'coredns', {
         spec: { strategy: { rollingUpdate: { maxUnavailable: '100%' } }, template: { spec } },
       })
     }),
@@ -111,10 +112,12 @@ const dns: readonly FaultCase[] = [
     name: 'a resolv.conf with a loopback address',
     fault: kubeletSetting(
       (text) => `${text}resolvConf: /etc/resolv.stub\n`,
-      async (bench, node) => {
-        await writeFile(bench, node, '/etc/resolv.stub', 'nameserver 127.0.0.1\n')
+      async (context, node) => {
+        await writeFile(context, node, '/etc/resolv.stub', 'nameserver 127.0.0.1\n')
         const template = { spec: { nodeSelector: { 'kubernetes.io/hostname': node } } }
-        await patchObject(bench, 'deployments', 'coredns', { spec: { strategy: { rollingUpdate: { maxUnavailable: '100%' } }, template } })
+        await patchObject(context, 'deployments', 'coredns', {
+          spec: { strategy: { rollingUpdate: { maxUnavailable: '100%' } }, template },
+        })
       },
       'kube-dns',
     ),
@@ -126,7 +129,7 @@ const proxy: readonly FaultCase[] = [
   { name: 'a wrong --config of kube-proxy', fault: popups, cause: /--config of DaemonSet kube-system\/kube-proxy is .*proxy.yaml/ },
   {
     name: 'the kube-proxy ConfigMap deleted',
-    fault: broken((bench) => deleteObject(bench, 'configMaps', 'kube-proxy'), { restarts: 'kube-proxy' }),
+    fault: broken((context) => deleteObject(context, 'configMaps', 'kube-proxy'), { restarts: 'kube-proxy' }),
     cause: /mounts ConfigMap kube-proxy, which does not exist/,
   },
   {
@@ -149,18 +152,18 @@ const proxy: readonly FaultCase[] = [
   },
   {
     name: 'kube-proxy deleted',
-    fault: broken((bench) => deleteObject(bench, 'daemonSets', 'kube-proxy')),
+    fault: broken((context) => deleteObject(context, 'daemonSets', 'kube-proxy')),
     cause: /kube-proxy does not exist/,
   },
   {
     name: 'kube-proxy on too few nodes',
-    fault: broken((bench) => patchPods(bench, 'kube-proxy', { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })),
+    fault: broken((context) => patchPods(context, 'kube-proxy', { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })),
     cause: /kube-proxy does not run on 2 nodes .*nodeSelector/,
   },
   {
     name: 'an unprivileged kube-proxy',
     fault: broken(
-      (bench) => patchPods(bench, 'kube-proxy', { containers: [{ name: 'kube-proxy', securityContext: { privileged: false } }] }),
+      (context) => patchPods(context, 'kube-proxy', { containers: [{ name: 'kube-proxy', securityContext: { privileged: false } }] }),
       {
         restarts: 'kube-proxy',
       },
@@ -171,7 +174,7 @@ const proxy: readonly FaultCase[] = [
 
 const plugin = (name: string) => `$(sed -n 's/.*bin_dir = "\\(.*\\)"/\\1/p' /etc/containerd/config.toml)/${name}`
 const cniFile = (name: string, text: string) =>
-  broken((bench, node) => addCniFile(bench, node, `/etc/cni/net.d/${name}`, text), { restarts: 'quorate-network' })
+  broken((context, node) => addCniFile(context, node, `/etc/cni/net.d/${name}`, text), { restarts: 'quorate-network' })
 const dropping = (hook: string, match: string) =>
   scripted(
     `nft 'add table inet baseline; add chain inet baseline guard { type filter hook ${hook} priority 0; }; add rule inet baseline guard ${match} drop'`,
@@ -193,9 +196,9 @@ const podNetwork: readonly FaultCase[] = [
   {
     name: 'an unknown CNI plugin type',
     fault: broken(
-      async (bench, node) => {
-        const text = await bench.cluster.node(node).shell('cat /etc/cni/net.d/10-quorate.conflist')
-        await addCniFile(bench, node, '/etc/cni/net.d/09-quorate.conflist', text.replace('"portmap"', '"portmaps"'))
+      async (context, node) => {
+        const text = await context.cluster.node(node).shell('cat /etc/cni/net.d/10-quorate.conflist')
+        await addCniFile(context, node, '/etc/cni/net.d/09-quorate.conflist', text.replace('"portmap"', '"portmaps"'))
       },
       { restarts: 'quorate-network' },
     ),
@@ -205,10 +208,10 @@ const podNetwork: readonly FaultCase[] = [
   {
     name: 'no CNI configuration in conf_dir',
     fault: broken(
-      async (bench, node) => {
-        await editFile(bench, node, '/etc/containerd/config.toml', (text) => text.replace('/etc/cni/net.d', '/etc/cni/conf.d'))
-        await saveFile(bench, node, '/etc/cni/conf.d')
-        await bench.cluster.node(node).shell('systemctl restart containerd')
+      async (context, node) => {
+        await editFile(context, node, '/etc/containerd/config.toml', (text) => text.replace('/etc/cni/net.d', '/etc/cni/conf.d'))
+        await saveFile(context, node, '/etc/cni/conf.d')
+        await context.cluster.node(node).shell('systemctl restart containerd')
       },
       { undoScript: 'systemctl restart containerd' },
     ),
@@ -226,10 +229,10 @@ const podNetwork: readonly FaultCase[] = [
   },
   {
     name: 'a node without the network agent, its configuration and its routes',
-    fault: broken(async (bench, node) => {
-      await patchPods(bench, 'quorate-network', { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })
-      await replacePods(bench, 'quorate-network')
-      await bench.cluster.node(node).shell('rm /etc/cni/net.d/*; ip route flush dev quorate.1')
+    fault: broken(async (context, node) => {
+      await patchPods(context, 'quorate-network', { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })
+      await replacePods(context, 'quorate-network')
+      await context.cluster.node(node).shell('rm /etc/cni/net.d/*; ip route flush dev quorate.1')
     }),
     cause: /quorate-network does not run on 2 nodes/,
   },
@@ -265,8 +268,8 @@ describeLab('network faults', ['--control-planes=1', '--workers=2'], (lab) => {
   testFaults(lab, [...dns, ...proxy, ...podNetwork])
 
   it('rejects a repair that does not survive a reboot', async () => {
-    const bench = await lab().inject(depot)
-    await bench.cluster.node('worker-1').shell('sysctl -w net.ipv4.ip_forward=1')
-    await expect.poll(() => depot.faults(bench), { timeout: 60_000 }).toEqual(['the problem would return when worker-1 reboots'])
+    const context = await lab().inject(depot)
+    await context.cluster.node('worker-1').shell('sysctl -w net.ipv4.ip_forward=1')
+    await expect.poll(() => depot.faults(context), { timeout: 60_000 }).toEqual(['the problem would return when worker-1 reboots'])
   })
 })

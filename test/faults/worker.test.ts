@@ -4,7 +4,7 @@
  */
 import { expect, it, vi } from 'vitest'
 import { sh } from '../../src/base/shell-word.js'
-import type { Bench, Drill, Fault } from '../../src/drills/drill.js'
+import type { DrillContext, Drill, Fault } from '../../src/drills/drill.js'
 import { editFile, restoreFiles, saveFile, writeFile } from '../../src/drills/hosts/host-files.js'
 import { courier, customs } from '../../src/drills/hosts/worker/connection.js'
 import { barcodes, dispatch, packing, parcels, scales } from '../../src/drills/hosts/worker/kubelet.js'
@@ -24,20 +24,20 @@ import { describeLab, type FaultCase, soon, symptomsOf, testFaults } from './mat
 const unitFile = '/etc/systemd/system/kubelet.service'
 const onWorker =
   (script: string): FaultCase['repair'] =>
-  (_, bench) =>
-    bench.cluster.node('worker-1').shell(script)
+  (_, context) =>
+    context.cluster.node('worker-1').shell(script)
 const restoring =
   (services: string): FaultCase['repair'] =>
-  async (_, bench) => {
-    await restoreFiles(bench)
-    await bench.cluster.node('worker-1').shell(restart(services))
+  async (_, context) => {
+    await restoreFiles(context)
+    await context.cluster.node('worker-1').shell(restart(services))
   }
 
 function edited(path: string, from: string | RegExp, to: string, more: Partial<WorkerFault> & { service?: string } = {}): Fault {
   return workerFault({
     ...more,
-    async damage(bench, node) {
-      await editFile(bench, node, path, (text) => text.replace(from, to))
+    async damage(context, node) {
+      await editFile(context, node, path, (text) => text.replace(from, to))
       return restart(more.service ?? 'kubelet')
     },
   })
@@ -47,8 +47,8 @@ function edited(path: string, from: string | RegExp, to: string, more: Partial<W
 function scripted(paths: readonly string[], script: string, more: Partial<WorkerFault> = {}): Fault {
   return workerFault({
     ...more,
-    async damage(bench, node) {
-      for (const path of paths) await saveFile(bench, node, path)
+    async damage(context, node) {
+      for (const path of paths) await saveFile(context, node, path)
       return script
     },
   })
@@ -67,8 +67,8 @@ const servesConfig = (text: string): Partial<WorkerFault> => ({
 })
 
 /** Quorate's kubelet tolerates swap and follows the runtime's cgroup driver. This stand-in looks like Kubernetes 1.30, which does not. */
-async function installOldKubelet(bench: Bench, node: string): Promise<void> {
-  const [, command, flags] = /^ExecStart=(.* kubelet) (.*)$/m.exec(await bench.cluster.node(node).shell(sh`cat ${unitFile}`)) ?? []
+async function installOldKubelet(context: DrillContext, node: string): Promise<void> {
+  const [, command, flags] = /^ExecStart=(.* kubelet) (.*)$/m.exec(await context.cluster.node(node).shell(sh`cat ${unitFile}`)) ?? []
   const script = `#!/bin/sh
 [ "$1" != --version ] || { echo Kubernetes v1.30.0; exit; }
 [ "$(wc -l < /proc/swaps)" = 1 ] || {
@@ -76,9 +76,9 @@ async function installOldKubelet(bench: Bench, node: string): Promise<void> {
   sleep 0.2; exit 1
 }
 exec ${command} "$@"\n`
-  await writeFile(bench, node, '/usr/local/bin/kubelet', script)
-  await bench.cluster.node(node).shell('chmod +x /usr/local/bin/kubelet')
-  await editFile(bench, node, unitFile, (text) => text.replace(/^ExecStart=.*$/m, () => `ExecStart=/usr/local/bin/kubelet ${flags}`))
+  await writeFile(context, node, '/usr/local/bin/kubelet', script)
+  await context.cluster.node(node).shell('chmod +x /usr/local/bin/kubelet')
+  await editFile(context, node, unitFile, (text) => text.replace(/^ExecStart=.*$/m, () => `ExecStart=/usr/local/bin/kubelet ${flags}`))
 }
 
 const smallPodLogs = (options: string) => `mount -t tmpfs -o ${options} tmpfs /var/log/pods`
@@ -164,9 +164,9 @@ const settings: readonly FaultCase[] = [
     name: 'wrong staticPodPath',
     fault: {
       isClusterWide: true,
-      async inject(bench) {
-        await editFile(bench, 'cp-1', kubeletConfig, (text) => text.replace('kubernetes/manifests', 'kubernetes/manifest'))
-        await bench.cluster.node('cp-1').shell(restart('kubelet'))
+      async inject(context) {
+        await editFile(context, 'cp-1', kubeletConfig, (text) => text.replace('kubernetes/manifests', 'kubernetes/manifest'))
+        await context.cluster.node('cp-1').shell(restart('kubelet'))
       },
       faults: async ({ cluster }) =>
         [await cluster.node('cp-1').shell(`grep 'kubernetes/manifest$' ${kubeletConfig} || true`)].filter(Boolean),
@@ -243,16 +243,16 @@ const runtimes: readonly FaultCase[] = [
     fault: workerFault({
       ...during(`grep -q 'cgroupDriver: cgroupfs' ${kubeletConfig}`),
       // containerd is not restarted, so that the running pods keep their cgroups.
-      async damage(bench, node) {
+      async damage(context, node) {
         const runc = '[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc'
-        await installOldKubelet(bench, node)
+        await installOldKubelet(context, node)
         await editFile(
-          bench,
+          context,
           node,
           containerdConfig,
           (text) => `${text}\n${runc}]\nruntime_type = "io.containerd.runc.v2"\n${runc}.options]\nSystemdCgroup = true\n`,
         )
-        await editFile(bench, node, kubeletConfig, (text) => text.replace('cgroupDriver: systemd', 'cgroupDriver: cgroupfs'))
+        await editFile(context, node, kubeletConfig, (text) => text.replace('cgroupDriver: systemd', 'cgroupDriver: cgroupfs'))
         return restart('kubelet')
       },
     }),
@@ -300,8 +300,8 @@ const shortages: readonly FaultCase[] = [
   {
     name: 'swap (emulated)',
     fault: workerFault({
-      async damage(bench, node) {
-        await installOldKubelet(bench, node)
+      async damage(context, node) {
+        await installOldKubelet(context, node)
         return `{ cat /proc/swaps; echo '/swap.img file 1048572 0 -2'; } > /run/swaps; mount --bind /run/swaps /proc/swaps; ${restart('kubelet')}`
       },
       cleanUp: 'grep -q swap.img /proc/swaps && umount -l /proc/swaps',
@@ -318,7 +318,7 @@ const shortages: readonly FaultCase[] = [
       during('[ -e /usr/local/bin/date ]'),
     ),
     cause: /^the clock of worker-1 is \w+ behind/,
-    repair: (_, bench) => restoreFiles(bench),
+    repair: (_, context) => restoreFiles(context),
   },
 ]
 
@@ -330,10 +330,10 @@ describeLab('faults of a worker', ['--control-planes=1', '--workers=1'], (lab) =
   testFaults(lab, [...services, ...settings, ...connections, ...runtimes, ...shortages])
 
   it.each(drills.map(([drill]) => drill))('the solution of $id works as printed', async (drill) => {
-    const bench = await lab().inject(drill)
-    expect(await symptomsOf(drill, bench)).not.toEqual([])
+    const context = await lab().inject(drill)
+    expect(await symptomsOf(drill, context)).not.toEqual([])
     for (const step of drill.solution.mend) await lab().paste(step)
-    await vi.waitFor(async () => expect(await symptomsOf(drill, bench)).toEqual([]), soon)
+    await vi.waitFor(async () => expect(await symptomsOf(drill, context)).toEqual([]), soon)
   })
 
   it.each([
@@ -345,9 +345,9 @@ describeLab('faults of a worker', ['--control-planes=1', '--workers=1'], (lab) =
       'worker-1 lets anonymous clients list its pods',
     ],
   ])('a shortcut does not pass %s', async (_, drill, shortcut, symptom) => {
-    const bench = await lab().inject(drill)
-    await bench.cluster.node('worker-1').shell(shortcut)
-    await vi.waitFor(async () => expect(await symptomsOf(drill, bench)).toContain(symptom), soon)
+    const context = await lab().inject(drill)
+    await context.cluster.node('worker-1').shell(shortcut)
+    await vi.waitFor(async () => expect(await symptomsOf(drill, context)).toContain(symptom), soon)
   })
 
   it.each([

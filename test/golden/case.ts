@@ -76,7 +76,7 @@ export function recordedCases(): Case[] {
 const clusterWide = ['"globalDefault":true', 'is-default-class":"true', '"nodePort":3', '"clusterIP":"10.', '"healthCheckNodePort":3']
 
 /** Returns whether a case must run alone, because it uses fixed addresses, fixed ports or cluster-wide defaults. */
-export function wantsToBeAlone({ steps }: Case): boolean {
+export function mustRunAlone({ steps }: Case): boolean {
   const text = stringifyJson(steps.map(({ body }) => body))
   return clusterWide.some((mark) => text.includes(mark))
 }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ApiServer } from '../../src/apiserver/server.js'
-import { type Case, changedCases, nameOf, recordedCases, wantsToBeAlone } from './case.js'
+import { type Case, changedCases, nameOf, recordedCases, mustRunAlone } from './case.js'
 import { changedUpstream, groupsUnderWay, knownDifferences } from './ledger.js'
 import { replay } from './replay.js'
 import { goldenServer, inProcess, overHttps, type Target } from './target.js'
@@ -19,18 +19,18 @@ async function replayAll(target: Target, chosen: readonly Case[], run: string): 
     const lines = await replay(target, one, run).catch((error: unknown) => [`error ${String(error)}`])
     if (lines.length > 0) found.set(nameOf(one), lines)
   }
-  const queue = chosen.filter((one) => !wantsToBeAlone(one)).values()
+  const queue = chosen.filter((one) => !mustRunAlone(one)).values()
   await Promise.all(
     Array.from({ length: parallelCases }, async () => {
       for (const one of queue) await replayOne(one)
     }),
   )
-  for (const one of chosen) if (wantsToBeAlone(one)) await replayOne(one)
+  for (const one of chosen) if (mustRunAlone(one)) await replayOne(one)
   return found
 }
 
 /** Returns the differences that the ledger does not list. */
-function unforeseen(found: ReadonlyMap<string, string[]>): string[] {
+function unexpectedDifferences(found: ReadonlyMap<string, string[]>): string[] {
   return [...found]
     .filter(([name]) => !Object.hasOwn(knownDifferences, name) && !isUnderWay(name))
     .map(([name, lines]) => [name, ...lines.slice(0, 6)].join('\n  '))
@@ -45,7 +45,7 @@ describe('responses recorded from kube-apiserver', () => {
 
   it('match, except for those in the ledger, which all still differ', { timeout: 240_000 }, async () => {
     const found = await replayAll(inProcess(server), cases, 'a')
-    expect(unforeseen(found)).toEqual([])
+    expect(unexpectedDifferences(found)).toEqual([])
     expect(Object.keys(knownDifferences).filter((name) => !found.has(name))).toEqual([])
     const done = (group: string) => ![...found.keys()].some((name) => name.startsWith(group))
     expect(Object.keys(groupsUnderWay).filter(done)).toEqual([])
@@ -58,7 +58,7 @@ describe('responses recorded from kube-apiserver', () => {
   it('are the same over HTTPS as in process', { timeout: 240_000 }, async () => {
     const target = await overHttps(server)
     const chosen = cases.filter(({ area }, index) => wireAreas.has(area) || index % 10 === 0)
-    expect(unforeseen(await replayAll(target, chosen, 'b'))).toEqual([])
+    expect(unexpectedDifferences(await replayAll(target, chosen, 'b'))).toEqual([])
     await target.close()
   })
 })

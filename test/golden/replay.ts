@@ -3,7 +3,7 @@ import { parseJson, stringifyJson } from '../../src/api/codec/exact-json.js'
 import { createHash } from 'node:crypto'
 import type { Case, Impersonated, Outcome, Step } from './case.js'
 import { differences, normalized } from './normalize.js'
-import type { Answer, Request, Target } from './target.js'
+import type { TargetResponse, Request, Target } from './target.js'
 
 /** The timeout for events that may never arrive. */
 const watchTimeoutMs = 3_000
@@ -41,7 +41,7 @@ function namespaceOf({ area, name }: Case, run: string): string {
   return `g${run}-${word}-${createHash('sha1').update(full).digest('hex').slice(0, 6)}`
 }
 
-function send(target: Target, method: string, path: string, body: unknown): Promise<Answer> {
+function send(target: Target, method: string, path: string, body: unknown): Promise<TargetResponse> {
   return target.request({ method, path, headers: { 'content-type': 'application/json' }, body: stringifyJson(body) })
 }
 

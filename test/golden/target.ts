@@ -10,7 +10,7 @@ import { kubeletConnector } from '../../src/apiserver/kubelet-connector/connecto
 import { listen } from '../../src/apiserver/http/listen.js'
 import { webhookCaller } from '../../src/apiserver/webhooks/webhook-caller.js'
 import { ApiServer } from '../../src/apiserver/server.js'
-import { createAuthority, createLeaf } from '../../src/pki/certificates.js'
+import { createCa, createLeaf } from '../../src/pki/certificates.js'
 import { openMemoryStore } from '../../src/storage/memory/memory.js'
 
 export interface Request {
@@ -20,7 +20,7 @@ export interface Request {
   readonly body?: string
 }
 
-export interface Answer {
+export interface TargetResponse {
   readonly code: number
   /** A repeated header has only its last value. */
   readonly headers: Readonly<Record<string, string>>
@@ -35,7 +35,7 @@ export interface Watched {
 }
 
 export interface Target {
-  request(request: Request): Promise<Answer>
+  request(request: Request): Promise<TargetResponse>
   /** Reads until `events` events have arrived, or none has for `idleMs`. */
   watch(request: Request, events: number, idleMs: number): Promise<Watched>
 }
@@ -156,11 +156,11 @@ function lastLines(headers: Headers): Record<string, string> {
 /** Returns a target that serves HTTP/1.1 with TLS on its own port. */
 export async function overHttps(server: ApiServer): Promise<Target & { close(): Promise<void> }> {
   const nowMs = Date.now()
-  const authority = await createAuthority('golden', { nowMs })
-  const leaf = await createLeaf(authority, { commonName: 'kube-apiserver', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
+  const servingCa = await createCa('golden', { nowMs })
+  const leaf = await createLeaf(servingCa, { commonName: 'kube-apiserver', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
   const handle: Parameters<typeof listen>[0]['handle'] = (request, responder) => server.handle(request, responder)
   const { port, close } = await listen({ host: '127.0.0.1', port: 0, ...leaf, maxRequestBytes, handle })
-  const agent = new Agent({ keepAlive: true, ca: authority.cert })
+  const agent = new Agent({ keepAlive: true, ca: servingCa.cert })
   const send = ({ method, path, headers, body }: Request, onAnswer: (message: IncomingMessage) => void, reject: (error: Error) => void) => {
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
     const options = {

@@ -8,7 +8,7 @@ import { silentLogger } from '../../src/base/logger.js'
 import { realClock } from '../../src/base/real-clock.js'
 import { freePorts } from '../../src/base/testdata/free-ports.js'
 import { TcpProxy } from '../../src/base/testdata/tcp-proxy.js'
-import { createAuthority, createLeaf } from '../../src/pki/certificates.js'
+import { createCa, createLeaf } from '../../src/pki/certificates.js'
 import { openEtcdStore } from '../../src/storage/etcd/etcd.js'
 import { MemberClient } from '../../src/storage/etcd/member-client.js'
 import type { Store } from '../../src/storage/store.js'
@@ -161,7 +161,7 @@ export class Cluster {
       return join(dir, name)
     }
     const nowMs = Date.now()
-    const ca = await createAuthority('history', { nowMs })
+    const ca = await createCa('history', { nowMs })
     const serving = await createLeaf(ca, { commonName: 'kube-apiserver', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
     const token = randomUUID()
     const flags = [

@@ -9,7 +9,7 @@ import { runAndCheck } from './run.js'
 
 const examplesMax = 3
 
-function refuse(message: string): never {
+function exitWithUsageError(message: string): never {
   console.error(`Cannot run the soak test: ${message}.`)
   process.exit(2)
 }
@@ -19,12 +19,12 @@ const minutes = Number(MINUTES || 20)
 const seed = SEED ? Number(SEED) : randomInt(1_000_000)
 const stores = (['embedded', 'etcd'] as const).filter((store) => !STORE || STORE === 'both' || STORE === store)
 const command = resolve(QUORATE || join(import.meta.dirname, '../../bin/quorate.js'))
-if (!Number.isFinite(minutes) || minutes < 0) refuse(`MINUTES must be a number of minutes, not "${MINUTES}"`)
-if (!Number.isSafeInteger(seed) || seed < 0) refuse(`SEED must be a whole number, not "${SEED}"`)
-if (stores.length === 0) refuse(`STORE must be embedded, etcd or both, not "${STORE}"`)
-if (!existsSync(command)) refuse(`${command} does not exist. Set QUORATE to the bin/quorate.js of a build`)
-if (goMissing) refuse(goMissing)
-if (etcdMissing && stores.includes('etcd')) refuse(`${etcdMissing}. Install it, or set STORE=embedded`)
+if (!Number.isFinite(minutes) || minutes < 0) exitWithUsageError(`MINUTES must be a number of minutes, not "${MINUTES}"`)
+if (!Number.isSafeInteger(seed) || seed < 0) exitWithUsageError(`SEED must be a whole number, not "${SEED}"`)
+if (stores.length === 0) exitWithUsageError(`STORE must be embedded, etcd or both, not "${STORE}"`)
+if (!existsSync(command)) exitWithUsageError(`${command} does not exist. Set QUORATE to the bin/quorate.js of a build`)
+if (goMissing) exitWithUsageError(goMissing)
+if (etcdMissing && stores.includes('etcd')) exitWithUsageError(`${etcdMissing}. Install it, or set STORE=embedded`)
 
 /** Returns whether the store passed. */
 async function soak(store: StoreKind): Promise<boolean> {

@@ -1,5 +1,5 @@
 /** Renders the lists of doctor checks and drills as Markdown. */
-import { checkSummaries, explain } from '../../src/doctor/explanations/explain.js'
+import { checkSummaries, explain } from '../../src/doctor/explain.js'
 import { probeChecks } from '../../src/doctor/probe/probe.js'
 import { areas, type Drill } from '../../src/drills/drill.js'
 import { drills } from '../../src/drills/drills.js'

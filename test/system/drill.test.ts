@@ -18,14 +18,14 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     const { stdout } = await cluster.tryQuorate('doctor', '-o', 'json')
     return (JSON.parse(stdout) as { causes: { cause: string }[] }).causes.map(({ cause }) => cause).join('\n')
   }
-  const isMended = async () => expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 0 })
+  const expectFixed = async () => expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 0 })
   /** Checks that the doctor names the cause, and that `drill check` passes only after the fix. */
-  const rehearse = async (id: string, cause: RegExp | undefined, mend: () => unknown) => {
+  const rehearse = async (id: string, cause: RegExp | undefined, applyFix: () => unknown) => {
     await cluster.quorate('drill', 'start', id)
     if (cause) expect(await causes()).toMatch(cause)
     expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stdout: expect.stringContaining('Not fixed yet') })
-    await mend()
-    await vi.waitFor(isMended, { timeout: 30_000, interval: 200 })
+    await applyFix()
+    await vi.waitFor(expectFixed, { timeout: 30_000, interval: 200 })
     expect(readdirSync(directory())).not.toContain('drill.json')
   }
 

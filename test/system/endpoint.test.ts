@@ -72,7 +72,7 @@ skipPhases: [addon]
     return running.filter((_, at) => links[at]?.includes(`${address}/32`)).map(({ name }) => name)
   }
   /** Returns the end of the relevant logs, for a failure message. */
-  const said = async (host: Host) => {
+  const logTail = async (host: Host) => {
     const logs = '/var/log/pods/kube-system_quorate-*/*/*.log /var/log/pods/kube-system_kube-apiserver-*/*/*.log /var/log/kubelet.log'
     return `${host.name}:\n${(await host.exec(['sh', '-c', `tail -qn 12 ${logs} | cut -c1-300`])).stdout}`
   }
@@ -92,7 +92,7 @@ skipPhases: [addon]
   it('knows every API server on every node', { timeout: 60_000 }, async () => {
     const [, , , worker] = hosts as [Host, Host, Host, Host]
     const known = () => (JSON.parse(worker.read('/var/lib/quorate/api-servers.json')) as { host: string }[]).map(({ host }) => host)
-    const words = await Promise.all(hosts.map(said))
+    const words = await Promise.all(hosts.map(logTail))
     await vi.waitFor(() => expect(known(), words.join('\n')).toEqual(hosts.slice(0, 3).map(({ ip }) => ip)), patient)
   })
 
@@ -103,7 +103,7 @@ skipPhases: [addon]
     await first.powerCut()
     const startedAtMs = Date.now()
     while ((await worker.exec(client)).stdout !== '200') {
-      if (Date.now() - startedAtMs > patient.timeout) throw new Error((await Promise.all(hosts.slice(1).map(said))).join('\n'))
+      if (Date.now() - startedAtMs > patient.timeout) throw new Error((await Promise.all(hosts.slice(1).map(logTail))).join('\n'))
       await sleep(50)
     }
     console.log(`clients waited ${Date.now() - startedAtMs} ms`)

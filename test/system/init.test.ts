@@ -84,10 +84,10 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
       `--ca-file=${first.path('/etc/kubernetes/pki/ca.crt')}`,
     ])
     const printed = await measured('init until the node is Ready and DNS runs', first, async () => {
-      const said = await measured('init', first, () => done(first, 'init', '--upload-certs', ...flags()))
+      const initOutput = await measured('init', first, () => done(first, 'init', '--upload-certs', ...flags()))
       await kubectl(first, 'wait', '--for=condition=Ready', 'node/cp-1', '--timeout=90s')
       await kubectl(first, 'rollout', 'status', '-n', 'kube-system', 'deployment/coredns', '--timeout=90s')
-      return said
+      return initOutput
     })
     const commands = [...printed.matchAll(/quorate (join .+)/g)].map(([, text = '']) => text.split(' '))
     joinControlPlane = commands.find((words) => words.includes('--control-plane')) ?? []

@@ -9,7 +9,7 @@ import { difference, traces } from '../hosts/traces.js'
 const missing = missingForHosts('etcd', 'nft', 'taskset')
 
 /** Hosts share the kernel, so the script bind-mounts fake files over those in /proc. */
-const spoiled = `
+const breakHostScript = `
 sysctl -w net.ipv4.ip_forward=0 net.bridge.bridge-nf-call-iptables=0
 : > /etc/machine-id
 echo 127.0.0.1 localhost > /etc/hosts
@@ -33,7 +33,7 @@ describe.skipIf(missing !== undefined)(`a misconfigured host${missing ? ` (${mis
   beforeAll(async () => {
     fabric = await openFabric({ binds: [packageDir] })
     host = await fabric.addHost('spoiled')
-    await host.must(['sh', '-ec', spoiled])
+    await host.must(['sh', '-ec', breakHostScript])
     await host.containerd.stop()
     const listen = "for (const port of [6443, 10250, 10257, 10259, 2379, 2380]) require('net').createServer().listen(port)"
     await host.service({ name: 'others', argv: [process.execPath, '-e', listen] }).start()
@@ -41,7 +41,8 @@ describe.skipIf(missing !== undefined)(`a misconfigured host${missing ? ` (${mis
   afterAll(() => fabric?.close())
 
   /** Returns the severity and name of each reported check that has a remedy on its next line. */
-  const complaints = (text: string) => [...text.matchAll(/\[(ERROR|WARNING) (\S+)\]: .+\n\t+\S.+/g)].map(([, kind, id]) => `${kind} ${id}`)
+  const reportedChecks = (text: string) =>
+    [...text.matchAll(/\[(ERROR|WARNING) (\S+)\]: .+\n\t+\S.+/g)].map(([, kind, id]) => `${kind} ${id}`)
 
   it('is rejected with a list of all failures, and is left unchanged', { timeout: 60_000 }, async () => {
     const before = await traces(host)
@@ -59,7 +60,7 @@ describe.skipIf(missing !== undefined)(`a misconfigured host${missing ? ` (${mis
       'FileAvailable--etc-kubernetes-manifests-kube-apiserver.yaml',
       'DirAvailable--var-lib-etcd',
     ]
-    expect(complaints(stderr).toSorted(), stderr).toEqual(failures.map((id) => `ERROR ${id}`).toSorted())
+    expect(reportedChecks(stderr).toSorted(), stderr).toEqual(failures.map((id) => `ERROR ${id}`).toSorted())
     expect(difference(before, await traces(host))).toEqual([])
   })
 
@@ -70,15 +71,15 @@ describe.skipIf(missing !== undefined)(`a misconfigured host${missing ? ` (${mis
     const bare = await host.exec(['/bin/sh', '-c', 'PATH=/nowhere exec "$@"', 'sh', ...checks])
     const warnings = ['Hostname', 'Swap', 'MachineID', 'EtcdMembers', 'FileContent--proc-sys-net-bridge-bridge-nf-call-iptables']
     const ignored = ['FileExisting-nft', 'FileExisting-conntrack', 'FileExisting-ip', 'ExternalEtcdClientCertificates']
-    expect(complaints(bare.stdout)).toEqual(expect.arrayContaining([...warnings, ...ignored].map((id) => `WARNING ${id}`)))
+    expect(reportedChecks(bare.stdout)).toEqual(expect.arrayContaining([...warnings, ...ignored].map((id) => `WARNING ${id}`)))
     const plain = await host.exec(['setpriv', '--reuid=65534', '--clear-groups', ...quorate('init')])
-    expect(complaints(plain.stderr)).toContain('ERROR IsPrivilegedUser')
+    expect(reportedChecks(plain.stderr)).toContain('ERROR IsPrivilegedUser')
     expect(difference(before, await traces(host))).toEqual([])
   })
 
   it('accepts a virtual IP that only the neighbor cache remembers', { timeout: 60_000 }, async () => {
     await host.must(['ip', 'neighbor', 'replace', '10.89.0.5', 'lladdr', '02:00:00:00:00:05', 'dev', 'eth0', 'nud', 'stale'])
-    const found = complaints((await host.exec(quorate('init', 'phase', 'preflight', '--virtual-ip=10.89.0.5'))).stderr)
+    const found = reportedChecks((await host.exec(quorate('init', 'phase', 'preflight', '--virtual-ip=10.89.0.5'))).stderr)
     expect(found).toContain('ERROR CRI')
     expect(found).not.toContain('ERROR VirtualIP')
   })

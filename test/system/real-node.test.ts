@@ -86,10 +86,10 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await create(pod('echo', 'while read line; do echo got $line; done', { container: { stdin: true } }))
     await ready('echo')
     const attached = host.spawn(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'attach', '-i', 'echo', '-q'])
-    let heard = ''
-    attached.stdout.on('data', (chunk: Buffer) => (heard += chunk.toString()))
+    let received = ''
+    attached.stdout.on('data', (chunk: Buffer) => (received += chunk.toString()))
     attached.stdin.write('word\n')
-    await vi.waitFor(() => expect(heard).toBe('got word\n'), soon)
+    await vi.waitFor(() => expect(received).toBe('got word\n'), soon)
     attached.stdin.end()
   })
 
@@ -184,9 +184,9 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     )
     await create(pod('rooted', 'true', { container: { securityContext: { runAsNonRoot: true } } }))
     const waiting = () => field('rooted', '.status.containerStatuses[0].state.waiting')
-    const refusal = expect.stringContaining('container has runAsNonRoot and image will run as root')
+    const rejection = expect.stringContaining('container has runAsNonRoot and image will run as root')
     await vi.waitFor(
-      async () => expect(JSON.parse(await waiting())).toEqual({ reason: 'CreateContainerConfigError', message: refusal }),
+      async () => expect(JSON.parse(await waiting())).toEqual({ reason: 'CreateContainerConfigError', message: rejection }),
       soon,
     )
     await kubectl('delete', 'pod', 'guarded')
@@ -261,9 +261,9 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await vi.waitFor(async () => expect(await reason('absent')).toMatch(/ErrImagePull|ImagePullBackOff/), soon)
     await vi.waitFor(async () => expect(await reason('never')).toBe('ErrImageNeverPull'), soon)
     await vi.waitFor(async () => expect(await reason('misnamed')).toBe('InvalidImageName'), soon)
-    const told = await events('absent')
-    expect(told).toContain('Failed to pull image "registry.invalid/none:1": rpc error: code = ')
-    expect(told).toContain('Unable to retrieve some image pull secrets (nobodys); attempting to pull the image may not succeed.')
+    const reported = await events('absent')
+    expect(reported).toContain('Failed to pull image "registry.invalid/none:1": rpc error: code = ')
+    expect(reported).toContain('Unable to retrieve some image pull secrets (nobodys); attempting to pull the image may not succeed.')
     await kubectl('delete', 'pod', 'absent', 'never', 'misnamed', 'fails', 'hungry', 'talks', 'echo', '--wait=false')
   })
 
@@ -302,8 +302,8 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     expect(await events('early')).toContain(unreached)
     await vi.waitFor(async () => expect(await ready()).toMatchObject({ status: 'False', reason: 'KubeletNotReady' }), { timeout: 50_000 })
     expect((await ready()).message).toContain('container runtime is down')
-    const told = () => kubectl('get', 'events', '--field-selector=reason=NodeNotReady', '-o', 'jsonpath={.items[*].message}')
-    await vi.waitFor(async () => expect(await told()).toContain('Node one status is now: NodeNotReady'), soon)
+    const reported = () => kubectl('get', 'events', '--field-selector=reason=NodeNotReady', '-o', 'jsonpath={.items[*].message}')
+    await vi.waitFor(async () => expect(await reported()).toContain('Node one status is now: NodeNotReady'), soon)
     await host.containerd.start()
     await kubectl('wait', 'node/one', '--for=condition=Ready', '--timeout=30s')
     expect(JSON.parse(await status('web'))).toEqual(JSON.parse(before))
@@ -312,8 +312,8 @@ describe.skipIf(why !== undefined)(`a real node (skipped: ${why ?? 'no'})`, () =
     await create(pod('unplaced', 'true', taken))
     await vi.waitFor(async () => expect(await field('unplaced', '.status.conditions[0].message')).toContain('free ports'), soon)
     await create(pod('placed', 'true', { ...taken, spec: { nodeName: 'one' } }))
-    const refusal = { phase: 'Failed', reason: 'NodePorts', message: expect.stringContaining('Predicate NodePorts failed: ') }
-    await vi.waitFor(async () => expect(JSON.parse(await field('placed', '.status'))).toMatchObject(refusal), soon)
+    const rejection = { phase: 'Failed', reason: 'NodePorts', message: expect.stringContaining('Predicate NodePorts failed: ') }
+    await vi.waitFor(async () => expect(JSON.parse(await field('placed', '.status'))).toMatchObject(rejection), soon)
     for (const name of ['broken', 'fixed']) await host.must(['rm', `${manifests}/${name}.yaml`])
     await kubectl('delete', 'pod', 'placed', 'unplaced', 'early', '--wait=false')
   }, 120_000)

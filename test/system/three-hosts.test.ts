@@ -40,7 +40,7 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
   const field = (name: string, path: string) => kubectl('get', 'pod', name, '-o', `jsonpath={${path}}`)
   const run = (name: string, script: string) => kubectl('exec', name, '--', 'sh', '-c', script)
   /** Returns the HTTP response that a pod gets from an address, or "" if there is none. */
-  const asks = (name: string, address: string) => run(name, `timeout 2 wget -qO- http://${address}/ 2>/dev/null || true`)
+  const fetchFrom = (name: string, address: string) => run(name, `timeout 2 wget -qO- http://${address}/ 2>/dev/null || true`)
   /** Runs kubectl in a terminal. */
   const typed = (command: string, stdin = '') =>
     controlPlane.exec(['script', '-qec', `kubectl ${config} ${command}`, '/dev/null'], { stdin })
@@ -56,8 +56,8 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
       }),
     )
     const address = `--apiserver-advertise-address=${controlPlane.ip}`
-    const said = await quorate(controlPlane, 'init', '--pod-network-cidr=10.244.0.0/16', '--node-name=cp-1', socket, address)
-    const join = /quorate (join .+)/.exec(said)?.[1]?.split(' ') ?? []
+    const initOutput = await quorate(controlPlane, 'init', '--pod-network-cidr=10.244.0.0/16', '--node-name=cp-1', socket, address)
+    const join = /quorate (join .+)/.exec(initOutput)?.[1]?.split(' ') ?? []
     await Promise.all(workers.map((host) => quorate(host, ...join, `--node-name=${host.name}`, socket)))
     // Install these add-ons first, because they take the longest to become ready.
     await create(await quorate(controlPlane, 'metrics-server', '--print-manifests'))
@@ -83,20 +83,21 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
 
   it('connects pods across hosts, and to a Service by name, cluster IP and node port', async () => {
     const ips = await Promise.all(['web-1', 'web-2'].map((name) => field(name, '.status.podIP')))
-    expect(await asks('web-1', ips[1] as string)).toBe('web-2\n')
-    expect(await asks('web-2', ips[0] as string)).toBe('web-1\n')
+    expect(await fetchFrom('web-1', ips[1] as string)).toBe('web-2\n')
+    expect(await fetchFrom('web-2', ips[0] as string)).toBe('web-1\n')
     const clusterIp = await kubectl('get', 'service', 'web', '-o', 'jsonpath={.spec.clusterIP}')
     await kubectl('rollout', 'status', '-n', 'kube-system', 'deployment/coredns', '--timeout=120s')
-    const heard = new Set<string>()
-    const hears = async (said: Promise<string>) => {
-      const text = await said
+    const received = new Set<string>()
+    const recordResponse = async (initOutput: Promise<string>) => {
+      const text = await initOutput
       expect(text).toMatch(/^web-[12]\n$/)
-      heard.add(text)
+      received.add(text)
     }
     await vi.waitFor(async () => {
-      for (const name of ['web', 'web.default', 'web.default.svc.cluster.local', clusterIp]) await hears(asks('friend', `${name}:8080`))
-      for (const { ip } of fabric.hosts) await hears(fabric.must(['curl', '-s', '-m2', `http://${ip}:30080/`]))
-      expect(heard.size).toBe(2)
+      for (const name of ['web', 'web.default', 'web.default.svc.cluster.local', clusterIp])
+        await recordResponse(fetchFrom('friend', `${name}:8080`))
+      for (const { ip } of fabric.hosts) await recordResponse(fabric.must(['curl', '-s', '-m2', `http://${ip}:30080/`]))
+      expect(received.size).toBe(2)
     }, soon)
   })
 
@@ -111,17 +112,21 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     })
     // One client is on the pod's node, and the other is not.
     await vi.waitFor(
-      async () => expect(await Promise.all(['stranger', 'web-1'].map((name) => asks(name, `${web}`)))).toEqual(['', '']),
+      async () => expect(await Promise.all(['stranger', 'web-1'].map((name) => fetchFrom(name, `${web}`)))).toEqual(['', '']),
       soon,
     )
-    const heard = await Promise.all([asks('friend', `${web}`), asks('friend', `${web}:81`), asks('web-1', `${stranger}:81`)])
-    expect(heard).toEqual(['web-2\n', '', 'stranger\n'])
-    expect(await asks('friend', 'web:8080')).toMatch(/^web-/)
+    const received = await Promise.all([
+      fetchFrom('friend', `${web}`),
+      fetchFrom('friend', `${web}:81`),
+      fetchFrom('web-1', `${stranger}:81`),
+    ])
+    expect(received).toEqual(['web-2\n', '', 'stranger\n'])
+    expect(await fetchFrom('friend', 'web:8080')).toMatch(/^web-/)
     // Traffic from a pod's own node is allowed, so that probes work.
     await workers[1].must(['busybox', 'wget', '-qO-', `http://${web}/`])
     expect(await field('web-2', '.status.conditions[?(@.type=="Ready")].status')).toBe('True')
     await kubectl('delete', 'networkpolicy', 'friends')
-    await vi.waitFor(async () => expect(await asks('stranger', `${web}`)).toBe('web-2\n'), soon)
+    await vi.waitFor(async () => expect(await fetchFrom('stranger', `${web}`)).toBe('web-2\n'), soon)
   })
 
   it('supports logs, exec, cp, port-forward, attach and debug', async () => {
@@ -139,10 +144,10 @@ describe.skipIf(missing !== undefined)(`a cluster of three hosts${missing ? ` (s
     forward.kill()
     await ready('echo')
     const attached = controlPlane.spawn(['script', '-qec', `kubectl ${config} attach -it echo -q`, '/dev/null'])
-    let heard = ''
-    attached.stdout.on('data', (chunk: Buffer) => (heard += chunk.toString()))
+    let received = ''
+    attached.stdout.on('data', (chunk: Buffer) => (received += chunk.toString()))
     attached.stdin.write('word\n')
-    await vi.waitFor(() => expect(heard).toContain('got word'), soon)
+    await vi.waitFor(() => expect(received).toContain('got word'), soon)
     attached.stdin.end()
     const looks = (what: string, path: string, ...flags: string[]) =>
       typed(`debug ${what} -it -q --image=${image} ${flags.join(' ')} -- sh`, `cat ${path}; exit\n`)

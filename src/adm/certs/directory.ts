@@ -6,10 +6,10 @@ import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { dayMs, parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
-import { createAuthority, createLeaf, createSigningKey, type KeyPair, type KeySource, type LeafOptions } from '../../pki/certificates.js'
+import { createCa, createLeaf, createSigningKey, type KeyPair, type KeySource, type LeafOptions } from '../../pki/certificates.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { type AuthoritySpec, authorities, type CertificateOwner, type LeafSpec } from './specs.js'
+import { type CaSpec, caSpecs, type CertificateOwner, type LeafSpec } from './specs.js'
 
 export type Outcome = 'made' | 'kept'
 
@@ -30,23 +30,23 @@ export class CertificateDirectory {
     this.keys = keys
   }
 
-  async ensureAuthority({ file, commonName }: AuthoritySpec): Promise<Outcome> {
+  async ensureCa({ file, commonName }: CaSpec): Promise<Outcome> {
     const cert = this.#read(`${file}.crt`)
     if (cert === undefined) {
-      if (this.#read(`${file}.key`) !== undefined) throw this.#fault(`${file}.crt`, 'is missing, but its key exists')
+      if (this.#read(`${file}.key`) !== undefined) throw this.#unusable(`${file}.crt`, 'is missing, but its key exists')
       this.#writePair(
         file,
-        await createAuthority(commonName, { nowMs: this.#nowMs, days: days(this.#cluster.caCertificateValidityPeriod), keys: this.keys }),
+        await createCa(commonName, { nowMs: this.#nowMs, days: days(this.#cluster.caCertificateValidityPeriod), keys: this.keys }),
       )
       return 'made'
     }
-    if (!this.#certificate(`${file}.crt`).ca) throw this.#fault(`${file}.crt`, 'is not a CA certificate')
+    if (!this.#certificate(`${file}.crt`).ca) throw this.#unusable(`${file}.crt`, 'is not a CA certificate')
     return 'kept'
   }
 
   async ensureLeaf(spec: LeafSpec, owner: CertificateOwner): Promise<Outcome> {
     if (this.#read(`${spec.file}.crt`) !== undefined) {
-      this.#assertGood(spec, owner)
+      this.#assertValid(spec, owner)
       return 'kept'
     }
     await this.makeLeaf(spec, owner)
@@ -61,7 +61,7 @@ export class CertificateDirectory {
 
   async ensureServiceAccountKey(): Promise<Outcome> {
     if (this.#read('sa.key') !== undefined) {
-      if (this.#read('sa.pub') === undefined) throw this.#fault('sa.pub', 'is missing, but sa.key exists')
+      if (this.#read('sa.pub') === undefined) throw this.#unusable('sa.pub', 'is missing, but sa.key exists')
       return 'kept'
     }
     const { key, publicKey } = await createSigningKey(this.keys)
@@ -71,7 +71,7 @@ export class CertificateDirectory {
   }
 
   /** Returns a CA's certificate and key. Throws CertificateMissing if either is missing, as the key of an external CA is. */
-  authority(name: AuthoritySpec['name']): KeyPair {
+  authority(name: CaSpec['name']): KeyPair {
     const { file } = specOf(name)
     const [cert, key] = [this.#read(`${file}.crt`), this.#read(`${file}.key`)]
     if (cert !== undefined && key !== undefined) return { cert, key }
@@ -84,7 +84,7 @@ export class CertificateDirectory {
     })
   }
 
-  isExternal(name: AuthoritySpec['name']): boolean {
+  isExternal(name: CaSpec['name']): boolean {
     const { file } = specOf(name)
     return this.#read(`${file}.crt`) !== undefined && this.#read(`${file}.key`) === undefined
   }
@@ -95,7 +95,7 @@ export class CertificateDirectory {
   }
 
   /** Returns the certificate of a CA, which may be external. Throws CertificateMissing. */
-  pemOf(name: AuthoritySpec['name']): string {
+  pemOf(name: CaSpec['name']): string {
     return this.#read(`${specOf(name).file}.crt`) ?? this.authority(name).cert
   }
 
@@ -104,23 +104,23 @@ export class CertificateDirectory {
   }
 
   /** Checks that an existing certificate has not expired, is signed by its CA and has the required SANs. */
-  #assertGood(spec: LeafSpec, owner: CertificateOwner): void {
+  #assertValid(spec: LeafSpec, owner: CertificateOwner): void {
     const certificate = this.#certificate(`${spec.file}.crt`)
-    if (this.#read(`${spec.file}.key`) === undefined) throw this.#fault(`${spec.file}.key`, 'is missing, but its certificate exists')
+    if (this.#read(`${spec.file}.key`) === undefined) throw this.#unusable(`${spec.file}.key`, 'is missing, but its certificate exists')
     const authority = this.#certificate(`${specOf(spec.authority).file}.crt`)
     if (!certificate.checkIssued(authority) || !certificate.verify(authority.publicKey))
-      throw this.#fault(`${spec.file}.crt`, `is not signed by ${this.path(`${specOf(spec.authority).file}.crt`)}`)
-    if (Date.parse(certificate.validTo) <= this.#nowMs) throw this.#fault(`${spec.file}.crt`, `expired on ${certificate.validTo}`)
+      throw this.#unusable(`${spec.file}.crt`, `is not signed by ${this.path(`${specOf(spec.authority).file}.crt`)}`)
+    if (Date.parse(certificate.validTo) <= this.#nowMs) throw this.#unusable(`${spec.file}.crt`, `expired on ${certificate.validTo}`)
     const { dnsNames = [], ipAddresses = [] } = spec.leaf(owner)
     const lacking = [...dnsNames.filter((name) => !certificate.checkHost(name)), ...ipAddresses.filter((ip) => !certificate.checkIP(ip))]
-    if (lacking.length > 0) throw this.#fault(`${spec.file}.crt`, `is not valid for ${lacking.join(', ')}`)
+    if (lacking.length > 0) throw this.#unusable(`${spec.file}.crt`, `is not valid for ${lacking.join(', ')}`)
   }
 
   #certificate(file: string): X509Certificate {
     try {
       return new X509Certificate(this.#read(file) ?? '')
     } catch (error) {
-      throw this.#fault(file, `is not a valid certificate: ${(error as Error).message}`)
+      throw this.#unusable(file, `is not a valid certificate: ${(error as Error).message}`)
     }
   }
 
@@ -138,15 +138,15 @@ export class CertificateDirectory {
     this.#files.write(this.path(file), text, mode)
   }
 
-  #fault(file: string, what: string): QuorateError {
+  #unusable(file: string, what: string): QuorateError {
     return new QuorateError('CertificateUnusable', `${this.path(file)} ${what}`, {
       remedy: 'Replace the file, or remove both the certificate and its key so that Quorate generates new ones.',
     })
   }
 }
 
-export function specOf(name: AuthoritySpec['name']): AuthoritySpec {
-  return authorities.find((spec) => spec.name === name) as AuthoritySpec
+export function specOf(name: CaSpec['name']): CaSpec {
+  return caSpecs.find((spec) => spec.name === name) as CaSpec
 }
 
 function days(period: string): number {

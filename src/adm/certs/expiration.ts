@@ -5,7 +5,7 @@ import type { ClusterConfiguration } from '../config/types.js'
 import { kubeconfigPath, type KubeconfigName } from '../kubeconfigs/kubeconfigs.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { CertificateDirectory } from './directory.js'
-import { authorities, isOwn, leaves } from './specs.js'
+import { caSpecs, isOwn, leaves } from './specs.js'
 
 export interface Expiration {
   /** The name that `certs renew` accepts, such as "apiserver" or "admin.conf". */
@@ -47,7 +47,7 @@ export function expirations(
     )
   return {
     leaves: [...ofConfigs, ...ofFiles].toSorted(byName),
-    authorities: authorities
+    authorities: caSpecs
       .filter(({ name }) => isOwn(name, cluster))
       .map(({ name, file }) => ({
         name,

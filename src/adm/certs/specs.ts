@@ -14,10 +14,10 @@ export interface CertificateOwner {
   readonly endpoint: ApiEndpoint
 }
 
-export type AuthorityName = 'ca' | 'front-proxy-ca' | 'etcd-ca'
+export type CaName = 'ca' | 'front-proxy-ca' | 'etcd-ca'
 
-export interface AuthoritySpec {
-  readonly name: AuthorityName
+export interface CaSpec {
+  readonly name: CaName
   /** The path in the certificates directory, without an extension, such as "etcd/ca". */
   readonly file: string
   readonly commonName: string
@@ -28,12 +28,12 @@ export interface AuthoritySpec {
 export interface LeafSpec {
   readonly name: string
   readonly file: string
-  readonly authority: AuthorityName
+  readonly authority: CaName
   readonly purpose: string
   leaf(owner: CertificateOwner): LeafOptions
 }
 
-export const authorities: readonly AuthoritySpec[] = [
+export const caSpecs: readonly CaSpec[] = [
   {
     name: 'ca',
     file: 'ca',
@@ -45,7 +45,7 @@ export const authorities: readonly AuthoritySpec[] = [
 ]
 
 /** Returns whether Quorate manages this CA and its certificates. It does not manage those of an external etcd. */
-export function isOwn(authority: AuthorityName, { etcd }: ClusterConfiguration): boolean {
+export function isOwn(authority: CaName, { etcd }: ClusterConfiguration): boolean {
   return authority !== 'etcd-ca' || etcd.local !== undefined
 }
 

@@ -26,7 +26,7 @@ const args = (flags: Record<string, string>) => Object.entries(flags).map(([name
 const root = mkdtempSync(join(tmpdir(), 'quorate-review-'))
 afterAll(() => rmSync(root, { recursive: true }))
 const files = nodeFiles(root)
-const faultsOf = async (text: string, scope: Partial<Scope> = {}) => [
+const errorsOf = async (text: string, scope: Partial<Scope> = {}) => [
   ...(await reviewComponents({ ...loadInit({ text, name: 'kubeadm.yaml' }, facts), files }, { skipPhases: [], ...scope })).faults,
 ]
 const validate = (text: string) => validateComponents(text, 'kubeadm.yaml', facts, files)
@@ -50,7 +50,7 @@ describe('settings that a component would reject', () => {
       init({ nodeRegistration: { kubeletExtraArgs: [...external, ...args({ 'node-labels': 'node-role.kubernetes.io/worker=' })] } }) +
       kubelet({ maxPods: -1 }) +
       proxy({ mode: 'ipvs', bindAddress: 'nowhere' })
-    expect(await faultsOf(text)).toEqual(
+    expect(await errorsOf(text)).toEqual(
       [
         /^ClusterConfiguration: apiServer.extraArgs: unknown flag: --nonsense/,
         /^ClusterConfiguration: apiServer.extraArgs: .*TLS9/,
@@ -77,17 +77,17 @@ describe('settings that a component would reject', () => {
     ['apiServer', { 'audit-webhook-config-file': '/missing', 'audit-webhook-mode': 'fast' }, 'invalid audit webhook mode'],
     ['scheduler', { 'leader-elect-lease-duration': '5s' }, 'must be greater than --leader-elect-renew-deadline'],
   ])('include %s with %j', async (section, flags, error) => {
-    expect(await faultsOf(cluster({ [section]: { extraArgs: args(flags) } }))).toEqual([expect.stringContaining(error)])
+    expect(await errorsOf(cluster({ [section]: { extraArgs: args(flags) } }))).toEqual([expect.stringContaining(error)])
   })
 
   it.skipIf(spawnSync('etcd', ['--version']).error)('include the flags of etcd (skipped without etcd)', async () => {
     const extraArgs = args({ nonsense: '1', 'snapshot-count': 'many', 'quota-backend-bytes': '8589934592' })
     const text = cluster({ etcd: { local: { extraArgs } } })
-    expect(await faultsOf(text)).toEqual([
+    expect(await errorsOf(text)).toEqual([
       expect.stringMatching(/^ClusterConfiguration: etcd.local.extraArgs: .*--nonsense: flag provided but not defined/),
       expect.stringMatching(/--snapshot-count: invalid value "many"/),
     ])
-    expect(await faultsOf(text, { skipPhases: ['etcd'] })).toEqual([])
+    expect(await errorsOf(text, { skipPhases: ['etcd'] })).toEqual([])
   })
 
   it('are unknown for etcd if it is not installed', () => {
@@ -107,19 +107,19 @@ describe('settings that a component would reject', () => {
       init({ nodeRegistration: { kubeletExtraArgs: args({ 'image-gc-high-threshold': '95' }) } }) +
       kubelet({ imageGCLowThresholdPercent: 90 }) +
       proxy({ detectLocalMode: 'BridgeInterface', detectLocal: { bridgeInterface: 'cni0' } })
-    expect(await faultsOf(text)).toEqual([])
+    expect(await errorsOf(text)).toEqual([])
   })
 
   it('are ignored for other images and for components that the command does not set up', async () => {
     const controllerManager = { extraArgs: external }
     const ipvs = proxy({ mode: 'ipvs' })
     const text = cluster({ controllerManager }) + ipvs
-    expect(await faultsOf(cluster({ controllerManager, imageRepository: 'example.com/k8s', proxy: { disabled: true } }) + ipvs)).toEqual([])
+    expect(await errorsOf(cluster({ controllerManager, imageRepository: 'example.com/k8s', proxy: { disabled: true } }) + ipvs)).toEqual([])
     const image = { spec: { containers: [{ name: 'kube-controller-manager', image: 'example.com/patched:1' }] } }
     const patched = await validate(cluster({ controllerManager }) + patch('image', 'kube-controller-manager.json', image))
     expect(patched.unchecked).toEqual(matching(/the pod does not run Quorate's kube-controller-manager/))
-    expect(await faultsOf(text, { phase: 'upload-certs' })).toEqual([])
-    expect(await faultsOf(text, { phase: 'addon' })).toEqual([expect.stringContaining('ipvs')])
+    expect(await errorsOf(text, { phase: 'upload-certs' })).toEqual([])
+    expect(await errorsOf(text, { phase: 'addon' })).toEqual([expect.stringContaining('ipvs')])
   })
 })
 

@@ -11,7 +11,7 @@ import { kubeletConfiguration } from '../kubelet/config.js'
 import { type NodeFiles, nodeFiles } from '../machine/node-files.js'
 import { imageOf } from '../manifests/manifests.js'
 import { type PatchSet, readPatches } from '../patches/patches.js'
-import { onThisMachine } from '../phases/init/kubelet.js'
+import { withHostSettings } from '../phases/init/kubelet.js'
 import { hasSystemd } from '../service/choose.js'
 import { defaultCluster, defaultInit, defaultJoin, type MachineFacts } from './defaults.js'
 import { badConfig, readDocuments } from './documents.js'
@@ -54,7 +54,7 @@ export async function reviewComponents(
     const argv = argvOf(init.nodeRegistration.kubeletExtraArgs)
     const isChanged = kubelet !== undefined || argv.length > 0 || patches?.targets.has('kubeletconfiguration')
     const configuration = isChanged
-      ? onThisMachine(kubeletConfiguration(cluster, kubelet), { files, node: init.nodeRegistration })
+      ? withHostSettings(kubeletConfiguration(cluster, kubelet), { files, node: init.nodeRegistration })
       : undefined
     await reviewKubelet({ configuration, patches, argv, where: 'InitConfiguration: nodeRegistration.kubeletExtraArgs' }, findings)
     reviewHostFields(kubelet ?? {}, init.nodeRegistration.criSocket, files, findings)

@@ -8,7 +8,7 @@ const load = (text: string) => loadInit({ text, name: 'kubeadm.yaml' }, facts)
 const check = (text: string) => validateAll(text, 'kubeadm.yaml', facts)
 const head = 'apiVersion: kubeadm.k8s.io/v1beta4\n'
 
-function faultsOf(run: () => unknown): string {
+function errorsOf(run: () => unknown): string {
   try {
     run()
   } catch (error) {
@@ -72,8 +72,8 @@ mode: nftables
   it("may set kubeadm's feature gates only to supported values", () => {
     const gates = (text: string) => load(`${head}kind: ClusterConfiguration\nfeatureGates: { ${text} }\n`).cluster
     expect(gates('PublicKeysECDSA: true, NodeLocalCRISocket: true').encryptionAlgorithm).toBe('ECDSA-P256')
-    expect(faultsOf(() => gates('RootlessControlPlane: true'))).toContain('only false is supported')
-    expect(faultsOf(() => gates('NoSuchGate: true'))).toMatch(
+    expect(errorsOf(() => gates('RootlessControlPlane: true'))).toContain('only false is supported')
+    expect(errorsOf(() => gates('NoSuchGate: true'))).toMatch(
       /featureGates\[NoSuchGate\].*unknown feature gate \(known gates: ControlPlane/,
     )
   })
@@ -91,7 +91,7 @@ etcd: { local: { extraArgs: { quota-backend-bytes: "1" } } }
   })
 
   it('fails validation with the path of every unknown field and wrong type', () => {
-    const message = faultsOf(() =>
+    const message = errorsOf(() =>
       check(`${head}kind: ClusterConfiguration
 networking: { podSubnett: 10.0.0.0/8 }
 apiServer: { extraArgs: { v: "4" }, certSANs: [1] }
@@ -108,15 +108,15 @@ certificateValidityPeriod: tomorrow
   })
 
   it('is rejected for invalid YAML, an unknown kind, a duplicate kind or a duplicate key', () => {
-    expect(faultsOf(() => load('a: ['))).toContain('kubeadm.yaml is not valid')
-    expect(faultsOf(() => check('apiVersion: v1\nkind: Pod\n'))).toContain('unknown document type v1, Kind=Pod')
-    expect(faultsOf(() => load(`${head}kind: InitConfiguration\n---\n${head}kind: InitConfiguration\n`))).toContain(
+    expect(errorsOf(() => load('a: ['))).toContain('kubeadm.yaml is not valid')
+    expect(errorsOf(() => check('apiVersion: v1\nkind: Pod\n'))).toContain('unknown document type v1, Kind=Pod')
+    expect(errorsOf(() => load(`${head}kind: InitConfiguration\n---\n${head}kind: InitConfiguration\n`))).toContain(
       'more than one document of kind',
     )
-    expect(faultsOf(() => check(`${head}kind: InitConfiguration\nkind: InitConfiguration\n`))).toContain('Map keys must be unique')
-    expect(faultsOf(() => check('---\n'))).toContain('no document with kind and apiVersion found')
+    expect(errorsOf(() => check(`${head}kind: InitConfiguration\nkind: InitConfiguration\n`))).toContain('Map keys must be unique')
+    expect(errorsOf(() => check('---\n'))).toContain('no document with kind and apiVersion found')
     const kubelet = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nclusterDoman: x\n'
-    expect(faultsOf(() => check(kubelet))).toMatch(/KubeletConfiguration: .*clusterDoman/)
+    expect(errorsOf(() => check(kubelet))).toMatch(/KubeletConfiguration: .*clusterDoman/)
   })
 
   it('has its node name converted to lowercase', () => {
@@ -151,11 +151,11 @@ kind: Deployment
 
   it('is rejected if it is for another command or older than v1beta3', () => {
     const join = `${head}kind: JoinConfiguration\n`
-    expect(faultsOf(() => load(join))).toContain('no InitConfiguration or ClusterConfiguration document found')
+    expect(errorsOf(() => load(join))).toContain('no InitConfiguration or ClusterConfiguration document found')
     const of = (kind: string) => ({ text: `${head}kind: ${kind}\n`, name: 'c.yaml' })
-    expect(faultsOf(() => loadJoin(of('InitConfiguration'), facts))).toContain('no JoinConfiguration document found')
-    expect(faultsOf(() => loadReset(of('InitConfiguration')))).toContain('no ResetConfiguration document found')
-    expect(faultsOf(() => load('apiVersion: kubeadm.k8s.io/v1beta2\nkind: ClusterConfiguration\n'))).toContain('kubeadm v1.22')
+    expect(errorsOf(() => loadJoin(of('InitConfiguration'), facts))).toContain('no JoinConfiguration document found')
+    expect(errorsOf(() => loadReset(of('InitConfiguration')))).toContain('no ResetConfiguration document found')
+    expect(errorsOf(() => load('apiVersion: kubeadm.k8s.io/v1beta2\nkind: ClusterConfiguration\n'))).toContain('kubeadm v1.22')
   })
 
   it('may have values that kubeadm normalizes: a version label, a wildcard address, no endpoint port, uppercase SANs', () => {
@@ -173,7 +173,7 @@ localAPIEndpoint: { advertiseAddress: 0.0.0.0, bindPort: 7443 }
   })
 
   it('does not reach Object.prototype', () => {
-    expect(faultsOf(() => check(`${head}kind: InitConfiguration\n__proto__: { polluted: true }\n`))).toContain(
+    expect(errorsOf(() => check(`${head}kind: InitConfiguration\n__proto__: { polluted: true }\n`))).toContain(
       '__proto__: Invalid value: unknown field',
     )
     expect(({} as { polluted?: boolean }).polluted).toBeUndefined()
@@ -181,8 +181,8 @@ localAPIEndpoint: { advertiseAddress: 0.0.0.0, bindPort: 7443 }
 })
 
 describe('semantic validation', () => {
-  const cluster = (fields: string) => faultsOf(() => load(`${head}kind: ClusterConfiguration\n${fields}\n`))
-  const init = (fields: string) => faultsOf(() => load(`${head}kind: InitConfiguration\n${fields}\n`))
+  const cluster = (fields: string) => errorsOf(() => load(`${head}kind: ClusterConfiguration\n${fields}\n`))
+  const init = (fields: string) => errorsOf(() => load(`${head}kind: InitConfiguration\n${fields}\n`))
 
   it.each([
     [
@@ -217,7 +217,7 @@ describe('semantic validation', () => {
 
   it('JoinConfiguration: discovery needs a token with a CA hash, or a file', () => {
     const join = (fields: string) =>
-      faultsOf(() => loadJoin({ text: `${head}kind: JoinConfiguration\n${fields}\n`, name: 'join.yaml' }, facts))
+      errorsOf(() => loadJoin({ text: `${head}kind: JoinConfiguration\n${fields}\n`, name: 'join.yaml' }, facts))
     expect(join('')).toContain('discovery: Required value')
     const token = 'token: abcdef.0123456789abcdef, apiServerEndpoint: "10.0.0.1:6443"'
     expect(join(`discovery: { bootstrapToken: { ${token} } }`)).toContain('caCertHashes: Required value')

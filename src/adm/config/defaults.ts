@@ -54,7 +54,7 @@ export function defaultCluster(given: Given): ClusterConfiguration {
     ...(isEcdsa ? { encryptionAlgorithm: 'ECDSA-P256' } : {}),
     ...rest,
     kubernetesVersion: versionLabel.test(String(version)) ? kubernetesVersion : String(version).replace(/^(?=\d)/, 'v'),
-    apiServer: withSmallNames(present(apiServer)),
+    apiServer: withLowercaseSans(present(apiServer)),
     etcd:
       isRecord(etcd) && isRecord(etcd.external)
         ? // Both are passed on, so that validation can reject the combination.
@@ -65,7 +65,7 @@ export function defaultCluster(given: Given): ClusterConfiguration {
 }
 
 /** Converts the SANs to lowercase, because the DNS names of load balancers can contain uppercase letters. */
-function withSmallNames({ certSANs, ...apiServer }: Record<string, unknown>): Record<string, unknown> {
+function withLowercaseSans({ certSANs, ...apiServer }: Record<string, unknown>): Record<string, unknown> {
   return Array.isArray(certSANs) ? { ...apiServer, certSANs: certSANs.map((name) => String(name).toLowerCase()) } : apiServer
 }
 

@@ -30,7 +30,9 @@ export interface Documents {
 const kubeletApiVersion = 'kubelet.config.k8s.io/v1beta1'
 const proxyApiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 const oldApiVersion = 'kubeadm.k8s.io/v1beta3'
-const endedApiVersions = new Set(['v1alpha1', 'v1alpha2', 'v1alpha3', 'v1beta1', 'v1beta2'].map((version) => `kubeadm.k8s.io/${version}`))
+const unsupportedApiVersions = new Set(
+  ['v1alpha1', 'v1alpha2', 'v1alpha3', 'v1beta1', 'v1beta2'].map((version) => `kubeadm.k8s.io/${version}`),
+)
 const textLengthMax = 4 * 2 ** 20
 
 export interface ReadOptions {
@@ -45,22 +47,22 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   const others: Partial<Record<'kubelet' | 'kubeProxy' | 'endpoint' | 'network', Record<string, unknown>>> = {}
   const warnings: string[] = []
   const faults: string[] = []
-  const doubts = strict ? faults : warnings
+  const strictErrors = strict ? faults : warnings
   const kinds = new Set<unknown>()
   let startTimeout: string | undefined
   const fitted = (shape: Shape, kind: string, document: Record<string, unknown>) => {
     const read = shaped(shape, document)
-    faults.push(...read.faults.map((fault) => `${kind}: ${faultText(fault)}`))
-    doubts.push(...read.unknown.map((fault) => `${kind}: ${faultText(fault)}`))
+    faults.push(...read.faults.map((fault) => `${kind}: ${fieldErrorText(fault)}`))
+    strictErrors.push(...read.unknown.map((fault) => `${kind}: ${fieldErrorText(fault)}`))
     return read.value as Record<string, unknown>
   }
-  for (const value of parsed(text, source, doubts)) {
+  for (const value of parsed(text, source, strictErrors)) {
     const { apiVersion, kind, ...fields } = value
     if (!apiVersion || !kind) faults.push('every document must have kind and apiVersion')
     else if (kinds.has(kind)) faults.push(`found more than one document of kind ${String(kind)}`)
     else if (apiVersion === kubeletApiVersion && kind === 'KubeletConfiguration') {
       const { document, unknown } = knownPart(kubeletFields, fields)
-      doubts.push(...unknown.map((path) => `${kind}: unknown field "${path}"`))
+      strictErrors.push(...unknown.map((path) => `${kind}: unknown field "${path}"`))
       faults.push(...readFields(kubeletFields, document).faults.map((fault) => `${kind}: ${fault}`))
       others.kubelet = { apiVersion, kind, ...document }
     } else if (apiVersion === proxyApiVersion && kind === 'KubeProxyConfiguration') others.kubeProxy = value
@@ -71,12 +73,12 @@ export function readDocuments(text: string, source: string, { strict = false }: 
       warnings.push(`${kind} uses the deprecated apiVersion ${oldApiVersion}. Run "quorate config migrate" to convert the file.`)
       kubeadm[kind] = fitted(schemas[kind], kind, fromV1beta3(kind, value))
       startTimeout ??= oldStartTimeout(value)
-    } else if (endedApiVersions.has(String(apiVersion)))
+    } else if (unsupportedApiVersions.has(String(apiVersion)))
       faults.push(
         `${String(kind)} uses the unsupported apiVersion ${String(apiVersion)}. Convert the file with "kubeadm config migrate" from kubeadm v1.22.`,
       )
     else
-      doubts.push(
+      strictErrors.push(
         `unknown document type ${String(apiVersion)}, Kind=${String(kind)} (the kinds of ${kubeadmApiVersion} are ${Object.keys(schemas).join(', ')})`,
       )
     kinds.add(kind)
@@ -91,11 +93,11 @@ export function readDocuments(text: string, source: string, { strict = false }: 
 }
 
 /** Appends a message to `strictErrors` for each duplicate key. The last value of such a key wins. */
-function parsed(text: string, source: string, doubts: string[]): Record<string, unknown>[] {
+function parsed(text: string, source: string, strictErrors: string[]): Record<string, unknown>[] {
   let values: unknown[]
   try {
     values = parseYamlDocuments(text, source, {
-      onDuplicateKey: (message) => doubts.push(`${message}. Map keys must be unique.`),
+      onDuplicateKey: (message) => strictErrors.push(`${message}. Map keys must be unique.`),
       isString: isStringInDocument,
     })
   } catch (error) {
@@ -126,7 +128,7 @@ function isKind(kind: unknown): kind is DocumentKind {
   return typeof kind === 'string' && Object.hasOwn(schemas, kind)
 }
 
-export function faultText({ path, reason, value, detail }: FieldError): string {
+export function fieldErrorText({ path, reason, value, detail }: FieldError): string {
   const words =
     reason === 'FieldValueRequired' ? 'Required value' : reason === 'FieldValueNotSupported' ? 'Unsupported value' : 'Invalid value'
   const shown = value === undefined || reason === 'FieldValueRequired' ? '' : `: ${JSON.stringify(value)}`

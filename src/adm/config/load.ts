@@ -2,9 +2,9 @@
 import { isRecord } from '../../base/record.js'
 import type { FieldError } from '../../api/status.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFacts } from './defaults.js'
-import { badConfig, type Documents, faultText, readDocuments } from './documents.js'
+import { badConfig, type Documents, fieldErrorText, readDocuments } from './documents.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, ResetConfiguration } from './types.js'
-import { type EndpointConfiguration, endpointFaultsOf, withEndpoint } from '../endpoint/configuration.js'
+import { type EndpointConfiguration, validateEndpointConfiguration, withEndpoint } from '../endpoint/configuration.js'
 import { clusterDocumentWarnings, ignoredFieldWarnings } from './ignored-fields.js'
 import { type NetworkConfiguration, networkFaults, networkKind } from './network.js'
 import { clusterFaults, initFaults, joinFaults } from './validation.js'
@@ -44,15 +44,19 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
   const documents = read(source)
   const { InitConfiguration: init, ClusterConfiguration: cluster } = documents.kubeadm
   if (!init && !cluster && !documents.endpoint && !documents.network) assertGiven(source, 'InitConfiguration or ClusterConfiguration')
-  const { apiVersion: _, kind: __, ...endpoint } = over(documents.endpoint, source.overrides?.endpoint) as EndpointConfiguration & Headed
-  const completed = defaultInit(over(init, source.overrides?.init), facts)
-  const given = defaultCluster(over(cluster, source.overrides?.cluster))
-  const network: NetworkConfiguration = over(documents.network, source.overrides?.network)
+  const {
+    apiVersion: _,
+    kind: __,
+    ...endpoint
+  } = mergeOverrides(documents.endpoint, source.overrides?.endpoint) as EndpointConfiguration & Headed
+  const completed = defaultInit(mergeOverrides(init, source.overrides?.init), facts)
+  const given = defaultCluster(mergeOverrides(cluster, source.overrides?.cluster))
+  const network: NetworkConfiguration = mergeOverrides(documents.network, source.overrides?.network)
   const loaded = { endpoint, network, init: completed, cluster: withEndpoint(given, endpoint, completed.localAPIEndpoint) }
-  refuse(source, [
+  throwIfInvalid(source, [
     ...named('InitConfiguration', initFaults(loaded.init)),
     ...named('ClusterConfiguration', clusterFaults(loaded.cluster)),
-    ...named('EndpointConfiguration', endpointFaultsOf(endpoint, loaded.cluster, loaded.init.localAPIEndpoint)),
+    ...named('EndpointConfiguration', validateEndpointConfiguration(endpoint, loaded.cluster, loaded.init.localAPIEndpoint)),
     ...named(networkKind, networkFaults(network)),
   ])
   const { kubelet, kubeProxy } = documents
@@ -67,8 +71,8 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
 export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: JoinConfiguration; warnings: readonly string[] } {
   const documents = read(source)
   if (!documents.kubeadm.JoinConfiguration) assertGiven(source, 'JoinConfiguration')
-  const join = defaultJoin(over(documents.kubeadm.JoinConfiguration, source.overrides?.join), facts)
-  refuse(source, named('JoinConfiguration', joinFaults(join)))
+  const join = defaultJoin(mergeOverrides(documents.kubeadm.JoinConfiguration, source.overrides?.join), facts)
+  throwIfInvalid(source, named('JoinConfiguration', joinFaults(join)))
   return {
     join,
     warnings: [...documents.warnings, ...ignoredFieldWarnings('JoinConfiguration', join), ...clusterDocumentWarnings(documents)],
@@ -87,13 +91,13 @@ export function validateAll(text: string, name: string, facts: MachineFacts): { 
     ...named('EndpointConfiguration', endpointFaults(endpoint ?? {}, kubeadm, facts)),
     ...named(networkKind, networkFaults(network ?? {})),
   ]
-  refuse({ name }, faults)
+  throwIfInvalid({ name }, faults)
   return { warnings }
 }
 
 function endpointFaults(endpoint: EndpointConfiguration, kubeadm: Documents['kubeadm'], facts: MachineFacts): FieldError[] {
   const { localAPIEndpoint } = defaultInit(kubeadm.InitConfiguration, facts)
-  return endpointFaultsOf(endpoint, defaultCluster(kubeadm.ClusterConfiguration), localAPIEndpoint)
+  return validateEndpointConfiguration(endpoint, defaultCluster(kubeadm.ClusterConfiguration), localAPIEndpoint)
 }
 
 export function loadReset(source: ConfigSource): { reset: ResetConfiguration; warnings: readonly string[] } {
@@ -113,19 +117,19 @@ function read({ text, name }: ConfigSource): Documents {
 }
 
 function named(kind: string, faults: readonly FieldError[]): string[] {
-  return faults.map((fault) => `${kind}: ${faultText(fault)}`)
+  return faults.map((fault) => `${kind}: ${fieldErrorText(fault)}`)
 }
 
-function refuse({ name }: ConfigSource, faults: readonly string[]): void {
+function throwIfInvalid({ name }: ConfigSource, faults: readonly string[]): void {
   if (faults.length > 0) throw badConfig(name, faults)
 }
 
 /** Merges objects recursively. Any other value in `top` replaces the one in `base`. */
-function over(base: Record<string, unknown> | undefined, top: Record<string, unknown> | undefined): Record<string, unknown> {
+function mergeOverrides(base: Record<string, unknown> | undefined, top: Record<string, unknown> | undefined): Record<string, unknown> {
   const result: Record<string, unknown> = { ...base }
   for (const [name, value] of Object.entries(top ?? {})) {
     const below = result[name]
-    result[name] = isRecord(below) && isRecord(value) ? over(below, value) : value
+    result[name] = isRecord(below) && isRecord(value) ? mergeOverrides(below, value) : value
   }
   return result
 }

@@ -8,12 +8,12 @@ import type { ApiEndpoint, Arg } from './types.js'
 const certificateKeyPattern = /^[0-9a-f]{64}$/i
 
 /** Validates a list of one CIDR, or one CIDR of each IP family, and calls `validate` on each. */
-export function cidrList(text: string, path: string, judge: (cidr: Cidr, part: string) => FieldError[]): FieldError[] {
+export function cidrList(text: string, path: string, validate: (cidr: Cidr, part: string) => FieldError[]): FieldError[] {
   const parts = text.split(',').map((part) => part.trim())
   const cidrs = parts.map((part) => parseCidr(part))
   const faults = parts.flatMap((part, at) => {
     const cidr = cidrs[at]
-    return cidr ? judge(cidr, part) : [wrong(path, part, 'must be a CIDR such as 10.244.0.0/16')]
+    return cidr ? validate(cidr, part) : [wrong(path, part, 'must be a CIDR such as 10.244.0.0/16')]
   })
   if (parts.length > 2) faults.push(wrong(path, text, 'must be one CIDR, or one IPv4 CIDR and one IPv6 CIDR'))
   if (parts.length === 2 && cidrs[0]?.family === cidrs[1]?.family)

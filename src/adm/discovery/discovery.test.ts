@@ -3,8 +3,8 @@ import { stringify } from 'yaml'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { ConnectionError, type Transport, type TransportResponse } from '../../client/client.js'
 import { detachedSignature } from '../../controllers/bootstrap-signer/detached-signature.js'
-import { createAuthority } from '../../pki/certificates.js'
-import { authorityHash, joinCommand } from '../tokens/join-command.js'
+import { createCa } from '../../pki/certificates.js'
+import { caCertHash, joinCommand } from '../tokens/join-command.js'
 import { discover, type DiscoveryDeps } from './discovery.js'
 
 const token = 'abcdef.0123456789abcdef'
@@ -12,8 +12,8 @@ const [id = '', secret = ''] = token.split('.')
 let caPem = ''
 let otherPem = ''
 beforeAll(async () => {
-  caPem = (await createAuthority('kubernetes', { nowMs: Date.now() })).cert
-  otherPem = (await createAuthority('kubernetes', { nowMs: Date.now() })).cert
+  caPem = (await createCa('kubernetes', { nowMs: Date.now() })).cert
+  otherPem = (await createCa('kubernetes', { nowMs: Date.now() })).cert
 })
 
 const kubeconfig = (ca: string) =>
@@ -68,23 +68,23 @@ const by = (hashes: string[] = []) => ({
 describe('discovery by token', () => {
   it('verifies the signature and the CA hash, and then repeats the request over verified TLS', async () => {
     const made = deps([await info(caPem)])
-    expect(await discover(by([authorityHash(caPem)]), '5m0s', made)).toMatchObject({ server: 'https://api.example:6443', caPem })
+    expect(await discover(by([caCertHash(caPem)]), '5m0s', made)).toMatchObject({ server: 'https://api.example:6443', caPem })
     expect(made.trusted).toEqual([undefined, caPem])
   })
 
   it('verifies the server with only the pinned CAs of a bundle', async () => {
     for (const bundle of [caPem + otherPem, otherPem + caPem]) {
       const made = deps([await info(bundle)])
-      expect(await discover(by([authorityHash(caPem)]), '5m0s', made)).toMatchObject({ caPem: bundle })
+      expect(await discover(by([caCertHash(caPem)]), '5m0s', made)).toMatchObject({ caPem: bundle })
       expect(made.trusted).toEqual([undefined, caPem])
       const command = joinCommand({ endpoint: 'api.example:6443', token, caPem: bundle })
-      for (const ca of [caPem, otherPem]) expect(command).toContain(`--discovery-token-ca-cert-hash ${authorityHash(ca)}`)
+      for (const ca of [caPem, otherPem]) expect(command).toContain(`--discovery-token-ca-cert-hash ${caCertHash(ca)}`)
     }
   })
 
   it('immediately rejects a wrong signature or CA hash', async () => {
     await expect(discover(by(), '5m0s', deps([await info(caPem, 'ffffffffffffffff')]))).rejects.toMatchObject({ code: 'TokenWrong' })
-    await expect(discover(by([authorityHash(caPem)]), '5m0s', deps([await info(otherPem)]))).rejects.toMatchObject({
+    await expect(discover(by([caCertHash(caPem)]), '5m0s', deps([await info(otherPem)]))).rejects.toMatchObject({
       code: 'AuthorityWrong',
     })
   })
@@ -109,7 +109,7 @@ describe('discovery by token', () => {
 
   it('fails immediately on clock skew that invalidates certificates, and reports the amount', async () => {
     const answers = deps([await info(caPem)], 12 * 60_000)
-    await expect(discover(by([authorityHash(caPem)]), '5m0s', answers)).rejects.toMatchObject({
+    await expect(discover(by([caCertHash(caPem)]), '5m0s', answers)).rejects.toMatchObject({
       code: 'ClockSkew',
       message: 'the clock of this host is 12 minutes behind the clock of the control plane',
       remedy: expect.stringContaining('timedatectl set-ntp true'),

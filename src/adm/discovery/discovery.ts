@@ -11,7 +11,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Transport } from '../../client/client.js'
 import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
-import { authorityHash, certificatesOfBundle } from '../tokens/join-command.js'
+import { caCertHash, certificatesOfBundle } from '../tokens/join-command.js'
 import type { Discovery } from '../config/types.js'
 
 export interface FoundCluster {
@@ -50,7 +50,7 @@ export async function discover(discovery: Discovery, timeout: string, deps: Disc
       return await byToken(token, deps)
     } catch (error) {
       // A missing server or object may still appear, but waiting does not fix a failed verification.
-      if (!(error instanceof NotYet)) throw error
+      if (!(error instanceof RetryableError)) throw error
       unknownSinceMs = error.code === 'TokenUnknown' ? (unknownSinceMs ?? deps.clock.monotonic()) : undefined
       if (unknownSinceMs !== undefined && deps.clock.monotonic() - unknownSinceMs >= signatureMs) throw error
       if (deps.clock.monotonic() >= deadline)
@@ -64,7 +64,7 @@ export async function discover(discovery: Discovery, timeout: string, deps: Disc
 }
 
 /** An error after which discovery tries again. */
-class NotYet extends QuorateError {}
+class RetryableError extends QuorateError {}
 
 type ByToken = NonNullable<Discovery['bootstrapToken']>
 
@@ -102,12 +102,12 @@ async function clusterInfo(transport: Transport, server: string): Promise<{ info
   try {
     const { status, body, headers } = await transport.request({ method: 'GET', path: clusterInfoPath })
     if (status === 200) return { info: JSON.parse(new TextDecoder().decode(body)) as ConfigMap, date: headers.date }
-    throw new NotYet('ClusterInfoMissing', `${server} returned HTTP ${status} for the ConfigMap kube-public/cluster-info`, {
+    throw new RetryableError('ClusterInfoMissing', `${server} returned HTTP ${status} for the ConfigMap kube-public/cluster-info`, {
       remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',
     })
   } catch (error) {
-    if (error instanceof NotYet) throw error
-    throw new NotYet('ClusterUnreachable', `cannot connect to ${server}: ${messageOf(error)}`, {
+    if (error instanceof RetryableError) throw error
+    throw new RetryableError('ClusterUnreachable', `cannot connect to ${server}: ${messageOf(error)}`, {
       remedy: 'Check that the address is correct, that the control plane is running, and that no firewall blocks the connection.',
     })
   } finally {
@@ -120,12 +120,12 @@ function verified({ data = {} }: ConfigMap, token: string): string {
   const [id = '', secret = ''] = token.split('.')
   const { kubeconfig } = data
   if (!kubeconfig)
-    throw new NotYet('ClusterInfoMissing', 'the cluster-info ConfigMap contains no kubeconfig', {
+    throw new RetryableError('ClusterInfoMissing', 'the cluster-info ConfigMap contains no kubeconfig', {
       remedy: 'Run "quorate init phase bootstrap-token" on a control plane node.',
     })
   const signature = data[`jws-kubeconfig-${id}`]
   if (!signature)
-    throw new NotYet('TokenUnknown', `token ID "${id}" is not valid for this cluster, or the token has expired`, {
+    throw new RetryableError('TokenUnknown', `token ID "${id}" is not valid for this cluster, or the token has expired`, {
       remedy: 'To create a new token, run "quorate token create --print-join-command" on a control plane node.',
     })
   const [header = '', , given = ''] = signature.split('.')
@@ -145,9 +145,9 @@ function verified({ data = {} }: ConfigMap, token: string): string {
 
 /** Returns the CAs of the bundle that have one of the hashes. Anyone who has the token could have added the others. */
 function pinnedCas(caPem: string, hashes: readonly string[]): string {
-  const pinned = certificatesOfBundle(caPem).filter((ca) => hashes.some((hash) => hash.toLowerCase() === authorityHash(ca)))
+  const pinned = certificatesOfBundle(caPem).filter((ca) => hashes.some((hash) => hash.toLowerCase() === caCertHash(ca)))
   if (pinned.length > 0) return pinned.join('')
-  const actual = authorityHash(caPem)
+  const actual = caCertHash(caPem)
   throw new QuorateError(
     'AuthorityWrong',
     `the cluster CA has the hash ${actual}, which does not match any --discovery-token-ca-cert-hash`,

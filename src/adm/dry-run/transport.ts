@@ -9,7 +9,7 @@ const nodePattern = /\/api\/v1\/nodes\/([^/?]+)/
 export function dryTransport(inner: Transport | undefined, say: (line: string) => void): Transport {
   return {
     async request(request) {
-      if (request.method !== 'GET') return pretended(request, say)
+      if (request.method !== 'GET') return simulatedResponse(request, say)
       const answered = await inner?.request(request)
       // In a real run, the Node would have registered by now.
       const [, name] = nodePattern.exec(request.path) ?? []
@@ -21,7 +21,7 @@ export function dryTransport(inner: Transport | undefined, say: (line: string) =
   }
 }
 
-function pretended({ method, path, body }: TransportRequest, say: (line: string) => void): TransportResponse {
+function simulatedResponse({ method, path, body }: TransportRequest, say: (line: string) => void): TransportResponse {
   const object = body ? (JSON.parse(new TextDecoder().decode(body)) as Partial<KubeObject>) : {}
   const [address = ''] = path.split('?')
   const { namespace, name } = object.metadata ?? {}

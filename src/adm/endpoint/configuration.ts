@@ -44,7 +44,7 @@ export function withEndpoint(
   }
 }
 
-export function endpointFaultsOf(
+export function validateEndpointConfiguration(
   { virtualIP }: EndpointConfiguration,
   { controlPlaneEndpoint = '' }: ClusterConfiguration,
   { advertiseAddress, bindPort }: ApiEndpoint,

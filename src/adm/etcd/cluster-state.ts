@@ -3,7 +3,7 @@ import { quorumOf, remainingLosses } from '../../base/quorum.js'
 import type { MemberStatus } from '../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 
-export interface MemberAnswer {
+export interface MemberResponse {
   readonly member: EtcdMember
   readonly status?: MemberStatus
   /** The reason why `status` is missing. */
@@ -49,7 +49,7 @@ export function hexId(decimal: string): string {
   return BigInt(decimal).toString(16)
 }
 
-export function clusterStateOf(answers: readonly MemberAnswer[]): EtcdClusterState {
+export function clusterStateOf(answers: readonly MemberResponse[]): EtcdClusterState {
   const statuses = answers.flatMap(({ status }) => (status ? [status] : []))
   // If members report different leaders, the latest Raft term wins.
   const latest = statuses.filter(({ leaderId }) => leaderId !== '0').toSorted((a, b) => b.raftTerm - a.raftTerm)[0]
@@ -70,7 +70,7 @@ export function clusterStateOf(answers: readonly MemberAnswer[]): EtcdClusterSta
 }
 
 function memberState(
-  { member, status, fault }: MemberAnswer,
+  { member, status, fault }: MemberResponse,
   { leaderId, indexMax }: { leaderId: string | undefined; indexMax: number },
 ): MemberState {
   const { id, name, clientUrls: endpoints, isLearner } = member

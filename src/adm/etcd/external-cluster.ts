@@ -31,7 +31,7 @@ const dataDir = '/var/lib/etcd'
 const pkiDir = '/etc/kubernetes/pki'
 const memberFile = 'member.yaml'
 const ofMember = ['etcd-server', 'etcd-peer', 'etcd-healthcheck-client']
-const authorityDir = 'authority'
+const caDir = 'authority'
 const clientDir = 'control-planes'
 
 /**
@@ -47,12 +47,12 @@ export async function createExternalCluster(
 ): Promise<readonly string[]> {
   const cluster = (dir: string) => defaultCluster({ certificatesDir: join(directory, dir, 'pki'), encryptionAlgorithm: 'ECDSA-P256' })
   const authority = specOf('etcd-ca')
-  await new CertificateDirectory(files, cluster(authorityDir), nowMs).ensureAuthority(authority)
+  await new CertificateDirectory(files, cluster(caDir), nowMs).ensureCa(authority)
   const make = async (dir: string, { name, address }: ExternalMember, names: readonly string[]) => {
     const certificates = new CertificateDirectory(files, cluster(dir), nowMs)
     for (const ending of ['crt', 'key']) {
       const path = (of: string) => join(cluster(of).certificatesDir, `${authority.file}.${ending}`)
-      files.write(path(dir), files.read(path(authorityDir)) ?? '', ending === 'crt' ? 0o644 : 0o600)
+      files.write(path(dir), files.read(path(caDir)) ?? '', ending === 'crt' ? 0o644 : 0o600)
     }
     const owner = { cluster: cluster(dir), nodeName: name, endpoint: { advertiseAddress: address, bindPort: 0 } }
     for (const spec of leaves.filter((each) => names.includes(each.name))) await certificates.ensureLeaf(spec, owner)

@@ -23,7 +23,7 @@ const endTimeoutMs = 20_000
 const startTimeoutMs = 120_000
 
 /** Reads a member's name, URLs and data directory from the flags that kubeadm sets. Throws QuorateError EtcdUnknown if one is missing. */
-export function memberPlace({ flag }: OwnMember): { name: string; peerUrl: string; clientUrl: string; dataDir: string } {
+export function memberSettings({ flag }: OwnMember): { name: string; peerUrl: string; clientUrl: string; dataDir: string } {
   const required = (name: string) => {
     const value = flag(name)
     if (value !== undefined) return value
@@ -40,7 +40,7 @@ export function memberPlace({ flag }: OwnMember): { name: string; peerUrl: strin
 /** Stops the member and any control plane components on its host, and waits until the member no longer responds. */
 export async function stopMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.stop()
-  const { clientUrl } = memberPlace(member)
+  const { clientUrl } = memberSettings(member)
   for (const deadline = clock.monotonic() + endTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
     if (!(await answers(clientUrl, survey))) return
   await service.start()
@@ -64,7 +64,7 @@ async function answers(url: string, survey: SurveyOptions): Promise<boolean> {
 /** Starts the member with its current data, and waits until it serves linearizable reads. */
 export async function startMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.start()
-  const { clientUrl } = memberPlace(member)
+  const { clientUrl } = memberSettings(member)
   for (const deadline = clock.monotonic() + startTimeoutMs; ; await clock.sleep(pollMs)) {
     const client = memberClient(clientUrl, survey)
     try {
@@ -83,10 +83,10 @@ export async function startMember({ member, service, clock, survey }: MemberMach
 
 /** Moves a stopped member's data aside. `undo` moves it back. */
 export function setDataAside({ member, files, clock }: MemberMachine): { path: string | undefined; undo(): void } {
-  const dir = files.locate(memberPlace(member).dataDir)
+  const dir = files.locate(memberSettings(member).dataDir)
   const data = join(dir, 'member')
   mkdirSync(dir, { recursive: true, mode: 0o700 })
-  if (!files.exists(join(memberPlace(member).dataDir, 'member'))) return { path: undefined, undo: () => undefined }
+  if (!files.exists(join(memberSettings(member).dataDir, 'member'))) return { path: undefined, undo: () => undefined }
   // The data stays inside the data directory, which may be a separate file system.
   const path = `${data}-until-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
   renameSync(data, path)

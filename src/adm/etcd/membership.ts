@@ -46,7 +46,7 @@ export async function addMember(
   const before = await members.list()
   const isOwn = ({ peerUrls }: EtcdMember) => peerUrls.includes(peerUrl)
   const add = async () => (await members.list()).find(isOwn) ?? (await members.addLearner(peerUrl))
-  const own = before.find(isOwn) ?? (await insist(add, clock, parseDurationMs(timeout) ?? 0))
+  const own = before.find(isOwn) ?? (await retryUntilTimeout(add, clock, parseDurationMs(timeout) ?? 0))
   return { own, others: before.filter(({ id }) => id !== own.id) }
 }
 
@@ -89,7 +89,7 @@ export async function leaveMembers(files: NodeFiles, certificatesDir: string, cl
   await withMembers(
     others.flatMap(({ clientUrls }) => clientUrls),
     { files, certificatesDir, clock },
-    (members) => insist(() => members.remove(own.id), clock, removalTimeoutMs),
+    (members) => retryUntilTimeout(() => members.remove(own.id), clock, removalTimeoutMs),
   )
   return others.length
 }
@@ -108,7 +108,7 @@ async function withMembers<T>(
 }
 
 /** Retries until success or the timeout, because etcd rejects a membership change for a few seconds after the previous one. */
-export async function insist<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
+export async function retryUntilTimeout<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
   const deadline = clock.monotonic() + timeoutMs
   for (;;) {
     try {

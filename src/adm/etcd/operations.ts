@@ -5,10 +5,10 @@ import { dirname } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { silentLogger } from '../../base/logger.js'
 import { syncDirectory } from '../../base/node/files.js'
-import { type MemberAlarm, memberFault } from '../../storage/etcd/member-client.js'
+import { type MemberAlarm, describeMemberError } from '../../storage/etcd/member-client.js'
 import { type EtcdMember, type EtcdMembers, etcdMembers } from '../../storage/etcd/members.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
-import { clusterStateOf, hexId, type MemberAnswer, type MemberState } from './cluster-state.js'
+import { clusterStateOf, hexId, type MemberResponse, type MemberState } from './cluster-state.js'
 import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
 
 export interface SavedSnapshot extends SnapshotInfo {
@@ -46,7 +46,9 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
   } catch (error) {
     rmSync(beside, { force: true })
     if (error instanceof QuorateError) throw error
-    throw new QuorateError('SnapshotFailed', `cannot save a snapshot from member ${best.name}: ${memberFault(error)}`, { cause: error })
+    throw new QuorateError('SnapshotFailed', `cannot save a snapshot from member ${best.name}: ${describeMemberError(error)}`, {
+      cause: error,
+    })
   } finally {
     client.close()
   }
@@ -86,7 +88,7 @@ export async function defragment(
       done(name, { beforeBytes, afterBytes: (await client.status()).dbSizeBytes })
     } catch (error) {
       failures++
-      done(name, { fault: memberFault(error) })
+      done(name, { fault: describeMemberError(error) })
     } finally {
       client.close()
     }
@@ -158,7 +160,7 @@ export function findMember(members: readonly EtcdMember[], target: string): Etcd
   )
 }
 
-function membersOf(answers: readonly MemberAnswer[]): EtcdMember[] {
+function membersOf(answers: readonly MemberResponse[]): EtcdMember[] {
   return answers.map(({ member }) => member)
 }
 

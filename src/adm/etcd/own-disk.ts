@@ -5,7 +5,7 @@ import { ownMember } from './own-member.js'
 const logFileBytes = 64 * 2 ** 20
 
 /** Returns a message if the local member's disk is full, or undefined if it has space or the host has no member. */
-export function ownDiskFault(files: NodeFiles): string | undefined {
+export function localDiskError(files: NodeFiles): string | undefined {
   const directory = ownMember(files)?.flag('data-dir')
   if (directory === undefined) return undefined
   const freeBytes = files.freeBytes(directory)

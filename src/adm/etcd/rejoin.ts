@@ -6,7 +6,7 @@ import { QuorateError } from '../../base/errors.js'
 import { remainingLosses } from '../../base/quorum.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type EtcdClusterState } from './cluster-state.js'
-import { type MemberMachine, memberPlace, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
+import { type MemberMachine, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
 import { addMember, promoteMember } from './membership.js'
 import { changeMembers } from './operations.js'
 import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
@@ -14,7 +14,7 @@ import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
 /** Changes nothing unless the other members have quorum. `timeout`, such as "2m0s", applies to each step. */
 export async function rejoinCluster(machine: MemberMachine, timeout: string): Promise<void> {
   const { survey, member, say, clock } = machine
-  const { name, peerUrl, clientUrl } = memberPlace(member)
+  const { name, peerUrl, clientUrl } = memberSettings(member)
   const others = await otherMembers(survey, clientUrl)
   const options = { ...survey, access: { ...survey.access, endpoints: others } }
   const state = clusterStateOf(await surveyMembers(options))

@@ -12,8 +12,8 @@ import { lastLine, restoreTool } from '../../storage/etcd/snapshot/restore-tool.
 import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type EtcdClusterState, hexId } from './cluster-state.js'
-import { type MemberMachine, memberPlace, setDataAside, startMember, stopMember } from './member-machine.js'
-import { insist, removalTimeoutMs } from './membership.js'
+import { type MemberMachine, memberSettings, setDataAside, startMember, stopMember } from './member-machine.js'
+import { retryUntilTimeout, removalTimeoutMs } from './membership.js'
 import { changeMembers } from './operations.js'
 import { surveyMembers } from './survey.js'
 
@@ -33,7 +33,7 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
   const info = readSnapshot(options.file, options)
   assertSnapshotOf('etcd', info, options.file)
   const tool = restoreTool()
-  const state = await livingCluster(machine)
+  const state = await runningCluster(machine)
   if (state && state.quorum.margin >= 0 && !options.force)
     throw new QuorateError(
       'ClusterAlive',
@@ -46,7 +46,7 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
   if (state && state.quorum.margin >= 0) await removeOthers(machine, state)
   say('[restore] Stopping the etcd member and any control plane components on this host')
   await stopMember(machine)
-  const { name, peerUrl, dataDir } = memberPlace(member)
+  const { name, peerUrl, dataDir } = memberSettings(member)
   const aside = setDataAside(machine)
   const restored = join(files.locate(dataDir), `restored-${process.pid}`)
   try {
@@ -77,13 +77,13 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
   return info
 }
 
-async function livingCluster({ survey }: MemberMachine): Promise<EtcdClusterState | undefined> {
+async function runningCluster({ survey }: MemberMachine): Promise<EtcdClusterState | undefined> {
   return surveyMembers(survey).then(clusterStateOf, () => undefined)
 }
 
 /** Removes unhealthy members first, because etcd rejects a change that would leave them in the majority. */
 async function removeOthers({ survey, member, say, clock }: MemberMachine, state: EtcdClusterState): Promise<void> {
-  const { peerUrl } = memberPlace(member)
+  const { peerUrl } = memberSettings(member)
   const lives = ({ id }: EtcdMember) => state.members.some((each) => each.healthy && each.id === hexId(id))
   await changeMembers(survey, async (members, known) => {
     const others = known.filter(({ peerUrls }) => !peerUrls.includes(peerUrl))
@@ -91,7 +91,7 @@ async function removeOthers({ survey, member, say, clock }: MemberMachine, state
       say(`[restore] Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
       // The removed member may be the one that handles the request, so the response can be lost.
       const remove = async () => ((await members.list()).some((each) => each.id === id) ? members.remove(id) : undefined)
-      await insist(remove, clock, removalTimeoutMs)
+      await retryUntilTimeout(remove, clock, removalTimeoutMs)
     }
   })
 }

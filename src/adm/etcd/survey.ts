@@ -3,11 +3,11 @@
  */
 import { QuorateError } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
-import { MemberClient, memberFault } from '../../storage/etcd/member-client.js'
+import { MemberClient, describeMemberError } from '../../storage/etcd/member-client.js'
 import { memberQuota } from '../../storage/etcd/member-quota.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import type { EtcdAccess } from './access.js'
-import type { MemberAnswer } from './cluster-state.js'
+import type { MemberResponse } from './cluster-state.js'
 
 export interface SurveyOptions {
   readonly access: EtcdAccess
@@ -35,7 +35,7 @@ export async function findMembers(options: SurveyOptions): Promise<EtcdMember[]>
     try {
       return (await client.members()).toSorted((a, b) => (a.name < b.name ? -1 : 1))
     } catch (error) {
-      faults.push(faultAt(url, error))
+      faults.push(errorAt(url, error))
     } finally {
       client.close()
     }
@@ -48,11 +48,11 @@ export async function findMembers(options: SurveyOptions): Promise<EtcdMember[]>
   })
 }
 
-export async function surveyMembers(options: SurveyOptions): Promise<MemberAnswer[]> {
-  return Promise.all((await findMembers(options)).map((member) => ask(member, options)))
+export async function surveyMembers(options: SurveyOptions): Promise<MemberResponse[]> {
+  return Promise.all((await findMembers(options)).map((member) => queryMember(member, options)))
 }
 
-async function ask(member: EtcdMember, options: SurveyOptions): Promise<MemberAnswer> {
+async function queryMember(member: EtcdMember, options: SurveyOptions): Promise<MemberResponse> {
   if (member.clientUrls.length === 0) return { member, fault: 'the member has never started' }
   const faults: string[] = []
   for (const url of member.clientUrls) {
@@ -64,7 +64,7 @@ async function ask(member: EtcdMember, options: SurveyOptions): Promise<MemberAn
         status.quotaBytes ?? (url.startsWith('http') ? await memberQuota(url, { timeoutMs: quotaTimeoutMs, tls }) : undefined)
       return { member, status: { ...status, quotaBytes } }
     } catch (error) {
-      faults.push(faultAt(url, error))
+      faults.push(errorAt(url, error))
     } finally {
       client.close()
     }
@@ -72,7 +72,7 @@ async function ask(member: EtcdMember, options: SurveyOptions): Promise<MemberAn
   return { member, fault: faults.join('; ') }
 }
 
-function faultAt(url: string, error: unknown): string {
-  const fault = memberFault(error)
+function errorAt(url: string, error: unknown): string {
+  const fault = describeMemberError(error)
   return fault.includes(url) ? fault : `${url}: ${fault}`
 }

@@ -15,7 +15,7 @@ export function imagesOf(cluster: ClusterConfiguration): string[] {
 }
 
 /** Returns whether the image names a built-in component, which needs no pull. */
-export function isInPackage(image: string): boolean {
+export function isBuiltInImage(image: string): boolean {
   return image.startsWith('quorate/')
 }
 

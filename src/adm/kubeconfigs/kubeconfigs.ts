@@ -120,7 +120,7 @@ function assertSameCluster(
   files: NodeFiles,
   wanted: { server: string; ca: X509Certificate | undefined },
 ): void {
-  const refuse = (why: string) =>
+  const unusable = (why: string) =>
     new QuorateError('KubeconfigUnusable', `the kubeconfig file ${path} already exists but ${why}`, {
       remedy: 'Remove the file so that Quorate generates a new one.',
     })
@@ -128,17 +128,17 @@ function assertSameCluster(
   try {
     config = parseKubeconfig(text, files.locate(path))
   } catch (error) {
-    throw refuse(`is not valid: ${messageOf(error)}`)
+    throw unusable(`is not valid: ${messageOf(error)}`)
   }
   const entry = currentCluster(config)
-  if (!entry || !config.currentContext) throw refuse('has no current context with a cluster')
+  if (!entry || !config.currentContext) throw unusable('has no current context with a cluster')
   const cluster = entry.value
   const caFile = cluster['certificate-authority']
   const ca =
     cluster['certificate-authority-data'] ??
     (caFile ? new EntryReader('cluster', entry, files.locate).read('certificate-authority', caFile) : '')
-  if (wanted.ca && !isSame(ca, wanted.ca)) throw refuse('has the wrong CA certificate')
-  if (cluster.server !== wanted.server) throw refuse(`has the API server URL ${cluster.server} instead of ${wanted.server}`)
+  if (wanted.ca && !isSame(ca, wanted.ca)) throw unusable('has the wrong CA certificate')
+  if (cluster.server !== wanted.server) throw unusable(`has the API server URL ${cluster.server} instead of ${wanted.server}`)
 }
 
 function isSame(pem: string, certificate: X509Certificate): boolean {

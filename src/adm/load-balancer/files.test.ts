@@ -18,7 +18,7 @@ const link = Object.keys(networkInterfaces()).find((name) => name !== 'lo') ?? '
 const text = (name: string, given = options) => loadBalancerFiles(given).find(({ path }) => path.endsWith(name))?.text ?? ''
 
 /** Runs a configuration checker on a file, and returns its exit status and output. */
-function judged(program: string, argv: readonly string[], file: string): { status: number | null; words: string } {
+function runChecker(program: string, argv: readonly string[], file: string): { status: number | null; words: string } {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-lb-'))
   const path = join(dir, 'config')
   writeFileSync(path, file, { mode: 0o644 })
@@ -30,14 +30,14 @@ function judged(program: string, argv: readonly string[], file: string): { statu
 describe('the configuration of a load balancer', () => {
   it.skipIf(!existsSync('/usr/sbin/haproxy'))('is accepted by HAProxy, as a package and as a pod (needs haproxy)', () => {
     for (const staticPods of [true, false]) {
-      const { status, words } = judged('/usr/sbin/haproxy', ['-c', '-f'], text('haproxy.cfg', { ...options, staticPods }))
+      const { status, words } = runChecker('/usr/sbin/haproxy', ['-c', '-f'], text('haproxy.cfg', { ...options, staticPods }))
       expect(status, words).toBe(0)
       expect(words).not.toMatch(/WARNING|ALERT/)
     }
   })
 
   it.skipIf(!existsSync('/usr/sbin/keepalived') || !link)('is accepted by keepalived (needs keepalived and a network)', () => {
-    const { status, words } = judged(
+    const { status, words } = runChecker(
       '/usr/sbin/keepalived',
       ['--config-test', '--use-file'],
       text('keepalived.conf', { ...options, interface: link }),

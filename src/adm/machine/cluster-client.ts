@@ -42,7 +42,7 @@ export function accessClient(access: ClusterAccess, { server, patience, around }
   return connectAccess(access, deps, {
     userAgent: 'quorate',
     observe(wire) {
-      const patient = asksAgain(wire, clock, patience)
+      const patient = transportWithRetries(wire, clock, patience)
       return around ? around(patient) : patient
     },
     ...(server ? { server } : {}),
@@ -53,7 +53,7 @@ export function accessClient(access: ClusterAccess, { server, patience, around }
  * Retries reads and unsent requests at the same endpoint, because a stopping API server drops its connections and a busy one is slow to
  * accept new ones. It retries a few times, and for at least the duration `patience`, such as "1m0s".
  */
-export function asksAgain(transport: Transport, clock: Clock, patience = '0s'): Transport {
+export function transportWithRetries(transport: Transport, clock: Clock, patience = '0s'): Transport {
   return {
     async request(asked) {
       const deadline = clock.monotonic() + (parseDurationMs(patience) ?? 0)

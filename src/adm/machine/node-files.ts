@@ -2,7 +2,7 @@
 import { chmodSync, closeSync, existsSync, fdatasyncSync, lstatSync, openSync, readdirSync, rmSync, statfsSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { dirname, join } from 'node:path'
-import { readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
+import { readIfPresent, remove, writeFileAtomically } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
 
 export interface NodeFiles {
@@ -37,7 +37,7 @@ export function nodeFiles(rootfs = ''): NodeFiles {
     freeBytes: (directory) => freeBytes(locate(directory)),
     list: (path) => (existsSync(locate(path)) ? readdirSync(locate(path)) : []),
     write(path, text, mode = 0o600) {
-      writeFileWhole(locate(path), text, { mode, durable: true })
+      writeFileAtomically(locate(path), text, { mode, durable: true })
       // The umask may have restricted the new file's mode.
       chmodSync(locate(path), mode)
     },

@@ -15,7 +15,7 @@ export const manifestDirectory = '/etc/kubernetes/manifests'
 const etcdPorts = { client: 2379, peer: 2380, metrics: 2381 }
 
 /** kubeadm's list of the directories in which hosts store trusted CAs. Each is mounted if it exists. */
-const hostAuthorities: readonly HostPath[] = [
+const hostCaDirectories: readonly HostPath[] = [
   ['ca-certs', '/etc/ssl/certs', 'DirectoryOrCreate'],
   ['etc-ca-certificates', '/etc/ca-certificates', 'DirectoryOrCreate'],
   ['etc-pki-ca-trust', '/etc/pki/ca-trust', 'DirectoryOrCreate'],
@@ -49,7 +49,7 @@ export function componentPod(
     dnsDomain: networking.dnsDomain,
     ...(networking.podSubnet ? { podSubnet: networking.podSubnet } : {}),
     image: (component) => imageOf(cluster, component),
-    hostAuthorities: hostAuthorities.filter(([, path]) => path === '/etc/ssl/certs' || files.exists(path)),
+    hostAuthorities: hostCaDirectories.filter(([, path]) => path === '/etc/ssl/certs' || files.exists(path)),
     extras: {
       'kube-apiserver': extrasOf(cluster.apiServer),
       'kube-controller-manager': extrasOf(cluster.controllerManager),

@@ -23,20 +23,20 @@ const triesMax = 5
 
 /** Creates or updates the objects concurrently, and the workloads after all others. */
 export async function ensureObjects(client: Client, objects: readonly KubeObject[]): Promise<void> {
-  const ensureAll = (some: readonly KubeObject[]) => Promise.all(some.map((object) => insist(() => ensureObject(client, object))))
+  const ensureAll = (some: readonly KubeObject[]) => Promise.all(some.map((object) => retryWrite(() => ensureObject(client, object))))
   await ensureAll(objects.filter(({ kind }) => !workloads.includes(kind)))
   await ensureAll(objects.filter(({ kind }) => workloads.includes(kind)))
 }
 
 /** Retries an idempotent write after a lost connection or a conflict. */
-export async function insist(ensure: () => Promise<unknown>): Promise<void> {
+export async function retryWrite(ensure: () => Promise<unknown>): Promise<void> {
   for (let triesLeft = triesMax; ; triesLeft--)
     try {
       await ensure()
       return
     } catch (error) {
-      const isPassing = error instanceof ConnectionError || hasReason(error, 'Conflict')
-      if (!isPassing || triesLeft === 0) throw error
+      const isTransient = error instanceof ConnectionError || hasReason(error, 'Conflict')
+      if (!isTransient || triesLeft === 0) throw error
     }
 }
 

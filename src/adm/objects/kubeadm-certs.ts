@@ -5,10 +5,10 @@
 import type { UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
 import { bootstrappers, group, head, published } from '../../manifests/bootstrap-objects.js'
-import { seal, unseal } from '../certs/sealed.js'
+import { encryptCertificate, decryptCertificate } from '../certs/encryption.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { authorityHash } from '../tokens/join-command.js'
+import { caCertHash } from '../tokens/join-command.js'
 
 export const kubeadmCertsName = 'kubeadm-certs'
 export const sharedCertificatesTtl = '2h0m0s'
@@ -42,7 +42,7 @@ export function kubeadmCertsObjects(
           throw new QuorateError('CertificateMissing', `cannot upload the certificates: ${path} does not exist`, {
             remedy: 'If you use an external CA, copy the certificates to each control plane node yourself.',
           })
-        return [name, seal(text, keyHex).toString('base64')]
+        return [name, encryptCertificate(text, keyHex).toString('base64')]
       }),
   )
   const ownerReferences = [
@@ -61,8 +61,8 @@ export function writeShared(
   { cluster, files, keyHex }: { cluster: ClusterConfiguration; files: NodeFiles; keyHex: string },
 ): void {
   const opened = Object.entries(sharedFiles(cluster)).flatMap(([name, path]) => {
-    const sealed = data[name]
-    return sealed === undefined ? [] : [{ path, text: unseal(Buffer.from(sealed, 'base64'), keyHex) }]
+    const encrypted = data[name]
+    return encrypted === undefined ? [] : [{ path, text: decryptCertificate(Buffer.from(encrypted, 'base64'), keyHex) }]
   })
   for (const { path, text } of opened) files.write(path, text, path.endsWith('.crt') ? 0o644 : 0o600)
 }
@@ -76,7 +76,7 @@ export function assertShared({ cluster, files, caPem }: { cluster: ClusterConfig
   const needed = Object.entries(shared).filter(([name, path]) => path !== '' && !name.endsWith('ca.key'))
   const missing = needed.map(([, path]) => path).filter((path) => !files.exists(path))
   const own = files.read(shared['ca.crt'] ?? '') ?? ''
-  if (missing.length === 0 && authorityHash(own) === authorityHash(caPem)) return
+  if (missing.length === 0 && caCertHash(own) === caCertHash(caPem)) return
   const what =
     missing.length > 0
       ? `these shared certificates and keys are missing: ${missing.join(', ')}`

@@ -122,13 +122,13 @@ export const networkChecks: readonly Check<PreflightContext>[] = [
 
 const packages: Readonly<Record<string, string>> = { ip: 'iproute2', nft: 'nftables' }
 
-function program(name: string, judge: typeof fail): Check<PreflightContext> {
+function program(name: string, severity: typeof fail): Check<PreflightContext> {
   return {
     id: `FileExisting-${name}`,
     run: ({ machine }) =>
       machine.hasProgram(name)
         ? undefined
-        : judge(`${name} not found in system path`, `Install it: apt-get install ${packages[name] ?? name}`),
+        : severity(`${name} not found in system path`, `Install it: apt-get install ${packages[name] ?? name}`),
   }
 }
 

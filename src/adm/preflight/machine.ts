@@ -11,7 +11,7 @@ import { messageOf } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { isUsableEtcd, oldestEtcd } from '../../manifests/etcd.js'
-import { MemberClient, memberFault } from '../../storage/etcd/member-client.js'
+import { MemberClient, describeMemberError } from '../../storage/etcd/member-client.js'
 import type { ExternalEtcd } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { type InspectedRuntime, inspectRuntime } from '../machine/runtime-settings.js'
@@ -56,7 +56,7 @@ export interface CheckedMachine {
 
 const run = promisify(execFile)
 /** An ARP reply takes about a millisecond, and the kernel retries only after a second. */
-const neighbourMs = 300
+const arpWaitMs = 300
 const discardPort = 9
 const pluginTimeoutMs = 10_000
 const programTimeoutMs = 10_000
@@ -72,7 +72,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
     hasProgram: (name) => findProgram(name) !== undefined,
     findProgram,
     output,
-    runtimeFault: (socket) => runtimeFault(files, socket),
+    runtimeFault: (socket) => runtimeError(files, socket),
     runtime(socket) {
       const runtime = runtimes.get(socket) ?? inspectRuntime(files.locate(socket))
       runtimes.set(socket, runtime)
@@ -106,7 +106,7 @@ function isPortFree(port: number): Promise<boolean> {
   })
 }
 
-async function runtimeFault(files: NodeFiles, socket: string): Promise<string | undefined> {
+async function runtimeError(files: NodeFiles, socket: string): Promise<string | undefined> {
   if (files.kind(socket) !== 'socket') return `socket ${socket} does not exist`
   const client = new CriClient({ clock: realClock(), runtimeSocket: files.locate(socket) })
   try {
@@ -126,7 +126,7 @@ async function isAddressTaken(address: string): Promise<boolean> {
     // The kernel would keep the entry of a host that no longer has the address, such as a node of a cluster that was reset.
     await run('ip', ['neighbour', 'flush', 'to', address])
     await new Promise<void>((resolve) => socket.send(new Uint8Array(1), discardPort, address, () => resolve()))
-    await realClock().sleep(neighbourMs)
+    await realClock().sleep(arpWaitMs)
     const { stdout } = await run('ip', ['-j', 'neighbour', 'show', 'to', address])
     return stdout.includes('"lladdr"')
   } catch {
@@ -174,7 +174,7 @@ async function etcdFaults({ endpoints, caFile, certFile, keyFile }: ExternalEtcd
       const { version } = await member.status()
       return isUsableEtcd(version) ? [] : [`${url}: etcd ${version} is too old (${oldestEtcd} or later is required)`]
     } catch (error) {
-      const fault = memberFault(error)
+      const fault = describeMemberError(error)
       return [fault.includes(url) ? fault : `${url}: ${fault}`]
     } finally {
       member.close()

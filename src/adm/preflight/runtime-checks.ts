@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import { messageOf } from '../../base/errors.js'
 import { sh } from '../../base/shell-word.js'
-import { imageNameFault, parseImageName } from '../../kubelet/runtimes/cri/image-name.js'
+import { imageNameError, parseImageName } from '../../kubelet/runtimes/cri/image-name.js'
 import { cniVersion, pluginsNeeded } from '../../network/cni/conflist.js'
 import { socketPath } from '../machine/cri-socket.js'
 import type { InspectedRuntime } from '../machine/runtime-settings.js'
@@ -113,7 +113,7 @@ export function runtimeOf({ machine, node }: PreflightContext): Promise<Inspecte
 
 /** Preflight downloads nothing, so it assumes that a pull works if the registry's name resolves. */
 async function seemsPullable({ machine }: PreflightContext, image: string): Promise<boolean> {
-  if (imageNameFault(image)) return false
+  if (imageNameError(image)) return false
   const { registry } = parseImageName(image)
   // Locally built images are named localhost/NAME.
   return registry !== 'localhost' && machine.isNameKnown(registry.replace(/:\d+$/, ''))

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, describe, expect, it } from 'vitest'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { packageDigest, tarballDigest } from './build-digest.js'
 import { packInstallation, readTarball } from './tarball.js'
 import { specifiedPackage } from './vagrant-package.js'
@@ -17,10 +17,10 @@ describe('packing an installation', () => {
   it('includes only the published files, runs no script and changes nothing', () => {
     const root = join(dir, 'a clone')
     const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as object
-    writeFileWhole(join(root, 'package.json'), JSON.stringify({ ...manifest, scripts: { prepare: 'exit 1', prepack: 'exit 1' } }))
+    writeFileAtomically(join(root, 'package.json'), JSON.stringify({ ...manifest, scripts: { prepare: 'exit 1', prepack: 'exit 1' } }))
     const published = ['LICENSE', 'README.md', 'bin/quorate.js', 'dist/quorate.cjs', 'docs/reference/cli.md']
     const others = ['.env', 'src/main.ts', 'node_modules/a/index.js', 'dist/bench/a.js', 'dist/a.cache', 'dist/a.cache.12']
-    for (const name of [...published, ...others]) writeFileWhole(join(root, name), name)
+    for (const name of [...published, ...others]) writeFileAtomically(join(root, name), name)
     const before = readdirSync(root, { recursive: true })
     const tarball = packInstallation(root)
     const listing = execFileSync('tar', ['-tzf', '-'], { input: tarball, encoding: 'utf8' })
@@ -41,9 +41,9 @@ describe('packing an installation', () => {
 describe('a tarball that the user specifies', () => {
   const content = gzipSync('content')
   const lab = join(dir, 'lab')
-  writeFileWhole(join(lab, 'in.tgz'), content)
-  writeFileWhole(join(dir, 'out.tgz'), content)
-  writeFileWhole(join(dir, 'truncated.tgz'), content.subarray(0, -4))
+  writeFileAtomically(join(lab, 'in.tgz'), content)
+  writeFileAtomically(join(dir, 'out.tgz'), content)
+  writeFileAtomically(join(dir, 'truncated.tgz'), content.subarray(0, -4))
 
   it.each(['missing.tgz', 'truncated.tgz', 'lab'])('is rejected if it is %s', (name) => {
     expect(() => readTarball(join(dir, name))).toThrow(unreadable(name))

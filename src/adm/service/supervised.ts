@@ -23,7 +23,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
   const pidPath = `${runDirectory}/${name}.pid`
   const logPath = `/var/log/${name}.log`
   const clock = realClock()
-  const running = () => livingProcess(files.read(pidPath))
+  const running = () => runningPid(files.read(pidPath))
   const gone = async (pid: number) => {
     for (const deadline = clock.monotonic() + stopTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
       if (running() !== pid) return
@@ -65,7 +65,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
 }
 
 /** Returns the PID from a file with the contents "PID START", if the process that wrote it is still running. */
-export function livingProcess(text: string | undefined): number | undefined {
+export function runningPid(text: string | undefined): number | undefined {
   const [pid = '', start = ''] = (text ?? '').trim().split(' ')
   if (!/^\d+$/.test(pid) || !existsSync(`/proc/${pid}`)) return undefined
   return processStart(Number(pid)) === start ? Number(pid) : undefined

@@ -3,7 +3,7 @@ import { createHash, X509Certificate } from 'node:crypto'
 import { sh } from '../../base/shell-word.js'
 import { pemBlocks } from '../../base/pem.js'
 
-export function authorityHash(caPem: string): string {
+export function caCertHash(caPem: string): string {
   const spki = new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' })
   return `sha256:${createHash('sha256').update(spki).digest('hex')}`
 }
@@ -25,7 +25,7 @@ export interface JoinCommandOptions {
 }
 
 export function joinCommand({ endpoint, token, caPem, certificateKey }: JoinCommandOptions): string {
-  const pins = certificatesOfBundle(caPem).flatMap((ca) => ['--discovery-token-ca-cert-hash', authorityHash(ca)])
+  const pins = certificatesOfBundle(caPem).flatMap((ca) => ['--discovery-token-ca-cert-hash', caCertHash(ca)])
   const words = [sh`quorate join ${endpoint}`, '--token', secretWord(token), ...pins]
   return [...words, ...(certificateKey ? ['--control-plane', '--certificate-key', secretWord(certificateKey)] : [])].join(' ')
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { testApiServer } from '../../client/testdata/api-server.js'
 import { resources } from '../../client/resources.js'
-import { createAuthority } from '../../pki/certificates.js'
+import { createCa } from '../../pki/certificates.js'
 import { joinCommand } from './join-command.js'
 import { generateCertificateKey, generateToken } from './token.js'
 import { clusterInfo, createToken, deleteToken, listTokens } from './tokens.js'
@@ -36,7 +36,7 @@ describe('the tokens of a cluster', () => {
 
 describe('the join command', () => {
   it("contains the endpoint, the token and the hash of the CA's public key", async () => {
-    const { cert: caPem } = await createAuthority('kubernetes', { nowMs: Date.now() })
+    const { cert: caPem } = await createCa('kubernetes', { nowMs: Date.now() })
     const { client, stop } = await testApiServer()
     await client
       .resource(resources.namespaces)

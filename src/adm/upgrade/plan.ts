@@ -5,7 +5,7 @@ import type { Node } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { compareVersions, parseVersion, skewFaults, type Version } from './versions.js'
+import { compareVersions, parseVersion, validateVersionSkew, type Version } from './versions.js'
 
 export interface UpgradePlan {
   readonly target: Version
@@ -34,7 +34,7 @@ export async function planUpgrade(client: Client, targetText: string): Promise<U
   if (!cluster)
     throw new QuorateError('NoControlPlane', `cannot identify the control plane nodes: no node has the label ${controlPlaneLabel}`)
   const kubelets = nodes.map(({ name: node, version }) => ({ node, version }))
-  return { target, cluster, nodes, faults: skewFaults({ target, cluster, kubelets }) }
+  return { target, cluster, nodes, faults: validateVersionSkew({ target, cluster, kubelets }) }
 }
 
 /** Plans a worker's upgrade with only the kubelet's permissions. The version skew policy forbids a kubelet newer than the API server. */

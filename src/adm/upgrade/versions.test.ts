@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { compareVersions, isEarlierRelease, parseVersion, skewFaults, type Version } from './versions.js'
+import { compareVersions, isEarlierRelease, parseVersion, validateVersionSkew, type Version } from './versions.js'
 
 const version = (text: string) => parseVersion(text) as Version
 const skew = (target: string, cluster: string, kubelet = cluster) =>
-  skewFaults({ target: version(target), cluster: version(cluster), kubelets: [{ node: 'w-1', version: version(kubelet) }] })
+  validateVersionSkew({ target: version(target), cluster: version(cluster), kubelets: [{ node: 'w-1', version: version(kubelet) }] })
 
 describe('versions', () => {
   it('are ordered by Kubernetes version, then by Quorate version', () => {

@@ -42,7 +42,7 @@ export function isEarlierRelease(version: Version, installed: Version): boolean 
 }
 
 /** Returns a message for each violation of the version skew policy. */
-export function skewFaults({ target, cluster, kubelets }: Skew): string[] {
+export function validateVersionSkew({ target, cluster, kubelets }: Skew): string[] {
   const faults: string[] = []
   if (compareVersions(target, cluster) < 0)
     faults.push(`${target.text} is older than the cluster version ${cluster.text}. Downgrades are not supported.`)

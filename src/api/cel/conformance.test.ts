@@ -54,7 +54,7 @@ const same = (a: CelValue, b: CelValue) =>
 
 const unchecked = (expr: Expr): Checked => ({ expr, type: dynType, issues: [], typeOf: () => dynType, referenceOf: () => undefined })
 
-function judge(test: CelSpecTest): void {
+function checkCase(test: CelSpecTest): void {
   const environment = environmentOf(test)
   const parsed = environment.parse(test.expr)
   const failure = test.evalError !== undefined
@@ -91,7 +91,7 @@ function run(suite: Suite, path: string): void {
     for (const [i, { original }] of (suite.tests ?? []).entries()) {
       const name = original.name ?? original.expr
       const excluded = exclusionOfTest(original)
-      if (excluded === undefined) it(`${name} #${i}`, () => judge(original))
+      if (excluded === undefined) it(`${name} #${i}`, () => checkCase(original))
       else it.skip(`${name} #${i}: ${excluded}`, () => undefined)
     }
   })

@@ -6,7 +6,7 @@ export interface Issue {
 }
 
 /** Aborts parsing at the first syntax error. */
-export class SyntaxFault extends Error {
+export class CelSyntaxError extends Error {
   constructor(readonly issue: Issue) {
     super(issue.message)
   }

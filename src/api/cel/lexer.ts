@@ -1,5 +1,5 @@
 /** The lexer (cel-spec "Syntax"). Positions are in UTF-16 code units. */
-import { SyntaxFault } from './issue.js'
+import { CelSyntaxError } from './issue.js'
 import { readText } from './string-literal.js'
 
 export type TokenKind = 'ident' | 'escaped' | 'int' | 'uint' | 'double' | 'string' | 'bytes' | 'op' | 'end'
@@ -64,5 +64,5 @@ function next(
   const sign = match(operator)
   if (sign) return ['op', sign[0], sign[0].length]
   const char = String.fromCodePoint(source.codePointAt(at) as number)
-  throw new SyntaxFault({ at, message: `Syntax error: token recognition error at: '${char}'` })
+  throw new CelSyntaxError({ at, message: `Syntax error: token recognition error at: '${char}'` })
 }

@@ -1,6 +1,6 @@
 /** Macros are expanded before type checking (cel-spec "Macros"). This file includes those of cel-go's extensions. */
 import { accumulatorName, type Call, type Comprehension, type Expr, type Ident, type ListExpr, type MapExpr } from './ast.js'
-import { SyntaxFault } from './issue.js'
+import { CelSyntaxError } from './issue.js'
 
 /** Returns the expansion, or undefined for an ordinary function call. */
 export type Macro = (at: number, target: Expr | undefined, args: readonly Expr[]) => Expr | undefined
@@ -9,7 +9,7 @@ export type Macro = (at: number, target: Expr | undefined, args: readonly Expr[]
 export type Macros = ReadonlyMap<string, Macro>
 
 const fail = (at: number, message: string): never => {
-  throw new SyntaxFault({ at, message })
+  throw new CelSyntaxError({ at, message })
 }
 const ident = (at: number, name: string): Ident => ({ kind: 'ident', at, name })
 const call = (at: number, fn: string, ...args: Expr[]): Call => ({ kind: 'call', at, fn, target: undefined, args })

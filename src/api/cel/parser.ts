@@ -1,6 +1,6 @@
 /** The parser (cel-spec "Syntax"). It limits length and depth, so that later passes cannot overflow the stack. */
 import type { Call, Expr, MapEntry, StructField } from './ast.js'
-import { type Issue, SyntaxFault } from './issue.js'
+import { type Issue, CelSyntaxError } from './issue.js'
 import { type Token, tokens } from './lexer.js'
 import type { Macros } from './macros.js'
 import { CelDouble, CelUint, normalInt, uintMax } from './values.js'
@@ -28,7 +28,7 @@ export function parse(source: string, options: ParseOptions): Parsed {
   try {
     return { expr: new Parser(tokens(source), options).whole() }
   } catch (error) {
-    if (error instanceof SyntaxFault) return { issues: [error.issue] }
+    if (error instanceof CelSyntaxError) return { issues: [error.issue] }
     throw error
   }
 }
@@ -66,7 +66,7 @@ class Parser {
   }
 
   #fail(message: string, at = this.#token.at): never {
-    throw new SyntaxFault({ at, message })
+    throw new CelSyntaxError({ at, message })
   }
 
   /** Reports the current token as "extraneous" if `isWanted` accepts the next one, and as "mismatched" otherwise. */

@@ -9,16 +9,16 @@ export interface Pattern {
 }
 
 /** The cache is bounded, because a rule can build patterns from data. */
-const keptMax = 1_000
-const kept = new Map<string, Pattern | string>()
+const cacheSizeMax = 1_000
+const cache = new Map<string, Pattern | string>()
 
 /** Returns the compiled pattern or an error message. */
 export function patternOf(source: string): Pattern | string {
-  let found = kept.get(source)
+  let found = cache.get(source)
   if (found === undefined) {
     found = compilePattern(source)
-    if (kept.size >= keptMax) kept.delete(kept.keys().next().value as string)
-    kept.set(source, found)
+    if (cache.size >= cacheSizeMax) cache.delete(cache.keys().next().value as string)
+    cache.set(source, found)
   }
   return found
 }

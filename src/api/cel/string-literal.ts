@@ -1,5 +1,5 @@
 /** String and bytes literals: quotes, raw ones, escapes (cel-spec "String and Bytes Values"). */
-import { SyntaxFault } from './issue.js'
+import { CelSyntaxError } from './issue.js'
 
 interface Read {
   readonly text: string
@@ -27,7 +27,7 @@ export function readText(source: string, start: number, prefix: string, quote: s
     const code = source.codePointAt(at)
     const isLineEnd = code === 10 || code === 13
     if (code === undefined || (isLineEnd && quote.length === 1))
-      throw new SyntaxFault({ at: start, message: `Syntax error: token recognition error at: '${source.slice(start, at)}'` })
+      throw new CelSyntaxError({ at: start, message: `Syntax error: token recognition error at: '${source.slice(start, at)}'` })
     if (code === 92 && !isRaw) {
       const escape = readEscape(source, at)
       add(escape.code, escape.isByte)
@@ -43,7 +43,7 @@ export function readText(source: string, start: number, prefix: string, quote: s
 
 function readEscape(source: string, at: number): { code: number; isByte: boolean; end: number } {
   const fail = (): never => {
-    throw new SyntaxFault({ at, message: `Syntax error: token recognition error at: '${source.slice(at, at + 2)}'` })
+    throw new CelSyntaxError({ at, message: `Syntax error: token recognition error at: '${source.slice(at, at + 2)}'` })
   }
   const letter = source[at + 1] ?? fail()
   const single = escapes[letter] ?? (literal.has(letter) ? letter.charCodeAt(0) : undefined)

@@ -21,13 +21,13 @@ const form = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:[.,](\d+))?([Zz]|
 /** Parses an RFC 3339 timestamp. */
 export function parseTimestamp(text: string): CelTimestamp | CelError {
   const match = form.exec(text)
-  const fault = () => new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'")
-  if (!match) return fault()
+  const conversionError = () => new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'")
+  if (!match) return conversionError()
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, seconds = 0] = match.slice(1, 7).map(Number)
   const date = new Date(0)
   date.setUTCFullYear(year, month - 1, day)
   date.setUTCHours(hour, minute, seconds)
-  if (date.getUTCMonth() !== month - 1 || date.getUTCDate() !== day || hour > 23 || minute > 59 || seconds > 59) return fault()
+  if (date.getUTCMonth() !== month - 1 || date.getUTCDate() !== day || hour > 23 || minute > 59 || seconds > 59) return conversionError()
   const fraction = BigInt((match[7] ?? '').slice(0, 9).padEnd(9, '0'))
   const offset = offsetOf(match[8] as string) ?? 0
   return timestampOf(BigInt(date.getTime() / 1000 - offset) * second + fraction, offset)
@@ -88,24 +88,24 @@ const part = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/y
 
 /** Parses a duration such as "1h30m", "-1.5s" or "0". */
 export function parseDuration(text: string): CelDuration | CelError {
-  const fault = () => new CelError("type conversion error from 'string' to 'google.protobuf.Duration'")
+  const conversionError = () => new CelError("type conversion error from 'string' to 'google.protobuf.Duration'")
   const sign = /^[+-]/.exec(text)?.[0] ?? ''
   const body = text.slice(sign.length)
   if (body === '0') return new CelDuration(0n)
-  if (body === '') return fault()
+  if (body === '') return conversionError()
   let nanos = 0n
   let at = 0
   while (at < body.length) {
     part.lastIndex = at
     const match = part.exec(body)
-    if (!match || (!match[1] && !match[2])) return fault()
+    if (!match || (!match[1] && !match[2])) return conversionError()
     const unit = units[match[3] as string] as bigint
     const fraction = match[2] ?? ''
     nanos += BigInt(match[1] || '0') * unit + (fraction === '' ? 0n : (BigInt(fraction) * unit) / 10n ** BigInt(fraction.length))
     at += match[0].length
   }
   const found = durationOf(sign === '-' ? -nanos : nanos)
-  return found instanceof CelError ? fault() : found
+  return found instanceof CelError ? conversionError() : found
 }
 
 /** A double holds only 15 digits reliably. */

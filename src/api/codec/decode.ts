@@ -5,8 +5,8 @@
 import type { JsonValue } from '../object.js'
 import { canonicalQuantity } from '../quantity.js'
 import { noteEmptied } from './emptied.js'
-import { base64Fault, conversionFault, type GoForm, goPlace, goType, timeError } from './go-errors.js'
-import { jsonTypeOf } from './json-fault.js'
+import { invalidBase64Offset, conversionErrorMessage, type GoForm, goPlace, goType, timeError } from './go-errors.js'
+import { jsonTypeOf } from './json-syntax-error.js'
 import { type Field, type Scalar, type Schema, type StructSchema, typeSchema } from '../schema/schema.js'
 
 /** A field has the wrong type. `path` looks like "spec.containers[0].image". */
@@ -60,13 +60,13 @@ export function decode(schema: StructSchema, value: JsonValue, unknown?: (path: 
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
   }
-  return run(value, unknown ? telling(schema, unknown) : { path: [], tracking: true, root: schema, budget: { items: itemsMax } }) as Record<
-    string,
-    unknown
-  >
+  return run(
+    value,
+    unknown ? trackingContext(schema, unknown) : { path: [], tracking: true, root: schema, budget: { items: itemsMax } },
+  ) as Record<string, unknown>
 }
 
-function telling(root: StructSchema, unknown: (path: string) => void): Context {
+function trackingContext(root: StructSchema, unknown: (path: string) => void): Context {
   let left = unknownMax
   const context: Context = {
     path: [],
@@ -133,13 +133,13 @@ function structDecoder(schema: StructSchema): Decode {
 }
 
 /** Lists for which defaulting or validation distinguishes empty, which is an error, from unset. */
-const toldFromNone: ReadonlySet<string> = new Set([
+const emptyDiffersFromUnset: ReadonlySet<string> = new Set([
   'HPAScalingRules.policies',
   ...['ports', 'resizePolicy', 'restartPolicyRules'].map((name) => `EphemeralContainer.${name}`),
 ])
 
 function compileField(field: Field, of: StructSchema): Compiled {
-  const drops = field.omitEmpty && !field.pointer && !toldFromNone.has(`${goType(of).split('.').at(-1)}.${field.name}`)
+  const drops = field.omitEmpty && !field.pointer && !emptyDiffersFromUnset.has(`${goType(of).split('.').at(-1)}.${field.name}`)
   const isContainer = field.schema.kind === 'list' || field.schema.kind === 'map'
   const isText = field.schema.kind === 'scalar' && field.schema.scalar === 'string'
   return { decode: decoderOf(field.schema), drop: drops ? emptyTest(field) : never, isContainer, isText }
@@ -276,8 +276,8 @@ const scalarDecoders: Readonly<Record<Scalar, Decode>> = {
   bytes: (value, context) => {
     if (typeof value !== 'string') throw wrongType(context, value, '[]uint8', 'slice')
     if (base64.test(value)) return value
-    const fault = base64Fault(value)
-    if (fault !== undefined) throw new DecodeError(pathOf(context), `illegal base64 data at input byte ${fault}`)
+    const invalidAt = invalidBase64Offset(value)
+    if (invalidAt !== undefined) throw new DecodeError(pathOf(context), `illegal base64 data at input byte ${invalidAt}`)
     return value
   },
   time: (value, context) => {
@@ -350,7 +350,7 @@ function wrongType(context: Context, value: unknown, wanted: string, form: GoFor
   const got = isNumber && int.test(wanted) ? `number ${value}` : jsonTypeOf(value)
   const place = goPlace(context.root, context.path)
   const message = `json: cannot unmarshal ${got} into Go ${place} of type ${wanted}`
-  return new DecodeError(pathOf(context), message, conversionFault(value, wanted, form))
+  return new DecodeError(pathOf(context), message, conversionErrorMessage(value, wanted, form))
 }
 
 function pathOf({ path }: Context, last?: string): string {

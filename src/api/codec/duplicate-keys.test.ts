@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { duplicateKeys, oddMembers } from './duplicate-keys.js'
+import { duplicateKeys, strictViolations } from './duplicate-keys.js'
 
 describe('duplicate fields', () => {
   it.each<[string, string[]]>([
@@ -13,7 +13,7 @@ describe('duplicate fields', () => {
 
   it('are reported with unknown fields in source order, except inside unknown fields', () => {
     const text = '{"u":1,"s":{"a":1,"a":2,"u":{"b":1,"b":2}},"l":[{"u":1,"u":2}],"u":2,"s":{}}'
-    const found = oddMembers(text, new Set(['u', 's.u', 'l[0].u'])).map(({ path, isUnknown }) => (isUnknown ? `?${path}` : path))
+    const found = strictViolations(text, new Set(['u', 's.u', 'l[0].u'])).map(({ path, isUnknown }) => (isUnknown ? `?${path}` : path))
     expect(found).toEqual(['?u', 's.a', '?s.u', '?l[0].u', 's'])
   })
 })

@@ -15,7 +15,7 @@ const colon = 0x3a
 const endOfName = /"\s*:/g
 
 /** The maximum number of fields to report, as upstream. */
-const oddMax = 100
+const violationsMax = 100
 
 /** Longer paths are cut. Otherwise one long name would be copied for every field below it. */
 const pathLengthMax = 1024
@@ -33,7 +33,7 @@ interface Level {
   entersUnknown: boolean
 }
 
-export interface OddMember {
+export interface StrictViolation {
   readonly path: string
   readonly isUnknown: boolean
 }
@@ -42,7 +42,7 @@ export interface OddMember {
 export function duplicateKeys(text: string, value: unknown): string[] {
   const members = countMembers(value)
   const hasNone = text.match(endOfName)?.length === members || countNames(text) === members
-  return hasNone ? [] : oddMembers(text, new Set()).map(({ path }) => path)
+  return hasNone ? [] : strictViolations(text, new Set()).map(({ path }) => path)
 }
 
 function countMembers(value: unknown): number {
@@ -69,10 +69,10 @@ function countNames(text: string): number {
 }
 
 /** Returns the duplicate fields and the fields listed in `unknown`, once each, in source order. */
-export function oddMembers(text: string, unknown: ReadonlySet<string>): OddMember[] {
-  const found = new Map<string, OddMember>()
+export function strictViolations(text: string, unknown: ReadonlySet<string>): StrictViolation[] {
+  const found = new Map<string, StrictViolation>()
   const levels: Level[] = []
-  for (let at = 0; at < text.length && found.size < oddMax; at++) {
+  for (let at = 0; at < text.length && found.size < violationsMax; at++) {
     const code = text.charCodeAt(at)
     const level = levels[levels.length - 1]
     if (code === quote) {
@@ -98,7 +98,7 @@ export function oddMembers(text: string, unknown: ReadonlySet<string>): OddMembe
   return [...found.values()]
 }
 
-function enterMember(level: Level, name: string, unknown: ReadonlySet<string>): OddMember | undefined {
+function enterMember(level: Level, name: string, unknown: ReadonlySet<string>): StrictViolation | undefined {
   const isTwice = level.names?.has(name) ?? false
   level.names?.add(name)
   level.name = name

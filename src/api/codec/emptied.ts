@@ -14,13 +14,13 @@ export function noteEmptied(struct: object, member: string): void {
 }
 
 /** Returns whether the value is unset or an empty list or map. */
-export function isNothing(value: unknown): boolean {
+export function isUnsetOrEmpty(value: unknown): boolean {
   return value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
 }
 
 /** Returns whether the field was sent empty and has not been defaulted since. */
 export function wasEmptied(struct: object, member: string): boolean {
-  return emptied.get(struct)?.includes(member) === true && isNothing((struct as Record<string, unknown>)[member])
+  return emptied.get(struct)?.includes(member) === true && isUnsetOrEmpty((struct as Record<string, unknown>)[member])
 }
 
 export function holdsEmptied(value: unknown): boolean {

@@ -8,7 +8,7 @@ import { type WholeFloats, wholeFloatsOf } from './exact-json.js'
 const ints = new Set<Scalar>(['int32', 'int64', 'intOrString'])
 
 /** Throws DecodeError if an integer field is written as a float. encoding/json rejects both 10.0 and 1e2. */
-export function assertIntsAsSuch(schema: StructSchema, value: JsonValue): void {
+export function assertNoFloatsForInts(schema: StructSchema, value: JsonValue): void {
   const floats = wholeFloatsOf(value)
   if (floats.size > 0) assertMembers(schema, schema, value, floats, [])
 }

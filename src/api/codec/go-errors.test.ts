@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { kindCodec } from '../scheme.js'
-import { base64Fault, conversionFault, type GoForm, timeError } from './go-errors.js'
+import { invalidBase64Offset, conversionErrorMessage, type GoForm, timeError } from './go-errors.js'
 
 const pod = kindCodec({ group: '', version: 'v1', kind: 'Pod' })
 
 describe("Go's error for a value of the wrong type", () => {
-  const refusal = (value: object) => {
+  const decodeError = (value: object) => {
     try {
       pod?.decode(value as never)
     } catch (error) {
@@ -34,7 +34,7 @@ describe("Go's error for a value of the wrong type", () => {
       'string into Go struct field Volume.spec.volumes.VolumeSource.emptyDir of type v1.EmptyDirVolumeSource',
     ],
   ])('names the innermost struct and the field path: %j', (value, message) => {
-    expect(refusal(value)).toBe(message.startsWith('parsing') ? message : `json: cannot unmarshal ${message}`)
+    expect(decodeError(value)).toBe(message.startsWith('parsing') ? message : `json: cannot unmarshal ${message}`)
   })
 })
 
@@ -48,12 +48,12 @@ it('names Go kinds if the object was converted rather than parsed', () => {
     ['x', 'int32', 'scalar', 'unrecognized type: int32'],
     [1.5, 'string', 'scalar', 'unrecognized type: string'],
   ]
-  for (const [value, wanted, form, said] of pairs) expect(conversionFault(value, wanted, form)).toBe(said)
+  for (const [value, wanted, form, said] of pairs) expect(conversionErrorMessage(value, wanted, form)).toBe(said)
 })
 
 it('finds the character that is not base64', () => {
-  expect(['', 'YQ==', 'YWI=', 'YWJj', 'YW\nJj'].map(base64Fault)).toEqual([undefined, undefined, undefined, undefined, undefined])
-  expect(['!!', 'YQ', 'YQ=', 'YQ==x', 'YW-j'].map(base64Fault)).toEqual([0, 0, 3, 4, 2])
+  expect(['', 'YQ==', 'YWI=', 'YWJj', 'YW\nJj'].map(invalidBase64Offset)).toEqual([undefined, undefined, undefined, undefined, undefined])
+  expect(['!!', 'YQ', 'YQ=', 'YQ==x', 'YW-j'].map(invalidBase64Offset)).toEqual([0, 0, 3, 4, 2])
 })
 
 it('says which part of a time is missing or out of range', () => {

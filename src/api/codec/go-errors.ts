@@ -52,7 +52,7 @@ export function goType(schema: Schema): string {
 export type GoForm = 'struct' | 'map' | 'slice' | 'scalar'
 
 /** Returns the type error for an object built in memory, as by a strategic merge patch. This message names Go kinds and has no path. */
-export function conversionFault(value: unknown, wanted: string, form: GoForm): string {
+export function conversionErrorMessage(value: unknown, wanted: string, form: GoForm): string {
   const [kind, type] = goKind(value)
   if (form === 'struct') return `cannot restore struct from: ${kind}`
   if (form !== 'scalar') return `cannot restore ${form} from ${kind}`
@@ -70,7 +70,7 @@ function goKind(value: unknown): readonly [kind: string, type: string] {
 }
 
 /** Returns the offset at which encoding/base64 fails, or undefined if the text is valid. */
-export function base64Fault(text: string): number | undefined {
+export function invalidBase64Offset(text: string): number | undefined {
   const isBreak = (at: number) => text[at] === '\n' || text[at] === '\r'
   const next = (at: number) => {
     while (isBreak(at)) at++

@@ -21,15 +21,15 @@ function annotatedRules(rules: HPAScalingRules | undefined): object | null {
 
 /** Returns undefined if the annotation has no scaling rules. */
 export function behaviorOf(value: unknown): HorizontalPodAutoscalerBehavior | undefined {
-  const behavior = withSmallNames(value) as HorizontalPodAutoscalerBehavior | undefined
+  const behavior = withCamelCaseKeys(value) as HorizontalPodAutoscalerBehavior | undefined
   return behavior?.scaleUp || behavior?.scaleDown ? behavior : undefined
 }
 
-function withSmallNames(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withSmallNames)
+function withCamelCaseKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withCamelCaseKeys)
   if (typeof value !== 'object' || value === null) return value ?? undefined
   const members = Object.entries(value).flatMap(([name, member]) => {
-    const read = withSmallNames(member)
+    const read = withCamelCaseKeys(member)
     return read === undefined ? [] : [[name.charAt(0).toLowerCase() + name.slice(1), read]]
   })
   return Object.fromEntries(members) as unknown

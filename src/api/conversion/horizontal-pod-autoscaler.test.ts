@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { UnknownObject } from '../object.js'
-import { autoscalerFromV2, autoscalerToV2, dropKeptInAnnotations } from './horizontal-pod-autoscaler.js'
+import { autoscalerFromV2, autoscalerToV2, dropRoundTripAnnotations } from './horizontal-pod-autoscaler.js'
 
 const target = { maxReplicas: 5, scaleTargetRef: { kind: 'Deployment', name: 'web' } }
 const v1 = (more: object, annotations?: Record<string, string>) =>
@@ -37,7 +37,7 @@ it('a v2 autoscaler drops the round-trip annotations of v1', () => {
   const kept = 'autoscaling.alpha.kubernetes.io/metrics'
   const left = (annotations: Record<string, string>) => {
     const object = { metadata: { name: 'web', annotations } } as UnknownObject
-    dropKeptInAnnotations(object)
+    dropRoundTripAnnotations(object)
     return object.metadata.annotations
   }
   expect(left({ [kept]: '[]', a: 'b' })).toEqual({ a: 'b' })

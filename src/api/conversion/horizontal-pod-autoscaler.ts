@@ -16,7 +16,7 @@ const annotations = {
 } as const
 
 /** Removes the round-trip annotations, which a v2 object may inherit from a v1 manifest. */
-export function dropKeptInAnnotations({ metadata }: Pick<UnknownObject, 'metadata'>): void {
+export function dropRoundTripAnnotations({ metadata }: Pick<UnknownObject, 'metadata'>): void {
   const names = Object.values(annotations).filter((name) => metadata.annotations?.[name] !== undefined)
   if (names.length === 0) return
   const left = Object.entries(metadata.annotations ?? {}).filter(([name]) => !names.some((kept) => kept === name))

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { PodSpec } from '../types/core-v1.js'
-import { complete } from '../validation/testdata/judge.js'
+import { complete } from '../validation/testdata/validate.js'
 import { defaultPodResources } from './pod-resources.js'
 
 describe('defaults', () => {

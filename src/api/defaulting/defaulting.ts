@@ -1,5 +1,5 @@
 /** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
-import { dropKeptInAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
+import { dropRoundTripAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
 import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
 import type {
   Endpoints,
@@ -231,7 +231,7 @@ function defaultLimitRange({ spec }: LimitRange): void {
 
 function defaultAutoscaler(autoscaler: HorizontalPodAutoscaler): void {
   const { spec } = autoscaler
-  dropKeptInAnnotations(autoscaler)
+  dropRoundTripAnnotations(autoscaler)
   defaultBehavior(autoscaler)
   if (!spec) return
   spec.minReplicas ??= 1

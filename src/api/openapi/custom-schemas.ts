@@ -30,7 +30,7 @@ export function customSchema(info: ResourceInfo, schema: JSONSchemaProps, metada
 function kubeNative(schema: JsonSchema, metadata: JsonSchema, version: OpenApiVersion): JsonSchema {
   if (version === 2 && schema[preserveUnknown]) return { type: 'object' }
   const meta = describedMetadata(metadata, version)
-  const shaped = version === 3 ? three(schema, meta) : two(schema, meta)
+  const shaped = version === 3 ? toV3(schema, meta) : toV2(schema, meta)
   return { ...shaped, properties: { ...(shaped.properties as JsonSchema | undefined), ...typeMembers, metadata: meta } }
 }
 
@@ -78,8 +78,8 @@ function withInner(schema: JsonSchema, visit: Visit): JsonSchema {
   }
 }
 
-function three(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
-  const inner = withInner(schema, (each) => three(each, metadata))
+function toV3(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
+  const inner = withInner(schema, (each) => toV3(each, metadata))
   return asEmbedded(schema[intOrString] ? { ...inner, ...eitherType(schema) } : inner, metadata)
 }
 
@@ -87,9 +87,9 @@ const integerOrString = [{ type: 'integer' }, { type: 'string' }]
 
 /** Adds anyOf, unless already present, for clients that do not know x-kubernetes-int-or-string. */
 function eitherType({ anyOf, allOf = [] }: JsonSchema): JsonSchema {
-  const isSaid = (alternatives: unknown) => JSON.stringify(alternatives) === JSON.stringify(integerOrString)
+  const isIntOrString = (alternatives: unknown) => JSON.stringify(alternatives) === JSON.stringify(integerOrString)
   const all = allOf as readonly JsonSchema[]
-  if (isSaid(anyOf) || isSaid(all[0]?.anyOf)) return {}
+  if (isIntOrString(anyOf) || isIntOrString(all[0]?.anyOf)) return {}
   return anyOf ? { allOf: [{ anyOf: integerOrString }, ...all] } : { anyOf: integerOrString }
 }
 
@@ -100,11 +100,11 @@ function asEmbedded(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
   return { ...schema, required: [...required], properties: { ...(schema.properties as JsonSchema | undefined), ...typeMembers, metadata } }
 }
 
-const onlyThree = ['allOf', 'oneOf', 'anyOf', 'not', 'nullable', 'default']
+const v3OnlyKeys = ['allOf', 'oneOf', 'anyOf', 'not', 'nullable', 'default']
 
-function two(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
+function toV2(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
   const result = { ...schema }
-  for (const name of onlyThree) delete result[name]
+  for (const name of v3OnlyKeys) delete result[name]
   // kubectl accepts null and unknown fields only if the schema has no type or properties.
   if (schema.nullable || schema[preserveUnknown]) {
     delete result.properties
@@ -112,15 +112,15 @@ function two(schema: JsonSchema, metadata: JsonSchema): JsonSchema {
   }
   if (schema.nullable || (result.type === 'array' && !result.items) || (result.type === 'object' && schema[preserveUnknown]))
     delete result.type
-  const required = requiredInTwo(result)
+  const required = requiredInV2(result)
   if (required.length > 0) result.required = required
   else delete result.required
-  const inner = withInner(result, (each) => two(each, metadata))
+  const inner = withInner(result, (each) => toV2(each, metadata))
   return schema[preserveUnknown] ? inner : asEmbedded(inner, metadata)
 }
 
 /** OpenAPI v2 clients treat null as absent, so a nullable field cannot be required. */
-function requiredInTwo({ required = [], properties = {}, additionalProperties }: JsonSchema): readonly string[] {
+function requiredInV2({ required = [], properties = {}, additionalProperties }: JsonSchema): readonly string[] {
   if ((additionalProperties as JsonSchema | undefined)?.nullable) return []
   const members = properties as Record<string, JsonSchema>
   return (required as readonly string[]).filter((name) => !(Object.hasOwn(members, name) && members[name]?.nullable))

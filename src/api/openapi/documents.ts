@@ -23,7 +23,7 @@ export interface Part {
 }
 
 /** Returns the parts for the group versions and discovery, keyed by their path under /openapi/v3/. */
-export function partsThree<T extends DocumentedResource>(resources: readonly T[]): Map<string, { resources: T[]; paths: ServerPath[] }> {
+export function partsV3<T extends DocumentedResource>(resources: readonly T[]): Map<string, { resources: T[]; paths: ServerPath[] }> {
   const parts = new Map(serverPaths(builtinGroups(resources)).map((path) => [path.document, { resources: [] as T[], paths: [path] }]))
   for (const resource of resources) {
     const path = documentPath(resource.info)
@@ -34,8 +34,8 @@ export function partsThree<T extends DocumentedResource>(resources: readonly T[]
   return parts
 }
 
-export function documentTwo(resources: readonly DocumentedResource[], version: string): JsonSchema {
-  const all = [...partsThree(resources).values()].flatMap(({ paths }) => paths)
+export function documentV2(resources: readonly DocumentedResource[], version: string): JsonSchema {
+  const all = [...partsV3(resources).values()].flatMap(({ paths }) => paths)
   const { paths, schemas } = contents({ resources, paths: all }, 2)
   return {
     swagger: '2.0',
@@ -49,7 +49,7 @@ export function documentTwo(resources: readonly DocumentedResource[], version: s
   }
 }
 
-export function documentThree(part: Part, version: string): JsonSchema {
+export function documentV3(part: Part, version: string): JsonSchema {
   const { paths, schemas } = contents(part, 3)
   return {
     openapi: '3.0.0',

@@ -42,7 +42,7 @@ export function pathItem(operations: readonly Operation[], place: Place): JsonSc
   const common = (first?.query ?? []).filter(([name]) => others.every(({ query }) => query.some(([each]) => each === name)))
   for (const operation of operations) {
     const query = byName(operation.query.filter(([name]) => !common.some(([each]) => each === name)))
-    item[operation.method] = (place.version === 3 ? operationThree : operationTwo)({ ...operation, query }, place)
+    item[operation.method] = (place.version === 3 ? operationV3 : operationV2)({ ...operation, query }, place)
   }
   const parameters = [
     ...place.inPath.map((name) => parameter(place.version, [name, 'string'], 'path')),
@@ -66,7 +66,7 @@ function extensionsOf({ action }: Operation, { kind }: Place): JsonSchema {
   }
 }
 
-function operationThree(operation: Operation, place: Place): JsonSchema {
+function operationV3(operation: Operation, place: Place): JsonSchema {
   const content = (types: readonly string[], schema: JsonSchema) => Object.fromEntries(types.map((type) => [type, { schema }]))
   const { id, query, body, answer, codes, consumes, produces } = operation
   const isRequired = operation.method !== 'delete'
@@ -83,7 +83,7 @@ function operationThree(operation: Operation, place: Place): JsonSchema {
   }
 }
 
-function operationTwo(operation: Operation, place: Place): JsonSchema {
+function operationV2(operation: Operation, place: Place): JsonSchema {
   const { id, query, body, answer, codes, consumes, produces } = operation
   const isRequired = operation.method !== 'delete'
   const parameters = [

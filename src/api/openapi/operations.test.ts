@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { builtinResources } from '../registry.js'
-import { documentTwo } from './documents.js'
+import { documentV2 } from './documents.js'
 
 interface Parameter {
   readonly name: string
@@ -17,7 +17,7 @@ interface Operation {
 }
 type PathItem = Readonly<Record<string, Operation>> & { readonly parameters?: readonly Parameter[] }
 
-const paths = documentTwo(
+const paths = documentV2(
   builtinResources().map((info) => ({ info })),
   'v1',
 ).paths as Readonly<Record<string, PathItem>>
@@ -57,7 +57,7 @@ describe('equal those of the real API server', () => {
     for (const [path, { parameters, ...operations }] of wanted) {
       const { parameters: common, ...ours } = paths[path] as PathItem
       expect(named(common), path).toEqual(parameters)
-      const told = Object.entries(ours as Readonly<Record<string, Operation>>).map(([method, operation]) => [
+      const published = Object.entries(ours as Readonly<Record<string, Operation>>).map(([method, operation]) => [
         method,
         {
           action: operation['x-kubernetes-action'],
@@ -71,7 +71,7 @@ describe('equal those of the real API server', () => {
           ),
         },
       ])
-      expect(Object.fromEntries(told), path).toEqual(operations)
+      expect(Object.fromEntries(published), path).toEqual(operations)
     }
   })
 })

@@ -3,7 +3,7 @@
  * version 3 wraps the reference in allOf.
  */
 import type { Field, Scalar, Schema, StructSchema } from '../schema/schema.js'
-import { Catalogue } from './descriptions/catalogue.js'
+import { Catalog } from './descriptions/catalog.js'
 
 export type OpenApiVersion = 2 | 3
 export type JsonSchema = Record<string, unknown>
@@ -45,7 +45,7 @@ const zeroValues: Readonly<Partial<Record<Scalar, unknown>>> = { string: '', int
 export class TypeSchemas {
   readonly #version: OpenApiVersion
   readonly #kindsOf: (id: string) => readonly JsonSchema[]
-  readonly #catalogue = new Catalogue()
+  readonly #catalog = new Catalog()
   readonly schemas: Record<string, JsonSchema> = {}
 
   /** `kindsOf`: the x-kubernetes-group-version-kind of a type. */
@@ -61,7 +61,7 @@ export class TypeSchemas {
   /** Adds the struct's schema if needed and returns a reference to it. */
   add(struct: StructSchema): JsonSchema {
     if (!(struct.id in this.schemas)) {
-      const schema: JsonSchema = { ...described(this.#catalogue.type(struct.id)), type: 'object' }
+      const schema: JsonSchema = { ...described(this.#catalog.type(struct.id)), type: 'object' }
       this.schemas[struct.id] = schema
       const kinds = this.#kindsOf(struct.id)
       const fields = struct.fields.filter(({ name }) => name !== '')
@@ -76,7 +76,7 @@ export class TypeSchemas {
   }
 
   #field(of: string, field: Field): JsonSchema {
-    const siblings = { ...described(this.#catalogue.field(of, field.name)), ...siblingsOf(field, this.#version) }
+    const siblings = { ...described(this.#catalog.field(of, field.name)), ...siblingsOf(field, this.#version) }
     const schema = this.#withSiblings(withEnum(this.#schema(field.schema), field), siblings)
     return this.#version === 3 && field.schema.kind === 'struct' && !field.pointer && field.default === undefined
       ? { default: {}, ...schema }
@@ -115,7 +115,7 @@ export class TypeSchemas {
     const type = named[scalar]
     if (!type) return plain[scalar] ?? {}
     const [id, two, three] = type
-    this.schemas[id] ??= { ...described(this.#catalogue.type(id)), ...(this.#version === 3 ? (three ?? two) : two) }
+    this.schemas[id] ??= { ...described(this.#catalog.type(id)), ...(this.#version === 3 ? (three ?? two) : two) }
     return this.reference(id)
   }
 }

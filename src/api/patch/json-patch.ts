@@ -6,7 +6,7 @@
  * - Only `replace` and `test` can address the root.
  */
 import { parseJson, stringifyJson } from '../codec/exact-json.js'
-import { jsonTypeOf } from '../codec/json-fault.js'
+import { jsonTypeOf } from '../codec/json-syntax-error.js'
 import { isTooDeep } from '../codec/nesting.js'
 import { cloneJson } from '../clone-json.js'
 import type { JsonObject, JsonValue } from '../object.js'

@@ -17,14 +17,14 @@ export function setMember(object: JsonObject, key: string, value: JsonValue): vo
  * - 'too large': the patch exceeds a limit (413).
  * - 'unexplained': upstream assigns no status code (500).
  */
-export type PatchFault = 'malformed' | 'unprocessable' | 'too large' | 'unexplained'
+export type PatchErrorReason = 'malformed' | 'unprocessable' | 'too large' | 'unexplained'
 
 /** A patch that cannot be applied. */
 export class PatchError extends Error {
   override readonly name = 'PatchError'
   constructor(
     message: string,
-    readonly fault: PatchFault = 'malformed',
+    readonly fault: PatchErrorReason = 'malformed',
   ) {
     super(message)
   }

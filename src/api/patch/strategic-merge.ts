@@ -96,12 +96,12 @@ function badType(patch: JsonObject): PatchError {
 function retainedKeys(patch: JsonObject): ReadonlySet<JsonValue> | undefined {
   const list = patch[retainKeys]
   if (list === undefined) return undefined
-  const refusal = () => new PatchError('invalid patch format of retainKeys')
-  if (!Array.isArray(list)) throw refusal()
+  const invalidFormat = () => new PatchError('invalid patch format of retainKeys')
+  if (!Array.isArray(list)) throw invalidFormat()
   const retained = new Set(list)
   for (const key of Object.keys(patch)) {
     const isDirective = key === retainKeys || key.startsWith(orderPrefix) || key.startsWith(deletePrefix)
-    if (!isDirective && patch[key] !== null && !retained.has(key)) throw refusal()
+    if (!isDirective && patch[key] !== null && !retained.has(key)) throw invalidFormat()
   }
   return retained
 }
@@ -199,7 +199,7 @@ function mergeList(shape: Shape, old: readonly JsonValue[], patch: readonly Json
 function mergeByKey({ schema, mergeKey }: Shape, old: readonly JsonObject[], patch: readonly JsonObject[], budget: Budget): JsonValue[] {
   if (mergeKey === undefined) throw unexplained('cannot merge lists without merge key')
   const element = schema?.kind === 'list' ? schema.element : undefined
-  const { kept, given } = carryOut(mergeKey, old, patch)
+  const { kept, given } = applyListDirectives(mergeKey, old, patch)
   const merged: JsonObject[] = [...kept]
   const places = new Map<JsonValue | undefined, number>()
   for (const [index, item] of kept.entries()) if (!places.has(item[mergeKey])) places.set(item[mergeKey], index)
@@ -225,7 +225,7 @@ function keyOf(mergeKey: string, item: JsonObject): JsonValue {
 }
 
 /** Applies the list's $patch directives. Returns the elements that remain and the patch elements still to merge. */
-function carryOut(
+function applyListDirectives(
   mergeKey: string,
   old: readonly JsonObject[],
   patch: readonly JsonObject[],

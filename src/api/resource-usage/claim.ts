@@ -10,32 +10,32 @@ import { addAmounts, type Amount, countAmount, subtractAmounts, zero } from './a
 import { devicesSuffix } from './counted.js'
 
 /** Looks up the other objects that a ResourceClaim's usage depends on. */
-export interface ClaimSurroundings {
+export interface ClaimLookups {
   deviceClass(name: string): DeviceClass | undefined
   /** `key` is "namespace/name". */
   pod(key: string): Pod | undefined
   claims(namespace: string): readonly ResourceClaim[]
 }
 
-export const alone: ClaimSurroundings = { deviceClass: () => undefined, pod: () => undefined, claims: () => [] }
+export const noLookups: ClaimLookups = { deviceClass: () => undefined, pod: () => undefined, claims: () => [] }
 
 /** The maximum number of devices in a ResourceClaim. Allocation mode All counts as this many. */
 const devicesMax = 32
 
 export function claimUsage(
   claim: ResourceClaim,
-  around: ClaimSurroundings,
+  lookups: ClaimLookups,
   podUsage: (pod: Pod) => ReadonlyMap<string, Amount>,
 ): Map<string, Amount> {
   const usage = new Map<string, Amount>()
   const extended = new Map<string, Amount>()
   for (const [name, count] of devicesByClass(claim)) {
     usage.set(name + devicesSuffix, countAmount(count))
-    const deviceClass = around.deviceClass(name)
+    const deviceClass = lookups.deviceClass(name)
     for (const resource of deviceClass ? resourcesOfClass(deviceClass) : [])
       extended.set(`requests.${resource}`, addAmounts(extended.get(`requests.${resource}`) ?? zero, countAmount(count)))
   }
-  const pod = extended.size > 0 ? payingPod(claim, around) : undefined
+  const pod = extended.size > 0 ? payingPod(claim, lookups) : undefined
   const paid = pod ? podUsage(pod) : undefined
   for (const [name, amount] of extended) {
     const rest = subtractAmounts(amount, paid?.get(name) ?? zero)
@@ -57,16 +57,16 @@ function devicesByClass({ spec }: ResourceClaim): Map<string, number> {
 }
 
 /** Returns the pod whose extended resources this ResourceClaim provides. A pod covers only one claim, even if several name it as owner. */
-function payingPod({ metadata }: ResourceClaim, around: ClaimSurroundings): Pod | undefined {
+function payingPod({ metadata }: ResourceClaim, lookups: ClaimLookups): Pod | undefined {
   const owner = ownerOf(metadata)
-  const pod = owner && around.pod(`${metadata.namespace}/${owner.name}`)
+  const pod = owner && lookups.pod(`${metadata.namespace}/${owner.name}`)
   if (!owner || pod?.metadata.uid !== owner.uid) return undefined
   const known = pod.status?.extendedResourceClaimStatus?.resourceClaimName
   if (known !== undefined) return known === metadata.name ? pod : undefined
-  const madeAt = (of: ResourceClaim['metadata']) => Date.parse(of.creationTimestamp ?? '') || Infinity
+  const createdAt = (of: ResourceClaim['metadata']) => Date.parse(of.creationTimestamp ?? '') || Infinity
   const isBefore = (other: ResourceClaim['metadata']) =>
-    madeAt(other) < madeAt(metadata) || (madeAt(other) === madeAt(metadata) && (other.name ?? '') < (metadata.name ?? ''))
-  const others = around.claims(metadata.namespace ?? '').filter((each) => ownerOf(each.metadata)?.uid === owner.uid)
+    createdAt(other) < createdAt(metadata) || (createdAt(other) === createdAt(metadata) && (other.name ?? '') < (metadata.name ?? ''))
+  const others = lookups.claims(metadata.namespace ?? '').filter((each) => ownerOf(each.metadata)?.uid === owner.uid)
   return others.some((each) => isBefore(each.metadata)) ? undefined : pod
 }
 

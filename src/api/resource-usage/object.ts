@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim, Pod, ResourceQuota, Service } from '../type
 import type { ResourceClaim } from '../types/resource-v1.js'
 import { betaStorageClassAnnotation } from '../well-known.js'
 import { addAmounts, type Amount, amountOf, countAmount, wholeAmount } from './amount.js'
-import { alone, claimUsage } from './claim.js'
+import { noLookups, claimUsage } from './claim.js'
 import { podUsage } from './pod.js'
 
 /** An object's usage of each quota resource. Admission and the quota controller share this computation. */
@@ -30,11 +30,11 @@ export function countName({ group, resource }: GroupResource): string {
 }
 
 /** `nowMs` decides whether a pod that is being deleted still counts. */
-export function objectUsage(of: GroupResource, object: KubeObject, nowMs: number, around = alone): Usage {
+export function objectUsage(of: GroupResource, object: KubeObject, nowMs: number, lookups = noLookups): Usage {
   const usage = new Map<string, Amount>([[countName(of), one]])
   if (of.group === 'resource.k8s.io' && of.resource === 'resourceclaims') {
     const podUsage = (pod: Pod) => objectUsage({ group: '', resource: 'pods' }, pod, nowMs)
-    for (const [name, amount] of claimUsage(object as ResourceClaim, around, podUsage)) usage.set(name, amount)
+    for (const [name, amount] of claimUsage(object as ResourceClaim, lookups, podUsage)) usage.set(name, amount)
   }
   if (of.group !== '') return usage
   if (of.resource === 'pods') addPod(usage, object as Pod, nowMs)
@@ -74,9 +74,9 @@ function addService(usage: Map<string, Amount>, { spec }: Service): void {
 }
 
 function addClaim(usage: Map<string, Amount>, claim: PersistentVolumeClaim): void {
-  const asked = amountOf(claim.spec?.resources?.requests?.['storage'])
+  const requested = amountOf(claim.spec?.resources?.requests?.['storage'])
   const granted = amountOf(claim.status?.allocatedResources?.['storage'])
-  const storage = wholeAmount(granted.nanos > asked.nanos ? granted : asked)
+  const storage = wholeAmount(granted.nanos > requested.nanos ? granted : requested)
   usage.set('requests.storage', storage)
   const name = claim.metadata.annotations?.[betaStorageClassAnnotation] ?? claim.spec?.storageClassName
   if (!name) return
@@ -89,13 +89,13 @@ export function sumUsage(
   { objects, ...of }: GroupResource & { readonly objects: readonly KubeObject[] },
   quota: ResourceQuota,
   nowMs: number,
-  around = alone,
+  lookups = noLookups,
 ): Map<string, Amount> {
   const names = new Set(Object.keys(quota.spec?.hard ?? {}))
   const sum = new Map<string, Amount>()
   for (const object of objects) {
     if (!quotaCovers(quota, of, object)) continue
-    for (const [name, amount] of objectUsage(of, object, nowMs, around)) {
+    for (const [name, amount] of objectUsage(of, object, nowMs, lookups)) {
       if (!names.has(name)) continue
       const before = sum.get(name)
       sum.set(name, before ? addAmounts(before, amount) : amount)

@@ -75,13 +75,13 @@ class Reader {
     const isAbsence = this.#next() === '!'
     if (isAbsence) this.#at++
     const key = this.#take()
-    if (!isWord(key)) throw refusal(`found '${key}', expected: identifier`)
-    if (!isQualifiedName(key)) throw refusal(`<nil>: Invalid value: ${JSON.stringify(key)}: ${qualifiedErrors(key).join('; ')}`)
+    if (!isWord(key)) throw parseError(`found '${key}', expected: identifier`)
+    if (!isQualifiedName(key)) throw parseError(`<nil>: Invalid value: ${JSON.stringify(key)}: ${qualifiedErrors(key).join('; ')}`)
     if (isAbsence) return { key, operator: '!', values: [] }
     if (this.#next() === '' || this.#next() === ',') return { key, operator: 'exists', values: [] }
     const sign = this.#take()
     const operator = binary.get(sign)
-    if (!operator) throw refusal(`found '${sign}', expected: in, notin, =, ==, !=, gt, lt`)
+    if (!operator) throw parseError(`found '${sign}', expected: in, notin, =, ==, !=, gt, lt`)
     const values = sign === 'in' || sign === 'notin' ? this.#values() : [this.#value()]
     assertValues(key, operator, values)
     return { key, operator, values }
@@ -91,14 +91,14 @@ class Reader {
   #value(): string {
     if (this.#next() === '' || this.#next() === ',') return ''
     const value = this.#take()
-    if (!isWord(value)) throw refusal(`found '${value}', expected: identifier`)
+    if (!isWord(value)) throw parseError(`found '${value}', expected: identifier`)
     return value
   }
 
   /** Parses a list such as "(a,b)". An omitted value is the empty string. */
   #values(): string[] {
     const open = this.#take()
-    if (open !== '(') throw refusal(`found '${open}' expected: '('`)
+    if (open !== '(') throw parseError(`found '${open}' expected: '('`)
     const values = new Set<string>()
     for (let isFirst = true; ; isFirst = false) {
       const word = isWord(this.#next()) ? this.#take() : ''
@@ -106,14 +106,14 @@ class Reader {
       const after = this.#take()
       if (after === ')') return [...values].sort()
       if (after === ',') continue
-      if (word !== '') throw refusal(`found '${after}', expected: ',' or ')'`)
-      throw refusal(`found '${after}', expected: ${isFirst ? "',', ')' or identifier" : "',', or identifier"}`)
+      if (word !== '') throw parseError(`found '${after}', expected: ',' or ')'`)
+      throw parseError(`found '${after}', expected: ${isFirst ? "',', ')' or identifier" : "',', or identifier"}`)
     }
   }
 }
 
 const isWord = (text: string) => text !== '' && !marks.has(text)
-const refusal = (why: string) => badRequest(`unable to parse requirement: ${why}`)
+const parseError = (why: string) => badRequest(`unable to parse requirement: ${why}`)
 
 function assertValues(key: string, operator: Requirement['operator'], values: readonly string[]): void {
   const isNumeric = operator === 'gt' || operator === 'lt'
@@ -126,5 +126,5 @@ function assertValues(key: string, operator: Requirement['operator'], values: re
     if (!isLabelValue(value)) errors.push(() => invalid(`values[${index}][${key}]`, value, labelValueErrors(value).join('; ')))
   }
   const found = limitedCauses(errors, (describe) => ({ message: describe() })).map(({ message }) => message)
-  if (found.length > 0) throw refusal(found.length === 1 ? (found[0] as string) : `[${found.join(', ')}]`)
+  if (found.length > 0) throw parseError(found.length === 1 ? (found[0] as string) : `[${found.join(', ')}]`)
 }

@@ -62,7 +62,7 @@ describe('any selector', () => {
     fc.array(part, { maxLength: 12 }).map((parts) => parts.join('')),
     fc.string({ maxLength: 30 }),
   )
-  const orRefused = <T>(run: () => T): T | undefined => {
+  const unlessRejected = <T>(run: () => T): T | undefined => {
     try {
       return run()
     } catch (error) {
@@ -75,7 +75,7 @@ describe('any selector', () => {
   it('on labels is either rejected or equivalent to its canonical form', () =>
     fc.assert(
       fc.property(text, labels, (source, of) => {
-        const selector = orRefused(() => parseLabelSelector(source))
+        const selector = unlessRejected(() => parseLabelSelector(source))
         if (!selector) return
         const again = parseLabelSelector(selector.text)
         expect(again.text).toBe(selector.text)
@@ -85,7 +85,7 @@ describe('any selector', () => {
     ))
   it('on fields is either parsed or rejected', () =>
     fc.assert(
-      fc.property(text, (source) => void orRefused(() => parseFieldSelector(source))),
+      fc.property(text, (source) => void unlessRejected(() => parseFieldSelector(source))),
       { numRuns: 500 },
     ))
   it('with an unknown operator selects nothing', () =>
@@ -94,7 +94,7 @@ describe('any selector', () => {
     const keys = Array.from({ length: 50_000 }, (_, i) => `k${i}`)
     expect(parseLabelSelector(keys.join()).requirements).toHaveLength(keys.length)
     expect(parseFieldSelector(keys.map((key) => `${key}=x`).join())).toHaveLength(keys.length)
-    expect(orRefused(() => parseLabelSelector(`a${' '.repeat(500_000)}@`))).toBeUndefined()
+    expect(unlessRejected(() => parseLabelSelector(`a${' '.repeat(500_000)}@`))).toBeUndefined()
   })
 })
 

@@ -6,7 +6,7 @@ import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { FieldErrors } from '../validation/field-errors.js'
 import type { ObjectMeta } from '../types/meta-v1.js'
-import { metadataFaults } from '../validation/metadata.js'
+import { validateObjectMeta } from '../validation/metadata.js'
 import { mustBeLabel } from '../validation/names.js'
 import { compileWalk } from './schema-walk.js'
 
@@ -22,11 +22,11 @@ export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => Fi
 /** Finds a non-string apiVersion or kind, and malformed metadata. In a request, decoding already rejects these. */
 export function compileMalformed(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, (each) =>
-    each['x-kubernetes-embedded-resource'] ? (value, path) => malformedFaults(value as JsonObject, path()) : undefined,
+    each['x-kubernetes-embedded-resource'] ? (value, path) => validateWellFormed(value as JsonObject, path()) : undefined,
   )
 }
 
-function malformedFaults({ apiVersion, kind, metadata }: JsonObject, path: string): FieldError[] {
+function validateWellFormed({ apiVersion, kind, metadata }: JsonObject, path: string): FieldError[] {
   const invalid = (name: string, value: unknown, detail: string): FieldError => ({
     path: below(path, name),
     reason: 'FieldValueInvalid',
@@ -36,11 +36,11 @@ function malformedFaults({ apiVersion, kind, metadata }: JsonObject, path: strin
   const found = Object.entries({ apiVersion, kind }).flatMap(([name, value]) =>
     value === undefined || typeof value === 'string' ? [] : [invalid(name, value, 'must be a string')],
   )
-  const fault = metadataFault(metadata)
-  return fault === undefined ? found : [...found, invalid('metadata', metadata, fault)]
+  const problem = metadataError(metadata)
+  return problem === undefined ? found : [...found, invalid('metadata', metadata, problem)]
 }
 
-function metadataFault(metadata: JsonValue | undefined): string | undefined {
+function metadataError(metadata: JsonValue | undefined): string | undefined {
   if (metadata === undefined || metadata === null) return undefined
   try {
     decode(typeSchema('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'), metadata)
@@ -68,12 +68,12 @@ export function compileRepair(schema: JSONSchemaProps): ((value: object) => void
 function repair(resource: JsonObject): void {
   for (const name of ['apiVersion', 'kind']) if (name in resource && typeof resource[name] !== 'string') delete resource[name]
   const { metadata } = resource
-  if (metadataFault(metadata) === undefined) return
+  if (metadataError(metadata) === undefined) return
   if (typeof metadata !== 'object' || metadata === null || Array.isArray(metadata)) {
     delete resource.metadata
     return
   }
-  for (const [name, value] of Object.entries(metadata)) if (metadataFault({ [name]: value }) !== undefined) delete metadata[name]
+  for (const [name, value] of Object.entries(metadata)) if (metadataError({ [name]: value }) !== undefined) delete metadata[name]
 }
 
 const below = (path: string, name: string) => (path === '' ? name : `${path}.${name}`)
@@ -99,6 +99,6 @@ function resourceFaults(resource: Readonly<Record<string, unknown>>, path: strin
   const { namespace } = metadata as ObjectMeta
   if (namespace) mustBeLabel(faults, 'metadata.namespace', namespace)
   const object = { metadata: { name: 'unnamed', ...metadata } } as UnknownObject
-  metadataFaults(faults, { group: '', resource: '', typeId: 'custom' }, object, undefined)
-  return [...found, ...faults.list.map((fault) => ({ ...fault, path: below(path, fault.path) }))]
+  validateObjectMeta(faults, { group: '', resource: '', typeId: 'custom' }, object, undefined)
+  return [...found, ...faults.list.map((problem) => ({ ...problem, path: below(path, problem.path) }))]
 }

@@ -3,14 +3,14 @@ import { stringifyJson } from '../codec/exact-json.js'
 import { sortedMembers } from '../sorted-members.js'
 import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
-import { compileWalk, type Look } from './schema-walk.js'
+import { compileWalk, type ValueCheck } from './schema-walk.js'
 
 /** Returns a function that reports duplicate items, or undefined if the schema has no such lists. */
 export function compileUniqueness(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
-  return compileWalk(schema, lookAtItems)
+  return compileWalk(schema, uniquenessCheck)
 }
 
-function lookAtItems(schema: JSONSchemaProps): Look | undefined {
+function uniquenessCheck(schema: JSONSchemaProps): ValueCheck | undefined {
   const listType = schema['x-kubernetes-list-type']
   const keys = schema['x-kubernetes-list-map-keys'] ?? []
   if (listType !== 'set' && (listType !== 'map' || keys.length === 0)) return undefined

@@ -16,12 +16,12 @@ export interface Context {
 /** The path of an error that concerns the whole object. */
 export const wholeObject = '<nil>'
 
-export function fault({ faults, path }: Context, reason: FieldError['reason'], value: unknown, detail: string): void {
+export function addError({ faults, path }: Context, reason: FieldError['reason'], value: unknown, detail: string): void {
   faults.push({ path: pathText(path) || wholeObject, reason, value, detail })
 }
 
 /** Adds an error for which upstream reports no path. */
-export function faultOfAll({ faults }: Context, detail: string): void {
+export function addRootError({ faults }: Context, detail: string): void {
   faults.push({ path: wholeObject, reason: 'FieldValueInvalid', value: '', detail })
 }
 
@@ -34,12 +34,12 @@ export function textCheck({ maxLength, minLength, pattern }: JSONSchemaProps, pa
   return (text, context) => {
     const at = () => pathText(context.path)
     if (maxLength !== undefined && text.length > maxLength && lengthOf(text) > maxLength)
-      fault(context, 'FieldValueTooLong', text, `may not be more than ${maxLength} bytes`)
+      addError(context, 'FieldValueTooLong', text, `may not be more than ${maxLength} bytes`)
     else if (minLength !== undefined && lengthOf(text) < minLength)
-      fault(context, 'FieldValueInvalid', text, `${at()} in body should be at least ${minLength} chars long`)
+      addError(context, 'FieldValueInvalid', text, `${at()} in body should be at least ${minLength} chars long`)
     else if (pattern) {
       matches ??= patterns(pattern)
-      if (!matches(text)) fault(context, 'FieldValueInvalid', text, `${at()} in body should match '${pattern}'`)
+      if (!matches(text)) addError(context, 'FieldValueInvalid', text, `${at()} in body should match '${pattern}'`)
     }
   }
 }
@@ -58,7 +58,7 @@ export function formatCheck(schema: JSONSchemaProps): Check<string> | undefined 
   if (!isOfFormat) return undefined
   return (text, context) => {
     if (isOfFormat(text)) return
-    fault(context, 'FieldValueTypeInvalid', text, `${pathText(context.path)} in body must be of type ${format}: ${JSON.stringify(text)}`)
+    addError(context, 'FieldValueTypeInvalid', text, `${pathText(context.path)} in body must be of type ${format}: ${JSON.stringify(text)}`)
   }
 }
 
@@ -83,22 +83,22 @@ export function numberCheck(schema: JSONSchemaProps): Check<Numeric> | undefined
   const inRange = (value: Numeric, what: string, context: Context) => {
     if (!isInRange || isInRange(value)) return true
     const form = format ? `with format ${format}` : '(default format)'
-    faultOfAll(context, `${what} must be of type ${type} ${form} in ${pathText(context.path)}`)
+    addRootError(context, `${what} must be of type ${type} ${form} in ${pathText(context.path)}`)
     return false
   }
   return (value, context) => {
-    const refuse = (rule: string) => fault(context, 'FieldValueInvalid', value, `${pathText(context.path)} in body should be ${rule}`)
+    const reject = (rule: string) => addError(context, 'FieldValueInvalid', value, `${pathText(context.path)} in body should be ${rule}`)
     inRange(value, 'Checked value', context)
     if (multipleOf !== undefined) {
-      if (!isMultiple(value, multipleOf, inRange(multipleOf, 'MultipleOf value', context))) refuse(`a multiple of ${multipleOf}`)
+      if (!isMultiple(value, multipleOf, inRange(multipleOf, 'MultipleOf value', context))) reject(`a multiple of ${multipleOf}`)
     }
     if (minimum !== undefined) {
       const { bound, text } = boundOf(value, minimum, inRange(minimum, 'Minimum boundary value', context))
-      if (exclusiveMinimum ? value <= bound : value < bound) refuse(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${text}`)
+      if (exclusiveMinimum ? value <= bound : value < bound) reject(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${text}`)
     }
     if (maximum !== undefined) {
       const { bound, text } = boundOf(value, maximum, inRange(maximum, 'Maximum boundary value', context))
-      if (exclusiveMaximum ? value >= bound : value > bound) refuse(`less than ${exclusiveMaximum ? '' : 'or equal to '}${text}`)
+      if (exclusiveMaximum ? value >= bound : value > bound) reject(`less than ${exclusiveMaximum ? '' : 'or equal to '}${text}`)
     }
   }
 }

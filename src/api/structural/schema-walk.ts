@@ -6,14 +6,14 @@ import type { FieldError } from '../status.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
 
 /** Checks one value. `path` returns a path such as "spec.list[0]" or "spec.map[key]". */
-export type Look = (value: object, path: () => string) => readonly FieldError[]
+export type ValueCheck = (value: object, path: () => string) => readonly FieldError[]
 
 type Walk = (value: object, steps: string[], faults: FieldError[]) => void
 
 /** `lookAt` returns the check for a subschema. The result is undefined if no subschema has a check. */
 export function compileWalk(
   schema: JSONSchemaProps,
-  lookAt: (schema: JSONSchemaProps) => Look | undefined,
+  lookAt: (schema: JSONSchemaProps) => ValueCheck | undefined,
 ): ((value: object) => FieldError[]) | undefined {
   const walk = compile(schema, lookAt)
   return (
@@ -26,7 +26,7 @@ export function compileWalk(
   )
 }
 
-function compile(schema: JSONSchemaProps, lookAt: (schema: JSONSchemaProps) => Look | undefined): Walk | undefined {
+function compile(schema: JSONSchemaProps, lookAt: (schema: JSONSchemaProps) => ValueCheck | undefined): Walk | undefined {
   const look = lookAt(schema)
   const items = itemsOf(schema)
   const item = items && compile(items, lookAt)

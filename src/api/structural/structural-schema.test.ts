@@ -20,7 +20,7 @@ const object = (members: object) => ({ metadata: { name: 'a' }, ...members }) as
 
 it('status validation reports only status errors, with messages relative to the status', () => {
   const faults = (status: unknown) =>
-    structural.validateStatus(object({ spec: { size: 9 }, status })).map((fault) => `${fault.path} ${describeFieldError(fault, false)}`)
+    structural.validateStatus(object({ spec: { size: 9 }, status })).map((error) => `${error.path} ${describeFieldError(error, false)}`)
   expect(faults({ count: -1 })).toEqual([
     'status.count Invalid value: -1: count in body should be greater than or equal to 0',
     'status.at Required value',
@@ -29,7 +29,7 @@ it('status validation reports only status errors, with messages relative to the 
 })
 
 it('errors format numbers as Go does', () => {
-  const faults = (spec: object) => structural.validate(object({ spec })).map((fault) => describeFieldError(fault, false))
+  const faults = (spec: object) => structural.validate(object({ spec })).map((error) => describeFieldError(error, false))
   expect(faults({ size: 3 })).toEqual(['Unsupported value: 3: supported values: "1", "2"'])
   expect(faults({ share: 2 ** 63 })).toEqual(['Invalid value: 9.223372036854776e+18: spec.share in body should be less than or equal to 1'])
   expect(faults({ size: 2 ** 63 })).toEqual(
@@ -41,7 +41,7 @@ it('errors format numbers as Go does', () => {
 })
 
 it('a whole number is compared with the whole part of a bound', () => {
-  const faults = (share: number) => structural.validate(object({ spec: { share } })).map((fault) => describeFieldError(fault, false))
+  const faults = (share: number) => structural.validate(object({ spec: { share } })).map((error) => describeFieldError(error, false))
   expect([faults(0), faults(1)]).toEqual([[], []])
   expect(faults(-1)).toEqual(['Invalid value: -1: spec.share in body should be greater than or equal to 0'])
   expect(faults(0.25)).toEqual(['Invalid value: 0.25: spec.share in body should be greater than or equal to 0.5'])
@@ -63,9 +63,9 @@ it('a bound that does not fit the type is compared as a float', () => {
     () => size as unknown as JSONSchemaProps,
     () => () => true,
   )
-  const told = (spec: number) => validate(object({ spec })).map(({ path }) => path)
-  expect(told(2)).toEqual(['<nil>', '<nil>'])
-  expect(told(1)).toEqual(['<nil>', '<nil>', 'spec'])
+  const errorPaths = (spec: number) => validate(object({ spec })).map(({ path }) => path)
+  expect(errorPaths(2)).toEqual(['<nil>', '<nil>'])
+  expect(errorPaths(1)).toEqual(['<nil>', '<nil>', 'spec'])
 })
 
 it('a format without a type accepts a string but not a number', () => {

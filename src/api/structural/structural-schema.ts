@@ -48,11 +48,11 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
     const schema = held().properties?.status
     return schema && compileValidator(schema, patterns)
   })
-  const doubles = lazily(() => compileUniqueness(source()))
+  const duplicates = lazily(() => compileUniqueness(source()))
   const rules = lazily(() => compileRules(source(), true))
   /** Duplicates are allowed if the old object already had some. */
-  const doublesOf = (object: UnknownObject, old: UnknownObject | undefined) => {
-    const find = doubles()
+  const duplicatesOf = (object: UnknownObject, old: UnknownObject | undefined) => {
+    const find = duplicates()
     return !find || (old && find(old).length > 0) ? [] : find(object)
   }
   /** A stored object keeps the malformed owner references of its embedded resources, so that it stays updatable. */
@@ -61,7 +61,7 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
     if (!old || faults.length === 0) return faults
     const isOwnerVersion = ({ path }: FieldError) => path.endsWith('.ownerReferences.apiVersion')
     const stored = new Set((embedded()?.(old) ?? []).filter(isOwnerVersion).map(({ value }) => value))
-    return faults.filter((fault) => !(stored.has(fault.value) && isOwnerVersion(fault)))
+    return faults.filter((error) => !(stored.has(error.value) && isOwnerVersion(error)))
   }
   return {
     decode: (value, unknown) => decodeWith(prune(), value, unknown),
@@ -73,13 +73,13 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
     applyDefaults: (object, bytesMax) => applyDefaults()(object as unknown as JsonValue, bytesMax),
     validate(object, old) {
       const faults = validateWith(validator(), object, old && new Correlation(held(), object, old))
-      return [...faults, ...embeddedOf(object, old), ...doublesOf(object, old)]
+      return [...faults, ...embeddedOf(object, old), ...duplicatesOf(object, old)]
     },
     validateStatus(object, old) {
       const check = status()
       const before = old && new Correlation(held(), object, old).member('status')
       const faults = check && 'status' in object ? validateWith(check, object.status, before) : []
-      return [...faults.map((fault) => ({ ...fault, path: belowStatus(fault.path) })), ...doublesOf(object, old)]
+      return [...faults.map((error) => ({ ...error, path: belowStatus(error.path) })), ...duplicatesOf(object, old)]
     },
     get rules() {
       return rules()

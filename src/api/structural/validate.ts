@@ -11,7 +11,7 @@ import type { Correlation } from './correlation.js'
 import { checkedFormat } from './formats.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
 import { pathText } from './path.js'
-import { type Context, fault, faultOfAll, formatCheck, numberCheck, type PatternCompiler, textCheck } from './scalar-checks.js'
+import { type Context, addError, addRootError, formatCheck, numberCheck, type PatternCompiler, textCheck } from './scalar-checks.js'
 
 /**
  * Validates a value. `before` is undefined if there is no correlated old value. Returns the number of checks that matched, which upstream
@@ -22,14 +22,14 @@ type Validator = (value: unknown, before: Correlation | undefined, context: Cont
 export function validateWith(validator: Validator, object: unknown, before?: Correlation): FieldError[] {
   const context: Context = { path: [], faults: [] }
   ratcheted(validator, object, before, context)
-  return toldOnce(context.faults)
+  return deduplicated(context.faults)
 }
 
 /** Errors beyond this are only counted in a response, so they are not compared. */
 const comparedMax = 1000
 
 /** Removes the duplicate errors caused by repeated constraints, such as a field that is required twice. */
-function toldOnce(faults: readonly FieldError[]): FieldError[] {
+function deduplicated(faults: readonly FieldError[]): FieldError[] {
   const known = new Map<string, FieldError>()
   for (const fault of faults.slice(0, comparedMax)) {
     const key = JSON.stringify([fault.path, fault.reason, fault.detail])
@@ -104,10 +104,10 @@ function typeCheck(schema: JSONSchemaProps): ((value: unknown, context: Context)
     // If the schema has a format, upstream skips the type check for strings and lists.
     if (format && !isNumeric && (actual === 'string' || actual === 'array')) return true
     if (wanted.includes(actual) || (actual === 'integer' && wanted.includes('number'))) return true
-    const tellsFormats = format !== undefined && actual !== 'string' && actual !== 'array' && actual !== 'null'
-    const what = tellsFormats ? format : wanted.join(',')
-    const found = tellsFormats ? (goFormats[actual] ?? '') : actual
-    fault(context, 'FieldValueTypeInvalid', found, `${pathText(context.path)} in body must be of type ${what}: "${found}"`)
+    const namesFormats = format !== undefined && actual !== 'string' && actual !== 'array' && actual !== 'null'
+    const what = namesFormats ? format : wanted.join(',')
+    const found = namesFormats ? (goFormats[actual] ?? '') : actual
+    addError(context, 'FieldValueTypeInvalid', found, `${pathText(context.path)} in body must be of type ${what}: "${found}"`)
     return false
   }
 }
@@ -122,7 +122,7 @@ function enumCheck({ enum: values }: JSONSchemaProps): ((value: unknown, context
     (value !== null && known.has(stringifyJson(value))) ||
     (typeof value === 'number' && !Number.isInteger(value) && known.has(String(Math.trunc(value))))
   return (value, context) => {
-    if (!isKnown(value)) fault(context, 'FieldValueNotSupported', value, `supported values: ${supported}`)
+    if (!isKnown(value)) addError(context, 'FieldValueNotSupported', value, `supported values: ${supported}`)
   }
 }
 
@@ -140,8 +140,8 @@ function itemChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validat
       context.path.pop()
     }
     if (minItems !== undefined && list.length < minItems)
-      fault(context, 'FieldValueInvalid', list.length, `${pathText(context.path)} in body should have at least ${minItems} items`)
-    if (maxItems !== undefined && list.length > maxItems) fault(context, 'FieldValueTooMany', list.length, atMost(maxItems))
+      addError(context, 'FieldValueInvalid', list.length, `${pathText(context.path)} in body should have at least ${minItems} items`)
+    if (maxItems !== undefined && list.length > maxItems) addError(context, 'FieldValueTooMany', list.length, atMost(maxItems))
     return fitting
   }
 }
@@ -159,14 +159,14 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
     const { path, faults } = context
     const names = Object.keys(object)
     if (minProperties !== undefined && names.length < minProperties)
-      fault(context, 'FieldValueInvalid', names.length, `${pathText(path)} in body should have at least ${minProperties} properties`)
+      addError(context, 'FieldValueInvalid', names.length, `${pathText(path)} in body should have at least ${minProperties} properties`)
     if (maxProperties !== undefined && names.length > maxProperties)
-      fault(context, 'FieldValueTooMany', names.length, atMost(maxProperties))
+      addError(context, 'FieldValueTooMany', names.length, atMost(maxProperties))
     let fitting = 0
     for (const name of names) {
       if (faults.length >= errorsMax) break
       const check = members.get(name) ?? additional
-      if (!check && isClosed) fault(context, 'FieldValueInvalid', name, `${pathText(path, name)} in body is a forbidden property`)
+      if (!check && isClosed) addError(context, 'FieldValueInvalid', name, `${pathText(path, name)} in body is a forbidden property`)
       if (!check) continue
       path.push(name)
       fitting += ratcheted(check, object[name], before?.member(name), context)
@@ -195,11 +195,11 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
     return { fitting: validator(value, before, { path, faults }), faults }
   }
   const checks: Validator[] = []
-  const add = (schemas: readonly JSONSchemaProps[] | undefined, judge: (outcomes: readonly Outcome[], context: Context) => number) => {
+  const add = (schemas: readonly JSONSchemaProps[] | undefined, combine: (outcomes: readonly Outcome[], context: Context) => number) => {
     const validators = compile(schemas)
     if (validators.length > 0)
       checks.push((value, before, context) =>
-        judge(
+        combine(
           validators.map((validator) => run(validator, value, before, context)),
           context,
         ),
@@ -208,7 +208,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   const isGood = ({ faults }: Outcome) => faults.length === 0
   /** Reports the failed combinator, followed by the errors of the closest alternative. */
   const fail = (context: Context, rule: string, meant?: Outcome) => {
-    faultOfAll(context, `${JSON.stringify(pathText(context.path))} must ${rule}`)
+    addRootError(context, `${JSON.stringify(pathText(context.path))} must ${rule}`)
     append(context.faults, meant?.faults)
     return meant?.fitting ?? 0
   }

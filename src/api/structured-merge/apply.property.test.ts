@@ -64,7 +64,7 @@ function applied({ object, entries }: State, manager: string, wanted: Members, f
 }
 
 /** As much of a configuration as can be applied without a conflict. */
-function peaceful(state: State, manager: string, wanted: Members): Members {
+function withoutConflicts(state: State, manager: string, wanted: Members): Members {
   try {
     applied(state, manager, wanted, false)
     return wanted
@@ -150,7 +150,7 @@ describe('laws of apply', () => {
     fc.assert(
       fc.property(configuration, configuration, (a, all) => {
         const first = applied(blank, 'a', a)
-        const b = peaceful(first, 'b', all)
+        const b = withoutConflicts(first, 'b', all)
         const orders = [applied(first, 'b', b, false), applied(applied(blank, 'b', b), 'a', a, false)]
         expect(meaning(orders[0]?.object)).toEqual(meaning(orders[1]?.object))
       }),
@@ -160,7 +160,7 @@ describe('laws of apply', () => {
     fc.assert(
       fc.property(configuration, configuration, (base, all) => {
         const alone = applied(blank, 'base', base)
-        const both = applied(alone, 'one', peaceful(alone, 'one', all), false)
+        const both = applied(alone, 'one', withoutConflicts(alone, 'one', all), false)
         const left = applied(both, 'one', {})
         expect(meaning(left.object)).toEqual(meaning(alone.object))
         expect(left.entries.map(({ manager }) => manager)).not.toContain('one')

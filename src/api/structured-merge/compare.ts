@@ -1,7 +1,7 @@
 /** Computes the field sets that differ between two objects (structured-merge-diff's Compare). It skips shared subtrees. */
 import { holdsEmptied } from '../codec/emptied.js'
 import { ownMember, sameJson } from '../same-json.js'
-import { fieldElement, isEmptyMap, isFaulty, itemElement, type Members } from './elements.js'
+import { fieldElement, isEmptyMap, isInvalidElement, itemElement, type Members } from './elements.js'
 import { markSettled } from './field-order.js'
 import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
@@ -30,12 +30,12 @@ export class NamelessItemError extends Error {}
 
 function nameOf(type: ListType, item: unknown): string {
   const element = itemElement(type, item)
-  if (isFaulty(element)) throw new NamelessItemError(element.slice(1))
+  if (isInvalidElement(element)) throw new NamelessItemError(element.slice(1))
   return element
 }
 
-const nobodys: ReadonlySet<string> = new Set()
-const everything: Unowned = { top: nobodys, metadata: nobodys }
+const noNames: ReadonlySet<string> = new Set()
+const everything: Unowned = { top: noNames, metadata: noNames }
 
 export function compareObjects(type: MergeType, before: Members, after: Members, unowned: Unowned = everything): Comparison {
   const result: Pair = { changed: undefined, removed: undefined }
@@ -72,7 +72,7 @@ function compareMetadata(type: MapType, before: Members = nothing, after: Member
   const map = type.declared('metadata')?.map
   if (!map) return addTo(into, 'metadata', compareValues(memberType(type, 'metadata'), before, after))
   const inner: Pair = { changed: undefined, removed: undefined }
-  compareMembers(map, before, after, inner, { top: unowned.metadata, metadata: nobodys })
+  compareMembers(map, before, after, inner, { top: unowned.metadata, metadata: noNames })
   addTo(into, 'metadata', inner)
 }
 
@@ -111,10 +111,10 @@ function kindOf(value: unknown): 'scalar' | 'list' | 'map' | 'null' {
 
 /** Handles a value whose type changed. The old value's fields are removed and the new value's are added. */
 function ofOtherKind(type: MergeType, before: unknown, after: unknown): Pair {
-  const fallsApart = (value: unknown) => kindOf(value) === 'map' && type.map && !type.map.isAtomic && !isEmptyMap(value as Members)
-  const gone = fallsApart(before) ? { ...wholeFields(type, before) } : undefined
+  const isGranular = (value: unknown) => kindOf(value) === 'map' && type.map && !type.map.isAtomic && !isEmptyMap(value as Members)
+  const gone = isGranular(before) ? { ...wholeFields(type, before) } : undefined
   if (gone) delete gone['.']
-  return { changed: fallsApart(after) ? wholeFields(type, after) : leaf, removed: gone }
+  return { changed: isGranular(after) ? wholeFields(type, after) : leaf, removed: gone }
 }
 
 function compareMaps(type: MapType, before: Members | null, after: Members | null): Pair | undefined {

@@ -28,15 +28,15 @@ export function fieldElement(name: string): string {
   return element
 }
 
-const faulty = 0x21
+const invalidMarker = 0x21
 
 /** Returns an item's path element, or an error message prefixed with "!". */
 export function itemElement(list: ListType, item: unknown): string {
   return list.relation === 'set' ? setElement(item) : keyElement(list.keys, item)
 }
 
-export function isFaulty(element: string): boolean {
-  return element.charCodeAt(0) === faulty
+export function isInvalidElement(element: string): boolean {
+  return element.charCodeAt(0) === invalidMarker
 }
 
 function setElement(item: unknown): string {

@@ -1,9 +1,9 @@
 /** Computes the field set of an object or an applied configuration. */
 import { limitedCauses } from '../error-limits.js'
-import { fieldElement, isEmptyMap, isFaulty, isMap, itemElement, type Members } from './elements.js'
+import { fieldElement, isEmptyMap, isInvalidElement, isMap, itemElement, type Members } from './elements.js'
 import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
-import { fits, misfitsOf } from './misfits.js'
+import { fits, schemaViolations } from './schema-violations.js'
 
 /** The object does not match its schema. As upstream, the message lists each error with its path. */
 export class TypedError extends Error {
@@ -15,8 +15,8 @@ export function fieldsOfConfiguration(type: MergeType, object: Members): FieldTr
   try {
     return fieldsOf(type, object, true, false)
   } catch (error) {
-    if (!(error instanceof Misfit)) throw error
-    const found = misfitsOf(type, object)
+    if (!(error instanceof SchemaViolation)) throw error
+    const found = schemaViolations(type, object)
     throw new TypedError(
       found.length === 1
         ? found[0]
@@ -26,7 +26,7 @@ export function fieldsOfConfiguration(type: MergeType, object: Members): FieldTr
 }
 
 /** Signals a schema violation. A second pass finds the details for the message. */
-class Misfit extends Error {}
+class SchemaViolation extends Error {}
 
 /** Returns the fields of an object without validating it. */
 export function fieldsOfObject(type: MergeType, object: Members): FieldTree | undefined {
@@ -42,7 +42,7 @@ function fieldsOf(type: MergeType, value: unknown, strict: boolean, own: boolean
   } else if (value === null) {
     return own ? leaf : nullFields(type)
   } else if (type.scalar && fits(type.scalar, value)) return leaf
-  if (strict) throw new Misfit()
+  if (strict) throw new SchemaViolation()
   return leaf
 }
 
@@ -64,15 +64,15 @@ function listFields(list: ListType, items: readonly unknown[], strict: boolean, 
   let twice: Set<string> | undefined
   for (const item of items) {
     const element = itemElement(list, item)
-    if (isFaulty(element)) {
-      if (strict) throw new Misfit()
+    if (isInvalidElement(element)) {
+      if (strict) throw new SchemaViolation()
       continue
     }
     result ??= own ? { '.': leaf } : {}
     if (result[element] === undefined) {
       result[element] = fieldsOf(itemType, item, strict, true) ?? leaf
     } else {
-      if (strict) throw new Misfit()
+      if (strict) throw new SchemaViolation()
       ;(twice ??= new Set()).add(element)
     }
   }
@@ -90,7 +90,7 @@ function mapFields(map: MapType, members: Members, strict: boolean, own: boolean
     const declared = map.declared(name)
     const type = declared ?? map.others()
     if (!type) {
-      if (strict) throw new Misfit()
+      if (strict) throw new SchemaViolation()
       continue
     }
     const isOwn = !declared || value === null || (isMap(value) && isEmptyMap(value))

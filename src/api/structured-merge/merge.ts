@@ -1,7 +1,7 @@
 /** Merges a configuration into an object (structured-merge-diff's Merge). The result shares values with both, so do not modify them. */
 import { setMember } from '../patch/json.js'
 import type { JsonObject, JsonValue } from '../object.js'
-import { isEmptyMap, isFaulty, isMap, isSameItem, itemElement, type Members } from './elements.js'
+import { isEmptyMap, isInvalidElement, isMap, isSameItem, itemElement, type Members } from './elements.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
 
 export function mergeObjects(type: MergeType, live: Members, configuration: Members): Members {
@@ -107,7 +107,7 @@ function indexed(type: ListType, list: readonly unknown[]): Indexed {
   const items = new Map<string, unknown>()
   for (const item of list) {
     const element = itemElement(type, item)
-    if (isFaulty(element)) continue
+    if (isInvalidElement(element)) continue
     items.set(element, items.has(element) ? undefined : item)
     elements.push(element)
     values.push(item)

@@ -1,7 +1,7 @@
 /** Removes a field set from an object (structured-merge-diff's RemoveItems). The result shares values with it, so do not modify it. */
 import { setMember } from '../patch/json.js'
 import type { JsonObject, JsonValue } from '../object.js'
-import { isEmptyMap, isFaulty, itemElement, type Members } from './elements.js'
+import { isEmptyMap, isInvalidElement, itemElement, type Members } from './elements.js'
 import { type FieldTree, isLeaf, isMember } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
 
@@ -27,7 +27,7 @@ function removeItems(type: ListType, items: readonly unknown[], gone: FieldTree)
   let changed = false
   for (const item of items) {
     const element = itemElement(type, item)
-    const inner = isFaulty(element) ? undefined : gone[element]
+    const inner = isInvalidElement(element) ? undefined : gone[element]
     if (inner && isMember(inner)) {
       changed = true
       continue

@@ -15,7 +15,7 @@ const reasonDetail = formDetail(
 const reasonLengthMax = 1024
 const messageBytesMax = 32 * 1024
 
-export function conditionsFaults(faults: FieldErrors, path: string, conditions: readonly Condition[] | undefined): void {
+export function validateStandardConditions(faults: FieldErrors, path: string, conditions: readonly Condition[] | undefined): void {
   const types = new Set<string>()
   for (const [i, condition] of (conditions ?? []).entries()) {
     const at = `${path}[${i}]`

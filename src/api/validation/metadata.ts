@@ -43,16 +43,16 @@ const nameRules: Readonly<Record<string, NameRule>> = {
 }
 
 /** Kinds that validate only the generated name, not generateName itself. */
-const prefixUnjudged = new Set(['/replicationcontrollers', 'resource.k8s.io/deviceclasses'])
+const prefixNotValidated = new Set(['/replicationcontrollers', 'resource.k8s.io/deviceclasses'])
 
 /** A metadata validation pass on update. 'new' applies the create rules, and 'change' applies the update rules. */
-type Look = 'new' | 'change'
+type MetadataPass = 'new' | 'change'
 
 /**
  * After the shared rules, each kind validates an update's metadata zero to two more times, and each pass repeats its errors. Only a 'new'
  * pass validates generateName. Kinds that are not listed make one 'change' pass.
  */
-const looksOfUpdate: readonly (readonly [readonly Look[], ReadonlySet<string>])[] = [
+const passesOfUpdate: readonly (readonly [readonly MetadataPass[], ReadonlySet<string>])[] = [
   [[], new Set(['/events', 'policy/poddisruptionbudgets'])],
   [
     ['new'],
@@ -101,17 +101,17 @@ const looksOfUpdate: readonly (readonly [readonly Look[], ReadonlySet<string>])[
     ]),
   ],
 ]
-const looksOfStatus: Readonly<Record<string, readonly Look[]>> = {
+const looksOfStatus: Readonly<Record<string, readonly MetadataPass[]>> = {
   'batch/cronjobs': [],
   'policy/poddisruptionbudgets': [],
   'storage.k8s.io/volumeattachments': ['new'],
   'certificates.k8s.io/certificatesigningrequests': ['new', 'change'],
 }
 
-function looksOf(of: NamedKind, subresource: string | undefined): readonly Look[] {
+function passesOf(of: NamedKind, subresource: string | undefined): readonly MetadataPass[] {
   const kind = `${of.group}/${of.resource}`
   if (subresource === 'status') return looksOfStatus[kind] ?? ['change']
-  return looksOfUpdate.find(([, kinds]) => kinds.has(kind) || kinds.has(of.group))?.[0] ?? ['change']
+  return passesOfUpdate.find(([, kinds]) => kinds.has(kind) || kinds.has(of.group))?.[0] ?? ['change']
 }
 
 export interface MetadataUpdate {
@@ -121,7 +121,7 @@ export interface MetadataUpdate {
   readonly otherUid?: string | undefined
 }
 
-export function metadataFaults(faults: FieldErrors, of: NamedKind, object: UnknownObject, update?: MetadataUpdate): void {
+export function validateObjectMeta(faults: FieldErrors, of: NamedKind, object: UnknownObject, update?: MetadataUpdate): void {
   const { metadata } = object
   const rule = nameRules[`${of.group}/${of.resource}`] ?? mustBeSubdomain
   if (!update) {
@@ -131,15 +131,15 @@ export function metadataFaults(faults: FieldErrors, of: NamedKind, object: Unkno
   const lax: NamedKind = { ...of, typeId: 'custom' }
   newMetadataFaults(faults, lax, metadata, mustBePathSegment, update.old.metadata)
   changeFaults(faults, lax, metadata, update)
-  for (const look of looksOf(of, update.subresource)) {
-    if (look === 'new') newMetadataFaults(faults, of, metadata, rule, update.old.metadata)
+  for (const pass of passesOf(of, update.subresource)) {
+    if (pass === 'new') newMetadataFaults(faults, of, metadata, rule, update.old.metadata)
     else changeFaults(faults, of, metadata, update)
   }
 }
 
 function newMetadataFaults(faults: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
-  if (generateName && !prefixUnjudged.has(`${of.group}/${of.resource}`)) generatedNameFaults(faults, rule, generateName)
+  if (generateName && !prefixNotValidated.has(`${of.group}/${of.resource}`)) generatedNameFaults(faults, rule, generateName)
   if (!name) faults.required('metadata.name', 'name or generateName is required')
   else rule(faults, 'metadata.name', name)
   faults.nonNegative('metadata.generation', metadata.generation)
@@ -169,9 +169,9 @@ function generatedNameFaults(faults: FieldErrors, rule: NameRule, prefix: string
     for (const error of pathSegmentErrors(prefix, true)) faults.invalid(path, prefix, error)
     return
   }
-  const judged = new FieldErrors()
-  rule(judged, path, prefix.length > 1 && prefix.endsWith('-') ? `${prefix.slice(0, -2)}a` : prefix)
-  for (const { detail } of judged.list) faults.invalid(path, prefix, detail)
+  const prefixErrors = new FieldErrors()
+  rule(prefixErrors, path, prefix.length > 1 && prefix.endsWith('-') ? `${prefix.slice(0, -2)}a` : prefix)
+  for (const { detail } of prefixErrors.list) faults.invalid(path, prefix, detail)
 }
 
 /** "version" or "group/version". */

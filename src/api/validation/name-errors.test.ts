@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { FieldErrors } from './field-errors.js'
 import { configKeyErrors, labelErrors, pathSegmentErrors, portNameErrors, qualifiedErrors, subdomainErrors } from './name-errors.js'
-import { metadataFaults } from './metadata.js'
+import { validateObjectMeta } from './metadata.js'
 
 describe('names', () => {
   it('get one error for each violated rule', () => {
@@ -33,21 +33,21 @@ describe('names', () => {
 })
 
 describe('generateName', () => {
-  const faultsOf = (resource: string, generateName: string, isUpdate = false) => {
+  const errorsOf = (resource: string, generateName: string, isUpdate = false) => {
     const faults = new FieldErrors()
     const object = { apiVersion: 'v1', kind: 'X', metadata: { name: 'a', generateName } }
-    metadataFaults(faults, { group: '', resource } as never, object as never, isUpdate ? { old: object as never } : undefined)
+    validateObjectMeta(faults, { group: '', resource } as never, object as never, isUpdate ? { old: object as never } : undefined)
     return faults.list.map(({ path }) => path)
   }
 
   it('may end with one dash, whatever is before it', () => {
-    expect(faultsOf('pods', 'web-')).toEqual([])
-    expect(faultsOf('pods', 'web.-')).toEqual([])
-    expect(faultsOf('pods', '-web')).toEqual(['metadata.generateName'])
+    expect(errorsOf('pods', 'web-')).toEqual([])
+    expect(errorsOf('pods', 'web.-')).toEqual([])
+    expect(errorsOf('pods', '-web')).toEqual(['metadata.generateName'])
   })
 
   it('is revalidated on update if the kind repeats its create rules', () => {
-    expect(faultsOf('configmaps', 'Web-', true)).toEqual(['metadata.generateName'])
-    expect(faultsOf('services', 'Web-', true)).toEqual([])
+    expect(errorsOf('configmaps', 'Web-', true)).toEqual(['metadata.generateName'])
+    expect(errorsOf('services', 'Web-', true)).toEqual([])
   })
 })

@@ -64,32 +64,32 @@ export function isDomainPrefixedPath(text: string): boolean {
 }
 
 /** Adds an Invalid error for each message. */
-function refuse(faults: FieldErrors, path: string, text: string, errors: readonly string[]): void {
-  for (const error of errors) faults.invalid(path, text, error)
+function addInvalid(faults: FieldErrors, path: string, text: string, messages: readonly string[]): void {
+  for (const error of messages) faults.invalid(path, text, error)
 }
 
 export function mustBeLabel(faults: FieldErrors, path: string, text: string): void {
-  if (!isLabel(text)) refuse(faults, path, text, labelErrors(text))
+  if (!isLabel(text)) addInvalid(faults, path, text, labelErrors(text))
 }
 export function mustBeLabel1035(faults: FieldErrors, path: string, text: string): void {
-  if (!isLabel1035(text)) refuse(faults, path, text, label1035Errors(text))
+  if (!isLabel1035(text)) addInvalid(faults, path, text, label1035Errors(text))
 }
 export function mustBeSubdomain(faults: FieldErrors, path: string, text: string): void {
-  if (!isSubdomain(text)) refuse(faults, path, text, subdomainErrors(text))
+  if (!isSubdomain(text)) addInvalid(faults, path, text, subdomainErrors(text))
 }
 /** Search domains may have underscores (KEP-4427). */
 export function mustBeSearchDomain(faults: FieldErrors, path: string, given: string): void {
   if (given === '.') return
-  refuse(faults, path, given, underscoredSubdomainErrors(given.endsWith('.') ? given.slice(0, -1) : given))
+  addInvalid(faults, path, given, underscoredSubdomainErrors(given.endsWith('.') ? given.slice(0, -1) : given))
 }
 export function mustBeQualified(faults: FieldErrors, path: string, text: string): void {
-  if (!isQualifiedName(text)) refuse(faults, path, text, qualifiedErrors(text))
+  if (!isQualifiedName(text)) addInvalid(faults, path, text, qualifiedErrors(text))
 }
 export function mustBeLabelValue(faults: FieldErrors, path: string, text: string): void {
-  if (!isLabelValue(text)) refuse(faults, path, text, labelValueErrors(text))
+  if (!isLabelValue(text)) addInvalid(faults, path, text, labelValueErrors(text))
 }
 export function mustBeConfigKey(faults: FieldErrors, path: string, text: string): void {
-  if (!isConfigKey(text)) refuse(faults, path, text, configKeyErrors(text))
+  if (!isConfigKey(text)) addInvalid(faults, path, text, configKeyErrors(text))
 }
 export function mustBeEnvName(faults: FieldErrors, path: string, text: string): void {
   if (!isEnvName(text)) faults.invalid(path, text, envNameDetail)
@@ -98,7 +98,7 @@ export function mustBePort(faults: FieldErrors, path: string, port: number): voi
   if (!isPort(port)) faults.invalid(path, port, portDetail)
 }
 export function mustBePortName(faults: FieldErrors, path: string, text: string): void {
-  if (!isPortName(text)) refuse(faults, path, text, portNameErrors(text))
+  if (!isPortName(text)) addInvalid(faults, path, text, portNameErrors(text))
 }
 export function mustBePortOrName(faults: FieldErrors, path: string, port: number | string | undefined): void {
   if (typeof port === 'string') mustBePortName(faults, path, port)
@@ -141,7 +141,7 @@ export function mustDifferInFamily(
 }
 /** Accepts any name that is a valid URL path segment. For example, RBAC names contain colons. */
 export function mustBePathSegment(faults: FieldErrors, path: string, text: string): void {
-  refuse(faults, path, text, pathSegmentErrors(text))
+  addInvalid(faults, path, text, pathSegmentErrors(text))
 }
 
 /** Validates label keys and values, and reports all errors at one path. */
@@ -161,7 +161,7 @@ export function mustBeAnnotations(faults: FieldErrors, path: string, annotations
   let bytes = 0
   for (const key in annotations) {
     // Annotation keys are validated in lowercase.
-    if (!isQualifiedName(key)) refuse(faults, path, key, qualifiedErrors(key.toLowerCase()))
+    if (!isQualifiedName(key)) addInvalid(faults, path, key, qualifiedErrors(key.toLowerCase()))
     bytes += utf8Length(key) + utf8Length(annotations[key] ?? '')
   }
   if (bytes > annotationBytesMax) faults.tooLong(path, annotationBytesMax)

@@ -11,7 +11,7 @@ export function intOrPercentFaults(faults: FieldErrors, path: string, value: Int
   else if (!percent.test(value)) faults.invalid(path, value, "must be an integer or percentage (e.g '5%%')")
 }
 
-export function atMostAll(faults: FieldErrors, path: string, value: IntOrPercent): void {
+export function atMost100Percent(faults: FieldErrors, path: string, value: IntOrPercent): void {
   if (typeof value === 'string' && percent.test(value) && Number.parseInt(value, 10) > 100)
     faults.invalid(path, value, 'must not be greater than 100%')
 }

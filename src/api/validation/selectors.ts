@@ -61,7 +61,7 @@ export function isEmptySelector(selector: LabelSelector | undefined): boolean {
 }
 
 /** Returns whether the selector's expressions have an invalid label value. */
-export function hasOddValues(selector: LabelSelector | undefined): boolean {
+export function hasInvalidValues(selector: LabelSelector | undefined): boolean {
   return selector?.matchExpressions?.some(({ values }) => values?.some((value) => !isLabelValue(value))) ?? false
 }
 
@@ -100,7 +100,7 @@ function fieldRequirementFaults(faults: FieldErrors, path: string, requirement: 
 }
 
 /** Returns whether any term has an invalid label value. */
-export function hasOddTermValues(selector: NodeSelector | undefined): boolean {
+export function hasInvalidTermValues(selector: NodeSelector | undefined): boolean {
   return (
     selector?.nodeSelectorTerms?.some((term) =>
       term.matchExpressions?.some(({ values }) => values?.some((value) => !isLabelValue(value))),

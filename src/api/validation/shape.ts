@@ -21,8 +21,8 @@ const checks = new Map<StructSchema, Check>()
 
 /** Compiles the validator for a kind. */
 export function shapeValidatorOf(schema: StructSchema): ShapeValidator {
-  const judged = schema.fields.filter(({ name }) => name !== 'status' && name !== 'metadata')
-  const members = judged.flatMap((field) => checkOfField(schema, field) ?? [])
+  const validated = schema.fields.filter(({ name }) => name !== 'status' && name !== 'metadata')
+  const members = validated.flatMap((field) => checkOfField(schema, field) ?? [])
   return (object, old) => {
     const faults: FieldError[] = []
     for (const { name, check } of members) {
@@ -76,7 +76,7 @@ function checkOfSchema(schema: Schema, pointer: boolean): Check | undefined {
     // Template metadata and JSON schemas have their own validation.
     if (/\.(ObjectMeta|JSONSchemaProps)$/.test(schema.id)) return undefined
     const check = checkOfStruct(schema)
-    return pointer && check ? (value, path, faults) => isThere(value) && check(value, path, faults) : check
+    return pointer && check ? (value, path, faults) => isPresent(value) && check(value, path, faults) : check
   }
   if (schema.kind === 'scalar') return undefined
   const element = checkOfSchema(schema.element, true)
@@ -86,7 +86,7 @@ function checkOfSchema(schema: Schema, pointer: boolean): Check | undefined {
       if (Array.isArray(value)) for (let i = 0; i < value.length; i++) element(value[i], `${path}[${i}]`, faults)
     }
   return (value, path, faults) => {
-    if (isThere(value)) for (const [key, item] of Object.entries(value as object)) element(item, `${path}[${key}]`, faults)
+    if (isPresent(value)) for (const [key, item] of Object.entries(value as object)) element(item, `${path}[${key}]`, faults)
   }
 }
 
@@ -99,8 +99,8 @@ function isRequired(owner: StructSchema, { name, required: asked, schema, pointe
 function required(schema: Schema, pointer: boolean): Check {
   const isEmpty =
     schema.kind === 'list' || schema.kind === 'map'
-      ? (value: unknown) => !isThere(value) || Object.keys(value as object).length === 0
-      : (value: unknown) => !isThere(value) || (!pointer && value === '')
+      ? (value: unknown) => !isPresent(value) || Object.keys(value as object).length === 0
+      : (value: unknown) => !isPresent(value) || (!pointer && value === '')
   return (value, path, faults) => {
     if (isEmpty(value)) faults.push({ path, reason: 'FieldValueRequired', detail: '' })
   }
@@ -109,17 +109,17 @@ function required(schema: Schema, pointer: boolean): Check {
 /** An empty string counts as absent, which the required check handles. */
 function oneOf(words: ReadonlySet<string>): Check {
   const detail = `supported values: ${[...words].map((word) => `"${word}"`).join(', ')}`
-  const judge = (value: unknown, path: string, faults: FieldError[]) => {
+  const checkEnum = (value: unknown, path: string, faults: FieldError[]) => {
     if (typeof value === 'string' && value !== '' && !words.has(value))
       faults.push({ path, reason: 'FieldValueNotSupported', value, detail })
   }
   return (value, path, faults) => {
-    if (Array.isArray(value)) for (let i = 0; i < value.length; i++) judge(value[i], `${path}[${i}]`, faults)
-    else judge(value, path, faults)
+    if (Array.isArray(value)) for (let i = 0; i < value.length; i++) checkEnum(value[i], `${path}[${i}]`, faults)
+    else checkEnum(value, path, faults)
   }
 }
 
 /** Go serializes a nil list without omitempty as null. */
-function isThere(value: unknown): boolean {
+function isPresent(value: unknown): boolean {
   return value !== undefined && value !== null
 }

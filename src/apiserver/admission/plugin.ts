@@ -40,7 +40,7 @@ export function on(operations: readonly Operation[], ...texts: readonly string[]
 }
 
 /** Returns a Forbidden error of the form `pods "p" is forbidden: why`. */
-export function refused(request: AdmissionRequest, why: string): StatusError {
+export function admissionForbidden(request: AdmissionRequest, why: string): StatusError {
   return forbidden(request.resource, nameOf(request), why)
 }
 

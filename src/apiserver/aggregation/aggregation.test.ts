@@ -12,7 +12,7 @@ import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
 import { testApiServer, type TestApiServer } from '../../client/testdata/api-server.js'
 import { discover } from '../../client/served-resources.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { apiServices } from './available-controller.js'
 import { remoteServers } from './remote-server.js'
 
@@ -59,7 +59,7 @@ describe('an aggregated API server', () => {
   }
   beforeAll(async () => {
     const nowMs = Date.now()
-    const [ca, proxies] = await Promise.all([createAuthority('metrics', { nowMs }), createAuthority('front-proxy', { nowMs })])
+    const [ca, proxies] = await Promise.all([createCa('metrics', { nowMs }), createCa('front-proxy', { nowMs })])
     const dnsNames = ['metrics-server.kube-system.svc']
     const [leaf, client] = await Promise.all([
       createLeaf(ca, { commonName: 'metrics-server', usages: ['server'], dnsNames, nowMs }),

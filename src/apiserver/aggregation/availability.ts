@@ -5,29 +5,29 @@ import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { timestamp } from '../../base/clock.js'
 import type { RemoteApi } from './remote-apis.js'
 
-export interface Verdict {
+export interface Availability {
   readonly status: 'True' | 'False'
   readonly reason: string
   readonly message: string
 }
 
-export const passed: Verdict = { status: 'True', reason: 'Passed', message: 'all checks passed' }
+export const passed: Availability = { status: 'True', reason: 'Passed', message: 'all checks passed' }
 
 /** An unavailable API would fail discovery and block the deletion of every namespace, so a permissive server presents it as empty. */
-export function skipped(why: string): Verdict {
+export function skipped(why: string): Availability {
   return { status: 'True', reason: 'Simulated', message: `the permissive cluster serves no resources for this API: ${why}` }
 }
 
-const failed = (reason: string, message: string): Verdict => ({ status: 'False', reason, message })
+const failed = (reason: string, message: string): Availability => ({ status: 'False', reason, message })
 
 export const failedDiscovery = (message: string) => failed('FailedDiscoveryCheck', message)
 
 /** Checks the Service and its EndpointSlices. Returns undefined if the backend is ready to be probed. */
-export function serviceFault(
+export function checkService(
   { service: { namespace, name, port } }: RemoteApi,
   service: Service | undefined,
   slices: readonly EndpointSlice[],
-): Verdict | undefined {
+): Availability | undefined {
   const called = `service/${name} in "${namespace}"`
   if (!service) return failed('ServiceNotFound', `${called} is not present`)
   // Only ClusterIP Services have their ports and endpoints checked.
@@ -46,7 +46,7 @@ export function serviceFault(
 }
 
 /** Returns the updated conditions, or undefined if they are unchanged. lastTransitionTime changes only with the status. */
-export function withVerdict({ status }: APIService, verdict: Verdict, nowMs: number): APIServiceCondition[] | undefined {
+export function withAvailability({ status }: APIService, verdict: Availability, nowMs: number): APIServiceCondition[] | undefined {
   const conditions = status?.conditions ?? []
   const known = conditions.find(({ type }) => type === 'Available')
   if (known?.status === verdict.status && known.reason === verdict.reason && known.message === verdict.message) return undefined

@@ -2,7 +2,7 @@
  * Maintains the Available condition of remote APIServices and caches their discovery data. Each API server runs its own checks, both
  * periodically and after changes.
  */
-import { encodeOpenApiTwo } from '../../api/openapi/protobuf-two.js'
+import { encodeOpenApiV2 } from '../../api/openapi/protobuf-v2.js'
 import type { JsonSchema } from '../../api/openapi/type-schemas.js'
 import type { APIService } from '../../api/types/apiregistration-v1.js'
 import type { Service } from '../../api/types/core-v1.js'
@@ -20,8 +20,8 @@ import type { ServerAccess, ServerLister } from '../access.js'
 import type { PostStartHook } from '../bootstrap/post-start-hook.js'
 import { type FailedCall, lacksCa, type SimulatedBackends } from '../simulated-backends.js'
 import { partOf } from './document-part.js'
-import { failedDiscovery, passed, serviceFault, skipped, type Verdict, withVerdict } from './availability.js'
-import type { Learnt, RemoteApi, RemoteApis } from './remote-apis.js'
+import { failedDiscovery, passed, checkService, skipped, type Availability, withAvailability } from './availability.js'
+import type { RemoteDiscovery, RemoteApi, RemoteApis } from './remote-apis.js'
 import { NoResponse, type RemoteServers } from './remote-server.js'
 
 export const apiServices = { group: 'apiregistration.k8s.io', version: 'v1', resource: 'apiservices' }
@@ -39,7 +39,7 @@ export interface AvailableControllerDeps {
 const recheckMs = 30_000
 const retryMs = { least: 500, most: 3_000 }
 const changedMs = 50
-const answerMs = 5_000
+const responseTimeoutMs = 5_000
 
 export function availableController(deps: AvailableControllerDeps): PostStartHook {
   const controller = new AvailableController(deps)
@@ -53,7 +53,7 @@ class AvailableController {
   /** The timer for each APIService's next check, and its number of consecutive failures. */
   readonly #next = new Map<string, { cancel: Cancel; failures: number }>()
   /** These listers are created only when an APIService references a Service, because most clusters have none that does. */
-  #behind: { readonly services: ServerLister<Service>; readonly slices: ServerLister<EndpointSlice> } | undefined
+  #backends: { readonly services: ServerLister<Service>; readonly slices: ServerLister<EndpointSlice> } | undefined
   #signal: AbortSignal | undefined
 
   constructor(deps: AvailableControllerDeps) {
@@ -76,28 +76,29 @@ class AvailableController {
     await this.#services.synced()
     this.#services.onChange((name, service, old) => {
       this.#follow()
-      if (service?.spec?.service) this.#look(name, changedMs)
+      if (service?.spec?.service) this.#scheduleCheck(name, changedMs)
       else if (old?.spec?.service) this.#forget(name)
     })
     this.#follow()
-    for (const { name } of this.#deps.remotes.all) this.#look(name, 0)
+    for (const { name } of this.#deps.remotes.all) this.#scheduleCheck(name, 0)
   }
 
   #follow(): void {
     const { remotes, access } = this.#deps
     remotes.set(this.#services.list())
-    if (this.#behind || remotes.all.length === 0) return
+    if (this.#backends || remotes.all.length === 0) return
     const services = access.lister<Service>(resources.services)
     const slices = access.lister<EndpointSlice>(resources.endpointSlices)
-    this.#behind = { services, slices }
+    this.#backends = { services, slices }
     const changed = (namespace: string | undefined, name: string | undefined) => {
-      for (const api of remotes.all) if (api.service.namespace === namespace && api.service.name === name) this.#look(api.name, changedMs)
+      for (const api of remotes.all)
+        if (api.service.namespace === namespace && api.service.name === name) this.#scheduleCheck(api.name, changedMs)
     }
     services.onChange((_, service, old) => changed((service ?? old)?.metadata.namespace, (service ?? old)?.metadata.name))
     slices.onChange((_, slice, old) => changed((slice ?? old)?.metadata.namespace, serviceOf(slice ?? old)))
   }
 
-  #look(name: string, afterMs: number): void {
+  #scheduleCheck(name: string, afterMs: number): void {
     if (this.#signal?.aborted) return
     const known = this.#next.get(name)
     known?.cancel()
@@ -109,77 +110,82 @@ class AvailableController {
     const api = this.#deps.remotes.all.find((each) => each.name === name)
     const service = this.#services.get(name)
     if (!api || !service) return this.#forget(name)
-    const verdict = await this.#judge(api)
-    const isGood = (await this.#write(service, verdict)) && verdict === passed
+    const availability = await this.#probe(api)
+    const isGood = (await this.#write(service, availability)) && availability === passed
     const known = this.#next.get(name)
     if (!known) return
     known.failures = isGood ? 0 : known.failures + 1
-    this.#look(name, isGood ? recheckMs : Math.min(retryMs.most, retryMs.least * 2 ** Math.min(known.failures, 10)))
+    this.#scheduleCheck(name, isGood ? recheckMs : Math.min(retryMs.most, retryMs.least * 2 ** Math.min(known.failures, 10)))
   }
 
-  async #judge(api: RemoteApi): Promise<Verdict> {
-    const behind = this.#behind
+  async #probe(api: RemoteApi): Promise<Availability> {
+    const behind = this.#backends
     if (!behind) return failedDiscovery('the Service has not been checked yet')
     await Promise.all([behind.services.synced(), behind.slices.synced()])
     const { namespace, name } = api.service
     const slices = behind.slices.list(namespace).filter((slice) => serviceOf(slice) === name)
-    const fault = serviceFault(api, behind.services.get(`${namespace}/${name}`), slices)
+    const fault = checkService(api, behind.services.get(`${namespace}/${name}`), slices)
     if (fault) return this.#explained(api, fault, undefined)
     try {
-      this.#deps.remotes.learn(api, await this.#learn(api))
+      this.#deps.remotes.setDiscovery(api, await this.#discover(api))
       return passed
     } catch (error) {
-      const verdict = failedDiscovery(messageOf(error))
-      if (error instanceof NoResponse) return this.#explained(api, verdict, error.endpoint)
+      const availability = failedDiscovery(messageOf(error))
+      if (error instanceof NoResponse) return this.#explained(api, availability, error.endpoint)
       // Only Services of type ClusterIP have had their endpoints checked above.
-      return error instanceof StatusError ? this.#explained(api, verdict, undefined) : verdict
+      return error instanceof StatusError ? this.#explained(api, availability, undefined) : availability
     }
   }
 
-  async #explained(api: RemoteApi, verdict: Verdict, endpoint: FailedCall['endpoint']): Promise<Verdict> {
+  async #explained(api: RemoteApi, availability: Availability, endpoint: FailedCall['endpoint']): Promise<Availability> {
     const { simulated, remotes } = this.#deps
-    const call = { service: api.service, endpoint, error: verdict.message, lacksCa: !api.insecure && lacksCa(api.authority) }
+    const call = { service: api.service, endpoint, error: availability.message, lacksCa: !api.insecure && lacksCa(api.authority) }
     const explained = await simulated.explain(call)
-    if (!explained) return verdict
-    if (!explained.isSkipped) return { ...verdict, message: `${verdict.message}. ${explained.text}` }
-    remotes.learn(api, { resources: [] })
+    if (!explained) return availability
+    if (!explained.isSkipped) return { ...availability, message: `${availability.message}. ${explained.text}` }
+    remotes.setDiscovery(api, { resources: [] })
     return skipped(explained.text)
   }
 
-  async #learn(api: RemoteApi): Promise<Learnt> {
+  async #discover(api: RemoteApi): Promise<RemoteDiscovery> {
     const { servers, remotes } = this.#deps
     const path = `apis/${api.group}/${api.version}`
-    const list = (await servers.read(api, `/${path}`, answerMs)) as Partial<APIResourceList>
+    const list = (await servers.read(api, `/${path}`, responseTimeoutMs)) as Partial<APIResourceList>
     // Older servers have no OpenAPI v3, which is not an error.
-    const index = (await servers.read(api, '/openapi/v3', answerMs).catch(() => ({}))) as {
+    const index = (await servers.read(api, '/openapi/v3', responseTimeoutMs).catch(() => ({}))) as {
       paths?: Record<string, { serverRelativeURL?: string }>
     }
     const openApiUrl = index.paths?.[path]?.serverRelativeURL
-    const known = remotes.learnt(api)
+    const known = remotes.discoveryOf(api)
     // The URL has a hash of the content.
     const isSame = openApiUrl !== undefined && known?.openApiUrl === openApiUrl
     const documentPart = (isSame && known?.documentPart) || (await this.#documentPart(api).catch(() => undefined))
     return { resources: list.resources ?? [], ...(openApiUrl ? { openApiUrl } : {}), ...(documentPart ? { documentPart } : {}) }
   }
 
-  async #documentPart(api: RemoteApi): Promise<Learnt['documentPart']> {
-    const part = partOf((await this.#deps.servers.read(api, '/openapi/v2', answerMs)) as JsonSchema, api)
+  async #documentPart(api: RemoteApi): Promise<RemoteDiscovery['documentPart']> {
+    const part = partOf((await this.#deps.servers.read(api, '/openapi/v2', responseTimeoutMs)) as JsonSchema, api)
     // Throw now if this part cannot be encoded as protobuf, so that it cannot break the merged document.
-    encodeOpenApiTwo({ ...part })
+    encodeOpenApiV2({ ...part })
     const text = JSON.stringify(part)
     return { hash: fingerprint(text), text }
   }
 
   /** Updates the Available condition. Returns false if the write must be retried. */
-  async #write(service: APIService, verdict: Verdict): Promise<boolean> {
+  async #write(service: APIService, availability: Availability): Promise<boolean> {
     const { access, clock, logger } = this.#deps
-    const conditions = withVerdict(service, verdict, clock.now())
+    const conditions = withAvailability(service, availability, clock.now())
     if (!conditions) return true
     const name = service.metadata.name ?? ''
     try {
       await access.client.resource<APIService>(apiServices).updateStatus({ ...service, status: { ...service.status, conditions } })
-      if (verdict.status === 'False') this.#unavailable.inc([name, verdict.reason])
-      logger.info('APIService availability changed', { name, available: verdict.status, reason: verdict.reason, message: verdict.message })
+      if (availability.status === 'False') this.#unavailable.inc([name, availability.reason])
+      logger.info('APIService availability changed', {
+        name,
+        available: availability.status,
+        reason: availability.reason,
+        message: availability.message,
+      })
       return true
     } catch (error) {
       // Another API server may have updated the APIService, or it may have been deleted.

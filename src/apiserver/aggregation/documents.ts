@@ -2,7 +2,7 @@
 import { type AggregatedGroup, byPriority, type GroupBody } from '../../api/discovery/discovery.js'
 import { apiVersionOf } from '../../api/object.js'
 import type { APIResource } from '../../api/types/meta-v1.js'
-import type { Learnt, RemoteApi, RemoteApis } from './remote-apis.js'
+import type { RemoteDiscovery, RemoteApi, RemoteApis } from './remote-apis.js'
 
 /** Returns the /apis document, which lists the local groups and every group that has an APIService. */
 export function withDeclaredGroups<T extends { groups: readonly GroupBody[] }>(list: T, remotes: RemoteApis): T {
@@ -35,8 +35,8 @@ export function withRemoteResources<T extends { items: readonly AggregatedGroup[
     const own = [
       ...ofGroup(name, remotes).map((api) => ({
         version: api.version,
-        freshness: api.isAvailable && remotes.learnt(api) ? 'Current' : 'Stale',
-        ...knownResources(remotes.learnt(api)),
+        freshness: api.isAvailable && remotes.discoveryOf(api) ? 'Current' : 'Stale',
+        ...knownResources(remotes.discoveryOf(api)),
       })),
       ...remotes.fallbacks
         .filter(({ group }) => group === name)
@@ -48,7 +48,7 @@ export function withRemoteResources<T extends { items: readonly AggregatedGroup[
   return { ...list, items: sorted([...items.values()], ({ metadata }) => metadata.name ?? '', remotes) }
 }
 
-function knownResources(learnt: Learnt | undefined): { readonly resources?: unknown[] } {
+function knownResources(learnt: RemoteDiscovery | undefined): { readonly resources?: unknown[] } {
   return learnt ? { resources: aggregatedResources(learnt.resources) } : {}
 }
 

@@ -21,7 +21,7 @@ export interface RemoteApi {
 }
 
 /** The discovery and OpenAPI data fetched from an aggregated API server. */
-export interface Learnt {
+export interface RemoteDiscovery {
   readonly resources: readonly APIResource[]
   /** The URL of the OpenAPI v3 document, including its hash. */
   readonly openApiUrl?: string
@@ -76,7 +76,7 @@ function declaredBy(services: readonly APIService[], fallbacks: readonly Fallbac
 
 export class RemoteApis {
   #apis = new Map<string, RemoteApi>()
-  readonly #learnt = new Map<string, Learnt>()
+  readonly #discoveries = new Map<string, RemoteDiscovery>()
   #services: readonly APIService[] = []
   /** Computed lazily, because hundreds of CRDs can arrive together, each with an APIService. */
   #declared: ReadonlyMap<string, Declared> | undefined
@@ -105,7 +105,7 @@ export class RemoteApis {
     this.#services = services
     this.#fallbacks = this.#allFallbacks.filter(({ group }) => !services.some(({ spec }) => spec?.group === group))
     this.#declared = undefined
-    for (const key of this.#learnt.keys()) if (!this.#apis.has(key)) this.#learnt.delete(key)
+    for (const key of this.#discoveries.keys()) if (!this.#apis.has(key)) this.#discoveries.delete(key)
   }
 
   /** The groups that APIServices name. Discovery lists them even if they have no resources. */
@@ -124,13 +124,13 @@ export class RemoteApis {
     return this.#apis.get(`${group}/${version}`)
   }
 
-  learn({ group, version }: RemoteApi, learnt: Learnt): void {
+  setDiscovery({ group, version }: RemoteApi, learnt: RemoteDiscovery): void {
     this.version++
-    this.#learnt.set(`${group}/${version}`, learnt)
+    this.#discoveries.set(`${group}/${version}`, learnt)
   }
 
-  learnt({ group, version }: RemoteApi): Learnt | undefined {
-    return this.#learnt.get(`${group}/${version}`)
+  discoveryOf({ group, version }: RemoteApi): RemoteDiscovery | undefined {
+    return this.#discoveries.get(`${group}/${version}`)
   }
 
   /** Returns a group's priority. apiregistration.k8s.io has no APIService and always comes first. */

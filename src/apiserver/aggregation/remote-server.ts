@@ -7,7 +7,7 @@ import { badRequest, serviceUnavailable } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { dialText } from '../../base/node/dial-text.js'
 import type { Random } from '../../base/random.js'
-import { trustingEach } from '../../base/node/trust.js'
+import { partialChainTrust } from '../../base/node/trust.js'
 import type { ServerAccess } from '../access.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { RequestHeaderOptions } from '../authn/request-header.js'
@@ -70,7 +70,7 @@ export function remoteServers(access: ServerAccess, options: RemoteServerOptions
     let secureContext = contexts.get(api)
     if (!secureContext) {
       secureContext = createSecureContext({
-        ...(api.authority ? { ca: api.authority, ...trustingEach } : {}),
+        ...(api.authority ? { ca: api.authority, ...partialChainTrust } : {}),
         ...(cert && key ? { cert, key } : {}),
       })
       contexts.set(api, secureContext)
@@ -89,7 +89,7 @@ export function remoteServers(access: ServerAccess, options: RemoteServerOptions
       const { takeOver } = responder
       const headers = { ...(takeOver ? upgradeHeaders : forwardedHeaders)(request, requestHeader), ...asked }
       if (takeOver) return splice(dial, endpoint, { path, headers, takeOver }, { request, responder })
-      await exchange(dial, endpoint, { method: request.method, path, headers, refusalsAsStatus: false }, { request, responder })
+      await exchange(dial, endpoint, { method: request.method, path, headers, errorsAsStatus: false }, { request, responder })
     },
     async read(api, path, timeoutMs) {
       return readJson(dial, await endpointOf(api), path, timeoutMs)

@@ -24,7 +24,7 @@ function setUp(cidrs = ['10.96.0.0/24']) {
   const services = {
     /** Runs both steps, as the registry does. */
     async allocate(now: Service, old: Service | undefined, reserve: boolean) {
-      allocator.settleFamilies(now, old)
+      allocator.initIpFamilies(now, old)
       return allocator.allocate(now, old, reserve)
     },
   }

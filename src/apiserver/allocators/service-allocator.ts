@@ -16,7 +16,7 @@ export interface Allocation {
 
 export interface ServiceAllocator {
   /** Sets the Service's IP families, before the rest of validation. Throws an Invalid StatusError. */
-  settleFamilies(service: Service, old: Service | undefined): void
+  initIpFamilies(service: Service, old: Service | undefined): void
   /** Assigns cluster IPs and node ports, and reserves them if `reserve` is true. Throws an Invalid StatusError. */
   allocate(service: Service, old: Service | undefined, reserve: boolean): Promise<Allocation>
   /** Releases the IPs and ports of a deleted Service. */
@@ -25,10 +25,10 @@ export interface ServiceAllocator {
 
 export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortAllocator): ServiceAllocator {
   return {
-    settleFamilies(service, old) {
+    initIpFamilies(service, old) {
       const faults = new FieldErrors()
       fillFamilies(faults, service, old, addresses.families)
-      refuse(service, faults.list)
+      throwIfInvalid(service, faults.list)
     },
     async allocate(service, old, reserve) {
       const spec = (service.spec ??= {})
@@ -37,8 +37,8 @@ export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortA
         for (const step of undos.reverse()) await step()
       }
       try {
-        refuse(service, await allocateAddresses(service, old, { addresses, reserve, undos }))
-        refuse(service, await allocatePorts(spec, old?.spec, { ports, reserve, undos, taken: { ports: new Set(), highest: 0 } }))
+        throwIfInvalid(service, await allocateAddresses(service, old, { addresses, reserve, undos }))
+        throwIfInvalid(service, await allocatePorts(spec, old?.spec, { ports, reserve, undos, taken: { ports: new Set(), highest: 0 } }))
       } catch (error) {
         await undo()
         throw error
@@ -67,7 +67,7 @@ export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortA
   }
 }
 
-function refuse(service: Service, faults: readonly FieldError[]): void {
+function throwIfInvalid(service: Service, faults: readonly FieldError[]): void {
   if (faults.length > 0) throw invalid({ group: '', kind: 'Service' }, service.metadata.name ?? '', faults)
 }
 
@@ -143,8 +143,8 @@ interface PortDeps {
 }
 
 /** A dry run gets ports outside the default range, so that clients cannot rely on them. */
-const triedPortFirst = 32769
-const triedPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 1 : triedPortFirst)
+const dryRunPortFirst = 32769
+const dryRunPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 1 : dryRunPortFirst)
 
 async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, deps: PortDeps): Promise<FieldError[]> {
   if (mayHaveNodePorts(spec)) {
@@ -154,7 +154,7 @@ async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, de
   // Validation ensures that an existing health check node port does not change.
   if (!needsHealthCheckPort(spec) || needsHealthCheckPort(old)) return []
   const health = await takePort(spec.healthCheckNodePort ?? 0, deps)
-  if (typeof health !== 'number') return [portFault('spec.healthCheckNodePort', spec.healthCheckNodePort ?? 0, health)]
+  if (typeof health !== 'number') return [portError('spec.healthCheckNodePort', spec.healthCheckNodePort ?? 0, health)]
   spec.healthCheckNodePort = health
   return []
 }
@@ -176,7 +176,7 @@ async function firstPorts(spec: ServiceSpec, deps: PortDeps): Promise<FieldError
     }
     const asked = port.nodePort || requested.get(port.port)?.[0]?.nodePort || 0
     const taken = await takePort(asked, deps)
-    if (typeof taken !== 'number') return portFault(`spec.ports[${index}].nodePort`, asked, taken)
+    if (typeof taken !== 'number') return portError(`spec.ports[${index}].nodePort`, asked, taken)
     port.nodePort = taken
     if (known === undefined) nodePorts.set(port.port, taken)
   }
@@ -188,7 +188,7 @@ async function changePorts(spec: ServiceSpec, held: ReadonlySet<number>, deps: P
     const asked = port.nodePort ?? 0
     if (asked === 0 ? !wantsNodePorts(spec) : held.has(asked) || deps.taken.ports.has(asked)) continue
     const taken = await takePort(asked, deps)
-    if (typeof taken !== 'number') return portFault(`spec.ports[${index}].nodePort`, asked, taken)
+    if (typeof taken !== 'number') return portError(`spec.ports[${index}].nodePort`, asked, taken)
     port.nodePort = taken
   }
   return undefined
@@ -197,7 +197,7 @@ async function changePorts(spec: ServiceSpec, held: ReadonlySet<number>, deps: P
 async function takePort(asked: number, { ports, reserve, undos, taken }: PortDeps): Promise<number | PortUnavailable> {
   if (asked !== 0 && taken.ports.has(asked)) return new PortUnavailable('provided port is already allocated')
   try {
-    const number = asked || (reserve ? await ports.next() : triedPort(taken))
+    const number = asked || (reserve ? await ports.next() : dryRunPort(taken))
     if (asked !== 0) await ports.take([asked], reserve)
     taken.ports.add(number)
     taken.highest = Math.max(taken.highest, number)
@@ -209,7 +209,7 @@ async function takePort(asked: number, { ports, reserve, undos, taken }: PortDep
   }
 }
 
-const portFault = (path: string, value: number, error: PortUnavailable): FieldError => ({
+const portError = (path: string, value: number, error: PortUnavailable): FieldError => ({
   path,
   reason: 'FieldValueInvalid',
   value,

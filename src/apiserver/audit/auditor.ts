@@ -35,15 +35,15 @@ export class Auditor {
       observeLevel: (level) => levels.inc([level]),
       write(event) {
         events.inc()
-        const judge = (kept: readonly boolean[]) => {
+        const allWritten = (kept: readonly boolean[]) => {
           const isKept = kept.every(Boolean)
           if (!isKept && event.stage === 'RequestReceived') rejected.inc()
           return isKept
         }
         const answers = sinks.map((sink) => sink.write([event]))
         return answers.some((answer) => answer instanceof Promise)
-          ? Promise.all(answers.map(async (answer) => answer)).then(judge)
-          : judge(answers as boolean[])
+          ? Promise.all(answers.map(async (answer) => answer)).then(allWritten)
+          : allWritten(answers as boolean[])
       },
     }
   }

@@ -63,10 +63,10 @@ function auditPolicyOf(policy: Policy): AuditPolicy {
   })
   const rules = policy.rules.map((rule) => ({ rule, decision: decisionOf(rule.level as AuditLevel, rule) }))
   const nothing = decisionOf('None')
-  return (attributes) => rules.find(({ rule }) => fits(rule, attributes))?.decision ?? nothing
+  return (attributes) => rules.find(({ rule }) => ruleMatches(rule, attributes))?.decision ?? nothing
 }
 
-function fits(rule: Rule, { user, verb, resource, path = '' }: Parameters<AuditPolicy>[0]): boolean {
+function ruleMatches(rule: Rule, { user, verb, resource, path = '' }: Parameters<AuditPolicy>[0]): boolean {
   if (rule.users.length > 0 && !(user && rule.users.includes(user.name))) return false
   if (rule.userGroups.length > 0 && !user?.groups.some((group) => rule.userGroups.includes(group))) return false
   if (rule.verbs.length > 0 && !rule.verbs.includes(verb)) return false

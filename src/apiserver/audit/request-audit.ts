@@ -45,7 +45,7 @@ export class RequestAudit {
   #actingUser: UserInfo | undefined
   #sent: Body | undefined
   #status: Record<string, unknown> | undefined
-  #answer: unknown
+  #response: unknown
   #isComplete = false
 
   constructor(deps: RequestAuditDeps, request: ApiRequest, info: RequestInfo, id: string) {
@@ -60,7 +60,7 @@ export class RequestAudit {
   received(user: UserInfo, attributes: Omit<Attributes, 'user'>): boolean | Promise<boolean> {
     this.#user = user
     this.#decide(attributes, user)
-    if (!this.#keeps) return true
+    if (!this.#isAudited) return true
     // A create request has the object's name only in its body.
     if (this.#wants('Request') || (this.#info.isResource && this.#info.verb === 'create')) this.#watchBody()
     return this.#write('RequestReceived')
@@ -73,7 +73,7 @@ export class RequestAudit {
 
   /** Adds an audit annotation. The first value for a key wins. */
   readonly annotate: Annotate = (key, value, from) => {
-    if (!this.#keeps || this.#annotations.has(key) || (from && this.#decision?.level === 'Metadata')) return
+    if (!this.#isAudited || this.#annotations.has(key) || (from && this.#decision?.level === 'Metadata')) return
     this.#annotations.set(key, value.length > annotationLengthMax ? value.slice(0, annotationLengthMax) : value)
   }
 
@@ -82,7 +82,7 @@ export class RequestAudit {
     const { takeOver } = responder
     return {
       respond: (status, headers, chunks) => {
-        this.#answered(status, headers, chunks)
+        this.#recordResponse(status, headers, chunks)
         responder.respond(status, this.#withId(headers), chunks)
         this.#complete()
       },
@@ -96,7 +96,7 @@ export class RequestAudit {
     }
   }
 
-  get #keeps(): boolean {
+  get #isAudited(): boolean {
     return this.#decision !== undefined && this.#decision.level !== 'None'
   }
 
@@ -132,12 +132,12 @@ export class RequestAudit {
 
   #started(status: number): void {
     this.#status = { metadata: {}, code: status }
-    if (this.#keeps) void this.#write('ResponseStarted')
+    if (this.#isAudited) void this.#write('ResponseStarted')
   }
 
-  #answered(status: number, headers: Headers, chunks: readonly Uint8Array[]): void {
-    if (!this.#decision) return this.#unrecognized(status)
-    if (!this.#keeps) return
+  #recordResponse(status: number, headers: Headers, chunks: readonly Uint8Array[]): void {
+    if (!this.#decision) return this.#recordFailedAuthentication(status)
+    if (!this.#isAudited) return
     this.#status = { metadata: {}, code: status }
     // Errors are recorded at every level. Other responses are recorded only at RequestResponse.
     if (status < 400 && !this.#wants('RequestResponse')) return
@@ -146,11 +146,11 @@ export class RequestAudit {
       const { kind: _, apiVersion: __, ...members } = answer
       this.#status = { ...members, code: status }
     }
-    if (this.#wants('RequestResponse')) this.#answer = answer
+    if (this.#wants('RequestResponse')) this.#response = answer
   }
 
   /** Records a failed authentication as a single event without a user. */
-  #unrecognized(status: number): void {
+  #recordFailedAuthentication(status: number): void {
     this.#isComplete = true
     const { credentials } = this.#request
     const tried = credentials.header('authorization') ? ['bearer'] : []
@@ -159,13 +159,13 @@ export class RequestAudit {
       tried.length > 0 ? `Authentication failed, attempted: ${tried.join(', ')}` : 'Authentication failed, no credentials provided'
     this.#status = { metadata: {}, status: 'Failure', message, code: status }
     this.#decide({ verb: this.#info.verb, path: this.#info.path, ...(this.#info.isResource ? { resource: this.#info } : {}) })
-    if (this.#keeps) void this.#write('ResponseStarted')
+    if (this.#isAudited) void this.#write('ResponseStarted')
   }
 
   #complete(): void {
     if (this.#isComplete) return
     this.#isComplete = true
-    if (this.#keeps) void this.#write('ResponseComplete')
+    if (this.#isAudited) void this.#write('ResponseComplete')
   }
 
   #write(stage: AuditStage): boolean | Promise<boolean> {
@@ -195,7 +195,7 @@ export class RequestAudit {
       objectRef: this.#info.isResource ? referenceOf(this.#info, sent) : undefined,
       responseStatus: this.#status,
       requestObject: this.#wants('Request') ? shown(this.#info.verb === 'patch' ? sent : asDecoded(sent)) : undefined,
-      responseObject: this.#answer === undefined ? undefined : shown(this.#answer),
+      responseObject: this.#response === undefined ? undefined : shown(this.#response),
       requestReceivedTimestamp: received,
       stageTimestamp: isBegin ? received : microTimestamp(this.#deps.clock.now()),
       annotations: this.#annotations.size > 0 ? Object.fromEntries(this.#annotations) : undefined,

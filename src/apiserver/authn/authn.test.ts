@@ -17,7 +17,7 @@ import { openIdDocuments } from './service-account/discovery.js'
 import { tokenIssuer } from './service-account/issuer.js'
 import { jwksOf, parseSigningKey, parseVerificationKeys } from './service-account/keys.js'
 import { parseTokenFile, staticTokens } from './static-token.js'
-import { bearerToken, type TokenRefusal, unionTokens } from './token-authenticator.js'
+import { bearerToken, type InvalidTokenError, unionTokens } from './token-authenticator.js'
 import { unionAuthenticators } from './union.js'
 
 const issuer = 'https://kubernetes.default.svc.cluster.local'
@@ -178,7 +178,7 @@ describe('service-account tokens', () => {
       const error = await Promise.resolve()
         .then(() => tokens.authenticateToken(text, asked))
         .catch((refusal: unknown) => refusal)
-      return (error as TokenRefusal).why
+      return (error as InvalidTokenError).why
     }
     expect(await why(token, ['other'])).toBe(`token audiences ["${issuer}"] is invalid for the target audiences ["other"]`)
     expect(await why(`${token.slice(0, -8)}AAAAAAAA`)).toBe('invalid signature')

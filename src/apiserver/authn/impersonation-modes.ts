@@ -11,7 +11,7 @@ import type { UserInfo } from './authenticator.js'
 import { boundNode, groupsOf, parseUserName } from './service-account/claims.js'
 
 /** The user exactly as the Impersonate-* headers specify it. */
-export interface Wanted {
+export interface RequestedUser {
   readonly name: string
   readonly uid: string
   readonly groups: readonly string[]
@@ -20,7 +20,7 @@ export interface Wanted {
 
 export interface Impersonation {
   readonly real: UserInfo
-  readonly wanted: Wanted
+  readonly wanted: RequestedUser
   /** The attributes of the request to perform as the impersonated user. */
   readonly request: Attributes
   readonly authorizer: Authorizer
@@ -31,7 +31,7 @@ type Resource = NonNullable<Attributes['resource']>
 interface Mode {
   readonly name: string
   /** Returns true if the mode applies to the requested user. */
-  applies(wanted: Wanted, real: UserInfo): boolean
+  applies(wanted: RequestedUser, real: UserInfo): boolean
 }
 
 const authenticationGroup = 'authentication.k8s.io'
@@ -40,7 +40,7 @@ const nodeOf = (name: string): string | undefined => {
   const node = name.startsWith(nodeUserPrefix) ? name.slice(nodeUserPrefix.length) : ''
   return isSubdomain(node) ? node : undefined
 }
-const isNameAlone = ({ uid, groups, extra }: Wanted) => uid === '' && groups.length === 0 && Object.keys(extra).length === 0
+const isNameAlone = ({ uid, groups, extra }: RequestedUser) => uid === '' && groups.length === 0 && Object.keys(extra).length === 0
 
 const associatedNode = 'associated-node'
 const modes: readonly Mode[] = [
@@ -64,16 +64,16 @@ const modes: readonly Mode[] = [
  */
 export async function allowedGroups(impersonation: Impersonation): Promise<readonly string[]> {
   const { real, wanted } = impersonation
-  const refusals: AccessError[] = []
+  const denials: AccessError[] = []
   for (const mode of [undefined, ...modes.filter(({ applies }) => applies(wanted, real))]) {
     try {
       return await (mode ? constrained(impersonation, mode.name) : unconstrained(impersonation))
     } catch (error) {
       if (!(error instanceof AccessError)) throw error
-      refusals.push(error)
+      denials.push(error)
     }
   }
-  throw refusals[1] ?? refusals[0]
+  throw denials[1] ?? denials[0]
 }
 
 async function unconstrained(impersonation: Impersonation): Promise<readonly string[]> {
@@ -95,7 +95,7 @@ async function constrained(impersonation: Impersonation, mode: string): Promise<
     : account
       ? of(authenticationGroup, 'serviceaccounts', account.name, account.namespace)
       : of(authenticationGroup, 'users', wanted.name)
-  const unfit = unfitPart(wanted)
+  const unfit = disallowedAttribute(wanted)
   const parts = partsOf(wanted, authenticationGroup)
   await allow({ ...impersonation, real: user }, verb, [subject, ...(unfit ? [] : parts)])
   if (unfit) throw forbiddenRequest({ user, verb, resource: unfit.resource }, unfit.why)
@@ -103,7 +103,7 @@ async function constrained(impersonation: Impersonation, mode: string): Promise<
 }
 
 /** Returns the first group or extra that constrained impersonation never allows. */
-function unfitPart({ groups, extra }: Wanted): { resource: Resource; why: string } | undefined {
+function disallowedAttribute({ groups, extra }: RequestedUser): { resource: Resource; why: string } | undefined {
   const group = of(authenticationGroup, 'groups', '')
   if (groups.includes('')) return { resource: group, why: 'impersonating the empty string group is not allowed' }
   const masters = 'system:masters'
@@ -116,7 +116,7 @@ function unfitPart({ groups, extra }: Wanted): { resource: Resource; why: string
   return undefined
 }
 
-function partsOf({ uid, groups, extra }: Wanted, groupsGroup: string): Resource[] {
+function partsOf({ uid, groups, extra }: RequestedUser, groupsGroup: string): Resource[] {
   return [
     ...(uid ? [of(authenticationGroup, 'uids', uid)] : []),
     ...groups.map((group) => of(groupsGroup, 'groups', group)),

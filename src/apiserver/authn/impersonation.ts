@@ -1,7 +1,7 @@
 import { badRequest } from '../../api/status.js'
 import type { UserInfo } from './authenticator.js'
 import { headerText } from './header-text.js'
-import { allowedGroups, type Impersonation, type Wanted } from './impersonation-modes.js'
+import { allowedGroups, type Impersonation, type RequestedUser } from './impersonation-modes.js'
 
 /** The Impersonate-* headers of a request. Values stay separate, because group names can contain commas. */
 export interface ImpersonationHeaders {
@@ -30,7 +30,7 @@ export async function impersonate(
   const [uid = ''] = headers.values('impersonate-uid').map(headerText)
   const extra = extraOf(headers)
   const hasExtra = Object.keys(extra).length > 0
-  const wanted: Wanted = { name, uid, groups, extra }
+  const wanted: RequestedUser = { name, uid, groups, extra }
   if (name === '') {
     if (groups.length > 0 || uid !== '' || hasExtra) throw badRequest(`requested ${describe(wanted)} without impersonating a user name`)
     return real
@@ -44,7 +44,7 @@ export async function impersonate(
 }
 
 /** Formats the requested user as upstream's error message does. */
-function describe({ uid, groups, extra }: Wanted): string {
+function describe({ uid, groups, extra }: RequestedUser): string {
   const list = (values: readonly string[]) => `[]string{${values.map((value) => JSON.stringify(value)).join(', ')}}`
   const keys = Object.keys(extra).sort()
   const members = keys.map((key) => `${JSON.stringify(key)}:${list(extra[key] ?? [])}`).join(', ')

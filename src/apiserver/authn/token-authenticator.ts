@@ -2,13 +2,13 @@ import { hasReason, StatusError, unauthorized } from '../../api/status.js'
 import type { Authenticator, Credentials, UserInfo } from './authenticator.js'
 
 /** A token's user, and the requested audiences for which the token is valid. */
-export interface TokenAnswer {
+export interface TokenResponse {
   readonly user: UserInfo
   readonly audiences: readonly string[]
 }
 
 /** The error for an invalid token. The client sees only 401 Unauthorized, while a TokenReview also reports `why`. */
-export class TokenRefusal extends StatusError {
+export class InvalidTokenError extends StatusError {
   readonly why: string
 
   constructor(why: string) {
@@ -23,7 +23,7 @@ export class TokenRefusal extends StatusError {
  */
 export interface TokenAuthenticator {
   readonly name: string
-  authenticateToken(token: string, audiences: readonly string[]): TokenAnswer | undefined | Promise<TokenAnswer | undefined>
+  authenticateToken(token: string, audiences: readonly string[]): TokenResponse | undefined | Promise<TokenResponse | undefined>
 }
 
 /** Longer tokens are rejected without parsing. HTTP headers are already limited, but a TokenReview body can be much larger. */
@@ -31,49 +31,49 @@ const tokenLengthMax = 16 * 1024
 
 /** Tries each authenticator in order. A rejection is thrown only if no other authenticator accepts the token. */
 export function unionTokens(authenticators: readonly TokenAuthenticator[]): TokenAuthenticator {
-  const askFrom = (
+  const authenticateFrom = (
     first: number,
     token: string,
     audiences: readonly string[],
-    refused: unknown,
+    earlierRejection: unknown,
   ): ReturnType<TokenAuthenticator['authenticateToken']> => {
-    let refusal = refused
+    let rejection = earlierRejection
     for (let at = first; at < authenticators.length; at++) {
       try {
         const answer = authenticators[at]?.authenticateToken(token, audiences)
-        if (answer instanceof Promise) return continueAfter(answer, at, token, audiences, refusal)
+        if (answer instanceof Promise) return continueAfter(answer, at, token, audiences, rejection)
         if (answer) return answer
       } catch (error) {
-        refusal = keepRefusal(error)
+        rejection = rethrowUnlessUnauthorized(error)
       }
     }
-    if (refusal) throw refusal
+    if (rejection) throw rejection
     return undefined
   }
   const continueAfter = async (
-    pending: Promise<TokenAnswer | undefined>,
+    pending: Promise<TokenResponse | undefined>,
     at: number,
     token: string,
     audiences: readonly string[],
-    refused: unknown,
-  ): Promise<TokenAnswer | undefined> => {
-    let refusal = refused
+    earlierRejection: unknown,
+  ): Promise<TokenResponse | undefined> => {
+    let rejection = earlierRejection
     try {
       const answer = await pending
       if (answer) return answer
     } catch (error) {
-      refusal = keepRefusal(error)
+      rejection = rethrowUnlessUnauthorized(error)
     }
-    return askFrom(at + 1, token, audiences, refusal)
+    return authenticateFrom(at + 1, token, audiences, rejection)
   }
   return {
     name: 'tokens',
-    authenticateToken: (token, audiences) => (token.length > tokenLengthMax ? undefined : askFrom(0, token, audiences, undefined)),
+    authenticateToken: (token, audiences) => (token.length > tokenLengthMax ? undefined : authenticateFrom(0, token, audiences, undefined)),
   }
 }
 
 /** Rethrows any error except Unauthorized, so that an unavailable store is not reported as 401. */
-function keepRefusal(error: unknown): unknown {
+function rethrowUnlessUnauthorized(error: unknown): unknown {
   if (hasReason(error, 'Unauthorized')) return error
   throw error
 }
@@ -104,7 +104,7 @@ export const webSocketTokenPrefix = 'base64url.bearer.authorization.k8s.io.'
 
 /** Authenticates requests by bearer token. An unknown token is rejected instead of being treated as anonymous. */
 export function bearerToken(tokens: TokenAuthenticator, audiences: readonly string[]): Authenticator {
-  const need = (answer: TokenAnswer | undefined) => {
+  const need = (answer: TokenResponse | undefined) => {
     if (!answer) throw unauthorized()
     return answer.user
   }

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../base/clock.js'
-import type { TokenAnswer, TokenAuthenticator } from './token-authenticator.js'
+import type { TokenResponse, TokenAuthenticator } from './token-authenticator.js'
 
 export interface TokenCacheOptions {
   readonly clock: Clock
@@ -11,19 +11,19 @@ export interface TokenCacheOptions {
   readonly failureMs: number
 }
 
-const answersMax = 4096
+const cacheSizeMax = 4096
 
-interface Kept {
+interface CacheEntry {
   readonly untilMs: number
-  readonly answer: TokenAnswer | undefined
+  readonly answer: TokenResponse | undefined
 }
 
 /** Caches the results of a slow authenticator. Concurrent lookups of the same token share one call. */
 export function cachedTokens(inner: TokenAuthenticator, { clock, successMs, failureMs }: TokenCacheOptions): TokenAuthenticator {
-  const kept = new LRUCache<string, Kept>({ max: answersMax })
-  const asking = new Map<string, Promise<TokenAnswer | undefined>>()
-  const keep = (key: string, answer: Kept['answer'], ms: number) => {
-    if (ms > 0) kept.set(key, { answer, untilMs: clock.monotonic() + ms })
+  const cache = new LRUCache<string, CacheEntry>({ max: cacheSizeMax })
+  const inFlight = new Map<string, Promise<TokenResponse | undefined>>()
+  const keep = (key: string, answer: CacheEntry['answer'], ms: number) => {
+    if (ms > 0) cache.set(key, { answer, untilMs: clock.monotonic() + ms })
   }
   const ask = async (key: string, token: string, audiences: readonly string[]) => {
     try {
@@ -31,17 +31,17 @@ export function cachedTokens(inner: TokenAuthenticator, { clock, successMs, fail
       keep(key, answer, answer ? successMs : failureMs)
       return answer
     } finally {
-      asking.delete(key)
+      inFlight.delete(key)
     }
   }
   return {
     name: inner.name,
     authenticateToken(token, audiences) {
       const key = hash('sha256', `${audiences.join('\0')}\0\0${token}`, 'base64url')
-      const known = kept.get(key)
+      const known = cache.get(key)
       if (known && known.untilMs > clock.monotonic()) return known.answer
-      let pending = asking.get(key)
-      if (!pending) asking.set(key, (pending = ask(key, token, audiences)))
+      let pending = inFlight.get(key)
+      if (!pending) inFlight.set(key, (pending = ask(key, token, audiences)))
       return pending
     },
   }

@@ -19,31 +19,35 @@ export function unionAuthenticators(authenticators: readonly Authenticator[], op
     }
     return known
   }
-  const askFrom = (first: number, credentials: Credentials, refused: unknown): UserInfo | undefined | Promise<UserInfo | undefined> => {
-    let refusal = refused
+  const authenticateFrom = (
+    first: number,
+    credentials: Credentials,
+    earlierRejection: unknown,
+  ): UserInfo | undefined | Promise<UserInfo | undefined> => {
+    let rejection = earlierRejection
     for (let at = first; at < authenticators.length; at++) {
       try {
         const user = authenticators[at]?.authenticate(credentials)
-        if (user instanceof Promise) return continueAfter(user, at, credentials, refusal)
+        if (user instanceof Promise) return continueAfter(user, at, credentials, rejection)
         if (user) return finish(user)
       } catch (error) {
         if (!hasReason(error, 'Unauthorized')) throw error
-        refusal = error
+        rejection = error
       }
     }
-    if (refusal) throw refusal
+    if (rejection) throw rejection
     return options.anonymous ? anonymous : undefined
   }
-  const continueAfter = async (pending: Promise<UserInfo | undefined>, at: number, credentials: Credentials, refused: unknown) => {
-    let refusal = refused
+  const continueAfter = async (pending: Promise<UserInfo | undefined>, at: number, credentials: Credentials, earlierRejection: unknown) => {
+    let rejection = earlierRejection
     try {
       const user = await pending
       if (user) return finish(user)
     } catch (error) {
       if (!hasReason(error, 'Unauthorized')) throw error
-      refusal = error
+      rejection = error
     }
-    return askFrom(at + 1, credentials, refusal)
+    return authenticateFrom(at + 1, credentials, rejection)
   }
-  return { name: 'union', authenticate: (credentials) => askFrom(0, credentials, undefined) }
+  return { name: 'union', authenticate: (credentials) => authenticateFrom(0, credentials, undefined) }
 }

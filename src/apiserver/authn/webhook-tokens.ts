@@ -1,7 +1,7 @@
 import type { TokenReviewStatus } from '../../api/types/authentication-v1.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
-import { type TokenAuthenticator, TokenRefusal } from './token-authenticator.js'
+import { type TokenAuthenticator, InvalidTokenError } from './token-authenticator.js'
 
 export interface WebhookTokensOptions {
   /** --authentication-token-webhook-version */
@@ -26,11 +26,11 @@ export function webhookTokens({ version, logger, ask }: WebhookTokensOptions): T
         status = review.status ?? {}
       } catch (error) {
         logger.error('Failed to make webhook authenticator request', { error: messageOf(error) })
-        throw new TokenRefusal(messageOf(error))
+        throw new InvalidTokenError(messageOf(error))
       }
       if (status.error) {
         logger.warn('The authentication webhook rejected a token', { error: status.error })
-        throw new TokenRefusal(status.error)
+        throw new InvalidTokenError(status.error)
       }
       const { username = '', uid, groups = [], extra } = status.user ?? {}
       if (!status.authenticated || username === '') return undefined

@@ -29,7 +29,7 @@ export function labelSelectorText({ rawSelector, requirements = [] }: LabelSelec
 }
 
 /** Returns true if the selector requires `field` to equal `value`. */
-export function demands(fieldSelector: string | undefined, field: string, value: string): boolean {
+export function requiresFieldValue(fieldSelector: string | undefined, field: string, value: string): boolean {
   return fieldRequirements(fieldSelector)?.some((one) => one.field === field && one.equal && one.value === value) ?? false
 }
 

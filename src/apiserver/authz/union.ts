@@ -4,20 +4,22 @@ const noOpinion: Decision = { verdict: 'no opinion', reason: '' }
 
 /** Returns an authorizer that uses the first allow or deny decision. If there is none, it joins all reasons and errors. */
 export function unionAuthorizers(authorizers: readonly Authorizer[]): Authorizer {
-  const askFrom = (first: number, asked: Attributes, before: Decision): Decision | Promise<Decision> => {
-    let said = before
+  const authorizeFrom = (first: number, asked: Attributes, before: Decision): Decision | Promise<Decision> => {
+    let combined = before
     for (let at = first; at < authorizers.length; at++) {
       const decision = authorizers[at]?.authorize(asked) ?? noOpinion
       if (decision instanceof Promise)
-        return decision.then((settled) => (settled.verdict === 'no opinion' ? askFrom(at + 1, asked, joined(said, settled)) : settled))
+        return decision.then((settled) =>
+          settled.verdict === 'no opinion' ? authorizeFrom(at + 1, asked, joined(combined, settled)) : settled,
+        )
       if (decision.verdict !== 'no opinion') return decision
-      said = joined(said, decision)
+      combined = joined(combined, decision)
     }
-    return said
+    return combined
   }
   return {
     name: 'union',
-    authorize: (asked) => askFrom(0, asked, noOpinion),
+    authorize: (asked) => authorizeFrom(0, asked, noOpinion),
     rulesFor(user, namespace) {
       const sets = authorizers.flatMap((authorizer) => authorizer.rulesFor?.(user, namespace) ?? [])
       const errors = sets.flatMap(({ evaluationError }) => evaluationError ?? [])
@@ -66,7 +68,7 @@ export const privilegedGroup: Authorizer = {
 
 /** Wraps an authorizer to call `decided` for each allow or deny decision. */
 export function observed(authorizer: Authorizer, decided: (decision: Decision) => void): Authorizer {
-  const told = (decision: Decision): Decision => {
+  const report = (decision: Decision): Decision => {
     if (decision.verdict !== 'no opinion') decided(decision)
     return decision
   }
@@ -74,7 +76,7 @@ export function observed(authorizer: Authorizer, decided: (decision: Decision) =
     ...authorizer,
     authorize(asked) {
       const decision = authorizer.authorize(asked)
-      return decision instanceof Promise ? decision.then(told) : told(decision)
+      return decision instanceof Promise ? decision.then(report) : report(decision)
     },
   }
 }

@@ -34,8 +34,8 @@ export interface HookDeps {
 }
 
 /** How often deleted or modified default objects are restored. The intervals match upstream's. */
-const mendedEveryMs = 60_000
-const serviceMendedEveryMs = 10_000
+const reconcileIntervalMs = 60_000
+const serviceReconcileIntervalMs = 10_000
 
 /** Returns the post-start hooks, with upstream's names. They start concurrently and wait for the system namespaces as needed. */
 export function postStartHooks(deps: HookDeps): PostStartHook[] {
@@ -58,10 +58,10 @@ export function postStartHooks(deps: HookDeps): PostStartHook[] {
     start: () => inNamespaces(() => Promise.all(kinds.map((kind) => bootstrapSet(access, kind, logger)))),
   })
   return [
-    kept(deps, { name: 'start-system-namespaces-controller', start: ensureNamespaces }),
+    periodic(deps, { name: 'start-system-namespaces-controller', start: ensureNamespaces }),
     sets('rbac/bootstrap-roles', 'ClusterRole', 'ClusterRoleBinding', 'Role', 'RoleBinding'),
     sets('scheduling/bootstrap-system-priority-classes', 'PriorityClass'),
-    kept(deps, sets('priority-and-fairness-config-producer', 'FlowSchema', 'PriorityLevelConfiguration')),
+    periodic(deps, sets('priority-and-fairness-config-producer', 'FlowSchema', 'PriorityLevelConfiguration')),
     sets('apiservice-registration-controller', 'APIService'),
     {
       name: 'start-cluster-authentication-info-controller',
@@ -103,13 +103,13 @@ function repeat({ clock, logger }: Pick<HookDeps, 'clock' | 'logger'>, { everyMs
 }
 
 /** Wraps a hook so that it also runs periodically. */
-function kept(deps: HookDeps, { name, start }: PostStartHook): PostStartHook {
+function periodic(deps: HookDeps, { name, start }: PostStartHook): PostStartHook {
   return {
     name,
     async start(signal) {
       await start(signal)
       repeat(deps, {
-        everyMs: mendedEveryMs,
+        everyMs: reconcileIntervalMs,
         signal,
         work: () => start(signal),
         failure: `Failed to reconcile the default objects of ${name}`,
@@ -131,7 +131,7 @@ function kubernetesServiceHook(deps: HookDeps, inNamespaces: InNamespaces): Post
       inNamespaces(async () => {
         const work = () => ensureKubernetesService(access, { cidrs: deps.serviceCidrs, port: self.port, clock, signal })
         await work()
-        repeat(deps, { everyMs: serviceMendedEveryMs, signal, work, failure: 'Failed to reconcile the kubernetes Service' })
+        repeat(deps, { everyMs: serviceReconcileIntervalMs, signal, work, failure: 'Failed to reconcile the kubernetes Service' })
         if (!reconciles) return
         started = true
         await reconciler.start()

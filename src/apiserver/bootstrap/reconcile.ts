@@ -18,7 +18,7 @@ export function reconcileRole(existing: KubeObject, wanted: KubeObject): KubeObj
   const selectors = target.aggregationRule?.clusterRoleSelectors ?? []
   const has = role.aggregationRule?.clusterRoleSelectors ?? []
   const missingSelectors = selectors.filter((selector) => !has.some((known) => sameJson(known, selector)))
-  const metadata = withMissingMarks(existing, wanted)
+  const metadata = withMissingMetadata(existing, wanted)
   if (missing.length === 0 && missingSelectors.length === 0 && !metadata) return undefined
   return {
     ...role,
@@ -44,7 +44,7 @@ export function reconcileBinding(existing: KubeObject, wanted: KubeObject): Kube
   if (!sameJson(binding.roleRef, target.roleRef)) return 'recreate'
   const same = (a: Subject, b: Subject) => a.kind === b.kind && a.name === b.name && (a.namespace ?? '') === (b.namespace ?? '')
   const missing = (target.subjects ?? []).filter((subject) => !binding.subjects?.some((known) => same(known, subject)))
-  const metadata = withMissingMarks(existing, wanted)
+  const metadata = withMissingMetadata(existing, wanted)
   if (missing.length === 0 && !metadata) return undefined
   const next: RoleBinding = { ...binding, ...(metadata ? { metadata } : {}), subjects: [...(binding.subjects ?? []), ...missing] }
   return next
@@ -68,7 +68,7 @@ function contains(actual: unknown, wanted: unknown): boolean {
 }
 
 /** Returns the metadata with any missing labels and annotations added, or undefined if none is missing. */
-function withMissingMarks(existing: KubeObject, wanted: KubeObject): KubeObject['metadata'] | undefined {
+function withMissingMetadata(existing: KubeObject, wanted: KubeObject): KubeObject['metadata'] | undefined {
   const merged = (field: 'labels' | 'annotations') => ({ ...wanted.metadata[field], ...existing.metadata[field] })
   const [labels, annotations] = [merged('labels'), merged('annotations')]
   if (sameJson(labels, existing.metadata.labels ?? {}) && sameJson(annotations, existing.metadata.annotations ?? {})) return undefined

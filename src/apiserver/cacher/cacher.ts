@@ -25,7 +25,7 @@ import {
   type Store,
   StoreUnavailableError,
 } from '../../storage/store.js'
-import { type Cell, cellOfObject, decodeStored, encodeForStore, glanceAt, type Layout, objectOf, withRevision } from './cell.js'
+import { type Cell, cellOfObject, decodeStored, encodeForStore, peekObject, type Layout, objectOf, withRevision } from './cell.js'
 import { CacheEvent, framesOf, initialFrames } from './events.js'
 import type { Filter } from './filter.js'
 import type { Freshness } from './freshness.js'
@@ -68,7 +68,7 @@ export interface Written {
 export type ChangeHandler = (key: string, object: UnknownObject | undefined, old: UnknownObject | undefined) => void
 
 /** An error that retrying alone cannot fix, such as a failed decryption or conversion. */
-type Incurable = StatusError | UnreadableValueError
+type PersistentError = StatusError | UnreadableValueError
 
 export class Cacher {
   readonly layout: Layout
@@ -87,9 +87,9 @@ export class Cacher {
   #revision = 0
   #ready: Promise<void> | undefined
   #resolveReady: () => void = () => undefined
-  #rejectReady: (error: Incurable) => void = () => undefined
+  #rejectReady: (error: PersistentError) => void = () => undefined
   /** The error that keeps the cache behind a healthy store, such as an unreachable conversion webhook. */
-  #fault: Incurable | undefined
+  #persistentError: PersistentError | undefined
   /** Is false after the store's watch is lost, until the cache has been compared with the store, which may have been restored. */
   #isVerified = false
   /** Ends the wait before the next attempt to reach the store. */
@@ -162,7 +162,7 @@ export class Cacher {
   }
 
   /** Returns true if any cell under the filter's prefix follows this one, regardless of selectors. */
-  goesOn(filter: Filter, { key }: Cell): boolean {
+  hasMoreAfter(filter: Filter, { key }: Cell): boolean {
     const last = this.#cells.last(filter.prefix)
     return last !== undefined && last.key > key
   }
@@ -202,7 +202,7 @@ export class Cacher {
       }
       const cancel = this.#options.clock.timer(timeoutMs, () => {
         this.#waiting.splice(this.#waiting.indexOf(waiter), 1)
-        reject(this.#fault ?? tooLargeRevision(revision, this.#revision))
+        reject(this.#persistentError ?? tooLargeRevision(revision, this.#revision))
       })
       this.#waiting.push(waiter)
     })
@@ -288,7 +288,7 @@ export class Cacher {
         if (!canResume || !(await this.#matchesStore())) {
           const { entries, revision } = await this.#firstRange()
           if (signal.aborted) return
-          this.#takeList(
+          this.#replace(
             entries.map(({ key, value, revision: at }) => this.#listedCell(key, value, at)),
             revision,
           )
@@ -296,15 +296,15 @@ export class Cacher {
         if (failures > 0) this.#requestProgressAgain()
         canResume = true
         failures = 0
-        this.#fault = undefined
+        this.#persistentError = undefined
         this.#isVerified = true
         this.#wakeReaders()
         this.#resolveReady()
-        for await (const batch of store.watch(prefix, { from: this.#revision + 1, signal })) this.#takeBatch(batch)
+        for await (const batch of store.watch(prefix, { from: this.#revision + 1, signal })) this.#processBatch(batch)
       } catch (error) {
         if (signal.aborted) return
         if (error instanceof StatusError || error instanceof UnreadableValueError) {
-          this.#fault = error
+          this.#persistentError = error
           if (this.#revision === 0) return this.#giveUp(error)
         }
         this.#adopted.clear()
@@ -349,7 +349,7 @@ export class Cacher {
       .catch(() => undefined)
   }
 
-  #giveUp(error: Incurable): void {
+  #giveUp(error: PersistentError): void {
     this.#ready = undefined
     this.#cancelBookmarks?.()
     this.#rejectReady(error)
@@ -388,7 +388,7 @@ export class Cacher {
    * Replaces the cached state. A list does not show the changes since the previous state, so watches end with 410 and cannot resume
    * from before it. Change handlers only mirror the state, so they get the difference.
    */
-  #takeList(found: readonly { cell: Cell; object: UnknownObject }[], revision: number): void {
+  #replace(found: readonly { cell: Cell; object: UnknownObject }[], revision: number): void {
     this.#deliver()
     const before = new Map(this.#cells.range('').map((cell) => [cell.key, cell]))
     this.#cells.replace(found.map(({ cell }) => cell))
@@ -403,12 +403,12 @@ export class Cacher {
     for (const { cell, object } of found) {
       const old = before.get(cell.key)
       before.delete(cell.key)
-      if (!old || !isSameBytes(old.bytes, cell.bytes)) this.#tell(cell.key, object, old && glanceAt(old))
+      if (!old || !isSameBytes(old.bytes, cell.bytes)) this.#notify(cell.key, object, old && peekObject(old))
     }
-    for (const old of before.values()) this.#tell(old.key, undefined, glanceAt(old))
+    for (const old of before.values()) this.#notify(old.key, undefined, peekObject(old))
   }
 
-  #takeBatch(batch: Batch): void {
+  #processBatch(batch: Batch): void {
     for (const event of batch.events) {
       if (event.type === 'put') {
         const { cell, object, old } = this.#cell(event.key, event.value, event.revision)
@@ -427,7 +427,7 @@ export class Cacher {
     if (this.#ring.length >= ringEvents + ringSlice || this.#ringBytes > ringBytesMax) this.#trimRing()
     // Watchers that start later get the event from the ring.
     if (this.#watchers.count > 0) this.#undelivered.push(event)
-    if (this.#handlers.size > 0) this.#tell(event.key, object, event.old && (old ?? glanceAt(event.old)))
+    if (this.#handlers.size > 0) this.#notify(event.key, object, event.old && (old ?? peekObject(event.old)))
     if (this.#deferred || this.#undelivered.length === 0) return
     this.#deferred = true
     this.#options.defer(() => {
@@ -445,7 +445,7 @@ export class Cacher {
     this.#ring = this.#ring.slice(gone)
   }
 
-  #tell(key: string, object: UnknownObject | undefined, old: UnknownObject | undefined): void {
+  #notify(key: string, object: UnknownObject | undefined, old: UnknownObject | undefined): void {
     for (const handler of this.#handlers) handler(key, object, old)
   }
 

@@ -133,7 +133,7 @@ export function objectOf<T extends KubeObject>(cell: Cell): T {
 }
 
 /** Returns the cell's object without caching the parsed result. */
-export function glanceAt(cell: Cell): UnknownObject {
+export function peekObject(cell: Cell): UnknownObject {
   return cell.parsed?.deref() ?? (parseJson(decoder.decode(cell.bytes)) as UnknownObject)
 }
 

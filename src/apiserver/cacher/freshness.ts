@@ -23,12 +23,12 @@ export class Freshness {
         reject = no
       })
       this.#next = { promise, resolve, reject }
-      if (!this.#running) queueMicrotask(() => this.#ask())
+      if (!this.#running) queueMicrotask(() => this.#fetch())
     }
     return this.#next.promise
   }
 
-  #ask(): void {
+  #fetch(): void {
     const asked = this.#next
     if (!asked) return
     this.#next = undefined
@@ -38,7 +38,7 @@ export class Freshness {
       .then(asked.resolve, asked.reject)
       .finally(() => {
         this.#running = false
-        this.#ask()
+        this.#fetch()
       })
   }
 }

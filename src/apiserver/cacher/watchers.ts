@@ -59,7 +59,7 @@ export class Watchers {
       }
     }
     for (const event of events) event.dropFrames()
-    this.#moveOn(begun)
+    this.#switchToLaterForm(begun)
   }
 
   /** Sends a bookmark to each watcher that allows bookmarks. */
@@ -73,11 +73,11 @@ export class Watchers {
         if (form.later) begun.push(watcher)
       }
     }
-    this.#moveOn(begun)
+    this.#switchToLaterForm(begun)
   }
 
   /** Moves watchers that got their first event to the group of their `later` format. Call it after dispatch to avoid duplicate events. */
-  #moveOn(watchers: readonly Watcher[]): void {
+  #switchToLaterForm(watchers: readonly Watcher[]): void {
     for (const watcher of watchers) {
       const { filter, form } = this.#places.get(watcher) ?? {}
       if (filter && form?.later && this.#remove(watcher)) this.add(watcher, { filter, form: form.later })

@@ -21,9 +21,9 @@ export async function followAuthenticationInfo(
   client: Client,
   { clock, logger }: ComponentDeps,
   signal: AbortSignal,
-  tell: (info: AuthenticationInfo) => void,
+  onChange: (info: AuthenticationInfo) => void,
 ): Promise<void> {
-  let told = ''
+  let reported = ''
   while (!signal.aborted) {
     let waitMs = refreshMs
     try {
@@ -31,8 +31,8 @@ export async function followAuthenticationInfo(
         .resource<ConfigMap>(resources.configMaps)
         .get('kube-system', 'extension-apiserver-authentication', { signal })
       const text = JSON.stringify(config.data ?? {})
-      if (text !== told) tell(infoOf(config.data ?? {}))
-      told = text
+      if (text !== reported) onChange(infoOf(config.data ?? {}))
+      reported = text
     } catch (error) {
       if (signal.aborted) return
       logger.warn('Failed to read the client CAs from the ConfigMap kube-system/extension-apiserver-authentication', {

@@ -64,7 +64,7 @@ export function delegatedAuth(options: DelegatedAuthOptions): DelegatedAuth {
 }
 
 /** An LRU cache with a TTL per entry and an injected clock. */
-class Remembered<V extends object> {
+class TtlCache<V extends object> {
   readonly #entries = new LRUCache<string, { readonly value: V; readonly untilMs: number }>({ max: cacheMax })
   readonly #clock: Clock
 
@@ -83,7 +83,7 @@ class Remembered<V extends object> {
 }
 
 function reviewedToken(client: Client, { clock, tokenTtlMs }: DelegatedAuthOptions): Authenticator {
-  const known = new Remembered<{ readonly user: UserInfo | undefined }>(clock)
+  const known = new TtlCache<{ readonly user: UserInfo | undefined }>(clock)
   return {
     name: 'token review',
     async authenticate(credentials) {
@@ -108,7 +108,7 @@ function userOf({ status }: TokenReview): UserInfo | undefined {
 }
 
 function reviewedPermission({ clock, authorizationClient: client, allowedTtlMs, deniedTtlMs }: DelegatedAuthOptions) {
-  const known = new Remembered<{ readonly allowed: boolean }>(clock)
+  const known = new TtlCache<{ readonly allowed: boolean }>(clock)
   return async ({ user, verb, resource, path }: Attributes): Promise<boolean> => {
     if (!client) return false
     const spec = {

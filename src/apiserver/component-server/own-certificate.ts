@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { QuorateError } from '../../base/errors.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
-import { createAuthority, createLeaf, type KeyPair, type LeafOptions } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair, type LeafOptions } from '../../pki/certificates.js'
 
 export interface OwnCertificate {
   /** The host path of --cert-dir. If it is empty, the certificate is not saved. */
@@ -28,12 +28,12 @@ export async function ownCertificate({ directory, name, names, nowMs }: OwnCerti
       remedy: 'Restore the missing file, or delete the other one to generate a new pair.',
     })
   }
-  const authority = await createAuthority(`${names.commonName.slice(0, 50)}-ca`, { nowMs })
-  const { cert, key } = await createLeaf(authority, { ...names, usages: ['server'], nowMs })
-  const bundle = `${cert.trimEnd()}\n${authority.cert}`
+  const ca = await createCa(`${names.commonName.slice(0, 50)}-ca`, { nowMs })
+  const { cert, key } = await createLeaf(ca, { ...names, usages: ['server'], nowMs })
+  const bundle = `${cert.trimEnd()}\n${ca.cert}`
   if (directory !== '') {
-    writeFileWhole(keyFile, key)
-    writeFileWhole(certFile, bundle, { mode: 0o644 })
+    writeFileAtomically(keyFile, key)
+    writeFileAtomically(certFile, bundle, { mode: 0o644 })
   }
   return { cert: bundle, key }
 }

@@ -6,7 +6,7 @@ import { realClock } from '../../base/real-clock.js'
 import { Health } from '../health.js'
 import { httpsTransport, type TlsOptions } from '../../client/https/transport.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
-import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { type Serving, serve } from './serve.js'
 
 const clock = realClock()
@@ -20,8 +20,8 @@ describe('the server of a component', () => {
   beforeAll(async () => {
     const nowMs = clock.now()
     api = await testApiServer(clock)
-    ca = await createAuthority('ca', { nowMs })
-    proxyCa = await createAuthority('front-proxy-ca', { nowMs })
+    ca = await createCa('ca', { nowMs })
+    proxyCa = await createCa('front-proxy-ca', { nowMs })
     const metrics = new Metrics()
     metrics.counter('test_total', 'Of the test.').inc()
     const health = new Health()
@@ -91,7 +91,7 @@ describe('the server of a component', () => {
   })
 
   it('rejects a certificate from another CA', async () => {
-    const stranger = await leaf(await createAuthority('other', { nowMs: clock.now() }), 'admin', 'system:masters')
+    const stranger = await leaf(await createCa('other', { nowMs: clock.now() }), 'admin', 'system:masters')
     // As upstream, an invalid credential gets 401 instead of anonymous access.
     expect((await ask('/metrics', stranger)).status).toBe(401)
   })

@@ -174,7 +174,7 @@ class ComponentServer {
     try {
       await this.#route(request, responder, await this.#admit(request))
     } catch (error) {
-      this.#refuse(request, responder, error)
+      this.#respondWithError(request, responder, error)
     }
     over?.()
   }
@@ -206,7 +206,7 @@ class ComponentServer {
     respondText(responder, 404, '404 page not found\n')
   }
 
-  #refuse(request: ApiRequest, responder: Responder, error: unknown): void {
+  #respondWithError(request: ApiRequest, responder: Responder, error: unknown): void {
     if (error instanceof StatusError) return responder.respond(error.code, jsonHeaders, [Buffer.from(JSON.stringify(error.status))])
     this.#options.deps.logger.warn('Failed to handle a request', { path: request.path, error: messageOf(error) })
     respondText(responder, 500, `Internal Server Error: ${messageOf(error)}\n`)

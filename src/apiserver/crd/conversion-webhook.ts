@@ -66,22 +66,22 @@ function readReview(version: string, uid: string, text: string): readonly unknow
 
 /** Validates a converted object and restores the metadata that a webhook cannot change. */
 function checked(answer: unknown, sent: UnknownObject, apiVersion: string, index: number): UnknownObject {
-  const refuse = (why: string) => new Error(`returned invalid converted object at index ${index}: ${why}`)
-  if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) throw refuse('it is not an object')
+  const invalidObject = (why: string) => new Error(`returned invalid converted object at index ${index}: ${why}`)
+  if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) throw invalidObject('it is not an object')
   const object = answer as UnknownObject
-  if (object.apiVersion !== apiVersion) throw refuse(`invalid groupVersion (expected ${apiVersion}, received ${object.apiVersion})`)
-  if (object.kind !== sent.kind) throw refuse(`invalid kind (expected ${sent.kind}, received ${object.kind})`)
+  if (object.apiVersion !== apiVersion) throw invalidObject(`invalid groupVersion (expected ${apiVersion}, received ${object.apiVersion})`)
+  if (object.kind !== sent.kind) throw invalidObject(`invalid kind (expected ${sent.kind}, received ${object.kind})`)
   const { metadata } = object
-  if (typeof metadata !== 'object' || metadata === null) throw refuse('missing metadata')
+  if (typeof metadata !== 'object' || metadata === null) throw invalidObject('missing metadata')
   for (const name of ['name', 'namespace', 'uid'] as const)
     if ((metadata[name] ?? '') !== (sent.metadata[name] ?? ''))
-      throw refuse(`must have the same ${name}: ${sent.metadata[name] ?? ''} != ${metadata[name] ?? ''}`)
+      throw invalidObject(`must have the same ${name}: ${sent.metadata[name] ?? ''} != ${metadata[name] ?? ''}`)
   const { labels, annotations } = metadata
   const faults = new FieldErrors()
   mustBeLabels(faults, 'metadata.labels', labels)
   mustBeAnnotations(faults, 'metadata.annotations', annotations)
   const [fault] = faults.list
-  if (fault) throw refuse(`${fault.path}: ${fault.detail}`)
+  if (fault) throw invalidObject(`${fault.path}: ${fault.detail}`)
   const { labels: _, annotations: __, ...rest } = sent.metadata
   return { ...object, metadata: { ...rest, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) } }
 }

@@ -119,7 +119,7 @@ export class CustomResources {
   async #work(name: string): Promise<void> {
     while (this.#dirty.delete(name) && !this.#stopped) {
       try {
-        if (await this.#process(name)) continue
+        if (await this.#sync(name)) continue
         this.#retry(name)
       } catch (error) {
         if (hasReason(error, 'Conflict') || hasReason(error, 'NotFound')) continue
@@ -137,7 +137,7 @@ export class CustomResources {
   }
 
   /** Syncs one CRD. Returns false if it must be synced again later. */
-  async #process(name: string): Promise<boolean> {
+  async #sync(name: string): Promise<boolean> {
     const definition = this.#lister.get(name)
     if (!definition) {
       this.#withdraw(name)
@@ -145,7 +145,7 @@ export class CustomResources {
     }
     if (isTrue(definition, 'Established')) await this.#serve(name, definition)
     else this.#withdraw(name)
-    if (definition.metadata.deletionTimestamp) return this.#clearAway(definition)
+    if (definition.metadata.deletionTimestamp) return this.#finalize(definition)
     await this.#writeStatus(definition)
     return true
   }
@@ -202,10 +202,10 @@ export class CustomResources {
   }
 
   /** Deletes the objects of a terminating CRD and then removes its finalizer. Returns false while objects remain. */
-  async #clearAway(definition: Definition): Promise<boolean> {
+  async #finalize(definition: Definition): Promise<boolean> {
     const { metadata } = definition
     if (!metadata.finalizers?.includes(cleanupFinalizer)) return true
-    await this.#tellOfEnd(metadata.name ?? '', {
+    await this.#setTerminating(metadata.name ?? '', {
       status: 'True',
       reason: 'InstanceDeletionInProgress',
       message: 'the custom resources are being deleted',
@@ -216,18 +216,18 @@ export class CustomResources {
     const served = versions.find(({ info }) => info.version === storage) ?? versions[0]
     if (served && (await this.#deleteObjects(served)) > 0) return false
     const done = { status: 'False', reason: 'InstanceDeletionCompleted', message: 'removed all instances' }
-    await this.#tellOfEnd(metadata.name ?? '', done, cleanupFinalizer)
+    await this.#setTerminating(metadata.name ?? '', done, cleanupFinalizer)
     return true
   }
 
   /**
    * Sets the Terminating condition and removes `finalizer`. It uses the status subresource, so that an invalid spec cannot block deletion.
    */
-  async #tellOfEnd(name: string, told: { status: string; reason: string; message: string }, finalizer?: string): Promise<void> {
+  async #setTerminating(name: string, condition: { status: string; reason: string; message: string }, finalizer?: string): Promise<void> {
     const client = this.#deps.access.client.resource<Definition>(definitions)
     const { metadata, ...current } = await client.get('', name)
     const before = current.status?.conditions ?? []
-    const conditions = withCondition(before, { type: 'Terminating', ...told }, this.#deps.clock.now())
+    const conditions = withCondition(before, { type: 'Terminating', ...condition }, this.#deps.clock.now())
     if (!finalizer && sameJson(before, conditions)) return
     const finalizers = (metadata.finalizers ?? []).filter((each) => each !== finalizer)
     await client.updateStatus({

@@ -68,7 +68,7 @@ export class LocalApiServices {
     } else if (!found) {
       const metadata = { name, labels: { [automanaged]: 'true' } }
       await client.create({ apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata, spec })
-    } else if (!isAsMade(found)) await client.update({ ...found, spec })
+    } else if (!hasDesiredSpec(found)) await client.update({ ...found, spec })
   }
 }
 
@@ -76,7 +76,7 @@ const nameOf = ({ group, version }: GroupVersion) => `${version}.${group}`
 
 const isManaged = ({ metadata }: APIService) => metadata.labels?.[automanaged] === 'true'
 
-function isAsMade({ spec }: APIService): boolean {
+function hasDesiredSpec({ spec }: APIService): boolean {
   return (
     !spec?.service && spec?.groupPriorityMinimum === priorities.groupPriorityMinimum && spec.versionPriority === priorities.versionPriority
   )

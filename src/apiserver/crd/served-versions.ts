@@ -245,7 +245,7 @@ function strategyOf(definition: Definition): Strategy {
   const hasStatus = spec.versions.every(({ subresources }) => subresources?.status)
   const paths = new Set(spec.versions.flatMap(({ selectableFields = [] }) => selectableFields.map(({ jsonPath }) => jsonPath)))
   const selectableFields = Object.fromEntries([...paths].map((path) => [path.replace(/^\./, ''), fieldReader(path)]))
-  const refuse = ({ metadata }: UnknownObject) => {
+  const rejectCreate = ({ metadata }: UnknownObject) => {
     const why = 'create not allowed while custom resource definition is terminating'
     throw forbidden({ group, resource: names.plural }, metadata.name ?? '', why)
   }
@@ -257,7 +257,7 @@ function strategyOf(definition: Definition): Strategy {
     ...(hasStatus
       ? {}
       : { generation: (object: UnknownObject, old: UnknownObject) => !sameJson(outsideMetadata(object), outsideMetadata(old)) }),
-    ...(definition.metadata.deletionTimestamp ? { prepareForCreate: refuse } : {}),
+    ...(definition.metadata.deletionTimestamp ? { prepareForCreate: rejectCreate } : {}),
   }
 }
 

@@ -5,7 +5,7 @@
 import { cloneJson } from '../../api/clone-json.js'
 import { sameJson } from '../../api/same-json.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission/admission.js'
-import { on, refused, resourceText } from '../admission/plugin.js'
+import { on, admissionForbidden, resourceText } from '../admission/plugin.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import { wireUser } from '../authn/wire-user.js'
 import type { Authorizer } from '../authz/authorizer.js'
@@ -44,5 +44,6 @@ async function protectDefinition(request: AdmissionRequest, authorizer: Authoriz
   const { name, object, oldObject, user } = request
   if (name !== ruleResource || sameJson(object?.spec, oldObject?.spec)) return
   const { verdict } = await authorizer.authorize({ user, verb: '*', resource: everything })
-  if (verdict !== 'allow') throw refused(request, 'only a cluster administrator can define FaultRules, because they write as their authors')
+  if (verdict !== 'allow')
+    throw admissionForbidden(request, 'only a cluster administrator can define FaultRules, because they write as their authors')
 }

@@ -1,6 +1,6 @@
 /** Serves /debug/api_priority_and_fairness/dump_* in upstream's table format. */
 import type { Clock } from '../../base/clock.js'
-import type { PriorityAndFairness, Visit } from './priority-and-fairness.js'
+import type { PriorityAndFairness, FlowRequest } from './priority-and-fairness.js'
 
 type Row = readonly (string | number | boolean)[]
 
@@ -38,7 +38,7 @@ export function dumpPages(flowControl: PriorityAndFairness, clock: Clock): Reado
   ])
 }
 
-function requestRow(visit: Visit, clock: Clock): Row {
+function requestRow(visit: FlowRequest, clock: Clock): Row {
   const { level, schema, work, arrival, arrivedMs } = visit
   const { info, user } = arrival
   const queue = level.queues.findIndex(({ waiting }) => waiting.some(({ occupant }) => occupant === visit))

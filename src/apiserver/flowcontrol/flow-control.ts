@@ -14,14 +14,14 @@ export interface Arrival {
 
 /** Limits concurrent requests. A watch counts only until it is established, and other long-running requests never count. */
 export interface FlowControl {
-  classify(arrival: Arrival): Place
+  classify(arrival: Arrival): Classification
   readonly counts: { readonly readOnly: number; readonly mutating: number }
   /** Resolves when no request is in flight. */
   idle(): Promise<void>
 }
 
 /** The flow control classification of a request. */
-export interface Place {
+export interface Classification {
   /** Adds the FlowSchema and priority level UIDs to the response headers. */
   marked(headers: Headers): Headers
   /** Acquires the request's seats, which `leave` releases. Returns a promise if the request is queued. Fails with TooManyRequests. */

@@ -1,7 +1,7 @@
 /** The API Priority and Fairness metrics, under upstream's names. */
 import type { Counter, Histogram, Metrics } from '../../base/metrics.js'
 import type { LevelState } from './level-state.js'
-import type { Refusal } from './priority-level.js'
+import type { RejectReason } from './priority-level.js'
 
 const flowLabels = ['flow_schema', 'priority_level']
 const executionBuckets = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30]
@@ -14,10 +14,10 @@ export interface FlowMeasures {
   queued(seats: number, length?: number): void
   began(seats: number, waitedSeconds: number): void
   ended(seats: number, seconds: number, isWatch: boolean): void
-  refused(why: Refusal, waitedSeconds: number): void
+  refused(why: RejectReason, waitedSeconds: number): void
 }
 
-interface Figures {
+interface FlowCounts {
   executing: number
   executingSeats: number
   queued: number
@@ -48,12 +48,12 @@ const ofLevels: readonly (readonly [name: string, help: string, read: Read])[] =
 ]
 
 export class FlowMetrics {
-  readonly #figures = new Map<string, { readonly labels: readonly [string, string]; readonly figures: Figures }>()
+  readonly #figures = new Map<string, { readonly labels: readonly [string, string]; readonly figures: FlowCounts }>()
   readonly #waits: Histogram
   readonly #executions: Histogram
   readonly #lengths: Histogram
   readonly #seats: Histogram
-  readonly #refused: Counter
+  readonly #rejected: Counter
 
   constructor(metrics: Metrics, levels: () => readonly LevelState[], { fairFraction }: { fairFraction: () => number }) {
     const name = (rest: string) => `apiserver_flowcontrol_${rest}`
@@ -62,7 +62,7 @@ export class FlowMetrics {
     metrics.gaugeOf(name('seat_fair_frac'), 'Fraction of its target number of seats that each priority level receives.', [], () => [
       [[], fairFraction()],
     ])
-    const ofFlows = (read: (figures: Figures) => number) => () =>
+    const ofFlows = (read: (figures: FlowCounts) => number) => () =>
       [...this.#figures.values()].map(({ labels, figures }) => [labels, read(figures)] as const)
     metrics.gaugeOf(
       name('current_executing_requests'),
@@ -94,7 +94,7 @@ export class FlowMetrics {
       flowLabels,
       ofFlows((each) => each.dispatched),
     )
-    this.#refused = metrics.counter(name('rejected_requests_total'), 'Number of requests that API Priority and Fairness rejected.', [
+    this.#rejected = metrics.counter(name('rejected_requests_total'), 'Number of requests that API Priority and Fairness rejected.', [
       ...flowLabels,
       'reason',
     ])
@@ -154,7 +154,7 @@ export class FlowMetrics {
         else regular(seconds)
       },
       refused: (why, seconds) => {
-        this.#refused.inc([...labels, why])
+        this.#rejected.inc([...labels, why])
         this.#waits.observe(['false', ...labels], seconds)
       },
     }

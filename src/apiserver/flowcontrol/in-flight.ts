@@ -1,6 +1,6 @@
 import { tooManyRequests } from '../../api/status.js'
 import { isHealthPath } from '../handler.js'
-import type { Admitted, Arrival, FlowControl, Place } from './flow-control.js'
+import type { Admitted, Arrival, FlowControl, Classification } from './flow-control.js'
 import { Running, isMutating } from './running.js'
 
 /**
@@ -19,7 +19,7 @@ export class InFlight implements FlowControl {
     return this.#running
   }
 
-  classify({ info, user, request }: Arrival): Place {
+  classify({ info, user, request }: Arrival): Classification {
     const mutating = isMutating(info)
     const exempt = info.verb === 'watch' || user.groups.includes('system:masters') || isHealthPath(request.path)
     return { marked: (headers) => headers, enter: () => this.#enter(mutating, exempt) }

@@ -7,7 +7,7 @@ import type { ApiRequest } from '../handler.js'
 import { requestInfo } from '../request-info.js'
 import { dumpPages } from './dump.js'
 import type { Admitted } from './flow-control.js'
-import { PriorityAndFairness, type Visit } from './priority-and-fairness.js'
+import { PriorityAndFairness, type FlowRequest } from './priority-and-fairness.js'
 
 const level = (limited: object): PriorityLevelConfiguration => ({
   metadata: { name: 'small', uid: 'level-uid' },
@@ -44,7 +44,7 @@ describe('priority and fairness', () => {
   ) => {
     const query = new URLSearchParams()
     const request = { method, path, query, signal: new AbortController().signal } as ApiRequest
-    return control.classify({ request, info: requestInfo(method, path, query), user: { name: user, groups }, stored }) as Visit
+    return control.classify({ request, info: requestInfo(method, path, query), user: { name: user, groups }, stored }) as FlowRequest
   }
   const tenant = (name: string) => `system:serviceaccount:tenants:${name}`
   const pods = '/api/v1/namespaces/x/pods/a'

@@ -8,12 +8,12 @@ import type { Clock } from '../../base/clock.js'
 import type { Metrics } from '../../base/metrics.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { Headers } from '../handler.js'
-import type { Admitted, Arrival, FlowControl, Place } from './flow-control.js'
+import type { Admitted, Arrival, FlowControl, Classification } from './flow-control.js'
 import { type CompiledSchema, compileSchema, inPrecedence, type Test } from './flow-schemas.js'
 import type { LevelState } from './level-state.js'
 import { type LevelShares, type SeatLimits, currentSeats, seatLimits, smoothed } from './limits.js'
 import { FlowMetrics, type FlowMeasures } from './flow-metrics.js'
-import { type LevelOptions, type Occupant, PriorityLevel, type Refusal } from './priority-level.js'
+import { type LevelOptions, type Occupant, PriorityLevel, type RejectReason } from './priority-level.js'
 import { isMutating, Running } from './running.js'
 import { isTrue, type RequestInfo } from '../request-info.js'
 import { type Work, workOf } from './work.js'
@@ -59,7 +59,7 @@ export class PriorityAndFairness implements FlowControl {
   #flows: readonly Flow[] = []
   readonly #ofUsers = new Map<string, { readonly groups: readonly string[]; readonly flows: readonly Candidate[] }>()
   #fairFraction = 0
-  readonly waiting = new Set<Visit>()
+  readonly waiting = new Set<FlowRequest>()
 
   constructor(options: PriorityAndFairnessOptions) {
     this.#options = options
@@ -98,11 +98,11 @@ export class PriorityAndFairness implements FlowControl {
     })
   }
 
-  classify(arrival: Arrival): Place {
+  classify(arrival: Arrival): Classification {
     const { user, info } = arrival
     const candidates = this.#candidates(user)
     const flow = candidates.find(({ matches }) => matches(info))?.flow ?? (this.#flows.at(-1) as Flow)
-    return new Visit(this, this.#running, flow, arrival, this.#options.clock)
+    return new FlowRequest(this, this.#running, flow, arrival, this.#options.clock)
   }
 
   /** Returns the flows whose subjects include the user. The result is cached, because a few users send most requests. */
@@ -162,7 +162,7 @@ export class PriorityAndFairness implements FlowControl {
 }
 
 /** Tracks one request from its classification until it releases its seats. */
-export class Visit implements Place, Admitted, Occupant {
+export class FlowRequest implements Classification, Admitted, Occupant {
   readonly work: Work
   readonly arrival: Arrival
   readonly #owner: PriorityAndFairness
@@ -173,7 +173,7 @@ export class Visit implements Place, Admitted, Occupant {
   readonly #isMutating: boolean
   #beganMs = 0
   #settle: { resolve(admitted: Admitted): void; reject(error: Error): void } | undefined
-  #refusal: Refusal | undefined
+  #rejection: RejectReason | undefined
 
   constructor(owner: PriorityAndFairness, running: Running, place: Flow, arrival: Arrival, clock: Clock) {
     this.#owner = owner
@@ -209,7 +209,7 @@ export class Visit implements Place, Admitted, Occupant {
 
   enter(): Admitted | Promise<Admitted> {
     const cancel = this.level.enter(this)
-    if (this.#refusal) throw this.#error()
+    if (this.#rejection) throw this.#error()
     if (!cancel) return this
     const { signal } = this.arrival.request
     this.#owner.waiting.add(this)
@@ -236,8 +236,8 @@ export class Visit implements Place, Admitted, Occupant {
     this.#settle?.resolve(this)
   }
 
-  refuse(why: Refusal): void {
-    this.#refusal = why
+  reject(why: RejectReason): void {
+    this.#rejection = why
     this.#place.measures.refused(why, (this.#clock.monotonic() - this.arrivedMs) / 1000)
     this.#settle?.reject(this.#error())
   }

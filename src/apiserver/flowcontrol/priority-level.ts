@@ -13,7 +13,7 @@ export interface LevelOptions {
   readonly queuing: QueueOptions | undefined
 }
 
-export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled'
+export type RejectReason = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled'
 
 /** The view of a request that a priority level needs. */
 export interface Occupant {
@@ -24,7 +24,7 @@ export interface Occupant {
   flow(): string
   /** Called when the request gets its seats. */
   begin(nowMs: number): void
-  refuse(why: Refusal): void
+  reject(why: RejectReason): void
 }
 
 interface Waiter {
@@ -96,22 +96,22 @@ export class PriorityLevel {
       return undefined
     }
     if (!queuing || !this.#queues) {
-      this.#refuse(occupant, 'concurrency-limit')
+      this.#reject(occupant, 'concurrency-limit')
       return undefined
     }
     const waiter: Waiter = { occupant, seats: width, cancel: () => undefined }
     const queue = this.#queues.enqueue(occupant.flow(), waiter)
     if (!queue) {
-      this.#refuse(occupant, 'queue-full')
+      this.#reject(occupant, 'queue-full')
       return undefined
     }
     this.demand.add(width, nowMs)
-    const giveUp = (why: Refusal) => {
+    const giveUp = (why: RejectReason) => {
       if (!queue.waiting.includes(waiter)) return
       this.#queues?.drop(queue, waiter)
       waiter.cancel()
       this.demand.add(-width, this.#clock.monotonic())
-      this.#refuse(occupant, why)
+      this.#reject(occupant, why)
       // A wide request may have been blocking narrower ones behind it.
       this.#dispatch()
     }
@@ -161,10 +161,10 @@ export class PriorityLevel {
     occupant.begin(nowMs)
   }
 
-  #refuse(occupant: Occupant, why: Refusal): void {
+  #reject(occupant: Occupant, why: RejectReason): void {
     if (why === 'time-out') this.counts.timedOut++
     else if (why === 'cancelled') this.counts.cancelled++
     else this.counts.refused++
-    occupant.refuse(why)
+    occupant.reject(why)
   }
 }

@@ -14,7 +14,7 @@ export class Running {
   end(mutating: boolean): void {
     if (mutating) this.mutating--
     else this.readOnly--
-    if (this.#onIdle.length > 0 && this.readOnly + this.mutating === 0) for (const tell of this.#onIdle.splice(0)) tell()
+    if (this.#onIdle.length > 0 && this.readOnly + this.mutating === 0) for (const resolveIdle of this.#onIdle.splice(0)) resolveIdle()
   }
 
   /** Resolves when no request is running. */

@@ -12,7 +12,7 @@ const clock = realClock()
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
 
 /** Creates an intermediate CA whose root is unavailable, as is common with a corporate PKI. */
-async function intermediateAuthority(validDays: number): Promise<KeyPair> {
+async function intermediateCa(validDays: number): Promise<KeyPair> {
   const [root, own] = await Promise.all([1, 2].map(() => webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])))
   const { privateKey, publicKey } = own as webcrypto.CryptoKeyPair
   const day = 86_400_000
@@ -58,12 +58,12 @@ async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = a
 }
 
 test('client and server trust an intermediate CA in a CA file, as Go does', async () => {
-  const authority = await intermediateAuthority(30)
+  const authority = await intermediateCa(30)
   expect(await seenAs(authority, 'client')).toBe('jane')
   expect(await seenAs(authority, 'server')).toBe('a stranger')
-  expect(await seenAs(authority, 'client', await intermediateAuthority(30))).toBe('a stranger')
+  expect(await seenAs(authority, 'client', await intermediateCa(30))).toBe('a stranger')
 })
 
 test('an expired intermediate CA is not trusted', async () => {
-  await expect(seenAs(await intermediateAuthority(-1), 'client')).rejects.toThrow(/expired/)
+  await expect(seenAs(await intermediateCa(-1), 'client')).rejects.toThrow(/expired/)
 })

@@ -12,7 +12,7 @@ import type { Credentials } from '../authn/authenticator.js'
 
 export type ClientIdentity = Pick<Credentials, 'certificate' | 'frontProxyCertificate' | 'untrustedCertificate'>
 
-export interface ClientAuthorities {
+export interface ClientCas {
   readonly clock: Pick<Clock, 'now'>
   /** PEM bundle of --client-ca-file. */
   readonly users?: string
@@ -20,7 +20,7 @@ export interface ClientAuthorities {
   readonly frontProxies?: string
 }
 
-const nobody: ClientIdentity = {}
+const noIdentity: ClientIdentity = {}
 const untrusted: ClientIdentity = { untrustedCertificate: true }
 
 export class ClientCertificates {
@@ -32,7 +32,7 @@ export class ClientCertificates {
   /** The CA bundle for TLS. If it is undefined, the server does not request client certificates. */
   readonly bundle: string | undefined
 
-  constructor({ clock, users, frontProxies }: ClientAuthorities) {
+  constructor({ clock, users, frontProxies }: ClientCas) {
     this.#clock = clock
     this.#users = certificatesOf(users)
     this.#frontProxies = certificatesOf(frontProxies)
@@ -61,10 +61,10 @@ export class ClientCertificates {
 
   #read(socket: TLSSocket): ClientIdentity {
     const peer = socket.getPeerCertificate(true)
-    if (!peer?.subject) return nobody
-    const isVouchedBy = socket.authorized ? isInChainOf(peer, this.#clock.now()) : isIssuerOf(peer, this.#clock.now())
-    const isUser = this.#users.some(isVouchedBy)
-    const isFrontProxy = this.#frontProxies.some(isVouchedBy)
+    if (!peer?.subject) return noIdentity
+    const isSignedBy = socket.authorized ? isInChainOf(peer, this.#clock.now()) : isIssuerOf(peer, this.#clock.now())
+    const isUser = this.#users.some(isSignedBy)
+    const isFrontProxy = this.#frontProxies.some(isSignedBy)
     if (!socket.authorized && !isUser && !isFrontProxy) return untrusted
     return {
       ...(isUser ? { certificate: userOf(peer) } : {}),
@@ -81,13 +81,13 @@ function issued(authority: X509Certificate, certificate: X509Certificate): boole
   return certificate.checkIssued(authority) && certificate.verify(authority.publicKey)
 }
 
-type Vouching = (authority: X509Certificate) => boolean
+type CaTest = (authority: X509Certificate) => boolean
 
 /**
  * TLS has verified some chain, but Node does not report that one. It links the certificates that the client sent by their names alone, so
  * a client could choose the CA at which its chain seems to end. Only links with a valid signature count here.
  */
-function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): Vouching {
+function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): CaTest {
   let last = new X509Certificate(peer.raw)
   const chain = [last]
   // A root is its own issuer.
@@ -100,7 +100,7 @@ function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): Vouching {
 }
 
 /** Verifies a leaf directly against a CA. Go trusts an intermediate CA in a CA file without its root, but a Node.js TLS server cannot. */
-function isIssuerOf(peer: DetailedPeerCertificate, nowMs: number): Vouching {
+function isIssuerOf(peer: DetailedPeerCertificate, nowMs: number): CaTest {
   const leaf = new X509Certificate(peer.raw)
   const isForClients = leaf.keyUsage === undefined || leaf.keyUsage.includes(oids.client)
   return (authority) => isForClients && isValidAt(leaf, nowMs) && isValidAt(authority, nowMs) && authority.ca && issued(authority, leaf)

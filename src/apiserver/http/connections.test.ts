@@ -6,7 +6,7 @@ import { connect as connectTcp } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import type { Responder } from '../handler.js'
 import { ClientCertificates } from './certificate.js'
 import { type Listening, listen } from './listen.js'
@@ -17,7 +17,7 @@ describe('a server that shuts down', () => {
   let arrived: () => void
   beforeEach(async () => {
     const nowMs = Date.now()
-    const leaf = await createLeaf(await createAuthority('a', { nowMs }), { commonName: 'a', usages: ['server'], nowMs })
+    const leaf = await createLeaf(await createCa('a', { nowMs }), { commonName: 'a', usages: ['server'], nowMs })
     waiting = []
     arrived = () => undefined
     listening = await listen({
@@ -85,13 +85,13 @@ describe('a server whose client CAs change', () => {
   let identity: { cert: string; key: string }
   beforeAll(async () => {
     const nowMs = Date.now()
-    const authority = await createAuthority('a', { nowMs })
+    const authority = await createCa('a', { nowMs })
     clientCertificates = new ClientCertificates({ clock: Date, users: authority.cert })
     identity = await createLeaf(authority, { commonName: 'jane', usages: ['client'], nowMs })
   })
   beforeEach(async () => {
     const nowMs = Date.now()
-    const own = await createLeaf(await createAuthority('own', { nowMs }), { commonName: 'server', usages: ['server'], nowMs })
+    const own = await createLeaf(await createCa('own', { nowMs }), { commonName: 'server', usages: ['server'], nowMs })
     listening = await listen({
       host: '127.0.0.1',
       port: 0,

@@ -22,23 +22,23 @@ export class Connections {
   /** Upgraded connections (exec, port-forward). They were authenticated at the start, so `renew` keeps them. */
   readonly #upgraded = new WeakSet<Duplex>()
   /** Clients whose TLS handshake is in progress. `#late` holds those that connected before the last `renew`. */
-  readonly #greeting = new Set<string>()
+  readonly #handshaking = new Set<string>()
   readonly #late = new Set<string>()
-  #isLeaving = false
+  #isDraining = false
 
   /** Records a new TCP connection, whose handshake uses the CAs that are trusted now. */
-  greet(socket: Socket): void {
+  beginHandshake(socket: Socket): void {
     const client = clientOf(socket)
-    this.#greeting.add(client)
+    this.#handshaking.add(client)
     socket.once('close', () => {
-      this.#greeting.delete(client)
+      this.#handshaking.delete(client)
       this.#late.delete(client)
     })
   }
 
   addSocket(socket: TLSSocket): void {
     this.#sockets.add(socket)
-    this.#greeting.delete(clientOf(socket))
+    this.#handshaking.delete(clientOf(socket))
     if (this.#late.has(clientOf(socket))) this.#outdated.add(socket)
     socket.once('close', () => this.#sockets.delete(socket))
   }
@@ -47,12 +47,12 @@ export class Connections {
     this.#sessions.add(session)
     session.once('close', () => this.#sessions.delete(session))
     // This session was still connecting when the others were closed. Serve its first request and then close it.
-    if (this.#isLeaving || this.#late.has(clientOf(session.socket))) session.once('stream', () => session.close())
+    if (this.#isDraining || this.#late.has(clientOf(session.socket))) session.once('stream', () => session.close())
   }
 
   /** An HTTP/1.1 request begins. */
   begin(socket: Duplex, response: ServerResponse): void {
-    if (this.#isLeaving || this.#outdated.has(socket)) response.shouldKeepAlive = false
+    if (this.#isDraining || this.#outdated.has(socket)) response.shouldKeepAlive = false
     this.#busy.add(socket)
     response.once('close', () => this.#busy.delete(socket))
   }
@@ -63,7 +63,7 @@ export class Connections {
 
   /** Makes all clients reconnect, so that their certificates are verified again. */
   renew(): void {
-    for (const client of this.#greeting) this.#late.add(client)
+    for (const client of this.#handshaking) this.#late.add(client)
     for (const session of this.#sessions) session.close()
     const sockets = [...this.#sockets]
     for (const socket of sockets) this.#outdated.add(socket)
@@ -72,8 +72,8 @@ export class Connections {
 
   /** Starts draining all connections. Requests in flight can finish. */
   leave(): void {
-    if (this.#isLeaving) return
-    this.#isLeaving = true
+    if (this.#isDraining) return
+    this.#isDraining = true
     for (const session of this.#sessions) session.close()
   }
 

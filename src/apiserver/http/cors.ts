@@ -8,7 +8,7 @@ const headers = 'Content-Type, Content-Length, Accept-Encoding, X-CSRF-Token, Au
 type Handle = (request: ApiRequest, responder: Responder) => void
 
 /** Returns an error message for an invalid pattern. The host must be anchored at both ends, or longer names would match (CVE-2022-1996). */
-export function originPatternFault(pattern: string): string | undefined {
+export function checkOriginPattern(pattern: string): string | undefined {
   const compiled = patternOf(pattern)
   if (typeof compiled === 'string') return compiled
   const isPinned = /\^|\/\//.test(pattern) && /[$:]/.test(pattern)

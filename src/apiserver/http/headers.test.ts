@@ -3,7 +3,7 @@ import { connect } from 'node:http2'
 import { get } from 'node:https'
 import type { IncomingMessage } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { type Listening, listen } from './listen.js'
 
 describe('the request head', () => {
@@ -11,7 +11,7 @@ describe('the request head', () => {
   let groups: readonly string[] = []
   beforeAll(async () => {
     const nowMs = Date.now()
-    const leaf = await createLeaf(await createAuthority('a', { nowMs }), { commonName: 'a', usages: ['server'], nowMs })
+    const leaf = await createLeaf(await createCa('a', { nowMs }), { commonName: 'a', usages: ['server'], nowMs })
     listening = await listen({
       host: '127.0.0.1',
       port: 0,

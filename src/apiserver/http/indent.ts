@@ -7,27 +7,27 @@ import { type ByteSink, type Responder, sizeOf } from '../handler.js'
 import { coalesced } from './coalesced.js'
 
 /** Larger responses are indented in chunks, so that they do not block other requests. */
-const atOnceMax = 512 * 1024
+const chunkBytesMax = 512 * 1024
 const humans = /^(?:curl|Wget|Mozilla\/5\.0)/
 /** These machine-readable documents are never indented. */
 const documents = ['/openapi/', '/.well-known/']
 
-export interface Asking {
+export interface PrettyPrintRequest {
   readonly path: string
   readonly query: URLSearchParams
   readonly method: string
   readonly agent: string | undefined
 }
 
-export function indenting(responder: Responder, asking: Asking): Responder {
-  if (!isForPeople(asking)) return responder
+export function indenting(responder: Responder, asking: PrettyPrintRequest): Responder {
+  if (!isPrettyPrint(asking)) return responder
   return {
     ...responder,
     respond(status, headers, chunks) {
       const bytes = sizeOf(chunks)
       if (headers['content-type'] !== 'application/json' || bytes === 0) return responder.respond(status, headers, chunks)
       const indent = new Indent()
-      if (bytes <= atOnceMax)
+      if (bytes <= chunkBytesMax)
         return responder.respond(
           status,
           headers,
@@ -38,7 +38,7 @@ export function indenting(responder: Responder, asking: Asking): Responder {
   }
 }
 
-function isForPeople({ path, query, method, agent = '' }: Asking): boolean {
+function isPrettyPrint({ path, query, method, agent = '' }: PrettyPrintRequest): boolean {
   const asked = query.get('pretty')
   const isWanted = asked ? parseBool(asked) === true : humans.test(agent)
   return isWanted && method !== 'HEAD' && !documents.some((root) => path.startsWith(root))
@@ -47,8 +47,8 @@ function isForPeople({ path, query, method, agent = '' }: Asking): boolean {
 async function send(chunks: readonly Uint8Array[], indent: Indent, sink: ByteSink): Promise<void> {
   try {
     for (const chunk of coalesced(chunks))
-      for (let at = 0; at < chunk.length; at += atOnceMax) {
-        if (!sink.write(indent.add(chunk.subarray(at, at + atOnceMax)))) await sink.drained()
+      for (let at = 0; at < chunk.length; at += chunkBytesMax) {
+        if (!sink.write(indent.add(chunk.subarray(at, at + chunkBytesMax)))) await sink.drained()
         await nextTurn()
       }
   } catch {

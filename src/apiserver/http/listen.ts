@@ -88,7 +88,7 @@ export function listen(given: ListenOptions): Promise<Listening> {
   // although one of them may be Impersonate-User. As in Go, only their size is limited.
   const server = Object.assign(createSecureServer(tls), { maxHeaderSize: headerBytesMax, maxHeadersCount: 0 })
   const connections = new Connections()
-  server.on('connection', (socket: Socket) => connections.greet(socket))
+  server.on('connection', (socket: Socket) => connections.beginHandshake(socket))
   server.on('session', (session) => {
     session.setLocalWindowSize(windowBytes)
     session.on('error', () => session.destroy())

@@ -26,14 +26,14 @@ export class Turnstile {
   }
 
   /** Runs the function now, or in one of the next turns. */
-  pass(goOn: () => void): void {
-    if (this.#passed < perTurn) this.#admit(goOn)
-    else this.#waiting.push({ goOn, sinceMs: this.#nowMs() })
+  pass(proceed: () => void): void {
+    if (this.#passed < perTurn) this.#admit(proceed)
+    else this.#waiting.push({ goOn: proceed, sinceMs: this.#nowMs() })
   }
 
-  #admit(goOn: () => void): void {
+  #admit(proceed: () => void): void {
     if (this.#passed++ === 0) setImmediate(() => this.#nextTurn())
-    goOn()
+    proceed()
   }
 
   #nextTurn(): void {

@@ -10,7 +10,7 @@ import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 import { makeApiServer } from '../../client/testdata/api-server.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { listen, type Listening } from '../http/listen.js'
 import type { ApiServer } from '../server.js'
 import { endpointOfNode } from './kubelet-endpoint.js'
@@ -38,7 +38,7 @@ describe('kubelet connector', () => {
   beforeEach(async () => {
     seen.length = 0
     const nowMs = clock.now()
-    const ca = await createAuthority('kubernetes', { nowMs })
+    const ca = await createCa('kubernetes', { nowMs })
     const serving = await createLeaf(ca, { commonName: 'node', usages: ['server'], ipAddresses: [nodeIp], nowMs })
     const own = await createLeaf(ca, { commonName: 'apiserver-kubelet-client', usages: ['client'], nowMs })
     kubelet = createServer({ cert: serving.cert, key: serving.key, ca: ca.cert, requestCert: true }, (message, response) => {

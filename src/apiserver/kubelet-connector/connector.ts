@@ -71,7 +71,7 @@ async function serveLog(rest: RestRequest, deps: ConnectorDeps): Promise<void> {
   // A simulated kubelet ends a followed log only for clients that do not reconnect.
   const agent = request.credentials.header('user-agent')
   const headers: SentHeaders = agent ? { 'user-agent': agent } : {}
-  await exchange(deps.dialer, endpoint, { method: 'GET', path, headers, refusalsAsStatus: true }, rest)
+  await exchange(deps.dialer, endpoint, { method: 'GET', path, headers, errorsAsStatus: true }, rest)
 }
 
 function execPath(kind: 'exec' | 'attach', pod: Pod, options: ConnectOptions): string {
@@ -107,5 +107,5 @@ async function serveProxy(rest: RestRequest, options: ConnectOptions, deps: Conn
   const prefix = request.path.slice(0, request.path.length - info.rest.length).replace(/\/$/, '')
   const headers = { ...forwardedHeaders(request), 'x-forwarded-uri': encodeURI(request.path) }
   const relink = relinkBelow(prefix, [deps.dialer.authority(endpoint), endpoint.host])
-  await exchange(deps.dialer, endpoint, { method: request.method, path, headers, refusalsAsStatus: false, relink }, rest)
+  await exchange(deps.dialer, endpoint, { method: request.method, path, headers, errorsAsStatus: false, relink }, rest)
 }

@@ -5,7 +5,7 @@ import { connect as tcpConnect, isIP, type Socket } from 'node:net'
 import { connect as tlsConnect, type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls'
 import { joinHostPort } from '../../base/host-port.js'
 import { identityCheck } from '../../base/node/server-identity.js'
-import { trustingEach } from '../../base/node/trust.js'
+import { partialChainTrust } from '../../base/node/trust.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 
 export interface DialOptions {
@@ -55,7 +55,8 @@ export function dialer(options: DialOptions): Dialer {
   const tlsOptions = ({ host, kubelet, insecure, identity }: Endpoint): ConnectionOptions => {
     if (identity) return identityOptions(identity, insecure)
     const { certificateAuthority: ca, clientCertificate: cert, clientKey: key } = options
-    if (kubelet) kubeletContext ??= createSecureContext({ ...(ca ? { ca, ...trustingEach } : {}), ...(cert && key ? { cert, key } : {}) })
+    if (kubelet)
+      kubeletContext ??= createSecureContext({ ...(ca ? { ca, ...partialChainTrust } : {}), ...(cert && key ? { cert, key } : {}) })
     else plainContext ??= createSecureContext()
     const secureContext = kubelet ? kubeletContext : plainContext
     return {

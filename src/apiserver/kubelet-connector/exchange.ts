@@ -12,12 +12,12 @@ export interface Exchange {
   readonly path: string
   readonly headers: SentHeaders
   /** Whether to convert an error response to a Status, as for logs. A proxy passes it through unchanged. */
-  readonly refusalsAsStatus: boolean
+  readonly errorsAsStatus: boolean
   /** Rewrites the links in HTML pages and redirects. */
   readonly relink?: Relink
 }
 
-const refusalBytesMax = 64 * 1024
+const errorBytesMax = 64 * 1024
 const pageBytesMax = 2 ** 20
 
 export type Call = Pick<RestRequest, 'request' | 'responder'>
@@ -27,7 +27,7 @@ export async function exchange(dialer: Dialer, endpoint: Endpoint, wanted: Excha
   const body = hasBody ? await rest.request.body() : undefined
   const answer = await send(dialer, endpoint, wanted, body, rest.request.signal)
   const status = answer.statusCode ?? 502
-  if (wanted.refusalsAsStatus && status >= 300) throw await refusal(answer, status)
+  if (wanted.errorsAsStatus && status >= 300) throw await statusErrorOf(answer, status)
   await relayResponse(answer, rest, wanted.relink)
 }
 
@@ -54,12 +54,12 @@ export function unreachable(dialer: Dialer, endpoint: Endpoint, error: unknown):
   )
 }
 
-async function refusal(answer: IncomingMessage, code: number): Promise<StatusError> {
+async function statusErrorOf(answer: IncomingMessage, code: number): Promise<StatusError> {
   const chunks: Buffer[] = []
   let size = 0
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     chunks.push(chunk)
-    if ((size += chunk.length) > refusalBytesMax) break
+    if ((size += chunk.length) > errorBytesMax) break
   }
   const text = Buffer.concat(chunks).toString('utf8').trim()
   const reasons: Readonly<Record<number, string>> = { 400: 'BadRequest', 401: 'Unauthorized', 403: 'Forbidden', 404: 'NotFound' }

@@ -7,15 +7,15 @@ import { shutDown } from './shut-down.js'
 describe('an API server that shuts down', () => {
   let clock: VirtualClock
   let api: TestApiServer
-  let told: string[]
+  let calls: string[]
   let listening: Listening
   beforeEach(async () => {
     clock = new VirtualClock()
     api = await testApiServer(clock)
-    told = []
+    calls = []
     listening = {
-      leave: ({ accept }: { accept: boolean }) => void told.push(accept ? 'leave, accept' : 'leave'),
-      close: async () => void told.push('close'),
+      leave: ({ accept }: { accept: boolean }) => void calls.push(accept ? 'leave, accept' : 'leave'),
+      close: async () => void calls.push('close'),
     } as Partial<Listening> as Listening
   })
   afterEach(() => api.stop())
@@ -29,16 +29,16 @@ describe('an API server that shuts down', () => {
     const ended = shutDown({ server: api.server, listening, clock }, options)
     await clock.advance(4_000)
     expect([await statusOf('/readyz'), await statusOf('/livez'), await statusOf('/version')]).toEqual([500, 200, 200])
-    expect(told).toEqual([])
+    expect(calls).toEqual([])
     await clock.advance(1_000)
     await ended
-    expect(told).toEqual(['leave', 'close'])
+    expect(calls).toEqual(['leave', 'close'])
   })
 
   it('responds with 429 and Retry-After with --shutdown-send-retry-after', async () => {
     const ended = shutDown({ server: api.server, listening, clock }, { ...options, delayMs: 0, sendRetryAfter: true })
     await ended
-    expect(told).toEqual(['leave, accept', 'close'])
+    expect(calls).toEqual(['leave, accept', 'close'])
     const { status, headers } = await api.server.transportOf({}).request({ method: 'GET', path: '/version' })
     expect([status, headers['retry-after']]).toEqual([429, '5'])
     expect(await statusOf('/livez')).toBe(200)

@@ -24,7 +24,7 @@ export async function shutDown(
   const released = server.retire()
   if (delayMs > 0) await clock.sleep(delayMs)
   await released
-  if (sendRetryAfter) server.refuse()
+  if (sendRetryAfter) server.rejectNewRequests()
   listening.leave({ accept: sendRetryAfter })
   let cancel: () => void = () => undefined
   const late = new Promise<void>((resolve) => {

@@ -46,7 +46,7 @@ function policyOf(
 }
 
 /** Returns the requested grace period for an object that is already terminating. A negative value means one second. */
-function hastened(before: number, requested = before): number {
+function requestedGracePeriod(before: number, requested = before): number {
   return requested < 0 ? 1 : requested
 }
 
@@ -54,10 +54,12 @@ function hastened(before: number, requested = before): number {
 export function markDeletion(object: UnknownObject, strategy: Strategy, options: DeletionOptions, context: StrategyContext): void {
   const { metadata } = object
   const before = metadata.deletionGracePeriodSeconds ?? 0
-  const isEnding = metadata.deletionTimestamp !== undefined && before > 0
-  const period = isEnding ? hastened(before, options.gracePeriodSeconds) : (strategy.gracePeriod?.(object, options.gracePeriodSeconds) ?? 0)
+  const isTerminating = metadata.deletionTimestamp !== undefined && before > 0
+  const period = isTerminating
+    ? requestedGracePeriod(before, options.gracePeriodSeconds)
+    : (strategy.gracePeriod?.(object, options.gracePeriodSeconds) ?? 0)
   // A repeated delete has no effect, even on the propagation policy, unless it shortens the grace period.
-  if (isEnding && period >= before) return
+  if (isTerminating && period >= before) return
   setDeletionFinalizers(object, policyOf(object, strategy, options))
   if (metadata.deletionTimestamp && period >= before) return
   const now = context.clock.now()

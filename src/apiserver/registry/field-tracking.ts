@@ -7,7 +7,7 @@ import { compareObjects, NamelessItemError } from '../../api/structured-merge/co
 import { inOrder } from '../../api/structured-merge/field-order.js'
 import { reconciled } from '../../api/structured-merge/field-tree.js'
 import { afterUpdate, areEntries, type Comparisons, distinct, fieldsOf } from '../../api/structured-merge/managed-fields.js'
-import { misfitsOf } from '../../api/structured-merge/misfits.js'
+import { schemaViolations } from '../../api/structured-merge/schema-violations.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { kindTracking, scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
@@ -41,8 +41,8 @@ export function trackFields(
     return object
   }
   const before = entriesBefore(object, old, writer.subresource)
-  const unjudged = unjudgedOf(served, object, writer.subresource)
-  if (!before || (unjudged && misfitsOf(trackingOf(served).type, unjudged, true).length > 0)) return withEntries(before)
+  const ignored = ignoredPartOf(served, object, writer.subresource)
+  if (!before || (ignored && schemaViolations(trackingOf(served).type, ignored, true).length > 0)) return withEntries(before)
   const entries = schemaEntries(served, before)
   const update = { object: asStored(served, object), old, writer }
   const after = acrossVersions(served, (tracking) => entriesAfter(tracking, apiVersionOf(served.info), entries, update))
@@ -53,7 +53,7 @@ export function trackFields(
  * Returns the part of a custom resource that this write ignores and therefore does not validate. If that part violates the schema, upstream
  * leaves managedFields unchanged.
  */
-function unjudgedOf({ info }: ServedResource, object: UnknownObject, subresource: string): Record<string, unknown> | undefined {
+function ignoredPartOf({ info }: ServedResource, object: UnknownObject, subresource: string): Record<string, unknown> | undefined {
   if (info.typeId !== 'custom' || !info.subresources.has('status')) return undefined
   const { status, ...others } = object
   if (subresource === 'status') return others

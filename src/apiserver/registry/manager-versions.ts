@@ -8,7 +8,7 @@ import { stringifyJson } from '../../api/codec/exact-json.js'
 import { apiVersionOf, type UnknownObject } from '../../api/object.js'
 import { ConversionError } from '../../api/structured-merge/apply.js'
 import type { Members } from '../../api/structured-merge/elements.js'
-import { misfitsOf } from '../../api/structured-merge/misfits.js'
+import { schemaViolations } from '../../api/structured-merge/schema-violations.js'
 import { messageOf } from '../../base/errors.js'
 import { type Tracking, trackingOf } from './field-ownership.js'
 import type { ConversionWebhook, ServedResource } from './resource.js'
@@ -33,7 +33,7 @@ export function acrossVersions<T>(served: ServedResource, merge: (tracking: Trac
     // As in Kubernetes, every conversion passes through the version of the request, and the result is checked instead of pruned.
     const converted = step(from === own || to === own ? object : step(object, own), to)
     const type = typeOf(to)
-    const misfits = type ? misfitsOf(type, converted) : []
+    const misfits = type ? schemaViolations(type, converted) : []
     if (misfits.length > 0) throw new ConversionError((misfits.length > 1 ? ['errors:', ...misfits] : misfits).join('\n  '))
     return converted
   }

@@ -6,7 +6,7 @@ import { badRequest, conflict, unexplained } from '../../api/status.js'
 import { timestamp } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
 import { jsonKey, sameJson } from '../../api/same-json.js'
-import { wholeRevision } from './revision.js'
+import { parseResourceVersion } from './revision.js'
 import type { Strategy } from './strategy.js'
 
 /** The longest base that leaves room for five random characters (63 in all). */
@@ -63,7 +63,7 @@ export function prepareNewMetadata(object: UnknownObject, random: Random, nowMs:
  */
 export function dropNewVersion(metadata: ObjectMeta): void {
   if (metadata.resourceVersion === undefined) return
-  const version = wholeRevision(metadata.resourceVersion)
+  const version = parseResourceVersion(metadata.resourceVersion)
   if (typeof version === 'number' && version > 0) throw unexplained(500, 'resourceVersion should not be set on objects to be created')
   delete metadata.resourceVersion
 }
@@ -107,7 +107,7 @@ export function assertVersion(of: { group: string; resource: string }, object: U
   const { uid, resourceVersion, name = '' } = object.metadata
   if (uid && uid !== old.metadata.uid)
     throw conflict(of, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${old.metadata.uid}`)
-  const version = resourceVersion ? wholeRevision(resourceVersion) : undefined
+  const version = resourceVersion ? parseResourceVersion(resourceVersion) : undefined
   if (typeof version === 'string') throw unexplained(500, version)
   if (version !== undefined && version !== Number(old.metadata.resourceVersion)) {
     throw conflict(of, name, 'the object has been modified; please apply your changes to the latest version and try again')

@@ -3,7 +3,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { internalError } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { type Change, type CommitResult, StoreUnavailableError } from '../../storage/store.js'
-import { decodeStored, encodeForStore, glanceAt, withRevision } from '../cacher/cell.js'
+import { decodeStored, encodeForStore, peekObject, withRevision } from '../cacher/cell.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type RoundTrip } from './resource.js'
 import type { Stored, WriteRequest } from './write-context.js'
@@ -40,7 +40,7 @@ export async function readObject(
     const cell = served.stored.cacher.get(key)
     if (cell) {
       pacer?.measure(cell.bytes)
-      return glanceAt(cell)
+      return peekObject(cell)
     }
   }
   const entry = await served.stored.store.get(served.stored.prefix + key)

@@ -16,7 +16,7 @@ import { isMap, type Members } from '../../api/structured-merge/elements.js'
 import { TypedError } from '../../api/structured-merge/field-set.js'
 import { conflictsBeyond, fieldsOfLastApplied, kubectlManager, renewLastApplied } from '../../api/structured-merge/last-applied.js'
 import { distinct, entryOf, managerId, type Writer } from '../../api/structured-merge/managed-fields.js'
-import { misfitsOf } from '../../api/structured-merge/misfits.js'
+import { schemaViolations } from '../../api/structured-merge/schema-violations.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
 import { timestamp } from '../../base/clock.js'
@@ -47,7 +47,7 @@ export function applyConfiguration(request: ApplyRequest, old: UnknownObject | u
 
 /** An object written in another version can have the wrong types for this one, which makes a merge impossible. */
 function assertTyped(served: ServedResource, live: UnknownObject): void {
-  const misfits = misfitsOf(trackingOf(served).type, live as unknown as Members, true)
+  const misfits = schemaViolations(trackingOf(served).type, live as unknown as Members, true)
   if (misfits.length > 0) throw unexplained(500, `failed to create typed live object: ${misfits.join('\n')}`)
 }
 

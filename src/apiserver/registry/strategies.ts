@@ -43,16 +43,16 @@ const withoutGeneration: readonly (readonly [group: string, resources: readonly 
 ]
 
 /** Returns a generation rule that compares one field exactly, so that an empty list differs from an omitted one. */
-const toTheLetter =
+const exactComparison =
   (part: string): Strategy['generation'] =>
   (object, old) =>
     !sameJson(object[part], old[part]) || wasEmptied(object, part) || holdsEmptied(object[part])
 
 /** Resources with special generation rules. */
-const oddGenerations: Readonly<Record<string, Strategy['generation']>> = {
-  'networking.k8s.io/networkpolicies': toTheLetter('spec'),
-  'admissionregistration.k8s.io/mutatingwebhookconfigurations': toTheLetter('webhooks'),
-  'admissionregistration.k8s.io/validatingwebhookconfigurations': toTheLetter('webhooks'),
+const specialGenerations: Readonly<Record<string, Strategy['generation']>> = {
+  'networking.k8s.io/networkpolicies': exactComparison('spec'),
+  'admissionregistration.k8s.io/mutatingwebhookconfigurations': exactComparison('webhooks'),
+  'admissionregistration.k8s.io/validatingwebhookconfigurations': exactComparison('webhooks'),
   'scheduling.k8s.io/priorityclasses': () => false,
   'storage.k8s.io/csidrivers': 'changes',
 }
@@ -115,7 +115,7 @@ export function buildStrategies({ services, eventTtlSeconds = 3600 }: StrategyDe
     return {
       resource: { group, resource },
       ...(ungenerated.has(key) ? { generation: 'none' as const } : {}),
-      ...(oddGenerations[key] ? { generation: oddGenerations[key] } : {}),
+      ...(specialGenerations[key] ? { generation: specialGenerations[key] } : {}),
       ...(defaultedTwice.has(key) ? { isDefaultedTwice: true } : {}),
       ...(undeletable[key] ? { undeletable: undeletable[key] } : {}),
       ...(createdByPut.has(key) ? { allowCreateOnUpdate: true } : {}),

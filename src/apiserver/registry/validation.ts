@@ -2,7 +2,7 @@
 import type { UnknownObject } from '../../api/object.js'
 import { type FieldError, invalid } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
-import { metadataFaults } from '../../api/validation/metadata.js'
+import { validateObjectMeta } from '../../api/validation/metadata.js'
 import { type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
 
 /** Throws an Invalid error that lists every field error. `otherUid` is the UID that a patch tried to set. */
@@ -29,7 +29,7 @@ function validateObject(
   const { served, subresource } = request
   const { strategy } = served.stored
   return FieldErrors.collect((faults) => {
-    metadataFaults(faults, served.info, object, old && { old, subresource, otherUid })
+    validateObjectMeta(faults, served.info, object, old && { old, subresource, otherUid })
     validateKind(faults, request, object, old)
     if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
     if (subresource === 'status') {

@@ -70,7 +70,7 @@ export async function admitConnection(rest: RestRequest, { objects }: RestDeps, 
     subresource: info.subresource,
     ...(annotate ? { annotate } : {}),
   }
-  const judge = await objects.admitAction(write, options as unknown as UnknownObject, kind, 'CONNECT')
-  await judge()
+  const validateAdmission = await objects.admitAction(write, options as unknown as UnknownObject, kind, 'CONNECT')
+  await validateAdmission()
   return options
 }

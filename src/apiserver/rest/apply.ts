@@ -1,7 +1,7 @@
 /** Handles server-side apply (application/apply-patch+yaml) for an object, or for a subresource of the same kind. */
 import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type JsonObject, type JsonValue, type UnknownObject, versionKind } from '../../api/object.js'
-import { isNothing, noteEmptied } from '../../api/codec/emptied.js'
+import { isUnsetOrEmpty, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { kindCodec } from '../../api/scheme.js'
 import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
@@ -9,11 +9,11 @@ import type { Stored } from '../registry/write-context.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration } from '../registry/server-side-apply.js'
 import { authorizeCreate } from './authorize-create.js'
 import { decodeObject, fieldValidationOf, UndecodableError } from './body.js'
-import { judgeTwice, parseConfiguration } from './configuration.js'
+import { checkDuplicateFields, parseConfiguration } from './configuration.js'
 import type { RestDeps, RestRequest } from './context.js'
-import { writeAnswer } from './forms.js'
+import { writeResponder } from './forms.js'
 import { invalidQuery, isFlagSet } from './queries.js'
-import { shown } from './shown.js'
+import { toServed } from './to-served.js'
 import { bindName, fieldWriter, toStored, writeRequest } from './write-request.js'
 
 export const applyType = 'application/apply-patch+yaml'
@@ -23,7 +23,7 @@ const triesMax = 5
 
 export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served } = rest
-  const answer = writeAnswer(rest, deps)
+  const answer = writeResponder(rest, deps)
   const { configuration, force, writer, checkDuplicates } = await applyRequest(rest, deps)
   if (rest.pacer.isDue()) await rest.pacer.pause()
   assertKind(configuration, { apiVersion: apiVersionOf(served.info), kind: served.info.kind })
@@ -52,7 +52,7 @@ export async function applyRequest(rest: RestRequest, deps: RestDeps): Promise<O
     configuration,
     writer,
     force: isFlagSet(query.get('force')),
-    checkDuplicates: () => judgeTwice(twice, validation, (message) => warnings.push(message)),
+    checkDuplicates: () => checkDuplicateFields(twice, validation, (message) => warnings.push(message)),
   }
 }
 
@@ -68,7 +68,7 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
   for (let tries = 1; ; tries++) {
     try {
       return await deps.objects.update(write, async (old) => {
-        const before = shown(served, old)
+        const before = toServed(served, old)
         const object = await decoded(rest, application, before)
         return toStored(served, object)
       })
@@ -111,7 +111,7 @@ async function decoded(rest: RestRequest, application: Application, old: Unknown
   const object = asObject(configuration, () => decodeObject(decodable, narrow, 'Ignore', () => undefined))
   // Record explicitly empty metadata fields. Skip creationTimestamp, which is restored before the comparison.
   for (const [name, value] of decodeApplied ? Object.entries(applied.metadata) : [])
-    if (name !== 'creationTimestamp' && isNothing(value)) noteEmptied(object.metadata, name)
+    if (name !== 'creationTimestamp' && isUnsetOrEmpty(value)) noteEmptied(object.metadata, name)
   bindName(rest, object)
   return object
 }

@@ -1,10 +1,10 @@
 /** Parses a request body and decodes it into an object of the resource's kind. */
 import { parseJsonBody } from '../../api/codec/exact-json.js'
 import { readYaml } from '../../api/codec/yaml/read-yaml.js'
-import { duplicateKeys, oddMembers } from '../../api/codec/duplicate-keys.js'
-import { jsonFault, jsonTypeOf } from '../../api/codec/json-fault.js'
+import { duplicateKeys, strictViolations } from '../../api/codec/duplicate-keys.js'
+import { jsonSyntaxError, jsonTypeOf } from '../../api/codec/json-syntax-error.js'
 import { DecodeError, unknownMax } from '../../api/codec/decode.js'
-import { assertIntsAsSuch } from '../../api/codec/float-for-int.js'
+import { assertNoFloatsForInts } from '../../api/codec/float-for-int.js'
 import { decodeProtobuf, protobufType } from '../../api/codec/protobuf.js'
 import type { GroupVersionKind, JsonValue, UnknownObject } from '../../api/object.js'
 import { apiVersionOf, parseApiVersion } from '../../api/object.js'
@@ -27,13 +27,13 @@ interface Reading {
 /** Throws BadRequest for a malformed body, and UnsupportedMediaType for an unknown content type. */
 export function parseBody(bytes: Uint8Array, contentType: string | undefined, { twice, kind }: Reading): JsonValue {
   const type = mediaTypeOf(contentType)
-  const refuse = (why: string) =>
+  const unrecognizedBody = (why: string) =>
     badRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${beginningOf(bytes)})`)
   if (type === protobufType) {
     try {
       return decodeProtobuf(bytes)
     } catch (error) {
-      throw refuse(messageOf(error))
+      throw unrecognizedBody(messageOf(error))
     }
   }
   const isYaml = type === 'application/yaml'
@@ -46,13 +46,15 @@ export function parseBody(bytes: Uint8Array, contentType: string | undefined, { 
   try {
     text = decoder.decode(bytes)
   } catch {
-    throw refuse('the request body is not valid UTF-8')
+    throw unrecognizedBody('the request body is not valid UTF-8')
   }
   let value: JsonValue
   try {
     value = isYaml ? readYaml(text, twice ?? []) : parseJsonBody(text)
   } catch (error) {
-    throw refuse(isYaml ? messageOf(error) : `couldn't get version/kind; json parse error: ${jsonFault(text) ?? messageOf(error)}`)
+    throw unrecognizedBody(
+      isYaml ? messageOf(error) : `couldn't get version/kind; json parse error: ${jsonSyntaxError(text) ?? messageOf(error)}`,
+    )
   }
   if (twice && !isYaml) {
     noteDuplicates(text, value, twice)
@@ -154,7 +156,7 @@ export function decodeObject(
   let object: UnknownObject
   const schema = kindCodec(info)?.schema
   try {
-    if (schema) assertIntsAsSuch(schema, value)
+    if (schema) assertNoFloatsForInts(schema, value)
     object = codec.decode(
       kind && apiVersion ? value : { ...value, kind: info.kind, apiVersion: wanted },
       validation === 'Ignore' ? undefined : (path) => unknown.length < unknownMax && unknown.push(path),
@@ -164,7 +166,7 @@ export function decodeObject(
   }
   if (unknown.length > 0 || (twice.length > 0 && validation !== 'Ignore')) {
     const text = schema && textsOf.get(twice)
-    const faults = text ? faultsInOrder(text, unknown) : [...twice, ...unknown.map(unknownField)]
+    const faults = text ? errorsInOrder(text, unknown) : [...twice, ...unknown.map(unknownField)]
     if (validation === 'Strict') throw new UndecodableError(info, `strict decoding error: ${strictText(twice, faults)}`)
     for (const fault of faults) warn(fault)
   }
@@ -175,8 +177,8 @@ export function decodeObject(
 const unknownField = (path: string) => `unknown field "${path}"`
 
 /** Lists unknown and duplicate fields in document order, as upstream's single-pass decoder does for built-in kinds. */
-const faultsInOrder = (text: string, unknown: readonly string[]) =>
-  oddMembers(text, new Set(unknown)).map(({ path, isUnknown }) => (isUnknown ? unknownField(path) : duplicateField(path)))
+const errorsInOrder = (text: string, unknown: readonly string[]) =>
+  strictViolations(text, new Set(unknown)).map(({ path, isUnknown }) => (isUnknown ? unknownField(path) : duplicateField(path)))
 
 /** Joins strict decoding errors. YAML's duplicate-key errors form one multiline entry. */
 function strictText(twice: readonly string[], faults: readonly string[]): string {

@@ -1,7 +1,7 @@
 /** Parses the YAML body of a server-side apply, with a fast path for JSON. */
 import { duplicateKeys } from '../../api/codec/duplicate-keys.js'
 import { parseJsonBody } from '../../api/codec/exact-json.js'
-import { jsonTypeOf } from '../../api/codec/json-fault.js'
+import { jsonTypeOf } from '../../api/codec/json-syntax-error.js'
 import { readYaml } from '../../api/codec/yaml/read-yaml.js'
 import { type JsonObject, type JsonValue } from '../../api/object.js'
 import { badRequest } from '../../api/status.js'
@@ -34,7 +34,7 @@ export function parseConfiguration(bytes: Uint8Array): Configuration {
 }
 
 /** Warns about or rejects duplicate fields. As upstream, this runs after the merge, so that schema errors take precedence. */
-export function judgeTwice(twice: readonly string[], validation: FieldValidation, warn: (message: string) => void): void {
+export function checkDuplicateFields(twice: readonly string[], validation: FieldValidation, warn: (message: string) => void): void {
   if (twice.length === 0 || validation === 'Ignore') return
   if (validation === 'Strict')
     throw badRequest(`error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${twice.join('\n  ')}`)

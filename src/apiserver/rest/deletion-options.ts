@@ -8,12 +8,12 @@ import type { DeletionOptions } from '../registry/deletion.js'
 import { parseBody } from './body.js'
 import { invalidQuery, isFlagSet } from './queries.js'
 
-interface DeletionWords {
+interface RawDeleteOptions {
   readonly propagationPolicy?: string
   readonly dryRun?: readonly string[]
   readonly orphanDependents?: boolean
 }
-type GivenOptions = Omit<DeletionOptions, 'propagationPolicy'> & DeletionWords & { readonly [unsafeOption]?: boolean }
+type GivenOptions = Omit<DeletionOptions, 'propagationPolicy'> & RawDeleteOptions & { readonly [unsafeOption]?: boolean }
 
 const unsafeOption = 'ignoreStoreReadErrorWithClusterBreakingPotential'
 
@@ -36,7 +36,7 @@ export async function deletionOptions(request: ApiRequest): Promise<GivenDeletio
       ? ofBody(parseBody(bytes, request.credentials.header('content-type'), { kind: 'DeleteOptions' }))
       : ofQuery(request.query)
   const { dryRun = [], orphanDependents, propagationPolicy, [unsafeOption]: isUnsafe, ...options } = given
-  assertDeletionWords(given)
+  assertDeleteOptions(given)
   if (isUnsafe) assertUnsafeAlone(given)
   if (options.gracePeriodSeconds !== undefined && !Number.isInteger(options.gracePeriodSeconds))
     throw badRequest('gracePeriodSeconds must be a whole number')
@@ -62,7 +62,7 @@ function assertUnsafeAlone(given: GivenOptions): void {
 }
 
 /** Throws Invalid for unsupported values, or if both orphanDependents and propagationPolicy are set. */
-export function assertDeletionWords({ dryRun = [], orphanDependents, propagationPolicy: policy }: DeletionWords): void {
+export function assertDeleteOptions({ dryRun = [], orphanDependents, propagationPolicy: policy }: RawDeleteOptions): void {
   const path = 'propagationPolicy'
   const faults: FieldError[] = []
   if (policy !== undefined && orphanDependents !== undefined)

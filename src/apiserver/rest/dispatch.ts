@@ -8,7 +8,7 @@ import { virtualKey, type VirtualResource } from '../virtual/virtual-resource.js
 import { admitConnection, type ConnectOptions } from './admit-connection.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { readObserved } from './observed.js'
-import { virtualAnswer } from './forms.js'
+import { virtualResponder } from './forms.js'
 import { getObject, listObjects } from './read.js'
 import { patchObject } from './patch.js'
 import { serveScale } from './scale.js'
@@ -122,7 +122,7 @@ async function createVirtual(rest: RestRequest, deps: RestDeps, special: Virtual
   const { served, info, user } = rest
   const { group, version, kind } = served.info.subresources.get(info.subresource)?.kind ?? served.info
   const of = { group, version, kind }
-  const answer = virtualAnswer(rest)
+  const answer = virtualResponder(rest)
   const write = writeRequest(rest)
   const object = await decodeBodyAs(rest, of, special.formerVersions)
   trackCreated(of, object, fieldWriter(rest, deps))

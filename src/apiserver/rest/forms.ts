@@ -9,10 +9,10 @@ import { jsonHeaders } from '../handler.js'
 import type { Stored } from '../registry/write-context.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { RestDeps, RestRequest } from './context.js'
-import { shown } from './shown.js'
+import { toServed } from './to-served.js'
 import { encodeValue, storedAsProtobuf } from './encode.js'
 import { respondStored } from './respond.js'
-import { type Accepted, type Asked, assertShown, negotiate } from './negotiation.js'
+import { type Accepted, type NegotiationOptions, assertShown, negotiate } from './negotiation.js'
 import { listMetadata, type Page } from './page.js'
 import { splicedList, tableInfo, versionAnnotations } from './spliced-lists.js'
 import type { Turns } from './turns.js'
@@ -31,37 +31,37 @@ export function renderObject(rendering: Rendering & { readonly cell: Cell }): vo
   const { served, accepted, cell, responder, warnings } = rendering
   const bytes = accepted.as === 'object' && accepted.encoding === 'protobuf' ? storedAsProtobuf(served, cell.bytes) : undefined
   if (bytes) return responder.respond(200, withWarnings({ ...jsonHeaders, 'content-type': protobufType }, warnings), [bytes])
-  send(rendering, 200, spelled(rendering, objectOf<UnknownObject>(rendering.cell)))
+  send(rendering, 200, rendered(rendering, objectOf<UnknownObject>(rendering.cell)))
 }
 
 /** Resources whose status subresource cannot be rendered as a Table. */
 const plainStatuses = new Set(['apiregistration.k8s.io/apiservices', 'resource.k8s.io/resourceclaims'])
 
 /** Returns the negotiation options for one object at the request's path. */
-export function formsOf({ served, info: { subresource } }: Pick<RestRequest, 'served' | 'info'>): Asked {
+export function formsOf({ served, info: { subresource } }: Pick<RestRequest, 'served' | 'info'>): NegotiationOptions {
   const { group, resource, typeId } = served.info
   return { custom: typeId === 'custom', withoutTable: subresource === 'status' && plainStatuses.has(`${group}/${resource}`) }
 }
 
-export type WriteAnswer = (status: number, stored: Pick<Stored, 'object'> & Partial<Stored>) => void
+export type WriteResponder = (status: number, stored: Pick<Stored, 'object'> & Partial<Stored>) => void
 
 /**
  * Negotiates the format of a write's response and returns the function that sends it. Call it before the write, because an unacceptable
  * format rejects the request. Plain JSON reuses the stored bytes.
  */
-export function writeAnswer(rest: RestRequest, { clock }: RestDeps): WriteAnswer {
+export function writeResponder(rest: RestRequest, { clock }: RestDeps): WriteResponder {
   const { served, request, responder, warnings } = rest
   const accepted = negotiate(request.credentials.header('accept'), formsOf(rest))
   const isPlain = accepted.as === 'object' && accepted.encoding === 'json' && !served.conversion
   return (status, { object, bytes }) => {
     if (isPlain && bytes) return respondStored(rest, status, bytes)
     const rendering = { served, accepted, request, responder, nowMs: clock.now(), warnings }
-    send(rendering, status, spelled(rendering, object))
+    send(rendering, status, rendered(rendering, object))
   }
 }
 
 /** Negotiates the response for an object that is never stored, such as a review or a TokenRequest. */
-export function virtualAnswer({ request, responder, warnings }: RestRequest): (object: UnknownObject) => void {
+export function virtualResponder({ request, responder, warnings }: RestRequest): (object: UnknownObject) => void {
   const accepted = negotiate(request.credentials.header('accept'), { withoutTable: true })
   return (object) => {
     assertShown(accepted, false)
@@ -85,7 +85,7 @@ export async function renderList(rendering: Rendering & { readonly page: Page; r
   const stored = page.cells.map((cell) => objectOf<UnknownObject>(cell))
   if (table) return send(rendering, 200, tableForm(served, stored, metadata, { ...table, isList: true }))
   if (accepted.as === 'object') {
-    const objects = stored.map((object) => shown(served, object))
+    const objects = stored.map((object) => toServed(served, object))
     const items = served.info.typeId === 'custom' ? objects : objects.map(({ kind: _, apiVersion: __, ...item }) => item)
     return send(rendering, 200, { kind: served.info.listKind, apiVersion: apiVersionOf(served.info), metadata, items })
   }
@@ -113,13 +113,13 @@ export function tableForm(
   options: TableOptions,
 ): unknown {
   const objects = stored.map((object) => neutral(served, object))
-  return tableOf(tableInfo(served), objects, metadata, { ...options, whole: (index) => shown(served, stored[index] as UnknownObject) })
+  return tableOf(tableInfo(served), objects, metadata, { ...options, whole: (index) => toServed(served, stored[index] as UnknownObject) })
 }
 
-function spelled(rendering: Rendering, stored: UnknownObject): unknown {
+function rendered(rendering: Rendering, stored: UnknownObject): unknown {
   const { served, accepted } = rendering
   assertShown(accepted, false)
-  if (accepted.as === 'object') return shown(served, stored)
+  if (accepted.as === 'object') return toServed(served, stored)
   if (accepted.as !== 'Table') return partial(served, stored)
   // An object from a dry-run create has no resourceVersion.
   const { resourceVersion } = stored.metadata
@@ -132,7 +132,7 @@ function spelled(rendering: Rendering, stored: UnknownObject): unknown {
  */
 function neutral(served: ServedResource, stored: UnknownObject): UnknownObject {
   const { info } = served
-  if (info.typeId === 'custom') return shown(served, stored)
+  if (info.typeId === 'custom') return toServed(served, stored)
   const annotation = versionAnnotations[`${info.group}/${info.resource}`]
   const { annotations, ...metadata } = stored.metadata
   if (!annotation || annotations?.[annotation] === undefined) return stored

@@ -6,22 +6,22 @@ const matches: readonly string[] = ['Exact', 'NotOlderThan']
 
 /** Throws an Invalid error that lists every conflict. */
 export function assertListOptions(query: URLSearchParams): void {
-  refuse(listFaults(query))
+  throwIfInvalid(validateListOptions(query))
 }
 
 /** Validates the options of a watch. `sendsInitialEvents` is the WatchList feature gate. */
 export function assertWatchOptions(query: URLSearchParams, sendsInitialEvents: boolean): void {
-  refuse(watchFaults(query, sendsInitialEvents))
+  throwIfInvalid(validateWatchOptions(query, sendsInitialEvents))
 }
 
-function refuse(faults: readonly FieldError[]): void {
+function throwIfInvalid(faults: readonly FieldError[]): void {
   if (faults.length > 0) throw invalidQuery('ListOptions', ...faults)
 }
 
 const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
 const path = 'resourceVersionMatch'
 
-function listFaults(query: URLSearchParams): FieldError[] {
+function validateListOptions(query: URLSearchParams): FieldError[] {
   const [match, version] = [query.get(path), query.get('resourceVersion')]
   const faults: FieldError[] = []
   if (match) {
@@ -40,7 +40,7 @@ export function impliesInitialEvents(query: URLSearchParams, sendsInitialEvents:
   return sendsInitialEvents && !query.has('sendInitialEvents') && !query.get(path) && (version === '' || version === '0')
 }
 
-function watchFaults(query: URLSearchParams, sendsInitialEvents: boolean): FieldError[] {
+function validateWatchOptions(query: URLSearchParams, sendsInitialEvents: boolean): FieldError[] {
   const isImplied = impliesInitialEvents(query, sendsInitialEvents)
   const match = isImplied ? 'NotOlderThan' : (query.get(path) ?? '')
   const faults: FieldError[] = []

@@ -12,7 +12,7 @@ export interface Accepted {
 }
 
 /** Describes the endpoint, which determines the available formats. For example, custom resources have no protobuf encoding. */
-export interface Asked {
+export interface NegotiationOptions {
   readonly custom?: boolean
   readonly list?: boolean
   /** Is true if upstream has no route-level media type check here, so that any application wildcard is accepted. */
@@ -31,7 +31,7 @@ const remembered = new Map<string, Accepted>()
 const rememberedMax = 500
 
 /** Throws NotAcceptable when nothing that the header names can be sent. */
-export function negotiate(accept: string | undefined, asked: Asked = {}): Accepted {
+export function negotiate(accept: string | undefined, asked: NegotiationOptions = {}): Accepted {
   if (accept === undefined || accept === '' || accept === 'application/json' || accept === '*/*') return plain
   const { custom = false, list = false, watch = false, whole = false, withoutTable = false, unrouted: isUnrouted = custom } = asked
   const key = `${whole ? 'o' : ''}${withoutTable ? 't' : ''}${custom ? 'c' : ''}${isUnrouted ? 'u' : ''}${list ? 'l' : ''}${watch ? 'w' : ''} ${accept}`
@@ -49,21 +49,21 @@ interface Clause {
   readonly parameters: ReadonlyMap<string, string>
 }
 
-function choose(accept: string, asked: Asked): Accepted {
+function choose(accept: string, asked: NegotiationOptions): Accepted {
   const clauses = clausesOf(accept)
   for (const clause of clauses) {
-    const found = meant(clause, asked)
+    const found = matchClause(clause, asked)
     if (found) return found
   }
   // For built-in kinds, upstream's router checks the media types before the handler, with its own error. It knows only the full wildcard.
   const isRouted = asked.custom || asked.unrouted || clauses.some(({ type }) => type === '*/*' || objects.includes(type))
-  if (isRouted) throw refusal()
+  if (isRouted) throw notAcceptableError()
   const offered = asked.list || asked.watch ? [...objects, ...streams] : objects
   throw unrouted(406, `406: Not Acceptable\n\nAvailable representations: ${offered.join(', ')}`)
 }
 
 /** Throws NotAcceptable unless the client accepts the endpoint's only media type. */
-export function assertTaken(accept: string | undefined, type: string): void {
+export function assertAccepts(accept: string | undefined, type: string): void {
   if (!accept || clausesOf(accept).some((clause) => clause.type === '*/*' || clause.type === type)) return
   throw unrouted(406, `406: Not Acceptable\n\nAvailable representations: ${type}`)
 }
@@ -82,7 +82,7 @@ function clausesOf(accept: string): Clause[] {
 /** Returns true if the clause has any parameter that requests an alternative representation. */
 const isOtherForm = ({ parameters }: Clause) => parameters.has('as') || parameters.has('g') || parameters.has('v')
 
-function meant(clause: Clause, asked: Asked): Accepted | undefined {
+function matchClause(clause: Clause, asked: NegotiationOptions): Accepted | undefined {
   const { custom = false, whole = false, withoutTable = false, unrouted: isUnrouted = custom } = asked
   const { type, parameters } = clause
   const encoding = encodings.get(type) ?? (isUnrouted && type === 'application/*' ? 'json' : undefined)
@@ -111,10 +111,10 @@ const only = 'only the following media types are accepted'
 
 /** Rejects PartialObjectMetadata for a list, and its list form for an object. As upstream, this is checked only when rendering. */
 export function assertShown({ as }: Accepted, isList: boolean): void {
-  if (as === (isList ? 'PartialObjectMetadata' : 'PartialObjectMetadataList')) throw refusal()
+  if (as === (isList ? 'PartialObjectMetadata' : 'PartialObjectMetadataList')) throw notAcceptableError()
 }
 
-function refusal(): StatusError {
+function notAcceptableError(): StatusError {
   return notAcceptable(`${only}: ${objects.join(', ')}`)
 }
 

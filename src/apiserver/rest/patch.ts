@@ -1,7 +1,7 @@
 /** PATCH of objects: JSON patch, merge patch, strategic merge patch. */
 import { apiVersionOf, type GroupVersionKind, type JsonValue, type UnknownObject } from '../../api/object.js'
 import { parseJsonBody, stringifyJson } from '../../api/codec/exact-json.js'
-import { jsonFault, jsonTypeOf } from '../../api/codec/json-fault.js'
+import { jsonSyntaxError, jsonTypeOf } from '../../api/codec/json-syntax-error.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { jsonPatch } from '../../api/patch/json-patch.js'
 import { isObject, PatchError } from '../../api/patch/json.js'
@@ -26,8 +26,8 @@ import { lazily } from '../../base/lazily.js'
 import { applyObject, applyType } from './apply.js'
 import { type Decodable, fieldValidationOf, noteDuplicates, UndecodableError } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
-import { writeAnswer } from './forms.js'
-import { shown } from './shown.js'
+import { writeResponder } from './forms.js'
+import { toServed } from './to-served.js'
 import { assertNotForced, bindName, decodeSent, fieldWriter, toTracked, writeRequest } from './write-request.js'
 
 const decoder = new TextDecoder()
@@ -66,7 +66,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
   const isCustom = !kindCodec(served.info)
   if (isCustom && (type === strategicType || !Object.hasOwn(patchers, type))) throw noStrategicMerge()
   const patcher = patcherOf(type)
-  const answer = writeAnswer(rest, deps)
+  const answer = writeResponder(rest, deps)
   assertNotForced(request.query)
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
@@ -74,7 +74,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
   const read = lazily(() => readPatch(bytes, type))
   const writer = fieldWriter(rest, deps)
   const stored = await deps.objects.update(write, async (old) => {
-    const target = shown(served, old) as unknown as JsonValue
+    const target = toServed(served, old) as unknown as JsonValue
     const { value: patch, twice } = read()
     if (pacer.isDue()) await pacer.pause()
     const result = applyPatch(patcher, served.info, target, patch)
@@ -119,19 +119,19 @@ export interface ReadPatch {
 /** Parses a patch. Call it after reading the object, so that NotFound takes precedence over a malformed patch. */
 export function readPatch(bytes: Uint8Array, type: string): ReadPatch {
   const isStrategic = type === strategicType
-  const refuse = (why: string) => badRequest(isStrategic ? why : `error decoding patch: ${why}`)
+  const malformed = (why: string) => badRequest(isStrategic ? why : `error decoding patch: ${why}`)
   const text = decoder.decode(bytes)
   let value: JsonValue
   try {
     value = parseJsonBody(text)
   } catch (error) {
-    throw refuse(jsonFault(text) ?? messageOf(error))
+    throw malformed(jsonSyntaxError(text) ?? messageOf(error))
   }
   const isList = type === listType
   if (value === null) return { value: noPatch(type), twice: [] }
   if (typeof value !== 'object' || Array.isArray(value) !== isList) {
     const wanted = isList ? '[]handlers.jsonPatchOp' : 'map[string]interface {}'
-    throw refuse(`json: cannot unmarshal ${jsonTypeOf(value)} into Go value of type ${wanted}`)
+    throw malformed(`json: cannot unmarshal ${jsonTypeOf(value)} into Go value of type ${wanted}`)
   }
   const twice: string[] = []
   noteDuplicates(text, value, twice)

@@ -17,9 +17,9 @@ import { tooLargeRevision } from '../cacher/cacher.js'
 import { compileFilter, type Filter } from '../cacher/filter.js'
 import { jsonHeaders } from '../handler.js'
 import { objectKey, type ServedResource } from '../registry/resource.js'
-import { wholeRevision } from '../registry/revision.js'
+import { parseResourceVersion } from '../registry/revision.js'
 import type { RestDeps, RestRequest } from './context.js'
-import { formsOf, renderList, renderObject, writeAnswer } from './forms.js'
+import { formsOf, renderList, renderObject, writeResponder } from './forms.js'
 import { negotiate } from './negotiation.js'
 import { listMetadata, type Page } from './page.js'
 import { assertListOptions } from './list-options.js'
@@ -34,7 +34,7 @@ import { withWarnings } from './warnings.js'
  */
 export function revisionOf(text: string | null, isList = false): number | undefined {
   if (text === null || text === '') return undefined
-  const revision = wholeRevision(text)
+  const revision = parseResourceVersion(text)
   if (typeof revision === 'number') return revision
   const why = `resourceVersion: Invalid value: ${JSON.stringify(text)}: ${revision}`
   throw isList ? badRequest(`invalid resource version: ${why}`) : unexplained(500, why)
@@ -49,7 +49,7 @@ export async function getObject(rest: RestRequest, deps: RestDeps): Promise<void
   if (asked === undefined && served.stored.webhook) {
     const object = await deps.objects.read({ served, namespace: info.namespace, name: info.name }, true)
     if (!object) throw notFound(served.info, info.name)
-    return writeAnswer(rest, deps)(200, { object })
+    return writeResponder(rest, deps)(200, { object })
   }
   if (asked === undefined) await cacher.fresh()
   else if (asked === 0) await cacher.ready()
@@ -138,7 +138,7 @@ export async function pageOf(rest: RestRequest): Promise<Page> {
   // With resourceVersion "0", the whole list comes from the cache regardless of the limit.
   const last = asked === 0 ? undefined : all[limit - 1]
   // Send a continue token if any object follows, even one that may not match. A list that selects one name needs none.
-  if (!last || isOne || !cacher.goesOn(filter, last)) return { cells: all, revision: cacher.revision }
+  if (!last || isOne || !cacher.hasMoreAfter(filter, last)) return { cells: all, revision: cacher.revision }
   const cells = all.slice(0, limit)
   const next = makeToken(cacher.revision, last.key)
   // remainingItemCount is set only for a list without selectors.
@@ -225,20 +225,20 @@ function makeToken(revision: number, after: string): string {
 
 function parseToken(token: string, asked: string | null): Position {
   if (asked !== null && asked !== '' && asked !== '0') throw badRequest('specifying resource version is not allowed when using continue')
-  const refuse = (why: string) => badRequest(`invalid continue token: continue key is not valid: ${why}`)
+  const invalidToken = (why: string) => badRequest(`invalid continue token: continue key is not valid: ${why}`)
   let value: { v?: unknown; rv?: unknown; start?: unknown }
   try {
     const bytes = Uint8Array.from(atob(token.replace(/-/g, '+').replace(/_/g, '/')), (char) => char.charCodeAt(0))
     value = (JSON.parse(new TextDecoder().decode(bytes)) ?? {}) as typeof value
   } catch (error) {
-    throw refuse(messageOf(error))
+    throw invalidToken(messageOf(error))
   }
   const { v = '', rv = 0, start = '' } = value
-  if (v !== tokenVersion) throw refuse(`server does not recognize this encoded version ${String(v)}`)
+  if (v !== tokenVersion) throw invalidToken(`server does not recognize this encoded version ${String(v)}`)
   if (typeof rv !== 'number' || !Number.isSafeInteger(rv) || rv === 0)
-    throw refuse(`incorrect encoded start resourceVersion (version ${tokenVersion})`)
-  if (typeof start !== 'string' || start === '') throw refuse(`encoded start key empty (version ${tokenVersion})`)
+    throw invalidToken(`incorrect encoded start resourceVersion (version ${tokenVersion})`)
+  if (typeof start !== 'string' || start === '') throw invalidToken(`encoded start key empty (version ${tokenVersion})`)
   // Reject path segments that could escape the resource's key prefix.
-  if (start.split('/').some((part, index) => part === '.' || part === '..' || (part === '' && index > 0))) throw refuse(start)
+  if (start.split('/').some((part, index) => part === '.' || part === '..' || (part === '' && index > 0))) throw invalidToken(start)
   return { revision: rv === presentState ? undefined : rv, after: start }
 }

@@ -8,7 +8,7 @@ import { labelSelectorOf, selectorOfLabels } from '../../api/selectors/label.js'
 import { badRequest, internalError, invalid, methodNotSupported, notFound } from '../../api/status.js'
 import type { LabelSelector, ObjectMeta } from '../../api/types/meta-v1.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
-import { metadataFaults } from '../../api/validation/metadata.js'
+import { validateObjectMeta } from '../../api/validation/metadata.js'
 import { scaleVersion } from '../registry/field-ownership.js'
 import { setEntries, trackScale } from '../registry/field-tracking.js'
 import type { AdmittedForm } from '../registry/write-context.js'
@@ -20,8 +20,8 @@ import { decodeObject, type FieldValidation, fieldValidationOf, parseBody } from
 import { lazily } from '../../base/lazily.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { applyPatch, decodePatched, noStrategicMerge, patcherOf, patchers, readPatch, strategicType } from './patch.js'
-import { scaleAnswer } from './scale-answer.js'
-import { shown } from './shown.js'
+import { scaleResponder } from './scale-response.js'
+import { toServed } from './to-served.js'
 import { assertNotForced, bindName, fieldWriter, toStored, writeRequest } from './write-request.js'
 
 interface Scalable extends UnknownObject {
@@ -36,13 +36,13 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
   const { served, info } = rest
   const write = writeRequest(rest)
   const view = viewOf(served)
-  const answer = scaleAnswer(rest, deps)
+  const answer = scaleResponder(rest, deps)
   if (info.verb === 'get') {
     const readsStore = served.stored.webhook !== undefined
     if (!readsStore) await served.stored.cacher.fresh()
     const stored = await deps.objects.read(write, readsStore)
     if (!stored) throw notFound(served.info, info.name)
-    const object = shown(served, stored)
+    const object = toServed(served, stored)
     if (view.replicas(object) === undefined)
       throw internalError(`the spec replicas field ${JSON.stringify(served.scale?.specReplicasPath)} does not exist`)
     return answer(scaleOf(view, object))
@@ -53,7 +53,7 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
   const apiVersion = apiVersionOf(served.info)
   let sent: ReturnType<AdmittedForm['sent']>
   const { object } = await deps.objects.update({ ...write, form: admittedScale(served, view, () => sent) }, (stored) => {
-    const old = shown(served, stored)
+    const old = toServed(served, stored)
     const entries = old.metadata.managedFields ?? []
     const present = scaleOf(view, old)
     setEntries(present, scaleEntries(entries, pathOf))
@@ -68,7 +68,7 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
     setEntries(object, untracked ? [] : parentEntries(entries, next.metadata.managedFields ?? [], pathOf, apiVersion))
     return toStored(served, object)
   })
-  answer(scaleOf(view, shown(served, object)))
+  answer(scaleOf(view, toServed(served, object)))
 }
 
 /** Admission sees the Scale instead of its parent object. */
@@ -76,9 +76,9 @@ function admittedScale(served: ServedResource, view: ScaleView, sent: AdmittedFo
   return {
     kind: scaleKind,
     sent,
-    of: (object) => scaleOf(view, shown(served, object)),
+    of: (object) => scaleOf(view, toServed(served, object)),
     into(object, { spec }: Scalable) {
-      const inServed = cloneJson(shown(served, object))
+      const inServed = cloneJson(toServed(served, object))
       if ((spec?.replicas ?? 0) === (view.replicas(inServed) ?? 0)) return
       view.setReplicas(inServed, spec?.replicas ?? 0)
       Object.assign(object, toStored(served, inServed))
@@ -180,7 +180,7 @@ function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, 
   // A custom resource's replicas are validated later, with its schema.
   if (info.typeId !== 'custom') {
     const faults = new FieldErrors()
-    metadataFaults(faults, { group: scaleKind.group, resource: 'scales' }, scale, undefined)
+    validateObjectMeta(faults, { group: scaleKind.group, resource: 'scales' }, scale, undefined)
     faults.nonNegative('spec.replicas', replicas)
     if (faults.count > 0) throw invalid(scaleKind, old.metadata.name ?? '', faults.list)
   }

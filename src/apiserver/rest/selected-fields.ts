@@ -37,13 +37,17 @@ export function selectedFields(served: ServedResource, requirements: readonly Fi
     // Old clients send spec.host.
     const field = key === '/pods' && named === 'spec.host' ? 'spec.nodeName' : named
     const isKnown = field === 'metadata.name' || (field === 'metadata.namespace' ? knowsNamespace : ownFields.includes(field ?? ''))
-    if (field === undefined || !isKnown) throw badRequest(refusalOf(info, requirement.field, ownFields.length > 0))
+    if (field === undefined || !isKnown) throw badRequest(unsupportedFieldMessage(info, requirement.field, ownFields.length > 0))
     return { ...requirement, field }
   })
 }
 
 /** Returns upstream's message for an unsupported field, which varies by kind. */
-function refusalOf({ group, version, resource, kind, typeId }: ServedResource['info'], field: string, hasOwn: boolean): string {
+function unsupportedFieldMessage(
+  { group, version, resource, kind, typeId }: ServedResource['info'],
+  field: string,
+  hasOwn: boolean,
+): string {
   if (resource === 'jobs' && group === 'batch') return `field label ${JSON.stringify(field)} not supported for Job`
   if (resource === 'resourceslices' && group === 'resource.k8s.io')
     return `field label not supported for ${group}/${version}, Kind=${kind}: ${field}`

@@ -7,7 +7,7 @@ import { stringifyJson } from '../../api/codec/exact-json.js'
 import { apiVersionOf } from '../../api/object.js'
 import { kindSchema } from '../../api/schema/schema.js'
 import { cellsAt, type Row, type TableLayout, tableLayout, type TableOptions } from '../../api/tables/table.js'
-import { type Cell, glanceAt, metadataBytes } from '../cacher/cell.js'
+import { type Cell, peekObject, metadataBytes } from '../cacher/cell.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { Accepted } from './negotiation.js'
 import { Pieces } from './pieces.js'
@@ -130,6 +130,6 @@ async function tableList(
 
 function rowOf(cell: Cell, info: ServedResource['info'], layout: TableLayout): Row {
   const forms = (cell.forms ??= {})
-  if (forms.row?.info !== info) forms.row = { info, row: layout.row(glanceAt(cell)) }
+  if (forms.row?.info !== info) forms.row = { info, row: layout.row(peekObject(cell)) }
   return forms.row.row
 }

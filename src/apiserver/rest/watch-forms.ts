@@ -7,7 +7,7 @@ import type { ApiRequest } from '../handler.js'
 import type { ServedResource } from '../registry/resource.js'
 import { protobufOf, storedAsProtobuf } from './encode.js'
 import { bookmarkTable, inMetaVersion, partial, tableForm, tableOptions } from './forms.js'
-import { shown } from './shown.js'
+import { toServed } from './to-served.js'
 import type { Accepted } from './negotiation.js'
 
 const encoder = new TextEncoder()
@@ -20,7 +20,7 @@ export function watchForm(served: ServedResource, accepted: Accepted, request: A
   return as === 'Table' ? { ...formOf(asked), later: formOf({ ...asked, withoutColumns: true }) } : formOf(asked)
 }
 
-interface Asked {
+interface WatchFormOptions {
   readonly served: ServedResource
   readonly accepted: Accepted
   readonly request: ApiRequest
@@ -28,12 +28,12 @@ interface Asked {
   readonly withoutColumns?: true
 }
 
-function formOf({ served, accepted, request, nowMs, withoutColumns }: Asked): Form {
+function formOf({ served, accepted, request, nowMs, withoutColumns }: WatchFormOptions): Form {
   const { as, encoding } = accepted
   if (as === 'Table') tableOptions({ request, nowMs: nowMs() })
-  const spell = (object: UnknownObject, isBookmark: boolean): unknown => inMetaVersion(spelled(object, isBookmark), accepted)
-  const spelled = (object: UnknownObject, isBookmark: boolean): unknown => {
-    if (as === 'object') return isBookmark ? object : shown(served, object)
+  const render = (object: UnknownObject, isBookmark: boolean): unknown => inMetaVersion(rendered(object, isBookmark), accepted)
+  const rendered = (object: UnknownObject, isBookmark: boolean): unknown => {
+    if (as === 'object') return isBookmark ? object : toServed(served, object)
     if (as !== 'Table') return partial(served, object)
     const metadata = { resourceVersion: object.metadata.resourceVersion ?? '' }
     const options = { ...tableOptions({ request, nowMs: nowMs() }), ...(withoutColumns ? { withoutColumns } : {}) }
@@ -45,9 +45,9 @@ function formOf({ served, accepted, request, nowMs, withoutColumns }: Asked): Fo
     name: `${as}/${accepted.version ?? ''}/${encoding}/${apiVersionOf(served.info)}/${request.query.get('includeObject') ?? ''}${withoutColumns ? '/later' : ''}`,
     frame(type: EventType, bytes) {
       const raw = isPlain ? storedAsProtobuf(served, bytes) : undefined
-      return raw ? protobufEvent(type, raw) : frame(type, spell(parseJson(decoder.decode(bytes)) as UnknownObject, false))
+      return raw ? protobufEvent(type, raw) : frame(type, render(parseJson(decoder.decode(bytes)) as UnknownObject, false))
     },
-    bookmark: (object) => frame('BOOKMARK', spell({ ...object, apiVersion: apiVersionOf(served.info) }, true)),
+    bookmark: (object) => frame('BOOKMARK', render({ ...object, apiVersion: apiVersionOf(served.info) }, true)),
     error: (status) => frame('ERROR', status),
   }
 }

@@ -67,14 +67,14 @@ function programOf(agent = ''): string {
 }
 
 function assertManager(given: string, verb: string): void {
-  const refuse = (fault: Omit<FieldError, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...fault })
+  const invalidManager = (fault: Omit<FieldError, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...fault })
   if (given.length > managerLengthMax)
-    throw refuse({ reason: 'FieldValueTooLong', detail: `may not be more than ${managerLengthMax} bytes` })
+    throw invalidManager({ reason: 'FieldValueTooLong', detail: `may not be more than ${managerLengthMax} bytes` })
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(given)
   if (unprintable) {
     const code = unprintable[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')
     const detail = `invalid character U+${code} (at position ${utf8Length(given.slice(0, unprintable.index))})`
-    throw refuse({ reason: 'FieldValueInvalid', value: given, detail })
+    throw invalidManager({ reason: 'FieldValueInvalid', value: given, detail })
   }
 }
 

@@ -13,8 +13,8 @@ import { authorizeCreate } from './authorize-create.js'
 import { fieldValidationOf, parseBody } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { deletionOptions, unsafeOptionError } from './deletion-options.js'
-import { shown } from './shown.js'
-import { renderList, writeAnswer } from './forms.js'
+import { toServed } from './to-served.js'
+import { renderList, writeResponder } from './forms.js'
 import { negotiate } from './negotiation.js'
 import { invalidQuery } from './queries.js'
 import { pageOf } from './read.js'
@@ -27,7 +27,7 @@ const parallelDeletions = 32
 
 export async function createObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info, request, warnings, pacer } = rest
-  const answer = writeAnswer(rest, deps)
+  const answer = writeResponder(rest, deps)
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
@@ -49,7 +49,7 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
 
 export async function updateObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info, request, warnings, pacer } = rest
-  const answer = writeAnswer(rest, deps)
+  const answer = writeResponder(rest, deps)
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
@@ -86,7 +86,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
     return await deps.objects.update(write, (old) => {
       // Each retry needs a fresh copy, because an attempt modifies the object.
       const next = tries++ === 0 ? object : (parseJson(pristine) as UnknownObject)
-      return toTracked(served, next, shown(served, old), writer)
+      return toTracked(served, next, toServed(served, old), writer)
     })
   } catch (error) {
     const isMissing = error instanceof StatusError && error.reason === 'NotFound'
@@ -110,7 +110,7 @@ async function givenOptions({ request, served, warnings }: RestRequest): ReturnT
 
 export async function deleteObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info } = rest
-  const answer = writeAnswer(rest, deps)
+  const answer = writeResponder(rest, deps)
   const { options, dryRun, cascades, isUnsafe } = await givenOptions(rest)
   if (isUnsafe) {
     await deleteUnreadable(rest, deps, dryRun)
@@ -171,9 +171,9 @@ export async function actOnObject(rest: RestRequest, deps: RestDeps): Promise<bo
   const { clock, random } = deps
   const warn = (message: string) => void write.warnings.push(message)
   const context = { clock, random, user: rest.user, dryRun: write.dryRun, subresource: info.subresource, warn }
-  const judge = await deps.objects.admitAction(write, body, kind)
+  const validateAdmission = await deps.objects.admitAction(write, body, kind)
   if (body.metadata.name !== info.name) throw badRequest(`name in URL does not match name in ${kind.kind} object`)
-  await judge()
+  await validateAdmission()
   await deps.objects.update(write, (old) => {
     const object = cloneJson(old)
     action(object, body, context)

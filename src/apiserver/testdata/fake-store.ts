@@ -10,7 +10,7 @@ export function fakeStore(): FakeStore {
   const watchers = new Set<(event: StoreEvent) => void>()
   let revision = 0
   let leases = 0
-  const tell = (event: StoreEvent) => {
+  const notify = (event: StoreEvent) => {
     for (const watcher of watchers) watcher(event)
   }
   const missing = () => Promise.reject(new Error('not in the fake'))
@@ -35,10 +35,10 @@ export function fakeStore(): FakeStore {
           ...(change.lease ? { lease: change.lease } : {}),
         }
         entries.set(change.key, entry)
-        tell({ type: 'put', ...entry })
+        notify({ type: 'put', ...entry })
       } else {
         entries.delete(change.key)
-        tell({ type: 'delete', key: change.key, revision })
+        notify({ type: 'delete', key: change.key, revision })
       }
       return Promise.resolve({ ok: true, revision, createRevision: revision, version: 1, ...(current ? { previous: current } : {}) })
     },
@@ -64,7 +64,7 @@ export function fakeStore(): FakeStore {
       for (const entry of entries.values()) {
         if (entry.lease !== id) continue
         entries.delete(entry.key)
-        tell({ type: 'delete', key: entry.key, revision: ++revision })
+        notify({ type: 'delete', key: entry.key, revision: ++revision })
       }
     },
     revision: () => Promise.resolve(revision),

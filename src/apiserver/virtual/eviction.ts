@@ -9,7 +9,7 @@ import type { DeleteOptions } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
-import { assertDeletionWords, unsafeOptionError } from '../rest/deletion-options.js'
+import { assertDeleteOptions, unsafeOptionError } from '../rest/deletion-options.js'
 import type { VirtualResource } from './virtual-resource.js'
 
 const triesMax = 10
@@ -45,25 +45,25 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
         await deleteParent(resourceVersion ? { ...options, preconditions: { ...preconditions, resourceVersion } } : options)
         return { ...success }
       }
-      const isOvertaken = (error: unknown) => !given.preconditions?.resourceVersion && hasReason(error, 'Conflict')
+      const isRetriableConflict = (error: unknown) => !given.preconditions?.resourceVersion && hasReason(error, 'Conflict')
       for (let tries = 1; ; tries++) {
         const pod = await pods.get(namespace, name)
-        if (!needsNoBudget(pod)) {
+        if (!canIgnorePdb(pod)) {
           const matching = budgets.list(namespace).filter((budget) => labelSelectorOf(budget.spec?.selector).matches(pod.metadata.labels))
           if (matching.length > 1) throw tooManyBudgets()
           const [budget] = matching
-          if (budget && mayGoUnhealthy(pod, budget))
-            return end(asSeen(given, pod)).catch((error: unknown) => {
-              throw isOvertaken(error) ? unsettled(budget) : error
+          if (budget && canEvictUnhealthy(pod, budget))
+            return end(withVersionPrecondition(given, pod)).catch((error: unknown) => {
+              throw isRetriableConflict(error) ? unsettled(budget) : error
             })
-          if (budget) await spend(access, clock, budget.metadata.name ?? '', pod, given.dryRun ?? false)
+          if (budget) await checkAndDecrement(access, clock, budget.metadata.name ?? '', pod, given.dryRun ?? false)
           return end(given)
         }
         try {
-          return await end(hasEnded(pod) ? given : asSeen(given, pod))
+          return await end(hasEnded(pod) ? given : withVersionPrecondition(given, pod))
         } catch (error) {
           // The pod may have started running, so check the budgets again.
-          if (!isOvertaken(error) || tries >= triesMax) throw error
+          if (!isRetriableConflict(error) || tries >= triesMax) throw error
         }
       }
     },
@@ -71,23 +71,23 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
 }
 
 /** Adds a resourceVersion precondition, so that the pod is deleted only in the state that was checked. */
-function asSeen(options: DeleteOptions, { metadata }: Pod): DeleteOptions {
+function withVersionPrecondition(options: DeleteOptions, { metadata }: Pod): DeleteOptions {
   const { preconditions } = options
   if (preconditions?.resourceVersion || !metadata.resourceVersion) return options
   return { ...options, preconditions: { ...preconditions, resourceVersion: metadata.resourceVersion } }
 }
 
 function assertPreconditions({ metadata }: Pod, { preconditions = {} }: DeleteOptions): void {
-  const refuse = (what: string, wanted: string, found = '', since = '') =>
+  const rejection = (what: string, wanted: string, found = '', since = '') =>
     conflict(
       { group: '', resource: 'Pod' },
       metadata.name ?? '',
       `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${found}). The object might have been ${since}`,
     )
   const { uid, resourceVersion } = preconditions
-  if (uid && uid !== metadata.uid) throw refuse('UID', uid, metadata.uid, 'deleted and then recreated')
+  if (uid && uid !== metadata.uid) throw rejection('UID', uid, metadata.uid, 'deleted and then recreated')
   if (resourceVersion && resourceVersion !== metadata.resourceVersion)
-    throw refuse('ResourceVersion', resourceVersion, metadata.resourceVersion, 'modified')
+    throw rejection('ResourceVersion', resourceVersion, metadata.resourceVersion, 'modified')
 }
 
 /** Adds the DisruptionTarget condition, which lets controllers distinguish an eviction from a failure (KEP-3329). */
@@ -117,7 +117,7 @@ function deleteOptions(object: UnknownObject, dryRun: boolean): DeleteOptions {
     throw invalid({ group: 'policy', kind: 'Eviction' }, object.metadata.name ?? '', [
       unsafeOptionError('can not be set for pod eviction, try after removing the option', 'deleteOptions.'),
     ])
-  assertDeletionWords(given)
+  assertDeleteOptions(given)
   const { gracePeriodSeconds, propagationPolicy, preconditions } = given
   return {
     ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
@@ -128,13 +128,13 @@ function deleteOptions(object: UnknownObject, dryRun: boolean): DeleteOptions {
 }
 
 /** Pending, finished and terminating pods can be evicted regardless of budgets. */
-const needsNoBudget = (pod: Pod) => hasEnded(pod) || pod.status?.phase === 'Pending'
+const canIgnorePdb = (pod: Pod) => hasEnded(pod) || pod.status?.phase === 'Pending'
 
 const hasEnded = ({ metadata, status }: Pod) =>
   metadata.deletionTimestamp !== undefined || status?.phase === 'Succeeded' || status?.phase === 'Failed'
 
 /** Returns true if unhealthyPodEvictionPolicy allows evicting this unready pod without using the budget (KEP-3017). */
-function mayGoUnhealthy(pod: Pod, { spec, status }: PodDisruptionBudget): boolean {
+function canEvictUnhealthy(pod: Pod, { spec, status }: PodDisruptionBudget): boolean {
   const ready = pod.status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false
   if (ready) return false
   if (spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true
@@ -142,7 +142,7 @@ function mayGoUnhealthy(pod: Pod, { spec, status }: PodDisruptionBudget): boolea
 }
 
 /** Decrements disruptionsAllowed or rejects the eviction. Compare-and-swap keeps two evictions from using the same disruption. */
-async function spend(access: ServerAccess, clock: Clock, name: string, pod: Pod, dryRun: boolean): Promise<void> {
+async function checkAndDecrement(access: ServerAccess, clock: Clock, name: string, pod: Pod, dryRun: boolean): Promise<void> {
   const client = access.client.resource<PodDisruptionBudget>(resources.podDisruptionBudgets)
   const namespace = pod.metadata.namespace ?? ''
   for (let tries = 0; tries < triesMax; tries++) {
@@ -163,16 +163,16 @@ async function spend(access: ServerAccess, clock: Clock, name: string, pod: Pod,
 function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDisruptionBudget {
   const { status, metadata } = budget
   const allowed = status?.disruptionsAllowed ?? 0
-  const refuse = (why: string) => {
+  const rejection = (why: string) => {
     const error = forbidden({ group: 'policy', resource: 'poddisruptionbudgets' }, metadata.name ?? '', why)
     const message = `The disruption budget ${metadata.name} does not allow evicting pods currently: ${why}`
     error.status.details = { ...error.status.details, causes: [{ reason: 'DisruptionBudget', message }] }
     return error
   }
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) throw unsettled(budget)
-  if (allowed < 0) throw refuse('pdb disruptions allowed is negative')
+  if (allowed < 0) throw rejection('pdb disruptions allowed is negative')
   if (Object.keys(status?.disruptedPods ?? {}).length > disruptedPodsMax)
-    throw refuse('DisruptedPods map too big - too many evictions not confirmed by PDB controller')
+    throw rejection('DisruptedPods map too big - too many evictions not confirmed by PDB controller')
   if (allowed === 0) {
     const needs = `needs ${status?.desiredHealthy ?? 0} healthy pods and has ${status?.currentHealthy ?? 0} currently`
     throw overBudget(`The disruption budget ${metadata.name} ${needs}`, 0)

@@ -37,7 +37,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
   return [
     of('subjectaccessreviews', async (object) => {
       const spec = specOf(object)
-      refuse((faults) => {
+      throwIfInvalid((faults) => {
         attributeFaults(faults, spec)
         subjectFaults(faults, spec)
         metadataFaults(faults, object)
@@ -46,7 +46,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
     }),
     of('selfsubjectaccessreviews', async (object, { user }) => {
       const spec = specOf(object)
-      refuse((faults) => {
+      throwIfInvalid((faults) => {
         attributeFaults(faults, spec)
         metadataFaults(faults, object)
       })
@@ -54,7 +54,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
     }),
     of('localsubjectaccessreviews', async (object, { namespace }) => {
       const spec = specOf(object)
-      refuse((faults) => {
+      throwIfInvalid((faults) => {
         attributeFaults(faults, spec)
         subjectFaults(faults, spec)
         metadataFaults(faults, object, true)
@@ -112,9 +112,9 @@ function selectorErrors({ fieldSelector, labelSelector }: ResourceAttributes = {
 }
 
 /** Throws if validation finds errors. As upstream, the error has no kind or name. */
-function refuse(judge: (faults: FieldErrors) => void): void {
+function throwIfInvalid(validate: (faults: FieldErrors) => void): void {
   const faults = new FieldErrors()
-  judge(faults)
+  validate(faults)
   if (faults.count === 0) return
   const { status } = invalid({ group, kind: '' }, '', faults.list)
   const { kind: _, name: __, ...details } = status.details ?? {}
@@ -151,7 +151,7 @@ function selectorFaults(
   faults: FieldErrors,
   path: string,
   selector: SelectorAttributes | undefined,
-  judge: (path: string, requirement: Requirement) => unknown,
+  validate: (path: string, requirement: Requirement) => unknown,
 ): void {
   if (!selector) return
   const { rawSelector, requirements = [] } = selector
@@ -161,7 +161,7 @@ function selectorFaults(
     faults.required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`)
   for (const [i, requirement] of requirements.entries()) {
     operatorFaults(faults, `${path}.requirements[${i}]`, requirement)
-    judge(`${path}.requirements[${i}]`, requirement)
+    validate(`${path}.requirements[${i}]`, requirement)
   }
 }
 

@@ -46,7 +46,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
         // The field is always written, empty or not.
         boundObjectRef: asked.boundObjectRef ?? null,
       }
-      refuse(expirationFaults(spec.expirationSeconds))
+      throwIfInvalid(expirationFaults(spec.expirationSeconds))
       await validateAdmission()
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
       // Tokens are not stored, so a dry run issues one too.
@@ -83,7 +83,7 @@ function expirationFaults(seconds: number): FieldError[] {
   return []
 }
 
-function refuse(faults: readonly FieldError[]): void {
+function throwIfInvalid(faults: readonly FieldError[]): void {
   if (faults.length === 0) return
   const { status } = invalid(kind, '', faults)
   const { name: _, ...details } = status.details ?? {}

@@ -4,14 +4,14 @@ import { type Clock, timestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import { wireUser } from '../authn/wire-user.js'
-import { type TokenAuthenticator, TokenRefusal } from '../authn/token-authenticator.js'
+import { type TokenAuthenticator, InvalidTokenError } from '../authn/token-authenticator.js'
 import type { VirtualResource } from './virtual-resource.js'
 
 const group = 'authentication.k8s.io'
 const unknownToken = 'invalid bearer token'
 
 function errorText(error: unknown): string {
-  if (error instanceof TokenRefusal) return `[${unknownToken}, ${error.why}]`
+  if (error instanceof InvalidTokenError) return `[${unknownToken}, ${error.why}]`
   return hasReason(error, 'Unauthorized') ? unknownToken : messageOf(error)
 }
 

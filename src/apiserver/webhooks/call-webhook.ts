@@ -4,7 +4,7 @@ import { withoutBrackets } from '../../base/host-port.js'
 import type { Random } from '../../base/random.js'
 import type { ServerAccess } from '../access.js'
 import { messageOf } from '../../base/errors.js'
-import { type WebhookCall, type WebhookCaller, WebhookRefusal } from '../admission/webhooks/caller.js'
+import { type WebhookCall, type WebhookCaller, WebhookStatusError } from '../admission/webhooks/caller.js'
 import { serviceAddress } from '../kubelet-connector/service-address.js'
 import { lacksCa, type SimulatedBackends } from '../simulated-backends.js'
 
@@ -40,7 +40,7 @@ export async function callWebhook(address: WebhookAddress, body: string, timeout
     target = await targetOf(address, deps)
     return await deps.call({ ...target, body }, limit.signal)
   } catch (error) {
-    if (error instanceof WebhookRefusal) throw error
+    if (error instanceof WebhookStatusError) throw error
     const why = messageOf(limit.signal.aborted ? limit.signal.reason : error)
     const service = address.service && { port: 443, ...address.service }
     const explained =

@@ -3,13 +3,13 @@ import { Agent, request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import { dialText } from '../../base/node/dial-text.js'
 import { identityCheck } from '../../base/node/server-identity.js'
-import { trustingEach } from '../../base/node/trust.js'
-import { type WebhookCall, type WebhookCaller, WebhookRefusal } from '../admission/webhooks/caller.js'
+import { partialChainTrust } from '../../base/node/trust.js'
+import { type WebhookCall, type WebhookCaller, WebhookStatusError } from '../admission/webhooks/caller.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 
 const idleMs = 30_000
 /** Limits the size of a response, which normally holds only a decision or a patch. */
-const answerBytesMax = 10 * 2 ** 20
+const responseBytesMax = 10 * 2 ** 20
 
 /** `route` maps a host to the one to dial. */
 export function webhookCaller(route: (host: string) => string = (host) => host, dial?: Dial): WebhookCaller {
@@ -38,7 +38,7 @@ export function webhookCaller(route: (host: string) => string = (host) => host, 
           let bytes = 0
           response.on('data', (part: Buffer) => {
             bytes += part.length
-            if (bytes > answerBytesMax) request.destroy(new Error(`the response is larger than ${answerBytesMax} bytes`))
+            if (bytes > responseBytesMax) request.destroy(new Error(`the response is larger than ${responseBytesMax} bytes`))
             else parts.push(part)
           })
           response.on('error', reject)
@@ -46,7 +46,7 @@ export function webhookCaller(route: (host: string) => string = (host) => host, 
             const text = Buffer.concat(parts).toString('utf8')
             const status = response.statusCode ?? 0
             if (status >= 200 && status < 300) resolve(text)
-            else reject(new WebhookRefusal(refusalText(status, text, response.headers['content-type'])))
+            else reject(new WebhookStatusError(statusMessage(status, text, response.headers['content-type'])))
           })
         },
       )
@@ -56,7 +56,7 @@ export function webhookCaller(route: (host: string) => string = (host) => host, 
 }
 
 /** client-go's messages for specific status codes. */
-const refusals: ReadonlyMap<number, string> = new Map([
+const statusMessages: ReadonlyMap<number, string> = new Map([
   [400, 'the server rejected our request for an unknown reason'],
   [401, 'the server has asked for the client to provide credentials'],
   [404, 'the server could not find the requested resource'],
@@ -66,8 +66,8 @@ const refusals: ReadonlyMap<number, string> = new Map([
 ])
 
 /** Returns the message for an error response. It quotes the body only if that is text. */
-function refusalText(status: number, text: string, type = 'text/plain'): string {
-  const known = refusals.get(status)
+function statusMessage(status: number, text: string, type = 'text/plain'): string {
+  const known = statusMessages.get(status)
   if (known) return known
   const shown = type.startsWith('text/') ? text.trim().slice(0, 2048) : 'unknown'
   return `an error on the server (${JSON.stringify(shown)}) has prevented the request from succeeding`
@@ -76,7 +76,7 @@ function refusalText(status: number, text: string, type = 'text/plain'): string 
 function tlsOptions({ host, serverName, authority, client, insecure }: WebhookCall) {
   const name = serverName ?? host
   return {
-    ...(authority ? { ca: authority, ...trustingEach } : {}),
+    ...(authority ? { ca: authority, ...partialChainTrust } : {}),
     ...client,
     ...(insecure ? { rejectUnauthorized: false } : {}),
     ...(isIP(name) ? {} : { servername: name }),

@@ -10,7 +10,7 @@ import type {
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import { realClock } from '../../base/real-clock.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { webhookCaller } from './webhook-caller.js'
 
 interface Review {
@@ -39,7 +39,7 @@ describe('admission webhooks', () => {
     reviews.length = 0
     answers.clear()
     const nowMs = realClock().now()
-    const ca = await createAuthority('hooks', { nowMs })
+    const ca = await createCa('hooks', { nowMs })
     const serving = await createLeaf(ca, { commonName: 'hook', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
     caBundle = Buffer.from(ca.cert).toString('base64')
     hook = createServer({ cert: serving.cert, key: serving.key }, (message, response) => {
@@ -167,7 +167,7 @@ describe('admission webhooks', () => {
 
   it('must have a certificate that the caBundle verifies', async () => {
     answers.set('/yes', () => ({ allowed: true }))
-    const stranger = await createAuthority('stranger', { nowMs: realClock().now() })
+    const stranger = await createCa('stranger', { nowMs: realClock().now() })
     const { clientConfig, ...rest } = webhookAt('/yes')
     await validating({ ...rest, clientConfig: { ...clientConfig, caBundle: Buffer.from(stranger.cert).toString('base64') } })
     await expect(make('a')).rejects.toMatchObject({ code: 500 })

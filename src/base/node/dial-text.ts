@@ -15,13 +15,13 @@ const reasons: Readonly<Record<string, string>> = {
 
 const unverified = 'tls: failed to verify certificate: x509: '
 // words-ok: Go's TLS client returns this message.
-const strangers = `${unverified}certificate signed by unknown authority`
+const unknownCa = `${unverified}certificate signed by unknown authority`
 const outOfDate = `${unverified}certificate has expired or is not yet valid`
-const certificateFaults: Readonly<Record<string, string>> = {
-  DEPTH_ZERO_SELF_SIGNED_CERT: strangers,
-  SELF_SIGNED_CERT_IN_CHAIN: strangers,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: strangers,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: strangers,
+const certificateErrors: Readonly<Record<string, string>> = {
+  DEPTH_ZERO_SELF_SIGNED_CERT: unknownCa,
+  SELF_SIGNED_CERT_IN_CHAIN: unknownCa,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: unknownCa,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownCa,
   CERT_HAS_EXPIRED: outOfDate,
   CERT_NOT_YET_VALID: outOfDate,
 }
@@ -36,7 +36,7 @@ export function dialText(error: Error, target: DialTarget): string {
   if (code === 'ENOTFOUND' && 'host' in target) return `dial tcp: lookup ${target.host}: no such host`
   if (code === 'ECONNRESET' && syscall === undefined) return 'EOF'
   const reason = reasons[code]
-  if (reason === undefined) return certificateFaults[code] ?? message
+  if (reason === undefined) return certificateErrors[code] ?? message
   if (syscall !== 'connect') return `${syscall}: ${reason}`
   // For a hostname, report the resolved address. Report an IP as given, because a cluster IP may have been dialed at another address.
   const place = 'host' in target && !isIP(target.host) && address ? { host: address, port: target.port } : target

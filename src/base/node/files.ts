@@ -38,11 +38,11 @@ function makeWithParents(path: string): void {
 }
 
 /** Replaces a file atomically. `durable` also syncs its contents to disk. */
-export function writeFileWhole(path: string, text: string | Uint8Array, options: { mode?: number; durable?: boolean } = {}): void {
+export function writeFileAtomically(path: string, text: string | Uint8Array, options: { mode?: number; durable?: boolean } = {}): void {
   makeDirectory(dirname(path))
-  const beside = `${path}.${process.pid}.new`
+  const temporary = `${path}.${process.pid}.new`
   try {
-    const file = openSync(beside, 'w', options.mode ?? 0o600)
+    const file = openSync(temporary, 'w', options.mode ?? 0o600)
     try {
       // A single write(2) can be partial, for example on a nearly full disk.
       writeFileSync(file, text)
@@ -50,9 +50,9 @@ export function writeFileWhole(path: string, text: string | Uint8Array, options:
     } finally {
       closeSync(file)
     }
-    renameSync(beside, path)
+    renameSync(temporary, path)
   } catch (error) {
-    rmSync(beside, { force: true })
+    rmSync(temporary, { force: true })
     throw unwritable(path, error)
   }
 }
@@ -70,16 +70,16 @@ export function syncDirectory(path: string): void {
 
 /** Creates a file atomically with its contents. Returns false if it already exists. */
 export function createExclusively(path: string, text: string): boolean {
-  const beside = `${path}.${process.pid}.new`
+  const temporary = `${path}.${process.pid}.new`
   try {
-    writeFileSync(beside, text, { mode: 0o600 })
-    linkSync(beside, path)
+    writeFileSync(temporary, text, { mode: 0o600 })
+    linkSync(temporary, path)
     return true
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
     throw unwritable(path, error)
   } finally {
-    rmSync(beside, { force: true })
+    rmSync(temporary, { force: true })
   }
 }
 

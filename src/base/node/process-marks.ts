@@ -9,7 +9,7 @@ import { join } from 'node:path'
 
 /** libuv's UV_FS_O_TEMPORARY and UV_FS_O_EXLOCK, for which Node has no names. */
 const removedWhenClosed = 0x40
-const sharedWithNobody = 0x1000_0000
+const exclusiveAccess = 0x1000_0000
 
 const markFile = (name: string | number = '') => join(homedir(), 'AppData', 'Local', 'quorate', 'processes', String(name))
 
@@ -44,7 +44,7 @@ export function markOf(pid: number): string | undefined {
 /** The file survives a power failure, after which its PID may belong to another process. */
 function isHeld(file: string): boolean {
   try {
-    closeSync(openSync(file, constants.O_RDONLY | sharedWithNobody))
+    closeSync(openSync(file, constants.O_RDONLY | exclusiveAccess))
     return false
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EBUSY'

@@ -28,7 +28,7 @@ export const thisMachine: ProcessMachine = {
 /** Returns undefined if no process has this PID. */
 export function processStart(pid: number, machine: ProcessMachine = thisMachine): string | undefined {
   if (machine.os === 'linux') return linuxStart(machine, pid)
-  return exists(machine, pid) ? askedStart(machine, pid) : undefined
+  return exists(machine, pid) ? queriedStart(machine, pid) : undefined
 }
 
 function exists(machine: ProcessMachine, pid: number): boolean {
@@ -53,7 +53,7 @@ function linuxStart(machine: ProcessMachine, pid: number): string | undefined {
   return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19]
 }
 
-function askedStart(machine: ProcessMachine, pid: number): string | undefined {
+function queriedStart(machine: ProcessMachine, pid: number): string | undefined {
   try {
     if (machine.os === 'win32') return machine.markOf(pid)
     const [state = '', ...start] = machine

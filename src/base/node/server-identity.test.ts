@@ -2,12 +2,12 @@ import type { PeerCertificate } from 'node:tls'
 import { expect, it } from 'vitest'
 import { identityCheck } from './server-identity.js'
 
-const judge = (name: string, commonName: string, subjectaltname?: string) =>
+const identityError = (name: string, commonName: string, subjectaltname?: string) =>
   identityCheck(name)('', { subject: { CN: commonName }, subjectaltname } as unknown as PeerCertificate)?.message
 
 it('accepts a server by the subject alternative names of its certificate', () => {
-  expect(judge('hook.ns.svc', 'hook', 'DNS:hook.ns, DNS:hook.ns.svc')).toBeUndefined()
-  expect(judge('127.0.0.1', 'hook', 'IP Address:127.0.0.1')).toBeUndefined()
+  expect(identityError('hook.ns.svc', 'hook', 'DNS:hook.ns, DNS:hook.ns.svc')).toBeUndefined()
+  expect(identityError('127.0.0.1', 'hook', 'IP Address:127.0.0.1')).toBeUndefined()
 })
 
 it.each([
@@ -17,5 +17,5 @@ it.each([
   ['127.0.0.1', 'hook', 'DNS:localhost', "cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs"],
   ['127.0.0.1', 'hook', 'IP Address:10.0.0.1', 'certificate is valid for 10.0.0.1, not 127.0.0.1'],
 ])('rejects %s with the certificate of %s (%s)', (name, commonName, names, why) => {
-  expect(judge(name, commonName, names)).toBe(`tls: failed to verify certificate: x509: ${why}`)
+  expect(identityError(name, commonName, names)).toBe(`tls: failed to verify certificate: x509: ${why}`)
 })

@@ -9,11 +9,11 @@ export function identityCheck(name: string): (_: string, certificate: PeerCertif
   return (_, certificate) => {
     const names = certificate.subjectaltname
     if (!checkServerIdentity(name, certificate))
-      return names ? undefined : fault('certificate relies on legacy Common Name field, use SANs instead')
+      return names ? undefined : verificationError('certificate relies on legacy Common Name field, use SANs instead')
     const kind = isIP(name) ? 'IP Address:' : 'DNS:'
     const valid = (names ?? '').split(', ').flatMap((each) => (each.startsWith(kind) ? [each.slice(kind.length)] : []))
-    if (valid.length > 0) return fault(`certificate is valid for ${valid.join(', ')}, not ${name}`)
-    return fault(
+    if (valid.length > 0) return verificationError(`certificate is valid for ${valid.join(', ')}, not ${name}`)
+    return verificationError(
       isIP(name)
         ? `cannot validate certificate for ${name} because it doesn't contain any IP SANs`
         : `certificate is not valid for any names, but wanted to match ${name}`,
@@ -21,4 +21,4 @@ export function identityCheck(name: string): (_: string, certificate: PeerCertif
   }
 }
 
-const fault = (why: string) => new Error(`tls: failed to verify certificate: x509: ${why}`)
+const verificationError = (why: string) => new Error(`tls: failed to verify certificate: x509: ${why}`)

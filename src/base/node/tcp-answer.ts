@@ -8,10 +8,10 @@ import type { Clock } from '../clock.js'
 export function answersTcp({ host, port }: { host: string; port: number }, timeoutMs: number, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port })
-    const finish = (isThere: boolean) => {
+    const finish = (isReachable: boolean) => {
       cancel()
       socket.destroy()
-      resolve(isThere)
+      resolve(isReachable)
     }
     // If this process was busy for that long, the response may have arrived already. Read it first.
     const cancel = clock.timer(timeoutMs, () => setImmediate(() => finish(false)))

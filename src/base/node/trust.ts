@@ -7,7 +7,7 @@ import { pemCertificates } from '../pem.js'
  * TLS client options that trust every certificate in a CA file, including intermediates and leaves, as Go does. By default, OpenSSL
  * requires a chain to end in a root.
  */
-export const trustingEach = { allowPartialTrustChain: true } as const
+export const partialChainTrust = { allowPartialTrustChain: true } as const
 
 /** Where distributions keep their CA bundle. The first one that exists is used. */
 const bundles = [

@@ -21,7 +21,7 @@ export interface WatchedFile {
 }
 
 /** The polling interval, for file systems that send no change events. */
-const lookEveryMs = 60_000
+const pollIntervalMs = 60_000
 /** The delay after the last change event, which lets a write finish. */
 const settleMs = 50
 
@@ -30,7 +30,7 @@ export function watchFile({ path, flag, clock, logger, reloads, readDirectory, a
   let present = first
   let next: Cancel | undefined
   let isEnded = false
-  const look = async () => {
+  const reload = async () => {
     try {
       const text = readDirectory?.() ?? readTextFile(path)
       if (text === present) return
@@ -43,18 +43,18 @@ export function watchFile({ path, flag, clock, logger, reloads, readDirectory, a
       logger.error('Failed to reload the configuration file, keeping the previous configuration', { flag, path, error: messageOf(error) })
     }
   }
-  let looking = Promise.resolve()
-  const lookIn = (ms: number) => {
+  let reloading = Promise.resolve()
+  const scheduleReload = (ms: number) => {
     if (isEnded) return
     next?.()
     next = clock.timer(ms, () => {
-      looking = looking.then(look).then(() => lookIn(lookEveryMs))
+      reloading = reloading.then(reload).then(() => scheduleReload(pollIntervalMs))
     })
   }
   // Watch the directory, because files are replaced rather than overwritten.
-  const watcher = watch(readDirectory ? path : dirname(path), { persistent: false }, () => lookIn(settleMs))
+  const watcher = watch(readDirectory ? path : dirname(path), { persistent: false }, () => scheduleReload(settleMs))
   watcher.on('error', () => undefined)
-  lookIn(lookEveryMs)
+  scheduleReload(pollIntervalMs)
   return () => {
     isEnded = true
     next?.()

@@ -28,7 +28,7 @@ interface CertsFlags {
 }
 
 const adminPath = kubeconfigPath('admin')
-const answerMs = 3_000
+const requestTimeoutMs = 3_000
 
 export function addCerts(program: Command): void {
   const certs = program.command('certs').description('Manage the certificates of this control plane node')
@@ -86,17 +86,17 @@ interface CertsContext {
 async function contextOf({ config, certDir, rootfs, kubeconfig }: CertsFlags): Promise<CertsContext> {
   const files = nodeFiles(rootfs)
   const source = configSource(config, certDir ? { cluster: { certificatesDir: certDir } } : {})
-  const text = config === undefined && kubeconfig !== undefined ? await clustersOwn(files, kubeconfig) : undefined
+  const text = config === undefined && kubeconfig !== undefined ? await readConfigurationText(files, kubeconfig) : undefined
   const loaded = loadInit(text === undefined ? source : { ...source, text, name: 'the cluster' }, machineFacts())
   return { loaded, files, nowMs: realClock().now() }
 }
 
 /** Returns the cluster's configuration, or undefined if it cannot be read. The commands must also work with expired certificates. */
-async function clustersOwn(files: NodeFiles, kubeconfig: string): Promise<string | undefined> {
+async function readConfigurationText(files: NodeFiles, kubeconfig: string): Promise<string | undefined> {
   if (!files.exists(kubeconfig)) return undefined
   const client = clusterClient(files, [kubeconfig])
   try {
-    return clusterConfigurationText(await readClusterConfiguration(client, AbortSignal.timeout(answerMs)))
+    return clusterConfigurationText(await readClusterConfiguration(client, AbortSignal.timeout(requestTimeoutMs)))
   } catch (error) {
     console.error(`warning: cannot read the configuration from the cluster (${errorText(error)}). Using the kubeadm defaults.`)
     return undefined
@@ -119,14 +119,14 @@ async function checkExpiration(flags: CertsFlags): Promise<void> {
   const found = expirations(files, loaded.cluster, nowMs)
   const { output = 'text' } = flags
   if (output !== 'text') return void process.stdout.write(objectsText([expirationOutput(found, nowMs)], output))
-  const row = (each: Expiration, authority: readonly string[]) =>
+  const row = (each: Expiration, caColumns: readonly string[]) =>
     each.expiresAtMs === undefined
       ? [`!MISSING! ${each.name}`]
       : [
           each.name,
           dateText(each.expiresAtMs),
           humanDuration(each.expiresAtMs - nowMs),
-          ...authority,
+          ...caColumns,
           each.externallyManaged ? 'yes' : 'no',
         ]
   console.log(

@@ -2,14 +2,14 @@
 import type { Command } from 'commander'
 import { clusterDefaults, defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadInit } from '../../adm/config/load.js'
-import { imagesOf, isInPackage, pullImages } from '../../adm/images/images.js'
+import { imagesOf, isBuiltInImage, pullImages } from '../../adm/images/images.js'
 import { socketPath } from '../../adm/machine/cri-socket.js'
 import { machineFacts } from '../../adm/machine/facts.js'
 import { inspectRuntime } from '../../adm/machine/runtime-settings.js'
 import { imagesOutput } from '../../adm/output/objects.js'
 import { realClock } from '../../base/real-clock.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { configOption, configSource, defined, featureGatesOption, idleOptions } from './options.js'
+import { configOption, configSource, defined, featureGatesOption, addIgnoredOptions } from './options.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
 
 interface ImagesFlags {
@@ -35,7 +35,7 @@ export function addConfigImages(config: Command): void {
 }
 
 function withFlags(command: Command): Command {
-  return idleOptions(command, '--kubeconfig <file>')
+  return addIgnoredOptions(command, '--kubeconfig <file>')
     .addOption(configOption())
     .addOption(featureGatesOption())
     .option('--cri-socket <path>', `Path of the container runtime's CRI socket (default: ${defaultCriSocket})`)
@@ -73,8 +73,8 @@ async function list(flags: ImagesFlags): Promise<void> {
 async function pull(flags: ImagesFlags): Promise<void> {
   const { init, cluster } = load(flags)
   const images = imagesOf(cluster)
-  for (const image of images.filter(isInPackage)) console.log(`[config/images] ${image} is built into Quorate`)
-  const others = images.filter((image) => !isInPackage(image))
+  for (const image of images.filter(isBuiltInImage)) console.log(`[config/images] ${image} is built into Quorate`)
+  const others = images.filter((image) => !isBuiltInImage(image))
   const sandbox = await sandboxOf(init.nodeRegistration.criSocket)
   // An imported sandbox image may have no registry to pull from.
   if (sandbox?.isPresent) console.log(`[config/images] ${sandbox.image} is already on this host`)

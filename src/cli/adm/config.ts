@@ -9,12 +9,12 @@ import { QuorateError } from '../../base/errors.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { addConfigImages } from './config-images.js'
 import { addLoadBalancerConfig } from './load-balancer.js'
-import { idleOptions, listOption, readText } from './options.js'
+import { addIgnoredOptions, listOption, readText } from './options.js'
 import { printWarning } from './output.js'
 
 export function addConfig(program: Command): void {
   const config = program.command('config').description('Print, validate and migrate configuration files, and list or pull images')
-  const print = idleOptions(config.command('print').description('Print a default configuration'), '--kubeconfig <file>')
+  const print = addIgnoredOptions(config.command('print').description('Print a default configuration'), '--kubeconfig <file>')
   const initDefaults = print
     .command('init-defaults')
     .description('Print the default configuration for "quorate init"')
@@ -39,7 +39,7 @@ export function addConfig(program: Command): void {
   }
   addConfigImages(config)
   addLoadBalancerConfig(config)
-  const validate = idleOptions(config.command('validate'), '--kubeconfig <file>', '--allow-experimental-api')
+  const validate = addIgnoredOptions(config.command('validate'), '--kubeconfig <file>', '--allow-experimental-api')
     .description('Validate a configuration file and report all errors')
     .requiredOption('--config <file>', 'Configuration file to validate, or - for standard input')
     .option('--allow-deprecated-api', 'Do not warn about a deprecated apiVersion')
@@ -53,7 +53,7 @@ export function addConfig(program: Command): void {
       console.log(unchecked.length === 0 ? 'ok' : 'ok, except for the settings that were not checked')
     })
   withExamples(validate, [['quorate config validate --config kubeadm.yaml', 'Validate a file before you use it']])
-  const migrate = idleOptions(config.command('migrate'), '--kubeconfig <file>', '--allow-experimental-api')
+  const migrate = addIgnoredOptions(config.command('migrate'), '--kubeconfig <file>', '--allow-experimental-api')
     .description('Convert a configuration file from kubeadm.k8s.io/v1beta3 to v1beta4')
     .requiredOption('--old-config <file>', 'Configuration file to convert, or - for standard input')
     .option('--new-config <file>', 'File to write the converted configuration to (default: standard output)')

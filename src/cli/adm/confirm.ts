@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline'
 
 /** Asks for confirmation on standard input, which can be a pipe (`yes | quorate reset`). Empty input means no. */
-export async function ask(question: string): Promise<boolean> {
+export async function askConfirmation(question: string): Promise<boolean> {
   process.stdout.write(question)
   const lines = createInterface({ input: process.stdin })
   try {

@@ -6,7 +6,7 @@ import { findMembers } from '../../adm/etcd/survey.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import type { NodeFiles } from '../../adm/machine/node-files.js'
-import { insist } from '../../adm/objects/ensure.js'
+import { retryWrite } from '../../adm/objects/ensure.js'
 import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
@@ -54,7 +54,7 @@ function addMemberChanges(member: Command): void {
     .action((target: string, flags: AccessFlags) =>
       changeMembers(surveyOf(flags), async (members, known) => {
         const found = findMember(known, target)
-        await refusal(members.promote(found.id), `cannot promote member ${found.name || target}`)
+        await withEtcdError(members.promote(found.id), `cannot promote member ${found.name || target}`)
         console.log(`member ${found.name} (${hexId(found.id)}) promoted`)
       }),
     )
@@ -65,7 +65,7 @@ async function runRemove(target: string, { deleteNode, ...access }: AccessFlags 
   let unknown: unknown
   const name = await changeMembers(surveyOf(access), async (members, known) => {
     const found = findMember(known, target)
-    await refusal(members.remove(found.id), `cannot remove member ${found.name || target}`)
+    await withEtcdError(members.remove(found.id), `cannot remove member ${found.name || target}`)
     console.log(`member ${found.name || 'unstarted'} (${hexId(found.id)}) removed`)
     return found.name
   }).catch((error: unknown) => {
@@ -84,7 +84,7 @@ async function deleteControlPlane(name: string, files: NodeFiles): Promise<boole
     const nodes = client.resource<Node>(resources.nodes)
     const { metadata } = await nodes.get('', name)
     if (metadata.labels?.[controlPlaneLabel] === undefined) return false
-    await insist(() => ignoreNotFound(nodes.delete('', name)))
+    await retryWrite(() => ignoreNotFound(nodes.delete('', name)))
     console.log(`node "${name}" deleted`)
     return true
   } catch (error) {
@@ -96,7 +96,7 @@ async function deleteControlPlane(name: string, files: NodeFiles): Promise<boole
 }
 
 /** Wraps the error of a membership change in a QuorateError that includes etcd's message. */
-async function refusal(change: Promise<void>, what: string): Promise<void> {
+async function withEtcdError(change: Promise<void>, what: string): Promise<void> {
   try {
     await change
   } catch (error) {

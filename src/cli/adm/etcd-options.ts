@@ -1,7 +1,7 @@
 /** The flags and environment variables that the `quorate etcd` commands share. They have etcdctl's names. */
 import { type Command, Option } from 'commander'
 import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
-import { ownDiskFault } from '../../adm/etcd/own-disk.js'
+import { localDiskError } from '../../adm/etcd/own-disk.js'
 import type { SurveyOptions } from '../../adm/etcd/survey.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { realClock } from '../../base/real-clock.js'
@@ -37,7 +37,7 @@ export function withEndpoints(command: Command): Command {
 export function surveyOf(flags: AccessFlags): SurveyOptions {
   if (flags.cluster !== undefined) return openCluster(localContext(), flags.cluster).store.access()
   const files = nodeFiles()
-  return { access: etcdAccess(flags, files), clock: realClock(), ownFault: () => ownDiskFault(files) }
+  return { access: etcdAccess(flags, files), clock: realClock(), ownFault: () => localDiskError(files) }
 }
 
 /** Returns whether `-c` names a cluster that uses the embedded store. */

@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
 import { memberService } from '../../adm/etcd/etcd-service.js'
-import { type MemberMachine, memberPlace } from '../../adm/etcd/member-machine.js'
+import { type MemberMachine, memberSettings } from '../../adm/etcd/member-machine.js'
 import { memberEndpoints } from '../../adm/etcd/membership.js'
 import { ownMember } from '../../adm/etcd/own-member.js'
 import { rejoinCluster } from '../../adm/etcd/rejoin.js'
@@ -15,7 +15,7 @@ import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { waitForApi } from '../../adm/machine/wait-for-api.js'
-import { markAnew } from '../../adm/phases/init/cluster.js'
+import { restoreControlPlaneMarks } from '../../adm/phases/init/cluster.js'
 import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -62,7 +62,7 @@ export function thisMember(flags: EtcdAccessFlags): MemberMachine {
     })
   const clock = realClock()
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const survey = { access: etcdAccess({ endpoints: [memberPlace(member).clientUrl], ...flags }, files), clock }
+  const survey = { access: etcdAccess({ endpoints: [memberSettings(member).clientUrl], ...flags }, files), clock }
   return { member, files, clock, survey, service: memberService(member, files, launcher, clock), say: (line) => console.log(line) }
 }
 
@@ -71,7 +71,7 @@ async function runRestore(file: string, flags: { force?: true; skipHashCheck?: t
   if (flags.cluster !== undefined) return restoreLocalCluster(flags.cluster, options)
   if (flags.dataDir !== undefined) return restoreDataDirectory(flags.dataDir, options)
   const machine = thisMember({})
-  const { name, clientUrl } = memberPlace(machine.member)
+  const { name, clientUrl } = memberSettings(machine.member)
   const { members, revision } = await restoreCluster(machine, options)
   await waitForControlPlane(machine)
   const others = members.filter((each) => each.name !== name).map((each) => each.name)
@@ -118,7 +118,7 @@ async function waitForControlPlane({ member, files, clock, service, say }: Membe
   const client = clusterClient(files, [kubeconfigPath('admin')], { server: url })
   try {
     const caPem = files.read('/etc/kubernetes/pki/ca.crt') ?? ''
-    const also = () => markAnew(client, name)
+    const also = () => restoreControlPlaneMarks(client, name)
     const tookMs = await waitForApi({ url, caPem, timeout: apiTimeout, clock, logs: service.logs, also })
     say(`The API server on this node is ready after ${(tookMs / 1000).toFixed(1)}s`)
   } finally {

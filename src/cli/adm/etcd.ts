@@ -6,7 +6,7 @@ import { findMembers, memberClient, type SurveyOptions, surveyMembers } from '..
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { memberFault } from '../../storage/etcd/member-client.js'
+import { describeMemberError } from '../../storage/etcd/member-client.js'
 import { runComponent } from '../component-command.js'
 import { outputOption } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
@@ -138,7 +138,7 @@ async function showHealth(flags: OutputFlags): Promise<void> {
         await client.prove()
         return { member: name, endpoint, health: true, tookMs: Math.round(options.clock.monotonic() - startedAtMs) }
       } catch (error) {
-        return { member: name, endpoint, health: false, error: memberFault(error) }
+        return { member: name, endpoint, health: false, error: describeMemberError(error) }
       } finally {
         client.close()
       }

@@ -38,7 +38,7 @@ import {
 } from './options.js'
 import { printWarning } from './output.js'
 import { addPhases } from './phase-commands.js'
-import { machineOf } from './pretend.js'
+import { machineOf } from './dry-run.js'
 
 interface InitFlags {
   readonly config?: string
@@ -166,7 +166,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const { files, service, report, halfway } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service, report, withUndoAdvice: halfway } = machineOf(flags.rootfs, launcher, { dryRun, say })
   const patches = flags.patches ?? init.patches?.directory
   const clock = realClock()
   let client: Client | undefined

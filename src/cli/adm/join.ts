@@ -15,7 +15,7 @@ import type { EndpointConfiguration } from '../../adm/endpoint/configuration.js'
 import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { bootstrapForKubelet } from '../../adm/kubelet/bootstrap.js'
-import { asksAgain, clusterClient } from '../../adm/machine/cluster-client.js'
+import { transportWithRetries, clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
@@ -28,10 +28,10 @@ import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
 import { httpsTransport } from '../../client/https/transport.js'
-import { patientTransport } from '../../client/patient-transport.js'
+import { retryingTransport } from '../../client/retrying-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import type { KeyStock } from '../../pki/key-stock.js'
+import type { KeyPool } from '../../pki/key-pool.js'
 import { portNumber } from '../local/values.js'
 import {
   configOption,
@@ -46,7 +46,7 @@ import {
 } from './options.js'
 import { printWarning } from './output.js'
 import { addPhases } from './phase-commands.js'
-import { machineOf } from './pretend.js'
+import { machineOf } from './dry-run.js'
 
 interface JoinFlags {
   readonly config?: string
@@ -144,7 +144,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || join.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const { files, service, report, halfway } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service, report, withUndoAdvice: halfway } = machineOf(flags.rootfs, launcher, { dryRun, say })
   const patches = flags.patches ?? join.patches?.directory
   const clock = realClock()
   const wire = (server: string, caPem: string | undefined, token?: string) =>
@@ -159,7 +159,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
   let admin: Client | undefined
   let endpoint: Promise<EndpointConfiguration> | undefined
   let configuration: Promise<ClusterConfiguration> | undefined
-  let keys: Promise<KeyStock> | undefined
+  let keys: Promise<KeyPool> | undefined
   const cluster = () =>
     (found ??= discover(join.discovery, join.timeouts.discovery, {
       clock,
@@ -184,7 +184,11 @@ async function run(path: string | undefined, address: string | undefined, flags:
           remedy: 'Pass --token or --tls-bootstrap-token.',
         })
       const { server, caPem } = await cluster()
-      const transport = asksAgain(patientTransport(wire(server, caPem, token), { clock }), clock, join.timeouts.kubernetesAPICall)
+      const transport = transportWithRetries(
+        retryingTransport(wire(server, caPem, token), { clock }),
+        clock,
+        join.timeouts.kubernetesAPICall,
+      )
       return (client ??= restClient(dryRun ? dryTransport(transport, say) : transport))
     },
     keys: () => (keys ??= context.configuration().then((given) => keysFor('join', given))),

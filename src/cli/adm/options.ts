@@ -46,15 +46,15 @@ export function featureGatesOption(): Option {
         .split(',')
         .filter(Boolean)
         .map((part) => part.trim().split('='))
-      const faulty = gates.find(([, value]) => value !== 'true' && value !== 'false')
-      if (faulty) throw new InvalidArgumentError(`Expected NAME=true or NAME=false, but got "${faulty.join('=')}".`)
+      const invalid = gates.find(([, value]) => value !== 'true' && value !== 'false')
+      if (invalid) throw new InvalidArgumentError(`Expected NAME=true or NAME=false, but got "${invalid.join('=')}".`)
       return { ...before, ...Object.fromEntries(gates.map(([name, value]) => [name, value === 'true'])) }
     },
   )
 }
 
 /** Adds hidden flags that kubeadm also accepts and ignores, so that scripts written for kubeadm keep working. */
-export function idleOptions(command: Command, ...flags: readonly string[]): Command {
+export function addIgnoredOptions(command: Command, ...flags: readonly string[]): Command {
   for (const each of flags) command.addOption(new Option(each, 'Accepted for compatibility with kubeadm and ignored').hideHelp())
   return command
 }

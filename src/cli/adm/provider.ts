@@ -12,7 +12,7 @@ import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-pac
 import { boxNameFor, provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
 import { packageVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
 import { hasControls } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -98,7 +98,7 @@ function runVagrant({ memory, package: specified, dir, force, ...flags }: Vagran
     throw new QuorateError('FileExists', `${resolve(dir)} already contains ${there.join(', ')}`, {
       remedy: 'Pass --force to overwrite, or choose a different directory with --dir.',
     })
-  for (const [name, content] of Object.entries(files)) writeFileWhole(join(dir, name), content, { mode: 0o644 })
+  for (const [name, content] of Object.entries(files)) writeFileAtomically(join(dir, name), content, { mode: 0o644 })
   if (warning) console.error(`warning: ${warning}`)
   console.log(
     `Wrote ${Object.keys(files).join(', ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
@@ -121,7 +121,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
   }
   try {
     if (reset) return await removeCluster(file, deps)
-    writeFileWhole(kubeconfig, await installCluster(file, deps))
+    writeFileAtomically(kubeconfig, await installCluster(file, deps))
     console.log(sh`\nThe cluster has ${hosts.length} nodes. To use it, run:\n  export KUBECONFIG=${resolve(kubeconfig)}`)
   } finally {
     if (controlDir) rmSync(controlDir, { recursive: true, force: true })

@@ -7,12 +7,12 @@ import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { resetPhases } from '../../adm/phases/reset/reset.js'
 import { realClock } from '../../base/real-clock.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { ask } from './confirm.js'
+import { askConfirmation } from './confirm.js'
 import {
   configOption,
   configSource,
   dryRunOption,
-  idleOptions,
+  addIgnoredOptions,
   ignoredErrorsOption,
   listOption,
   rootfsOption,
@@ -20,7 +20,7 @@ import {
 } from './options.js'
 import { printWarning } from './output.js'
 import { addPhases } from './phase-commands.js'
-import { machineOf } from './pretend.js'
+import { machineOf } from './dry-run.js'
 
 interface ResetFlags {
   readonly config?: string
@@ -50,7 +50,7 @@ export function addReset(program: Command): void {
 
 function withFlags(command: Command): Command {
   // Unlike kubeadm, this command reads the node's configuration from the host, so it ignores --kubeconfig.
-  return idleOptions(command, '--kubeconfig <file>')
+  return addIgnoredOptions(command, '--kubeconfig <file>')
     .addOption(configOption())
     .addOption(rootfsOption())
     .addOption(verbosityOption())
@@ -85,7 +85,7 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
     say,
     ignoredErrors: [...(given.ignorePreflightErrors ?? []), ...(flags.ignorePreflightErrors ?? [])],
     force,
-    confirmed: async () => force || ask('[reset] Are you sure you want to proceed? [y/N]: '),
+    confirmed: async () => force || askConfirmation('[reset] Are you sure you want to proceed? [y/N]: '),
   }
   if (path === undefined) await runPhases(resetPhases, context, [...(given.skipPhases ?? []), ...(flags.skipPhases ?? [])])
   else await runPhases([findPhase(resetPhases, path)], context)

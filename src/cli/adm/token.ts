@@ -1,7 +1,7 @@
 /** `quorate token` manages the bootstrap tokens with which nodes join. */
 import type { Command } from 'commander'
 import { defaultTokenTtl, nodeTokenGroup, tokenUsages } from '../../adm/config/defaults.js'
-import { faultText } from '../../adm/config/documents.js'
+import { fieldErrorText } from '../../adm/config/documents.js'
 import { loadInit } from '../../adm/config/load.js'
 import type { BootstrapToken } from '../../adm/config/types.js'
 import { tokenFaults } from '../../adm/config/validation.js'
@@ -23,7 +23,7 @@ import { readUserKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { kubeconfigFiles } from '../../local/api/kubeconfig-merge.js'
 import { localContext } from '../local/context.js'
-import { configOption, configSource, defined, dryRunOption, idleOptions, listOption } from './options.js'
+import { configOption, configSource, defined, dryRunOption, addIgnoredOptions, listOption } from './options.js'
 import { formatOption, objectsText, type OutputFormat } from './output.js'
 
 const adminPath = '/etc/kubernetes/admin.conf'
@@ -45,7 +45,7 @@ interface CreateFlags extends ClusterFlags {
 
 export function addToken(program: Command): void {
   const token = program.command('token').description('Manage the bootstrap tokens that nodes use to join the cluster')
-  const generate = idleOptions(token.command('generate'), '--kubeconfig <file>', '--dry-run')
+  const generate = addIgnoredOptions(token.command('generate'), '--kubeconfig <file>', '--dry-run')
     .description('Generate and print a random token without creating it in the cluster')
     .action(() => console.log(generateToken()))
   withExamples(generate, [['quorate token generate', 'Generate a token to pass to "quorate init --token"']])
@@ -111,7 +111,7 @@ async function runCreate(given: string | undefined, flags: CreateFlags): Promise
     throw new QuorateError('BadUsage', 'cannot use --certificate-key without --print-join-command')
   const tokens = tokensOf(given, flags).map((token) => ({ ...token, token: token.token || generateToken() }))
   const faults = tokens.flatMap((token) => tokenFaults(token, 'token'))
-  if (faults.length > 0) throw new QuorateError('BadUsage', faults.map(faultText).join('\n'))
+  if (faults.length > 0) throw new QuorateError('BadUsage', faults.map(fieldErrorText).join('\n'))
   await withClient(flags, async (client) => {
     for (const token of tokens) await createToken(client, token, realClock().now())
     const [{ token } = { token: '' }] = tokens
@@ -123,10 +123,10 @@ async function runCreate(given: string | undefined, flags: CreateFlags): Promise
 
 /** Returns the tokens of the configuration file, or the token that the flags describe. The two cannot be combined. */
 function tokensOf(given: string | undefined, { config, ttl, usages, groups, description }: CreateFlags): readonly BootstrapToken[] {
-  const said = defined({ ttl, usages, groups, description })
+  const specified = defined({ ttl, usages, groups, description })
   if (config === undefined)
-    return [{ token: given ?? '', ttl: defaultTokenTtl, usages: [...tokenUsages], groups: [nodeTokenGroup], ...said }]
-  const [flag = given === undefined ? undefined : 'a token argument'] = Object.keys(said).map((name) => `--${name}`)
+    return [{ token: given ?? '', ttl: defaultTokenTtl, usages: [...tokenUsages], groups: [nodeTokenGroup], ...specified }]
+  const [flag = given === undefined ? undefined : 'a token argument'] = Object.keys(specified).map((name) => `--${name}`)
   if (flag !== undefined)
     throw new QuorateError('BadUsage', `cannot use --config together with ${flag}`, {
       remedy: 'Set the value under bootstrapTokens in the configuration file instead.',

@@ -13,7 +13,7 @@ import { QuorateError } from '../../base/errors.js'
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { configOption, idleOptions, readText } from './options.js'
+import { configOption, addIgnoredOptions, readText } from './options.js'
 import { formatOption, objectsText, type OutputFormat, printWarning } from './output.js'
 
 interface PlanFlags extends UpgradeSettings {
@@ -25,7 +25,7 @@ interface PlanFlags extends UpgradeSettings {
 /** `command` must already have --kubeconfig and --print-config. */
 export function addUpgradePlan(command: Command): void {
   // These flags have no effect, because there is only one target version and planning runs no pre-flight checks.
-  idleOptions(command, '--etcd-upgrade <bool>', '--ignore-preflight-errors <checks>')
+  addIgnoredOptions(command, '--etcd-upgrade <bool>', '--ignore-preflight-errors <checks>')
     .argument(
       '[version]',
       `Kubernetes version to upgrade to. It must be the version that the installed Quorate provides (default: ${kubernetesVersion})`,

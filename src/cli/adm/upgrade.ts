@@ -27,8 +27,8 @@ import { realClock } from '../../base/real-clock.js'
 import { escapeText } from '../../base/terminal-text.js'
 import type { Client } from '../../client/client.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { ask } from './confirm.js'
-import { configOption, dryRunOption, idleOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
+import { askConfirmation } from './confirm.js'
+import { configOption, dryRunOption, addIgnoredOptions, ignoredErrorsOption, listOption, patchesOption, readText } from './options.js'
 import { printWarning } from './output.js'
 import { addPhases } from './phase-commands.js'
 import { addUpgradePlan, assertOwnVersion, planText } from './upgrade-plan.js'
@@ -41,7 +41,7 @@ interface UpgradeFlags extends UpgradeSettings {
 
 export function addUpgrade(program: Command): void {
   const upgrade = program.command('upgrade').description('Upgrade a cluster to the installed version of Quorate')
-  addUpgradePlan(choosing(upgrade.command('plan').description('Show which nodes need an upgrade and whether anything blocks it')))
+  addUpgradePlan(withVersionFlags(upgrade.command('plan').description('Show which nodes need an upgrade and whether anything blocks it')))
   const diff = onCluster(
     upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'),
   ).action((flags: UpgradeFlags) =>
@@ -50,8 +50,10 @@ export function addUpgrade(program: Command): void {
     }),
   )
   withExamples(diff, [['quorate upgrade diff', 'Preview the changes on a control plane node']])
-  const apply = whole(
-    choosing(upgrade.command('apply').description('Upgrade the first control plane node, the cluster configuration and the addons')),
+  const apply = withAllPhaseFlags(
+    withVersionFlags(
+      upgrade.command('apply').description('Upgrade the first control plane node, the cluster configuration and the addons'),
+    ),
   )
     .argument(
       '[version]',
@@ -70,14 +72,14 @@ export function addUpgrade(program: Command): void {
     ],
     ['quorate upgrade apply --dry-run', 'Show what the upgrade would change'],
   ])
-  const node = whole(onCluster(upgrade.command('node').description('Upgrade an additional control plane node or a worker node'))).action(
-    (flags: UpgradeFlags) => run(upgradeNodePhases, { ...withConfiguration(flags, 'node'), yes: true }),
-  )
+  const node = withAllPhaseFlags(
+    onCluster(upgrade.command('node').description('Upgrade an additional control plane node or a worker node')),
+  ).action((flags: UpgradeFlags) => run(upgradeNodePhases, { ...withConfiguration(flags, 'node'), yes: true }))
   withExamples(node, [
     ['quorate upgrade node', 'Upgrade this node after "quorate upgrade apply" has finished on the first control plane node'],
   ])
   const phasesOf = (phases: readonly Phase<UpgradeContext>[], verb: 'apply' | 'node') => ({
-    withFlags: (command: Command) => changing(onCluster(command)),
+    withFlags: (command: Command) => withUpgradeFlags(onCluster(command)),
     run: (path: string, words: readonly string[], flags: UpgradeFlags) => {
       if (words.length > 0)
         throw new QuorateError('BadUsage', `unknown subphase or argument "${words.join(' ')}" for "upgrade ${verb} phase ${path}"`)
@@ -96,18 +98,18 @@ function onCluster(command: Command): Command {
 }
 
 /** Adds the flags of `plan` and `apply`. kubeadm's version selection flags are ignored, because only the installed version is available. */
-function choosing(command: Command): Command {
-  return idleOptions(onCluster(command), '--allow-experimental-upgrades', '--allow-release-candidate-upgrades').option(
+function withVersionFlags(command: Command): Command {
+  return addIgnoredOptions(onCluster(command), '--allow-experimental-upgrades', '--allow-release-candidate-upgrades').option(
     '--print-config',
     'Also print the ClusterConfiguration',
   )
 }
 
-function whole(command: Command): Command {
-  return changing(command).addOption(listOption('--skip-phases <phases>', 'Comma-separated phases to skip, such as addon/coredns'))
+function withAllPhaseFlags(command: Command): Command {
+  return withUpgradeFlags(command).addOption(listOption('--skip-phases <phases>', 'Comma-separated phases to skip, such as addon/coredns'))
 }
 
-function changing(command: Command): Command {
+function withUpgradeFlags(command: Command): Command {
   const truth = (flags: string, description: string) => new Option(flags, `${description} (default: true)`).argParser(boolean)
   return command
     .addOption(configOption())
@@ -176,7 +178,8 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
       changesEtcd: flags.etcdUpgrade !== false,
       force: flags.force === true,
       client: async () => client,
-      confirmed: async () => flags.yes === true || flags.force === true || ask('[upgrade] Are you sure you want to proceed? [y/N]: '),
+      confirmed: async () =>
+        flags.yes === true || flags.force === true || askConfirmation('[upgrade] Are you sure you want to proceed? [y/N]: '),
       say: (line) => console.log(line),
     })
   } finally {

@@ -24,13 +24,13 @@ function placeOf(program: Command, words: readonly string[]): [command: Command,
   return [command, option]
 }
 
-interface Due {
+interface CompletionTarget {
   readonly option: Option | undefined
   readonly isFlag: boolean
   clusters(): readonly string[]
 }
 
-function offered(command: Command, { option, isFlag, clusters }: Due): readonly string[] {
+function offered(command: Command, { option, isFlag, clusters }: CompletionTarget): readonly string[] {
   if (option) return option.attributeName() === 'cluster' ? clusters() : (option.argChoices ?? [])
   const help = command.createHelp()
   if (isFlag) return help.visibleOptions(command).flatMap(({ long }) => long ?? [])

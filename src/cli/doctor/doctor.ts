@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import { table } from '../../base/table.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { checkSummaries, explain } from '../../doctor/explanations/explain.js'
+import { checkSummaries, explain } from '../../doctor/explain.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { type ExamineFlags, examineBundle, examineTarget } from './examine.js'

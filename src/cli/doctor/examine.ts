@@ -5,7 +5,7 @@ import { readBundle, writeBundle } from '../../doctor/bundle/format.js'
 import { collectBundle } from '../../doctor/bundle/record.js'
 import { diagnoseBundle } from '../../doctor/bundle/replay.js'
 import type { Diagnosis } from '../../doctor/diagnose.js'
-import { type Examining, examineCluster, examineHosts, type Patient } from '../../doctor/doctor.js'
+import { type ExamineOptions, examineCluster, examineHosts, type DoctorTarget } from '../../doctor/doctor.js'
 import type { Host } from '../../doctor/host/host.js'
 import { localHosts } from '../../doctor/host/local-hosts.js'
 import { destinationsOf } from '../../doctor/host/ssh.js'
@@ -29,14 +29,14 @@ export async function examineTarget(context: LocalContext, flags: ExamineFlags):
   if (flags.image !== undefined && !flags.probe)
     throw new QuorateError('BadUsage', '--image works only with --probe', { remedy: 'Add --probe, or omit --image.' })
   const destinations = destinationsOf(flags.ssh ?? [])
-  const options = (): Examining => ({ nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) })
+  const options = (): ExamineOptions => ({ nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) })
   const access = await accessOf(context, flags).catch((error: unknown) => {
-    if (error instanceof QuorateError && error.code === 'KubeconfigMissing' && canDoWithout(context, flags)) return undefined
+    if (error instanceof QuorateError && error.code === 'KubeconfigMissing' && canRunWithoutKubeconfig(context, flags)) return undefined
     throw error
   })
   return withSshHosts(destinations, async (remote) => {
     if (!access) {
-      const machines = withHosts(await hostsAtHand(context, flags), remote)
+      const machines = withHosts(await reachableHosts(context, flags), remote)
       const name = flags.cluster ?? machines.hosts.map(({ node }) => node).join(', ')
       return {
         name,
@@ -82,16 +82,19 @@ export async function examineBundle(path: string): Promise<{ name: string; diagn
 }
 
 /** Returns whether the doctor can run without a kubeconfig. Flags that refer to a context, a namespace or test pods require one. */
-function canDoWithout(context: LocalContext, { cluster, kubeconfig, context: chosen, namespace, ssh, probe }: ExamineFlags): boolean {
+function canRunWithoutKubeconfig(
+  context: LocalContext,
+  { cluster, kubeconfig, context: chosen, namespace, ssh, probe }: ExamineFlags,
+): boolean {
   if ((kubeconfig ?? chosen ?? namespace ?? probe) !== undefined) return false
   return cluster === undefined ? ssh !== undefined || isThisMachineANode() : openCluster(context, cluster).capabilities.hosts
 }
 
-async function hostsAtHand(context: LocalContext, { cluster }: ExamineFlags): Promise<Patient['machines']> {
+async function reachableHosts(context: LocalContext, { cluster }: ExamineFlags): Promise<DoctorTarget['machines']> {
   if (cluster !== undefined) return localHosts(openCluster(context, cluster), context.clock)
   return { hosts: isThisMachineANode() ? [await thisMachine()] : [], shared: [] }
 }
 
-function withHosts(machines: Patient['machines'], remote: readonly Host[]): Patient['machines'] {
+function withHosts(machines: DoctorTarget['machines'], remote: readonly Host[]): DoctorTarget['machines'] {
   return { ...machines, hosts: mergeHosts(machines.hosts, remote) }
 }

@@ -4,7 +4,7 @@ import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
 import { subjectText } from '../../doctor/subject.js'
 import { grouped } from '../../doctor/workloads.js'
 
-const consequencesMost = 8
+const effectsMax = 8
 
 /** `name` is the display name of the cluster. */
 export function reportText({ verdict, causes, tooYoung, notChecked, checked, trafficTried }: Diagnosis, name: string): string {
@@ -30,10 +30,10 @@ const retryText = 'After the fix, Kubernetes can take minutes to try again. To s
 const indented = (command: string) => `  ${command}`
 
 function causeText({ cause, confidence, evidence, leadsTo, advice, commands, retry }: Cause, mark: string): string {
-  const more = leadsTo.length - consequencesMost
+  const more = leadsTo.length - effectsMax
   const rows = [
     ['Evidence:', evidence],
-    ['Effects:', more > 1 ? [...leadsTo.slice(0, consequencesMost), `and ${more} more`] : leadsTo],
+    ['Effects:', more > 1 ? [...leadsTo.slice(0, effectsMax), `and ${more} more`] : leadsTo],
     ['Next step:', [advice, ...commands.map(indented)]],
     ['Retry:', retry.length > 0 ? [retryText, ...retry.map(indented)] : []],
   ] as const
@@ -49,18 +49,18 @@ const inconclusiveText = [
 
 const noTrafficText = 'No traffic was tried. With --probe, the doctor tests DNS, Services and the pod network from temporary pods.'
 
-const youngMost = 5
+const youngMax = 5
 
 function tooYoungText(objects: Diagnosis['tooYoung']): string {
-  const more = objects.length - youngMost
+  const more = objects.length - youngMax
   return [
     `Too early to tell: ${counted(objects.length, 'object')} not healthy yet. Run the doctor again in a few minutes.`,
-    ...objects.slice(0, youngMost).map((object) => escapeLine(`  ${subjectText(object)}: ${object.state}`)),
+    ...objects.slice(0, youngMax).map((object) => escapeLine(`  ${subjectText(object)}: ${object.state}`)),
     ...(more > 0 ? [`  and ${more} more`] : []),
   ].join('\n')
 }
 
-const checksMost = 5
+const checksMax = 5
 
 /** Groups the skipped checks by reason, because many usually share one. */
 function notCheckedText(notChecked: Diagnosis['notChecked']): string {
@@ -69,7 +69,7 @@ function notCheckedText(notChecked: Diagnosis['notChecked']): string {
     'Not checked:',
     ...reasons.map(
       (alike) =>
-        `  ${alike.length > checksMost ? counted(alike.length, 'check') : alike.map(({ check }) => check).join(', ')}: ${escapeLine(alike[0].why)}`,
+        `  ${alike.length > checksMax ? counted(alike.length, 'check') : alike.map(({ check }) => check).join(', ')}: ${escapeLine(alike[0].why)}`,
     ),
   ].join('\n')
 }

@@ -8,9 +8,9 @@ import type { Client, Transport } from '../../client/client.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { type ContextAccess, isNodeOf, readKubeconfig, readUserKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
-import { patientTransport } from '../../client/patient-transport.js'
+import { retryingTransport } from '../../client/retrying-transport.js'
 import { restClient } from '../../client/rest-client.js'
-import type { Patient } from '../../doctor/doctor.js'
+import type { DoctorTarget } from '../../doctor/doctor.js'
 import { localHosts } from '../../doctor/host/local-hosts.js'
 import type { KubectlTarget } from '../../doctor/kubectl.js'
 import { kubeconfigFiles } from '../../local/api/kubeconfig-merge.js'
@@ -21,7 +21,7 @@ import { listClusterNames, reservedPorts, contextName } from '../../local/home/c
 import { thisMachine } from './real-hosts.js'
 
 /** The request timeout. It allows for one page of a list over a slow connection. */
-const answerMs = 15_000
+const requestTimeoutMs = 15_000
 
 export interface TargetFlags {
   readonly cluster?: string
@@ -66,9 +66,9 @@ export async function kubectlTargetOf(
 }
 
 /** Shortens the request timeout, so that an unresponsive server is reported quickly. */
-function impatient(wire: Transport): Transport {
+function withRequestTimeout(wire: Transport): Transport {
   return {
-    request: (request) => wire.request({ timeoutMs: answerMs, ...request }),
+    request: (request) => wire.request({ timeoutMs: requestTimeoutMs, ...request }),
     stream: (request) => wire.stream(request),
     close: () => wire.close(),
   }
@@ -79,8 +79,11 @@ export function connectionDeps({ clock }: LocalContext): HostedDeps {
 }
 
 export function clientOf(context: LocalContext, access: ContextAccess, component: string): Client {
-  const transport = patientTransport(accessTransport(access, connectionDeps(context)), { clock: context.clock, waitMsMax: answerMs })
-  return restClient(impatient(transport), { userAgent: userAgentOf(component) })
+  const transport = retryingTransport(accessTransport(access, connectionDeps(context)), {
+    clock: context.clock,
+    waitMsMax: requestTimeoutMs,
+  })
+  return restClient(withRequestTimeout(transport), { userAgent: userAgentOf(component) })
 }
 
 /** Returns the name of the local cluster that has this context's name. A context kind-NAME can also be a real kind cluster's. */
@@ -93,7 +96,7 @@ export function localClusterOf(context: LocalContext, access: ContextAccess): st
   )
 }
 
-export async function patientOf(context: LocalContext, access: ContextAccess): Promise<Patient> {
+export async function patientOf(context: LocalContext, access: ContextAccess): Promise<DoctorTarget> {
   const client = clientOf(context, access, 'quorate-doctor')
   const local = localClusterOf(context, access)
   if (local !== undefined) return { access, client, machines: await localHosts(openCluster(context, local), context.clock) }

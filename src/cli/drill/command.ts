@@ -1,10 +1,10 @@
 /** The options and the connection that all drill commands share. */
 import type { Command } from 'commander'
-import type { Place } from '../../drills/session.js'
+import type { DrillSession } from '../../drills/session.js'
 import { clusterOf, clusterOption } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
-import { openPlace } from '../../drills/place.js'
+import { openDrillSession } from '../../drills/open-session.js'
 
 export interface Flags {
   readonly cluster?: string
@@ -16,13 +16,13 @@ export function subcommand(parent: Command, name: string, description: string, i
 }
 
 /** Prints the result of `act`. `suffix` contains the flags that make a suggested command use the same cluster. */
-export async function inPlace(flags: Flags, act: (place: Place, suffix: string) => Promise<string>): Promise<void> {
+export async function withDrillSession(flags: Flags, act: (session: DrillSession, suffix: string) => Promise<string>): Promise<void> {
   const context = localContext()
   const name = clusterOf(context, flags.cluster)
-  const place = openPlace(context, name)
+  const session = openDrillSession(context, name)
   try {
-    console.log(await act(place, flags.cluster === undefined ? '' : ` -c ${name}`))
+    console.log(await act(session, flags.cluster === undefined ? '' : ` -c ${name}`))
   } finally {
-    await place.client.close()
+    await session.client.close()
   }
 }

@@ -6,15 +6,15 @@ import { type Area, areas, type Domain, domains, type Level } from '../../drills
 import { drills } from '../../drills/drills.js'
 import { requireNoExam } from '../../drills/exam/exam.js'
 import { runsOnOf } from '../../drills/fit.js'
-import { recordOf } from '../../drills/place.js'
-import { checkDrill, endDrill, nextHint, type Place, startDrill } from '../../drills/session.js'
+import { recordOf } from '../../drills/open-session.js'
+import { checkDrill, endDrill, nextHint, type DrillSession, startDrill } from '../../drills/session.js'
 import { openCluster } from '../../local/clusters.js'
 import { commandOn } from '../../local/context.js'
 import { checkClusterName } from '../../local/home/cluster-state.js'
 import { clusterOf } from '../local/cluster-option.js'
 import { localContext } from '../local/context.js'
 import { wholeNumber } from '../local/values.js'
-import { type Flags, inPlace, subcommand } from './command.js'
+import { type Flags, withDrillSession, subcommand } from './command.js'
 import { addExam } from './exam.js'
 import { assignmentOf, complaintText, doneText, listText, notYetText, solutionText, summaryOf } from './text.js'
 
@@ -77,16 +77,16 @@ function addStart(parent: Command): void {
     .addOption(new Option('--level <level>', 'Difficulty of the drill, from 1 (easy) to 3 (hard)').choices(['1', '2', '3']))
     .option('--seed <number>', 'Seed that makes the random choice repeatable', wholeNumber)
     .action(async (id: string | undefined, flags: StartFlags) => {
-      await outsideExam(flags, async (place, suffix) => {
+      await outsideExam(flags, async (session, suffix) => {
         const { area, domain, level, seed } = flags
         const random = seed === undefined ? realRandom() : seededRandom(seed)
-        const done = new Set(Object.keys(place.record.done()))
+        const done = new Set(Object.keys(session.record.done()))
         const chosen = chooseDrill(
           { id, area, domain, level: level === undefined ? level : (Number(level) as Level) },
-          { ...place, done, random },
+          { ...session, done, random },
         )
-        await startDrill(place, chosen)
-        const { filesDirectory } = place.record
+        await startDrill(session, chosen)
+        const { filesDirectory } = session.record
         return flags.output === 'json'
           ? JSON.stringify(assignmentOf(chosen, filesDirectory))
           : complaintText(chosen, filesDirectory, suffix)
@@ -120,13 +120,13 @@ function addHint(parent: Command): void {
 function addCheck(parent: Command): void {
   const check = subcommand(parent, 'check', 'Check whether the fault is fixed and, if it is, show the solution and clean up').action(
     (flags: Flags) =>
-      outsideExam(flags, async (place, suffix) => {
-        const { drill, faults, tookMs } = await checkDrill(place)
-        const isMended = faults.length === 0
-        if (!isMended) process.exitCode = 1
+      outsideExam(flags, async (session, suffix) => {
+        const { drill, faults, tookMs } = await checkDrill(session)
+        const isFixed = faults.length === 0
+        if (!isFixed) process.exitCode = 1
         if (flags.output === 'json')
-          return JSON.stringify({ id: drill.id, mended: isMended, faults, tookMs, ...(isMended ? { solution: drill.solution } : {}) })
-        return isMended ? doneText(drill, tookMs) : notYetText(drill, faults, suffix)
+          return JSON.stringify({ id: drill.id, mended: isFixed, faults, tookMs, ...(isFixed ? { solution: drill.solution } : {}) })
+        return isFixed ? doneText(drill, tookMs) : notYetText(drill, faults, suffix)
       }),
   )
   check.addHelpText('after', '\nExit codes: 0 if the fault is fixed, 1 if it is not.')
@@ -139,8 +139,8 @@ function addCheck(parent: Command): void {
 function addEnd(parent: Command): void {
   const end = subcommand(parent, 'end', 'End the running drill without fixing it, undo its changes and show the solution').action(
     (flags: Flags) =>
-      outsideExam(flags, async (place) => {
-        const drill = await endDrill(place)
+      outsideExam(flags, async (session) => {
+        const drill = await endDrill(session)
         if (flags.output === 'json') return JSON.stringify({ id: drill.id, solution: drill.solution })
         return `Ended drill ${drill.id} and undid its changes.\n\n${solutionText(drill)}`
       }),
@@ -152,9 +152,9 @@ function addEnd(parent: Command): void {
 }
 
 /** Runs a command for a single drill, which an exam forbids. */
-function outsideExam(flags: Flags, act: (place: Place, suffix: string) => Promise<string>): Promise<void> {
-  return inPlace(flags, (place, suffix) => {
-    requireNoExam(place.record)
-    return act(place, suffix)
+function outsideExam(flags: Flags, act: (session: DrillSession, suffix: string) => Promise<string>): Promise<void> {
+  return withDrillSession(flags, (session, suffix) => {
+    requireNoExam(session.record)
+    return act(session, suffix)
   })
 }

@@ -3,9 +3,9 @@ import { realRandom, seededRandom } from '../../base/random.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { type ExamStep, endExam, nextTask, resumeExam, startExam } from '../../drills/exam/exam.js'
 import { passMark } from '../../drills/exam/plan.js'
-import type { Place } from '../../drills/session.js'
+import type { DrillSession } from '../../drills/session.js'
 import { countingNumber, wholeNumber } from '../local/values.js'
-import { type Flags, inPlace, subcommand } from './command.js'
+import { type Flags, withDrillSession, subcommand } from './command.js'
 import { reportText, taskText } from './exam-text.js'
 import { assignmentOf } from './text.js'
 
@@ -44,11 +44,11 @@ function addStart(exam: Command): void {
     .option('--seed <number>', 'Seed that makes the choice of tasks repeatable', wholeNumber)
     .addHelpText('after', exitCodes)
     .action((flags: StartFlags) =>
-      show(flags, (place) => {
+      show(flags, (session) => {
         const { minutes, tasks, seed } = flags
-        if (place.record.exam() && (minutes ?? tasks ?? seed) === undefined) return resumeExam(place)
+        if (session.record.exam() && (minutes ?? tasks ?? seed) === undefined) return resumeExam(session)
         const random = seed === undefined ? realRandom() : seededRandom(seed)
-        return startExam(place, { minutes: minutes ?? defaults.minutes, tasks: tasks ?? defaults.tasks, random })
+        return startExam(session, { minutes: minutes ?? defaults.minutes, tasks: tasks ?? defaults.tasks, random })
       }),
     )
   withExamples(start, [
@@ -57,16 +57,16 @@ function addStart(exam: Command): void {
   ])
 }
 
-function show(flags: Flags, act: (place: Place) => Promise<ExamStep>): Promise<void> {
-  return inPlace(flags, async (place, suffix) => {
-    const step = await act(place)
+function show(flags: Flags, act: (session: DrillSession) => Promise<ExamStep>): Promise<void> {
+  return withDrillSession(flags, async (session, suffix) => {
+    const step = await act(session)
     const isJson = flags.output === 'json'
     if ('report' in step) {
       if (!step.report.passed) process.exitCode = 1
       return isJson ? JSON.stringify({ finished: true, ...step.report }) : reportText(step.report)
     }
     const { drill, ...position } = step.task
-    const { filesDirectory } = place.record
+    const { filesDirectory } = session.record
     return isJson
       ? JSON.stringify({ finished: false, ...position, task: assignmentOf(drill, filesDirectory) })
       : taskText(step.task, filesDirectory, suffix)

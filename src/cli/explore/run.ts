@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { counted } from '../../base/counted.js'
 import { QuorateError } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { realClock } from '../../base/real-clock.js'
 import { sh, shellWord } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
@@ -32,7 +32,7 @@ export async function runExplore(file: string, command: readonly string[], flags
     (a, b) => Number(a.outcome === 'flaky') - Number(b.outcome === 'flaky') || (a.failedStep ?? 0) - (b.failedStep ?? 0),
   )
   const planFile = smallest && !scenario.fault ? flags.plan : undefined
-  if (smallest && planFile) writeFileWhole(planFile, writeYaml(planOf(scenario, smallest)))
+  if (smallest && planFile) writeFileAtomically(planFile, writeYaml(planOf(scenario, smallest)))
   if (verdict !== 'passed') process.exitCode = 1
   if (flags.output === 'json') return console.log(JSON.stringify({ ...exploration, planFile }))
   const replay =

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openCluster, removeCluster } from '../../local/clusters.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
-import { existingText } from '../habits.js'
+import { existingText } from '../foreign-commands.js'
 import { clusterArgument, clusterOf } from './cluster-option.js'
 import { localContext } from './context.js'
 

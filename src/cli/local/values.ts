@@ -20,9 +20,9 @@ export function portNumber(text: string): number {
 }
 
 export function duration(text: string): number {
-  const refused = () => new InvalidArgumentError('Specify a duration such as 90s or 2m.')
-  const ms = durationMs(text, refused)
-  if (ms < 0) throw refused()
+  const invalid = () => new InvalidArgumentError('Specify a duration such as 90s or 2m.')
+  const ms = durationMs(text, invalid)
+  if (ms < 0) throw invalid()
   return ms
 }
 

@@ -52,7 +52,7 @@ export class EventCorrelator implements Correlator {
     // In client-go, a combined event has a source but no reporting component.
     const reporting = isCombined ? { reportingComponent: '', reportingInstance: '' } : {}
     const correlated = this.#count({ ...event, ...reporting, message }, key, nowMs)
-    return this.#mayPass(event, nowMs) ? correlated : undefined
+    return this.#passesSpamFilter(event, nowMs) ? correlated : undefined
   }
 
   written(key: string, name: string): void {
@@ -86,7 +86,7 @@ export class EventCorrelator implements Correlator {
     return { event: known, patch: { count, lastTimestamp, message: event.message ?? '' }, key }
   }
 
-  #mayPass(event: Event, nowMs: number): boolean {
+  #passesSpamFilter(event: Event, nowMs: number): boolean {
     const key = spamKey(event)
     let bucket = this.#spam.get(key)
     if (!bucket) this.#spam.set(key, (bucket = new TokenBucket({ perSecond: spamPerSecond, burst: spamBurst }, nowMs)))

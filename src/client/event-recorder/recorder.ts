@@ -149,7 +149,7 @@ class BackgroundRecorder implements EventRecorder {
       } catch (error) {
         if (error instanceof StatusError) {
           // A duplicate event or a terminating namespace is not worth logging.
-          if (hasReason(error, 'AlreadyExists') || isOfGoingNamespace(error)) return
+          if (hasReason(error, 'AlreadyExists') || isNamespaceTerminating(error)) return
           throw error
         }
         if (tries >= triesMax || signal?.aborted) throw error
@@ -185,6 +185,6 @@ function referenceTo({ apiVersion, kind, metadata }: EventObject): ObjectReferen
   return { apiVersion, kind, namespace, name, uid, resourceVersion }
 }
 
-function isOfGoingNamespace(error: StatusError): boolean {
+function isNamespaceTerminating(error: StatusError): boolean {
   return error.status.details?.causes?.some((cause) => cause.reason === 'NamespaceTerminating') ?? false
 }

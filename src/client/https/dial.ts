@@ -3,7 +3,7 @@ import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { checkServerIdentity, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
-import { systemCertificates, trustingEach } from '../../base/node/trust.js'
+import { systemCertificates, partialChainTrust } from '../../base/node/trust.js'
 import { type Address, addressOf } from './address.js'
 import { isSocks, openTunnel } from './tunnel.js'
 
@@ -74,7 +74,7 @@ let systemTrust: readonly string[] | undefined
 
 function secureContext({ ca, cert, key, insecureSkipVerify }: TlsOptions): SecureContext {
   const trusted = ca ?? (insecureSkipVerify ? [] : [...(systemTrust ??= systemCertificates())])
-  return createSecureContext({ minVersion: 'TLSv1.2', ca: trusted, ...trustingEach, ...(cert === undefined ? {} : { cert, key }) })
+  return createSecureContext({ minVersion: 'TLSv1.2', ca: trusted, ...partialChainTrust, ...(cert === undefined ? {} : { cert, key }) })
 }
 
 async function connectByProxy(route: Route, proxy: URL, target: Address): Promise<Socket> {

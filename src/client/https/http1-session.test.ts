@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { ConnectionError, NotSent } from '../client.js'
 import { resources } from '../resources.js'
 import { restClient } from '../rest-client.js'
@@ -18,7 +18,7 @@ const cleanups: (() => unknown)[] = []
 
 beforeAll(async () => {
   api = await testApiServer()
-  ca = await createAuthority('test', { nowMs: Date.now() })
+  ca = await createCa('test', { nowMs: Date.now() })
   serving = await createLeaf(ca, { commonName: 'front', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs: Date.now() })
 })
 afterEach(() => Promise.all(cleanups.splice(0).map((cleanup) => cleanup())))

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { createAuthority } from '../../pki/certificates.js'
+import { createCa } from '../../pki/certificates.js'
 import { ConnectionError, type Transport, type WatchEvent } from '../client.js'
 import { resources } from '../resources.js'
 import { restClient } from '../rest-client.js'
@@ -85,7 +85,7 @@ describe('HTTPS transport', () => {
   })
 
   it('rejects a server certificate from another CA unless verification is disabled', async () => {
-    const other = await createAuthority('other', { nowMs: Date.now() })
+    const other = await createCa('other', { nowMs: Date.now() })
     const strict = transportOf({ tls: { ca: other.cert } })
     await expect(strict.request({ method: 'GET', path: '/version' })).rejects.toBeInstanceOf(ConnectionError)
     const lax = transportOf({ tls: { ca: other.cert, insecureSkipVerify: true } })

@@ -18,13 +18,13 @@ describe('informers', () => {
   let transport: FaultyTransport
   let client: Client
   let factory: InformerFactory
-  let told: string[]
+  let notifications: string[]
   beforeEach(async () => {
     api = await testApiServer()
     transport = new FaultyTransport(api.transport)
     client = restClient(transport)
     factory = informerFactory({ client, clock: realClock(), random: seededRandom(1), logger: silentLogger })
-    told = []
+    notifications = []
   })
   afterEach(async () => {
     factory.stop()
@@ -35,13 +35,13 @@ describe('informers', () => {
   const listen = (of = factory) => {
     const informer = of.informer<ConfigMap>(resources.configMaps, { namespace: 'default' })
     informer.addHandler({
-      onAdd: ({ metadata }, initial) => told.push(`+${metadata.name}${initial ? '!' : ''}`),
-      onUpdate: (object, old) => told.push(`~${object.metadata.name} ${old.data?.value}→${object.data?.value}`),
-      onDelete: ({ metadata }) => told.push(`-${metadata.name}`),
+      onAdd: ({ metadata }, initial) => notifications.push(`+${metadata.name}${initial ? '!' : ''}`),
+      onUpdate: (object, old) => notifications.push(`~${object.metadata.name} ${old.data?.value}→${object.data?.value}`),
+      onDelete: ({ metadata }) => notifications.push(`-${metadata.name}`),
     })
     return informer
   }
-  const heard = (...events: string[]) => vi.waitFor(() => expect(told).toEqual(events), { interval: 2, timeout: 5_000 })
+  const expectEvents = (...events: string[]) => vi.waitFor(() => expect(notifications).toEqual(events), { interval: 2, timeout: 5_000 })
 
   it('delivers the initial list and every change, and updates the cache first', async () => {
     await maps().create(map('a', '1'))
@@ -50,11 +50,11 @@ describe('informers', () => {
     factory.start()
     await factory.synced()
     expect(informer.synced).toBe(true)
-    expect(told).toEqual(['+a!'])
+    expect(notifications).toEqual(['+a!'])
     await maps().create(map('b', '1'))
     await maps().patch('default', 'a', { type: 'merge', body: { data: { value: '2' } } })
     await maps().delete('default', 'b')
-    await heard('+a!', '+b', '~a 1→2', '-b')
+    await expectEvents('+a!', '+b', '~a 1→2', '-b')
     expect(informer.lister.get('default/a')?.data).toEqual({ value: '2' })
     expect(informer.lister.get('default/b')).toBeUndefined()
     expect(Number(informer.resourceVersion)).toBeGreaterThan(0)
@@ -70,7 +70,7 @@ describe('informers', () => {
     expect(late).toEqual(['a'])
     remove()
     await maps().create(map('b'))
-    await heard('+a!', '+b')
+    await expectEvents('+a!', '+b')
     expect(late).toEqual(['a'])
   })
 
@@ -97,7 +97,7 @@ describe('informers', () => {
     await factory.synced()
     transport.cut()
     await api.client.resource<ConfigMap>(resources.configMaps).create(map('unseen'))
-    await heard('+unseen')
+    await expectEvents('+unseen')
     expect(transport.paths.filter((path) => path.includes('sendInitialEvents'))).toHaveLength(1)
   })
 
@@ -112,7 +112,7 @@ describe('informers', () => {
     await vi.waitUntil(() => transport.paths.length > 1, { interval: 2, timeout: 5_000 })
     await api.client.resource<ConfigMap>(resources.configMaps).create(map('unseen'))
     transport.down = false
-    await heard('+unseen')
+    await expectEvents('+unseen')
     expect(onRelist).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ isRestore: false }))
   })
 
@@ -128,9 +128,9 @@ describe('informers', () => {
     await direct.delete('default', 'goes')
     await direct.patch('default', 'stays', { type: 'merge', body: { data: { value: '2' } } })
     await direct.create(map('new'))
-    transport.intercept = pastIsGone
+    transport.intercept = expireResumedWatch
     transport.down = false
-    await vi.waitFor(() => expect([...told].sort()).toEqual(['+goes!', '+new', '+stays!', '-goes', '~stays 1→2'].sort()), {
+    await vi.waitFor(() => expect([...notifications].sort()).toEqual(['+goes!', '+new', '+stays!', '-goes', '~stays 1→2'].sort()), {
       timeout: 5_000,
       interval: 5,
     })
@@ -147,20 +147,20 @@ describe('informers', () => {
     const direct = api.client.resource<ConfigMap>(resources.configMaps)
     await direct.delete('default', 'a')
     await direct.create(map('a', '2'))
-    transport.intercept = pastIsGone
+    transport.intercept = expireResumedWatch
     transport.down = false
-    await heard('+a!', '-a', '+a')
+    await expectEvents('+a!', '-a', '+a')
   })
 
   it.each([422, 500])('falls back to a paged list if the server rejects a streaming list (%d)', async (code) => {
     for (let i = 0; i < 3; i++) await maps().create(map(`m${i}`))
-    transport.intercept = ({ path }) => (path.includes('sendInitialEvents') ? answer(code, refusal(code, 'Invalid')) : undefined)
+    transport.intercept = ({ path }) => (path.includes('sendInitialEvents') ? answer(code, failureStatus(code, 'Invalid')) : undefined)
     const informer = listen()
     factory.start()
     await factory.synced()
     expect(informer.lister.list()).toHaveLength(3)
     await maps().create(map('later'))
-    await vi.waitFor(() => expect(told).toContain('+later'), { interval: 2 })
+    await vi.waitFor(() => expect(notifications).toContain('+later'), { interval: 2 })
   })
 
   it('backs off with jitter for up to 30 seconds while the server is down', async () => {
@@ -208,7 +208,7 @@ describe('informers', () => {
     factory.start()
     await factory.synced()
     await maps().create(map('a'))
-    await heard('+a')
+    await expectEvents('+a')
     expect(transport.paths.filter((path) => path.includes('watch=true'))).toHaveLength(1)
   })
 
@@ -219,11 +219,18 @@ describe('informers', () => {
     factory.stop()
     await maps().create(map('a'))
     await expect(factory.synced()).rejects.toThrow('stopped')
-    expect(told).toEqual([])
+    expect(notifications).toEqual([])
   })
 })
 
-const refusal = (code: number, reason: string) => ({ kind: 'Status', apiVersion: 'v1', status: 'Failure', reason, code, message: reason })
+const failureStatus = (code: number, reason: string) => ({
+  kind: 'Status',
+  apiVersion: 'v1',
+  status: 'Failure',
+  reason,
+  code,
+  message: reason,
+})
 /** Rejects a resumed watch with 410 Gone, but allows a new one. */
-const pastIsGone = ({ path }: { path: string }) =>
-  path.includes('watch=true') && !path.includes('sendInitialEvents') ? answer(410, refusal(410, 'Expired')) : undefined
+const expireResumedWatch = ({ path }: { path: string }) =>
+  path.includes('watch=true') && !path.includes('sendInitialEvents') ? answer(410, failureStatus(410, 'Expired')) : undefined

@@ -35,7 +35,7 @@ export interface ReflectorOptions<T extends KubeObject> {
 /** Each watch times out after five to ten minutes, which rebalances load across the API servers. */
 const watchSecondsMin = 300
 /** A plain list would fail with these codes too, so falling back to one would not help. */
-const saysNothingOfLists: ReadonlySet<number> = new Set([401, 403, 429])
+const noFallbackCodes: ReadonlySet<number> = new Set([401, 403, 429])
 const initialEventsEnd = 'k8s.io/initial-events-end'
 
 export class Reflector<T extends KubeObject> {
@@ -63,7 +63,7 @@ export class Reflector<T extends KubeObject> {
       this.#worked = false
       this.#attemptAtMs = clock.monotonic()
       try {
-        await this.#once()
+        await this.#listAndWatch()
         // Back off after an empty watch, so that a server that closes watches immediately causes no tight loop.
         if (this.#worked) continue
       } catch (error) {
@@ -91,13 +91,13 @@ export class Reflector<T extends KubeObject> {
     signal.removeEventListener('abort', end)
   }
 
-  async #once(): Promise<void> {
-    if (this.#current) return this.#follow(this.#watch({ resourceVersion: this.#options.informer.resourceVersion }))
+  async #listAndWatch(): Promise<void> {
+    if (this.#current) return this.#handleWatch(this.#watch({ resourceVersion: this.#options.informer.resourceVersion }))
     if (!this.#watchList) return this.#list()
     try {
-      await this.#follow(this.#watch({ sendInitialEvents: true, resourceVersionMatch: 'NotOlderThan' }), [])
+      await this.#handleWatch(this.#watch({ sendInitialEvents: true, resourceVersionMatch: 'NotOlderThan' }), [])
     } catch (error) {
-      if (this.#current || !(error instanceof StatusError) || saysNothingOfLists.has(error.code)) throw error
+      if (this.#current || !(error instanceof StatusError) || noFallbackCodes.has(error.code)) throw error
       // These codes mean that the server lacks streaming lists. Other failures, such as an etcd older than 3.4.25, can be temporary.
       if ([400, 415, 422].includes(error.code)) this.#watchList = false
       return this.#list()
@@ -111,12 +111,12 @@ export class Reflector<T extends KubeObject> {
   }
 
   /** If `state` is given, it collects the initial events up to the bookmark that ends them. */
-  async #follow(batches: AsyncIterable<readonly WatchEvent<T>[]>, state?: T[]): Promise<void> {
+  async #handleWatch(batches: AsyncIterable<readonly WatchEvent<T>[]>, state?: T[]): Promise<void> {
     const { informer, signal } = this.#options
     let gathering = state
     for await (const batch of batches) {
       if (signal.aborted) return
-      this.#works()
+      this.#recordProgress()
       for (const event of batch) {
         if (!gathering) {
           informer.apply(event)
@@ -137,7 +137,7 @@ export class Reflector<T extends KubeObject> {
   async #list(): Promise<void> {
     const { resource, selection, signal } = this.#options
     const { items, resourceVersion } = await listAll(resource, { ...selection, signal })
-    this.#works()
+    this.#recordProgress()
     await this.#replace(items, resourceVersion)
     this.#current = true
   }
@@ -150,7 +150,7 @@ export class Reflector<T extends KubeObject> {
     }
   }
 
-  #works(): void {
+  #recordProgress(): void {
     this.#worked = true
     this.#wasLost = false
     this.#backoff.succeeded()
@@ -159,13 +159,13 @@ export class Reflector<T extends KubeObject> {
   #failed(error: unknown): 'at once' | 'later' {
     const { resource, logger } = this.#options
     const wasCurrent = this.#current
-    const isRefusal = error instanceof StatusError
+    const isStatusError = error instanceof StatusError
     // A restored store reuses versions, so a resumed watch could follow a different history. A restore needs an outage, so resuming is safe
     // after a single lost connection or a 429.
     const isLost = error instanceof ConnectionError
-    this.#current &&= (isLost && !this.#wasLost) || (isRefusal && error.code === 429)
+    this.#current &&= (isLost && !this.#wasLost) || (isStatusError && error.code === 429)
     this.#wasLost = isLost
-    if (wasCurrent && isRefusal && error.code === 410) {
+    if (wasCurrent && isStatusError && error.code === 410) {
       logger.info('The resource version of the watch has expired; relisting', { resource: resource.of.resource })
       return 'at once'
     }

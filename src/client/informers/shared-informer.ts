@@ -54,14 +54,14 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
       onRelist: (relist) => handler.onRelist?.(relist),
     }
     if (this.#late) this.#late.add(entry)
-    else this.#welcome(entry)
+    else this.#replayTo(entry)
     return () => {
       this.#late?.delete(entry)
       this.#handlers.delete(entry)
     }
   }
 
-  #welcome(handler: InformerHandler<T>): void {
+  #replayTo(handler: InformerHandler<T>): void {
     for (const object of this.#store.list()) this.#call(() => handler.onAdd?.(object, true))
     this.#handlers.add(handler)
   }
@@ -98,10 +98,10 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
     this.#resourceVersion = resourceVersion
     const handlers = [...this.#handlers]
     this.#late = undefined
-    for (const handler of late) this.#welcome(handler)
+    for (const handler of late) this.#replayTo(handler)
     if (!initial) for (const handler of handlers) this.#call(() => handler.onRelist?.({ previousVersion, requestedAtMs, isRestore }))
     for (const [object, old] of changes) {
-      this.#tell(object, old, { initial, to: handlers.filter((handler) => this.#handlers.has(handler)) })
+      this.#notify(object, old, { initial, to: handlers.filter((handler) => this.#handlers.has(handler)) })
       if (++count % objectsPerStep === 0) yield
     }
     if (!initial) return
@@ -114,13 +114,13 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
     this.#resourceVersion = object.metadata.resourceVersion ?? this.#resourceVersion
     if (type === 'BOOKMARK') return
     this.#transform?.(object)
-    if (type !== 'DELETED') return this.#tell(object, this.#store.set(object), { initial: false, to: this.#handlers })
+    if (type !== 'DELETED') return this.#notify(object, this.#store.set(object), { initial: false, to: this.#handlers })
     // The event carries the object's final state, with the version of its deletion.
-    if (this.#store.delete(keyOf(object))) this.#tell(undefined, object, { initial: false, to: this.#handlers })
+    if (this.#store.delete(keyOf(object))) this.#notify(undefined, object, { initial: false, to: this.#handlers })
   }
 
   /** A changed UID means that the watch missed a deletion, so handlers get a delete and an add. */
-  #tell(object: T | undefined, old: T | undefined, { initial, to }: { initial: boolean; to: Iterable<InformerHandler<T>> }): void {
+  #notify(object: T | undefined, old: T | undefined, { initial, to }: { initial: boolean; to: Iterable<InformerHandler<T>> }): void {
     const isUpdate = object && old && old.metadata.uid === object.metadata.uid
     for (const handler of to) {
       if (isUpdate) this.#call(() => handler.onUpdate?.(object, old))

@@ -7,10 +7,10 @@ import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import type { KeyPair } from '../../pki/certificates.js'
-import { readPairFile, succeeds } from '../../pki/key-pair-store.js'
+import { readPairFile, isRenewalOf } from '../../pki/key-pair-store.js'
 
 /** The minimum interval between checks of the files. */
-const lookMs = 10_000
+const reloadIntervalMs = 10_000
 
 export interface PairSource {
   /** The pair that the kubeconfig had when it was loaded. */
@@ -29,14 +29,14 @@ export function currentPair(source: PairSource, { clock, logger }: { readonly cl
   const files = [...source.files, ...(source.store ? [source.store] : [])]
   const latest = (own: KeyPair | undefined) => {
     const stored = source.store ? readPairFile(source.store) : undefined
-    return own && stored && succeeds(stored.cert, own.cert, source.ca) ? stored : own
+    return own && stored && isRenewalOf(stored.cert, own.cert, source.ca) ? stored : own
   }
   let current = latest(source.pair)
   if (files.length === 0) return () => current
   let seen = stampOf(files)
   let seenAtMs = clock.monotonic()
   return () => {
-    if (clock.monotonic() - seenAtMs < lookMs) return current
+    if (clock.monotonic() - seenAtMs < reloadIntervalMs) return current
     seenAtMs = clock.monotonic()
     const stamp = stampOf(files)
     if (stamp === seen) return current

@@ -9,7 +9,7 @@ import { type Client, ConnectionError, type Transport, type TransportRequest, ty
 import { httpsTransport, type TlsOptions } from '../https/transport.js'
 import { type ReadWebSocket, readWebSocket } from '../https/web-socket.js'
 import { type Credentials, refreshingTransport } from './credentials.js'
-import { patientTransport } from '../patient-transport.js'
+import { retryingTransport } from '../retrying-transport.js'
 import { restClient } from '../rest-client.js'
 import type { SharedEvents } from '../shared-events.js'
 import type { KeyPair } from '../../pki/certificates.js'
@@ -48,17 +48,17 @@ export function connectKubeconfig(file: string, deps: HostedDeps, options: Kubec
 
 /** Returns the transport that `connectKubeconfig` uses. */
 export function kubeconfigTransport(file: string, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'> = {}): Transport {
-  return patientAccess(readKubeconfig(deps.resolvePath(file), deps.resolvePath, options.context), deps, options)
+  return retryingAccessTransport(readKubeconfig(deps.resolvePath(file), deps.resolvePath, options.context), deps, options)
 }
 
 /** Like `connectKubeconfig`, for a kubeconfig that has been read. */
 export function connectAccess(access: ClusterAccess, deps: HostedDeps, options: KubeconfigClientOptions): Client {
-  return restClient(patientAccess(access, deps, options), { userAgent: userAgentOf(options.userAgent) })
+  return restClient(retryingAccessTransport(access, deps, options), { userAgent: userAgentOf(options.userAgent) })
 }
 
-function patientAccess(found: ClusterAccess, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'>): Transport {
+function retryingAccessTransport(found: ClusterAccess, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'>): Transport {
   const access = options.server ? { ...found, server: options.server } : found
-  const transport = patientTransport(accessTransport(access, deps, options.renewedPair), {
+  const transport = retryingTransport(accessTransport(access, deps, options.renewedPair), {
     clock: deps.clock,
     inFlightMax: options.inFlightMax,
   })
@@ -72,7 +72,7 @@ export function userAgentOf(component: string): string {
 /** Returns a transport without the kubeconfig's credentials. Each request must carry its own token. */
 export function bareTransport(file: string, deps: HostedDeps): Transport {
   const { server, proxy, ca, serverName, insecureSkipVerify } = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
-  return patientAccess({ server, proxy, ca, serverName, insecureSkipVerify, headers: {} }, deps, {})
+  return retryingAccessTransport({ server, proxy, ca, serverName, insecureSkipVerify, headers: {} }, deps, {})
 }
 
 export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewedPair?: string): Transport {

@@ -20,7 +20,7 @@ import {
 import { dirname, resolve } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { makeDirectory, writeFileWhole } from '../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../base/node/files.js'
 
 const lockWaitMs = 5_000
 const lockRetryMs = 20
@@ -51,7 +51,7 @@ export async function changeKubeconfigFile(file: string, clock: Clock, change: (
     const changed = change(text)
     if (changed === undefined || changed === text) return
     if (stat) rewrite(target, encode(changed), stat)
-    else writeFileWhole(target, changed, { durable: true })
+    else writeFileAtomically(target, changed, { durable: true })
   } finally {
     rmSync(lock, { force: true })
   }

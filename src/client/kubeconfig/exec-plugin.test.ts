@@ -9,7 +9,7 @@ import { realRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { kubeconfigTransport } from './connect.js'
-import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { serveHttp1 } from '../https/testdata/front-ends.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-exec-'))
@@ -19,7 +19,7 @@ let ca: KeyPair
 let serving: KeyPair
 
 beforeAll(async () => {
-  ca = await createAuthority('test', { nowMs: Date.now() })
+  ca = await createCa('test', { nowMs: Date.now() })
   serving = await createLeaf(ca, { commonName: 'api', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs: Date.now() })
 })
 afterEach(() => Promise.all(cleanups.splice(0).map((cleanup) => cleanup())))

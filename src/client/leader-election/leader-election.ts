@@ -54,7 +54,7 @@ const jitterFactor = 1.2
  * Candidates poll twice per retry period. Expiry counts from when a change is observed, so slow polling delays failover. In client-go,
  * which polls half as often, the delay is up to 4.4 s.
  */
-const looksPerRetry = 2
+const pollsPerRetry = 2
 /** The first delay after a failed request. It grows by 25% with each failure. */
 const failureWaitMs = 100
 const failureWaitGrowth = 1.25
@@ -76,7 +76,7 @@ class Election implements LeaderElection {
   readonly #leading = new AbortController()
   readonly ended: Promise<'lost' | 'stopped'>
   #observed: Observed | undefined
-  #told = ''
+  #reportedLeader = ''
   /** Aborts the current attempt. */
   #current: AbortController | undefined
   /** The number of consecutive failed attempts. */
@@ -120,16 +120,16 @@ class Election implements LeaderElection {
   async #run(): Promise<'lost' | 'stopped'> {
     const { clock, random, logger } = this.#options
     const { signal } = this.#stopping
-    while (!(await this.#try(this.#renewDeadlineMs))) {
+    while (!(await this.#tryAcquireOrRenew(this.#renewDeadlineMs))) {
       const jitter = 1 + jitterFactor * random.next()
       const failureMs = this.#failures === 0 ? Number.POSITIVE_INFINITY : failureWaitMs * failureWaitGrowth ** (this.#failures - 1) * jitter
-      const waitMs = Math.min(clock.roughly((this.#retryPeriodMs / looksPerRetry) * jitter), this.#untilFreeMs(jitter), failureMs)
+      const waitMs = Math.min(clock.roughly((this.#retryPeriodMs / pollsPerRetry) * jitter), this.#untilFreeMs(jitter), failureMs)
       await clock.sleep(waitMs, signal).catch(() => undefined)
       if (signal.aborted) return 'stopped'
     }
     if (signal.aborted) return 'stopped'
     this.#lead()
-    await this.#keep()
+    await this.#renew()
     this.#leads = false
     if (signal.aborted) return 'stopped'
     logger.error('Lost leadership: failed to renew the Lease', { lease: this.#leaseName, identity: this.#options.identity })
@@ -154,7 +154,7 @@ class Election implements LeaderElection {
   }
 
   /** Renews until a renewal has failed for the whole renew deadline. */
-  async #keep(): Promise<void> {
+  async #renew(): Promise<void> {
     const { clock } = this.#options
     const { signal } = this.#stopping
     let renewedAtMs = clock.monotonic()
@@ -164,14 +164,14 @@ class Election implements LeaderElection {
       const leftMs = renewedAtMs + this.#renewDeadlineMs - clock.monotonic()
       if (leftMs <= 0) return
       const startedAtMs = clock.monotonic()
-      if (await this.#try(leftMs)) renewedAtMs = startedAtMs
+      if (await this.#tryAcquireOrRenew(leftMs)) renewedAtMs = startedAtMs
       // Another candidate holds the Lease, so retrying is pointless.
       else if (this.leader !== '' && this.leader !== this.#options.identity) return
     }
   }
 
   /** Makes one attempt to acquire or renew the Lease within `limitMs`. */
-  async #try(limitMs: number): Promise<boolean> {
+  async #tryAcquireOrRenew(limitMs: number): Promise<boolean> {
     const { clock, logger } = this.#options
     const attempt = new AbortController()
     this.#current = attempt
@@ -207,7 +207,7 @@ class Election implements LeaderElection {
     }
     const lease = await this.#read(signal)
     if (!lease) return this.#write(undefined, signal)
-    this.#see(observe(this.#observed, lease, clock.monotonic()))
+    this.#setObserved(observe(this.#observed, lease, clock.monotonic()))
     if (this.#observed && holderOf(lease) !== identity && isHeld(this.#observed, clock.monotonic())) return false
     return this.#write(lease, signal)
   }
@@ -226,7 +226,7 @@ class Election implements LeaderElection {
     const lease = before
       ? await this.#leases().update({ ...before, spec }, { signal })
       : await this.#leases().create({ metadata: { namespace, name }, spec }, { signal })
-    this.#see({ lease, atMs })
+    this.#setObserved({ lease, atMs })
     return true
   }
 
@@ -237,7 +237,7 @@ class Election implements LeaderElection {
     const limit = new AbortController()
     const cancel = clock.timer(this.#retryPeriodMs, () => limit.abort(new Error('the Lease request timed out')))
     try {
-      await untilAborted(this.#giveBack(lease, limit.signal), limit.signal)
+      await untilAborted(this.#clearHolder(lease, limit.signal), limit.signal)
       logger.info('Released the Lease', { lease: this.#leaseName })
     } catch (error) {
       logger.warn('Failed to release the Lease', { lease: this.#leaseName, error: messageOf(error) })
@@ -247,7 +247,7 @@ class Election implements LeaderElection {
   }
 
   /** Retries on conflict, because a renewal that timed out or lost its response may have changed the Lease. */
-  async #giveBack(seen: Lease, signal: AbortSignal): Promise<void> {
+  async #clearHolder(seen: Lease, signal: AbortSignal): Promise<void> {
     const { clock, identity, namespace, name } = this.#options
     for (let lease = seen; holderOf(lease) === identity; lease = await this.#leases().get(namespace, name, { signal }))
       try {
@@ -258,11 +258,11 @@ class Election implements LeaderElection {
       }
   }
 
-  #see(observed: Observed): void {
+  #setObserved(observed: Observed): void {
     this.#observed = observed
     const leader = holderOf(observed.lease)
-    if (leader === this.#told) return
-    this.#told = leader
+    if (leader === this.#reportedLeader) return
+    this.#reportedLeader = leader
     if (leader !== '') this.#options.onNewLeader?.(leader)
   }
 

@@ -151,12 +151,12 @@ function ignoredGate({ setting, name, value }: GateSetting, { component, switche
   return switched.includes(name) ? [] : { setting, reason: `changing this gate is not implemented in Quorate's ${component}` }
 }
 
-const refusal = (why: string) => new FlagError(`invalid argument for "--feature-gates" flag: ${why}`)
+const invalidArgument = (why: string) => new FlagError(`invalid argument for "--feature-gates" flag: ${why}`)
 
 function rejection(name: string, value: boolean, component: string): FlagError {
   const gate = featureGates.get(name)
-  if (!gate) return refusal(`unrecognized feature gate: ${name}`)
-  if (gate.locked) return refusal(`cannot set feature gate ${name} to ${value}, feature is locked to ${gate.enabled}`)
+  if (!gate) return invalidArgument(`unrecognized feature gate: ${name}`)
+  if (gate.locked) return invalidArgument(`cannot set feature gate ${name} to ${value}, feature is locked to ${gate.enabled}`)
   return new FlagError(
     `cannot set feature gate ${name}=${value}: changing it is not implemented in Quorate's ${component}`,
     `Remove the gate from --feature-gates, or set it to ${gate.enabled}.`,
@@ -166,8 +166,8 @@ function rejection(name: string, value: boolean, component: string): FlagError {
 /** Parses "Name=true". The optional prefix "kube:" names the component that all of these gates belong to. */
 function parse(text: string): { name: string; value: boolean } {
   const [name = '', value] = text.replace(/^kube:/, '').split('=', 2)
-  if (value === undefined) throw refusal(`missing bool value for ${name}`)
+  if (value === undefined) throw invalidArgument(`missing bool value for ${name}`)
   if (!/^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/.test(value))
-    throw refusal(`invalid value of ${name}=${value}, err: invalid syntax`)
+    throw invalidArgument(`invalid value of ${name}=${value}, err: invalid syntax`)
   return { name, value: /^[1tT]/.test(value) }
 }

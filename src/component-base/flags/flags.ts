@@ -130,13 +130,13 @@ function isNoChange({ name, type, default: standard = '' }: FlagDefinition, valu
 }
 
 function checkValue({ name, type }: FlagDefinition, value: string): void {
-  const refuse = (why: string) => new FlagError(`invalid argument ${JSON.stringify(value)} for "--${name}" flag: ${why}`)
+  const invalidArgument = (why: string) => new FlagError(`invalid argument ${JSON.stringify(value)} for "--${name}" flag: ${why}`)
   if (type === 'bool' && !/^(true|false|1|0|t|f)$/i.test(value))
-    throw refuse(`strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`)
+    throw invalidArgument(`strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`)
   if ((type === 'int' || type === 'int32') && !/^[+-]?\d+$/.test(value))
-    throw refuse(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`)
-  if ((type === 'float' || type === 'float32') && !Number.isFinite(Number(value))) throw refuse('not a number')
-  if (type === 'duration') durationMs(value, () => refuse(`time: invalid duration ${JSON.stringify(value)}`))
+    throw invalidArgument(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`)
+  if ((type === 'float' || type === 'float32') && !Number.isFinite(Number(value))) throw invalidArgument('not a number')
+  if (type === 'duration') durationMs(value, () => invalidArgument(`time: invalid duration ${JSON.stringify(value)}`))
 }
 
 /** Converts a Go duration such as "1h30m" or "250ms" to milliseconds. Throws the result of `failure` if the text is invalid. */

@@ -13,7 +13,7 @@ import { resources } from '../../client/resources.js'
 import { corefile, dnsManifests } from '../../dns/manifests.js'
 import { machineNetwork } from '../../dns/sockets/machine.js'
 import { queryBytes, type Reply, replyOf } from '../../dns/testdata/dns-server.js'
-import { createAuthority, createLeaf, createSigningKey } from '../../pki/certificates.js'
+import { createCa, createLeaf, createSigningKey } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { coredns } from './main.js'
 import { etcd } from '../etcd/main.js'
@@ -36,11 +36,11 @@ async function run(component: RunningComponent): Promise<RunningComponent> {
 
 async function writeCredentials(): Promise<void> {
   const nowMs = deps.clock.now()
-  const authority = await createAuthority('test-ca', { nowMs })
-  const server = await createLeaf(authority, { commonName: 'kube-apiserver', ipAddresses: ['127.0.0.1'], usages: ['server'], nowMs })
+  const issuingCa = await createCa('test-ca', { nowMs })
+  const server = await createLeaf(issuingCa, { commonName: 'kube-apiserver', ipAddresses: ['127.0.0.1'], usages: ['server'], nowMs })
   const signing = await createSigningKey()
   const files = {
-    'ca.crt': authority.cert,
+    'ca.crt': issuingCa.cert,
     'server.crt': server.cert,
     'server.key': server.key,
     'sa.key': signing.key,

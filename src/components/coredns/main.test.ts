@@ -18,7 +18,7 @@ import { machineNetwork } from '../../dns/sockets/machine.js'
 import { framed, unframer } from '../../dns/sockets/framing.js'
 import { queryBytes, replyOf } from '../../dns/testdata/dns-server.js'
 import { upstreamReply } from '../../dns/testdata/upstream.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { coredns } from './main.js'
 import { freePort } from '../../base/testdata/free-ports.js'
@@ -173,8 +173,8 @@ describe('TCP', () => {
 describe('forward', () => {
   it('queries upstream servers over UDP, TCP and TLS', async () => {
     const other = await start(`. {\n bind 127.0.0.1\n${answer('10.0.0.9')}\n}`)
-    const authority = await createAuthority('test-ca', { nowMs: deps.clock.now() })
-    const leaf = await createLeaf(authority, {
+    const issuingCa = await createCa('test-ca', { nowMs: deps.clock.now() })
+    const leaf = await createLeaf(issuingCa, {
       commonName: 'dns.test',
       dnsNames: ['dns.test'],
       usages: ['server'],
@@ -189,7 +189,7 @@ describe('forward', () => {
     })
     await new Promise<void>((resolve) => void tls.listen(0, '127.0.0.1', resolve))
     const tlsPort = (tls.address() as { port: number }).port
-    writeFileSync(join(dir, 'ca.crt'), authority.cert)
+    writeFileSync(join(dir, 'ca.crt'), issuingCa.cert)
     const { port } = await start(`
       s.test {
         bind 127.0.0.1

@@ -6,7 +6,7 @@ import type { RunningComponent } from '../../base/component.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { etcd } from './main.js'
 import { openStore, type StoreAddress } from '../../storage/open-store.js'
 import { freePorts } from '../../base/testdata/free-ports.js'
@@ -45,10 +45,10 @@ describe('quorate etcd and --etcd-servers', () => {
 
   it('serves one store over a private socket, gRPC with TLS, and the framed protocol with TLS', async () => {
     const nowMs = clock.now()
-    const authority = await createAuthority('etcd-ca', { nowMs })
-    const server = await createLeaf(authority, { commonName: 'etcd', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
-    const client = await createLeaf(authority, { commonName: 'apiserver', usages: ['client'], nowMs })
-    writeFileSync(join(dir, 'ca.crt'), authority.cert)
+    const issuingCa = await createCa('etcd-ca', { nowMs })
+    const server = await createLeaf(issuingCa, { commonName: 'etcd', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
+    const client = await createLeaf(issuingCa, { commonName: 'apiserver', usages: ['client'], nowMs })
+    writeFileSync(join(dir, 'ca.crt'), issuingCa.cert)
     writeFileSync(join(dir, 'server.crt'), server.cert)
     writeFileSync(join(dir, 'server.key'), server.key)
     const [grpc, framed, metrics] = await freePorts(3)
@@ -61,14 +61,14 @@ describe('quorate etcd and --etcd-servers', () => {
       `--trusted-ca-file=${dir}/ca.crt`,
       '--client-cert-auth',
     )
-    const tls = { ca: authority.cert, cert: client.cert, key: client.key }
+    const tls = { ca: issuingCa.cert, cert: client.cert, key: client.key }
     expect(statSync(socket).mode & 0o777).toBe(0o600)
     await roundTrip({ servers: [`unix://${socket}`] }, '/registry/1')
     await roundTrip({ servers: [`https://127.0.0.1:${grpc}`], tls }, '/registry/2')
     expect(await roundTrip({ servers: [`quorate+https://127.0.0.1:${framed}`], tls }, '/registry/3')).toEqual(
       [1, 2, 3].map((i) => `/registry/${i}`),
     )
-    const anonymous = await open({ servers: [`https://127.0.0.1:${grpc}`], tls: { ca: authority.cert } })
+    const anonymous = await open({ servers: [`https://127.0.0.1:${grpc}`], tls: { ca: issuingCa.cert } })
     await expect(anonymous.ping(AbortSignal.timeout(500))).rejects.toThrow()
     await anonymous.close()
     expect(await (await fetch(`http://127.0.0.1:${metrics}/health`)).json()).toEqual({ health: 'true', reason: '' })
@@ -77,7 +77,7 @@ describe('quorate etcd and --etcd-servers', () => {
 
   it.runIf(hasIpv6)('connects to an IPv6 address with the framed protocol', async () => {
     const nowMs = clock.now()
-    const ca = await createAuthority('etcd-ca', { nowMs })
+    const ca = await createCa('etcd-ca', { nowMs })
     const { cert, key } = await createLeaf(ca, { commonName: 'etcd', usages: ['server', 'client'], ipAddresses: ['::1'], nowMs })
     const tls = { ca: ca.cert, cert, key }
     for (const [name, pem] of Object.entries(tls)) writeFileSync(join(dir, name), pem)

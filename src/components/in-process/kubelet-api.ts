@@ -8,7 +8,7 @@ import type { ComponentDeps } from '../../base/component.js'
 import { Metrics } from '../../base/metrics.js'
 import type { Client } from '../../client/client.js'
 import type { Fleet } from '../../kubelet/fleet/fleet.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
 import { serveKubelet } from '../kubelet/serving.js'
 
@@ -26,7 +26,7 @@ export async function serveKubeletApi(
   deps: ComponentDeps & { readonly client: Client },
 ): Promise<KubeletApi> {
   const { clock, random, logger, client } = deps
-  const ca = await createAuthority('kubelets', validAtAnyTime)
+  const ca = await createCa('kubelets', validAtAnyTime)
   const pair = await createLeaf(ca, { commonName: 'kube-apiserver-kubelet-client', usages: ['server', 'client'], ...validAtAnyTime })
   const serving = await serveKubelet({
     component: 'fleet',

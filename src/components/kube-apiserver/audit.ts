@@ -18,7 +18,7 @@ import { type AuditBackend, blockingSink } from '../../apiserver/audit/blocking.
 import { logAppender } from '../../apiserver/audit/backends/log.js'
 import { webhookSender } from '../../apiserver/audit/backends/webhook.js'
 
-const ofBoth = [
+const backendFlagSuffixes = [
   'batch-buffer-size',
   'batch-max-size',
   'batch-max-wait',
@@ -31,12 +31,12 @@ const ofBoth = [
   'truncate-max-event-size',
   'version',
 ]
-const ofLog = ['compress', 'format', 'maxage', 'maxbackup', 'maxsize', 'path']
+const logFlagSuffixes = ['compress', 'format', 'maxage', 'maxbackup', 'maxsize', 'path']
 
 export const auditFlags: readonly string[] = [
   'audit-policy-file',
-  ...[...ofBoth, ...ofLog].map((name) => `audit-log-${name}`),
-  ...[...ofBoth, 'config-file', 'initial-backoff'].map((name) => `audit-webhook-${name}`),
+  ...[...backendFlagSuffixes, ...logFlagSuffixes].map((name) => `audit-log-${name}`),
+  ...[...backendFlagSuffixes, 'config-file', 'initial-backoff'].map((name) => `audit-webhook-${name}`),
 ]
 
 const mebibyte = 2 ** 20

@@ -19,12 +19,12 @@ import { remoteOf } from '../../apiserver/webhooks/remote.js'
 import { watchFile } from '../../base/node/watched-file.js'
 
 const knownModes = ['Node', 'RBAC', 'ABAC', 'Webhook', 'AlwaysAllow', 'AlwaysDeny']
-const ofModes = [
+const modeFlags = [
   'authorization-mode',
   'authorization-policy-file',
   ...['cache-authorized-ttl', 'cache-unauthorized-ttl', 'config-file', 'version'].map((name) => `authorization-webhook-${name}`),
 ]
-export const authorizationFlags: readonly string[] = ['authorization-config', ...ofModes]
+export const authorizationFlags: readonly string[] = ['authorization-config', ...modeFlags]
 
 export interface Authorization {
   readonly authorizers: readonly AuthorizerChoice[]
@@ -35,7 +35,7 @@ export interface Authorization {
 /** Throws for invalid flag values and for flags that contradict each other. It reads no file. */
 export function checkAuthorizationFlags(flags: Flags): void {
   if (flags.string('authorization-config') !== '') {
-    const other = ofModes.find((name) => flags.has(name))
+    const other = modeFlags.find((name) => flags.has(name))
     if (other)
       throw new FlagError(
         `--${other} cannot be combined with --authorization-config`,
@@ -71,7 +71,7 @@ export function authorizationOf(flags: Flags, deps: HostedDeps, metrics: Metrics
     'Number of calls to authorization webhooks, by result.',
     ['name', 'result'],
   )
-  if (text === undefined) return { authorizers: ofFlags(flags, deps, evaluations), watch: () => () => undefined }
+  if (text === undefined) return { authorizers: authorizersFromFlags(flags, deps, evaluations), watch: () => () => undefined }
   const source = `--${flag} ${flags.string(flag)}`
   const abac = (): Authorizer => {
     throw new FlagError(
@@ -112,7 +112,7 @@ export function authorizationModes(flags: Flags): readonly string[] {
   return modes.length > 0 || flags.has('authorization-config') ? modes : ['AlwaysAllow']
 }
 
-function ofFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): AuthorizerChoice[] {
+function authorizersFromFlags(flags: Flags, deps: HostedDeps, evaluations: Counter): AuthorizerChoice[] {
   const modes = authorizationModes(flags)
   const policy = readFlagFile(flags, 'authorization-policy-file', deps.resolvePath)
   const file = flags.string('authorization-webhook-config-file')

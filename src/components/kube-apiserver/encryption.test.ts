@@ -82,10 +82,10 @@ describe('encryption at rest', () => {
       { resources: ['secrets'], providers: [{ aescbc: { keys: [bad] } }] },
       { resources: ['*.', 'pods'], providers: [{ identity: {} }] },
     )
-    const refusal = await start().catch((error: Error) => error.message)
-    expect(refusal).toContain('resources[0].providers[0].aescbc.keys[0].secret: Invalid value: "REDACTED"')
-    expect(refusal).toContain('resources[1].resources[1]: Invalid value: "pods": using overlapping resources')
-    expect(refusal).not.toContain(bad.secret)
+    const errorMessage = await start().catch((error: Error) => error.message)
+    expect(errorMessage).toContain('resources[0].providers[0].aescbc.keys[0].secret: Invalid value: "REDACTED"')
+    expect(errorMessage).toContain('resources[1].resources[1]: Invalid value: "pods": using overlapping resources')
+    expect(errorMessage).not.toContain(bad.secret)
     host.write('encryption.yaml', `resources:\n- secret: ${bad.secret}\n  - [`)
     const unreadable = await start().catch((error: Error) => error.message)
     expect(unreadable).toMatch(/^--encryption-provider-config \/encryption\.yaml: line 3: /)

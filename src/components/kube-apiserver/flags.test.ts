@@ -1,7 +1,7 @@
 /** Tests the flags for admission configuration, API versions and TLS. */
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { ApiserverHost } from '../testdata/apiserver-host.js'
 import { parseFlags } from '../../component-base/flags/flags.js'
 import { table } from './flags.js'
@@ -62,9 +62,9 @@ describe('flags of the API server', () => {
 
   it('select certificates by SNI, and allow cross-origin requests', async () => {
     const nowMs = host.clock.now()
-    const authority = await createAuthority('a', { nowMs })
+    const issuingCa = await createCa('a', { nowMs })
     for (const name of ['named', 'own']) {
-      const { cert, key } = await createLeaf(authority, { commonName: name, dnsNames: [`${name}.example.com`], usages: ['server'], nowMs })
+      const { cert, key } = await createLeaf(issuingCa, { commonName: name, dnsNames: [`${name}.example.com`], usages: ['server'], nowMs })
       host.write(`${name}.crt`, cert)
       host.write(`${name}.key`, key)
     }

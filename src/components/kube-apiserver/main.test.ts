@@ -10,7 +10,7 @@ import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
-import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
 import { etcd } from '../etcd/main.js'
 import { kubeApiserver } from './main.js'
@@ -39,8 +39,8 @@ describe('quorate kube-apiserver', () => {
   let proxies: KeyPair
   beforeEach(async () => {
     dir = mkdtempSync(join(tmpdir(), 'quorate-apiserver-'))
-    users = await createAuthority('users', { nowMs: clock.now() })
-    proxies = await createAuthority('front-proxies', { nowMs: clock.now() })
+    users = await createCa('users', { nowMs: clock.now() })
+    proxies = await createCa('front-proxies', { nowMs: clock.now() })
     writeFileSync(join(dir, 'ca.crt'), users.cert)
     writeFileSync(join(dir, 'front-proxy-ca.crt'), proxies.cert)
     store = etcd.start(['--data-dir=/data', '--listen-client-urls=unix:///s.sock'], deps(dir))
@@ -69,8 +69,8 @@ describe('quorate kube-apiserver', () => {
     const admin = await leaf(users, 'admin', ['system:masters'])
     const nodes = restClient(found?.transport(admin.cert) as never).resource<KubeObject>(resources.namespaces)
     expect((await nodes.list()).items.map(({ metadata }) => metadata.name)).toContain('kube-system')
-    const stranger = await leaf(users, 'stranger', [])
-    const asStranger = restClient(found?.transport(stranger.cert) as never).resource<KubeObject>(resources.secrets)
+    const untrusted = await leaf(users, 'stranger', [])
+    const asStranger = restClient(found?.transport(untrusted.cert) as never).resource<KubeObject>(resources.secrets)
     await expect(asStranger.list()).rejects.toMatchObject({ reason: 'Forbidden' })
     // The front proxy CA cannot issue user certificates.
     expect(found?.transport((await leaf(proxies, 'admin', ['system:masters'])).cert)).toBeUndefined()
@@ -98,7 +98,7 @@ describe('quorate kube-apiserver', () => {
     expect(await ask(proxies)).toBe(200)
     expect(await ask(users)).toBe(403)
     // A certificate from an unknown CA is an invalid credential, so the request is not treated as anonymous.
-    expect(await ask(await createAuthority('strangers', { nowMs: clock.now() }))).toBe(401)
+    expect(await ask(await createCa('strangers', { nowMs: clock.now() }))).toBe(401)
     await server.stop()
   })
   it('reports the value of --version if it names a supported release', async () => {

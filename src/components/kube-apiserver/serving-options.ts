@@ -1,6 +1,6 @@
 /** Parses the API server's flags for additional serving certificates and for cross-origin requests. */
 import { createSecureContext } from 'node:tls'
-import { originPatternFault } from '../../apiserver/http/cors.js'
+import { checkOriginPattern } from '../../apiserver/http/cors.js'
 import type { NamedCertificate } from '../../apiserver/http/named-certificates.js'
 import { FlagError, type Flags } from '../../component-base/flags/flags.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
@@ -12,16 +12,16 @@ export const servingFlags = [...tlsFlags, 'tls-sni-cert-key', 'cors-allowed-orig
 export function namedCertificates(flags: Flags, resolvePath: (path: string) => string): NamedCertificate[] {
   const flag = 'tls-sni-cert-key'
   return flags.list(flag).map((value) => {
-    const refuse = (why: string) => new FlagError(`invalid argument ${JSON.stringify(value)} for "--${flag}" flag: ${why}`)
+    const invalidArgument = (why: string) => new FlagError(`invalid argument ${JSON.stringify(value)} for "--${flag}" flag: ${why}`)
     const [files = [], names] = value.split(/:(.*)/s, 2).map(commaList)
     const [certFile, keyFile, ...more] = files
-    if (names?.length === 0) throw refuse('empty names list is not allowed')
-    if (!certFile || !keyFile || more.length > 0) throw refuse('expected comma separated certificate and key file paths')
+    if (names?.length === 0) throw invalidArgument('empty names list is not allowed')
+    if (!certFile || !keyFile || more.length > 0) throw invalidArgument('expected comma separated certificate and key file paths')
     const pair = { cert: readFlagPath(flag, resolvePath(certFile)), key: readFlagPath(flag, resolvePath(keyFile)) }
     try {
       createSecureContext(pair)
     } catch (error) {
-      throw refuse(`failed to load SNI cert and key: ${(error as Error).message}`)
+      throw invalidArgument(`failed to load SNI cert and key: ${(error as Error).message}`)
     }
     return names ? { ...pair, names } : pair
   })
@@ -35,7 +35,7 @@ function commaList(text: string): string[] {
 export function allowedOrigins(flags: Flags): string[] {
   const patterns = flags.list('cors-allowed-origins')
   for (const pattern of patterns) {
-    const fault = originPatternFault(pattern)
+    const fault = checkOriginPattern(pattern)
     if (fault)
       throw new FlagError(
         `--cors-allowed-origins has an invalid regular expression: ${fault}`,

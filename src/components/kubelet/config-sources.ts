@@ -13,7 +13,7 @@ import { FlagError, type FlagDefinition, type Flags } from '../../component-base
 import type { Field } from '../../kubelet/configuration/fields.js'
 import { flagPaths, type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { type Document, isStringField, merged, readFields, withPath } from '../../kubelet/configuration/read.js'
-import { configurationFaults } from '../../kubelet/configuration/validate.js'
+import { validateKubeletConfiguration } from '../../kubelet/configuration/validate.js'
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { parseBool } from '../../base/parse-bool.js'
 
@@ -57,7 +57,7 @@ export function withFlagValues(
   const document = flagDocuments(flags, definitions).reduce((all, each) => merged(all, each.document), base)
   const read = readFields(kubeletFields, withDefaultEvictions(document))
   const configuration = read.values as unknown as KubeletConfiguration
-  const faults = [...read.faults, ...(read.faults.length === 0 ? configurationFaults(configuration) : [])]
+  const faults = [...read.faults, ...(read.faults.length === 0 ? validateKubeletConfiguration(configuration) : [])]
   return { configuration, document: read.document, faults }
 }
 

@@ -110,7 +110,7 @@ export function startKubeletComponent(argv: readonly string[], deps: HostedDeps)
       const found = [...(parts?.runtime.pods() ?? [])].find(({ containers }) => containers.some((container) => container.name === name))
       return found !== undefined && (parts?.runtime.crash(found.namespace, found.name, name) ?? false)
     },
-    manifestFaults: () => parts?.manifests.faults ?? new Map(),
+    manifestFaults: () => parts?.manifests.errors ?? new Map(),
     staticPods: () => staticPodsOf(parts?.kubelet),
   }
 }

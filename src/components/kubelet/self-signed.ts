@@ -9,7 +9,7 @@ import { messageOf } from '../../base/errors.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KeyPair } from '../../pki/certificates.js'
-import { isInForce } from '../../pki/key-pair-store.js'
+import { isValidAt } from '../../pki/key-pair-store.js'
 
 export interface SelfSignedOptions {
   /** --cert-dir, already resolved. */
@@ -50,7 +50,7 @@ function problemOf(certFile: string, keyFile: string, nowMs: number): string | u
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) return 'the key does not match the certificate'
     // TLS also rejects a damaged chain and a key that is too short.
     createSecureContext({ cert, key })
-    return isInForce(cert, nowMs) ? undefined : 'the certificate has expired or is not yet valid'
+    return isValidAt(cert, nowMs) ? undefined : 'the certificate has expired or is not yet valid'
   } catch (error) {
     return messageOf(error)
   }

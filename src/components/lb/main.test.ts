@@ -10,7 +10,7 @@ import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { freePorts } from '../../base/testdata/free-ports.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 import { lb } from './main.js'
 
 const deps = { clock: realClock(), random: seededRandom(1), logger: silentLogger, resolvePath: (path: string) => path }
@@ -23,7 +23,7 @@ describe('quorate lb', () => {
 
   it.runIf(hasIpv6)('listens on an IPv6 address and forwards to one', async () => {
     const nowMs = deps.clock.now()
-    const ca = await createAuthority('ca', { nowMs })
+    const ca = await createCa('ca', { nowMs })
     const { cert, key } = await createLeaf(ca, { commonName: 'backend', usages: ['server'], ipAddresses: ['::1'], nowMs })
     const dir = mkdtempSync(join(tmpdir(), 'quorate-lb-main-'))
     onTestFinished(() => rmSync(dir, { recursive: true }))

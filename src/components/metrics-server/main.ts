@@ -2,7 +2,7 @@
 import { joinHostPort } from '../../base/host-port.js'
 import { Metrics } from '../../base/metrics.js'
 import { Health } from '../../apiserver/health.js'
-import { patientTransport } from '../../client/patient-transport.js'
+import { retryingTransport } from '../../client/retrying-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import { type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../component-base/flags/flags.js'
 import { metricsServerManifests, outsideManifests } from '../../metrics-server/manifests.js'
@@ -81,7 +81,7 @@ async function start(flags: Flags, deps: HostedDeps) {
   const { clock, logger, resolvePath } = deps
   const kubeconfig = flags.string('kubeconfig')
   const access = kubeconfig === '' ? inClusterAccess(deps) : readKubeconfig(resolvePath(kubeconfig), resolvePath)
-  const client = restClient(patientTransport(accessTransport(access, deps), { clock }), { userAgent: userAgentOf(name) })
+  const client = restClient(retryingTransport(accessTransport(access, deps), { clock }), { userAgent: userAgentOf(name) })
   const store = new UsageStore()
   const connect = (host: string, port: number) => {
     const server = `https://${joinHostPort(host, port)}`

@@ -118,7 +118,7 @@ export const network: ComponentMain = {
     const { host, port } = hostPort('healthz-bind-address', flags.string('healthz-bind-address'))
     return running(async () => {
       const { clock, random, logger } = deps
-      tellMissingPlugins(flags.list('cni-bin-dir'), deps)
+      logMissingPlugins(flags.list('cni-bin-dir'), deps)
       const metrics = componentMetrics()
       const client = connectKubeconfig(flags.string('kubeconfig'), deps, {
         userAgent: 'quorate-network',
@@ -178,7 +178,7 @@ async function cleanUp(options: NetworkOptions, { clock, logger }: HostedDeps): 
   logger.info('Removed the pod network from this node')
 }
 
-function tellMissingPlugins(dirs: readonly string[], { resolvePath, logger }: HostedDeps): void {
+function logMissingPlugins(dirs: readonly string[], { resolvePath, logger }: HostedDeps): void {
   const missing = pluginsNeeded.filter((plugin) => !dirs.some((dir) => existsSync(join(resolvePath(dir), plugin))))
   if (missing.length > 0)
     logger.error('CNI plugins are missing, so pods cannot join the network', { missing: missing.join(','), dirs: dirs.join(',') })

@@ -9,13 +9,13 @@ import type { RunningComponent } from '../../base/component.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
-import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { etcd } from '../etcd/main.js'
 import { kubeApiserver } from '../kube-apiserver/main.js'
 import { freePort } from '../../base/testdata/free-ports.js'
 
-export interface Asked {
+export interface TestRequest {
   readonly method?: string
   readonly client?: KeyPair
   readonly token?: string
@@ -23,7 +23,7 @@ export interface Asked {
   readonly body?: object
 }
 
-export interface Answer {
+export interface TestResponse {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly text: string
@@ -33,7 +33,7 @@ export interface Answer {
 
 export interface StartedApiserver {
   readonly port: number
-  ask(path: string, asked?: Asked): Promise<Answer>
+  ask(path: string, asked?: TestRequest): Promise<TestResponse>
   stop(): Promise<void>
 }
 
@@ -41,13 +41,13 @@ export class ApiserverHost {
   readonly clock = realClock()
   readonly #dir = mkdtempSync(join(tmpdir(), 'quorate-apiserver-'))
   #store: RunningComponent | undefined
-  #authority: KeyPair | undefined
+  #ca: KeyPair | undefined
   /** A certificate of system:masters. */
   admin: KeyPair = { cert: '', key: '' }
 
   async start(): Promise<void> {
-    this.#authority = await createAuthority('users', { nowMs: this.clock.now() })
-    this.write('ca.crt', this.#authority.cert)
+    this.#ca = await createCa('users', { nowMs: this.clock.now() })
+    this.write('ca.crt', this.#ca.cert)
     this.admin = await this.user('admin', 'system:masters')
     this.#store = etcd.start(['--data-dir=/data', '--listen-client-urls=unix:///s.sock'], this.#deps)
     await this.#store.ready
@@ -73,8 +73,8 @@ export class ApiserverHost {
   }
 
   user(commonName: string, ...organizations: string[]): Promise<KeyPair> {
-    if (!this.#authority) throw new Error('the host has not been started')
-    return createLeaf(this.#authority, { commonName, organizations, usages: ['client'], nowMs: this.clock.now() })
+    if (!this.#ca) throw new Error('the host has not been started')
+    return createLeaf(this.#ca, { commonName, organizations, usages: ['client'], nowMs: this.clock.now() })
   }
 
   /** Starts an API server with these flags in addition to the required ones. */
@@ -92,7 +92,7 @@ export class ApiserverHost {
   }
 }
 
-export function ask(port: number, path: string, { method = 'GET', client, token, headers, body }: Asked = {}): Promise<Answer> {
+export function ask(port: number, path: string, { method = 'GET', client, token, headers, body }: TestRequest = {}): Promise<TestResponse> {
   const sent = {
     ...(body ? { 'content-type': 'application/json' } : {}),
     ...(token ? { authorization: `Bearer ${token}` } : {}),

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { realClock } from '../../base/real-clock.js'
-import { createAuthority, createLeaf } from '../../pki/certificates.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
 
 export interface HttpsServer {
   /** https://127.0.0.1:PORT */
@@ -18,8 +18,8 @@ export interface HttpsServer {
 /** `answer` receives the path and the body. Its result is sent as JSON, and undefined causes a 500. */
 export async function httpsServer(answer: (path: string, body: string, message: IncomingMessage) => unknown): Promise<HttpsServer> {
   const nowMs = realClock().now()
-  const authority = await createAuthority('server-ca', { nowMs })
-  const pair = await createLeaf(authority, { commonName: 'server', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
+  const issuingCa = await createCa('server-ca', { nowMs })
+  const pair = await createLeaf(issuingCa, { commonName: 'server', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
   const server = createServer(pair, (message, response) => {
     const parts: Buffer[] = []
     message.on('data', (part: Buffer) => parts.push(part))
@@ -32,9 +32,9 @@ export async function httpsServer(answer: (path: string, body: string, message: 
   const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`
   return {
     url,
-    authority: authority.cert,
+    authority: issuingCa.cert,
     kubeconfig(path, user = {}) {
-      const cluster = { server: url + path, 'certificate-authority-data': Buffer.from(authority.cert).toString('base64') }
+      const cluster = { server: url + path, 'certificate-authority-data': Buffer.from(issuingCa.cert).toString('base64') }
       return JSON.stringify({
         kind: 'Config', apiVersion: 'v1', 'current-context': 'a', contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
         clusters: [{ name: 'a', cluster }], users: [{ name: 'a', user }],

@@ -70,7 +70,7 @@ function differs(now: Pod, old: Pod): boolean {
 
 async function reconcile(nodeName: string, view: View, unneeded: Map<string, number>): Promise<Outcome | void> {
   const node = view.lister<Node>(resources.nodes).get(nodeName)
-  const wanted = await wantedVolumes(nodeName, view)
+  const wanted = await desiredVolumes(nodeName, view)
   const mine = await ownAttachments(nodeName, view)
   let waits = false
   if (node && isManaged(node))
@@ -88,8 +88,8 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
   }
   // Update the node first, so that its status never lists a detached volume.
   if (node) {
-    await tellNode(node, keep, view)
-    sayAttached(node, keep, wanted, view)
+    await updateNodeStatus(node, keep, view)
+    recordAttachedEvents(node, keep, wanted, view)
   }
   for (const { metadata } of drop) {
     if (metadata.deletionTimestamp) continue
@@ -110,14 +110,14 @@ async function ownAttachments(nodeName: string, view: View): Promise<VolumeAttac
   return own
 }
 
-interface Wanted {
+interface DesiredVolume {
   readonly volume: PersistentVolume
   readonly pods: readonly Pod[]
 }
 
 /** Returns the volumes that the node's pods need attached, by VolumeAttachment name. */
-async function wantedVolumes(nodeName: string, view: View): Promise<Map<string, Wanted>> {
-  const found = new Map<string, Wanted>()
+async function desiredVolumes(nodeName: string, view: View): Promise<Map<string, DesiredVolume>> {
+  const found = new Map<string, DesiredVolume>()
   for (const pod of view.lister<Pod>(resources.pods).by(byNode, nodeName)) {
     if (isPodStopped(pod)) continue
     for (const claimName of claimNamesOf(pod)) {
@@ -134,20 +134,21 @@ async function wantedVolumes(nodeName: string, view: View): Promise<Map<string, 
 }
 
 /** Requests the attachment if necessary. Returns true if the cache shows the volume as attached. */
-async function attach(name: string, { volume, pods, node }: Wanted & { readonly node: Node }, view: View): Promise<boolean> {
+async function attach(name: string, { volume, pods, node }: DesiredVolume & { readonly node: Node }, view: View): Promise<boolean> {
   const attachments = view.lister<VolumeAttachment>(resources.volumeAttachments)
   const present = attachments.get(name)
   const volumeName = volume.metadata.name ?? ''
   const nodeName = node.metadata.name ?? ''
   if (present) {
-    if (present.status?.attachError) tell(`AttachVolume.Attach failed for volume "${volumeName}" : ${present.status.attachError.message}`)
+    if (present.status?.attachError)
+      recordFailure(`AttachVolume.Attach failed for volume "${volumeName}" : ${present.status.attachError.message}`)
     return present.status?.attached === true
   }
   const modes = volume.spec?.accessModes ?? []
   const isShared = modes.includes('ReadWriteMany') || modes.includes('ReadOnlyMany')
   const elsewhere = attachments.by(byVolume, volumeName).some(({ spec }) => spec?.nodeName !== nodeName)
   if (elsewhere && !isShared) {
-    tell(
+    recordFailure(
       `Multi-Attach error for volume "${volumeName}" Volume is already exclusively attached to one node and can't be attached to another`,
     )
     return false
@@ -163,7 +164,7 @@ async function attach(name: string, { volume, pods, node }: Wanted & { readonly 
   }
   return false
 
-  function tell(message: string): void {
+  function recordFailure(message: string): void {
     for (const pod of pods) view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', 'FailedAttachVolume', message)
   }
 }
@@ -183,7 +184,7 @@ function nameOf(volumeName: string, view: View): string {
   return uniqueVolumeName(csi?.driver ?? '', csi?.volumeHandle ?? '')
 }
 
-async function tellNode(node: Node, keep: readonly VolumeAttachment[], view: View): Promise<void> {
+async function updateNodeStatus(node: Node, keep: readonly VolumeAttachment[], view: View): Promise<void> {
   const volumesAttached = keep
     .filter(({ status }) => status?.attached)
     .map(({ spec }) => ({ name: nameOf(spec?.source.persistentVolumeName ?? '', view), devicePath: '' }))
@@ -196,7 +197,7 @@ async function tellNode(node: Node, keep: readonly VolumeAttachment[], view: Vie
 }
 
 /** Records events for the attached volumes that the node's status did not list before this sync. */
-function sayAttached(node: Node, keep: readonly VolumeAttachment[], wanted: ReadonlyMap<string, Wanted>, view: View): void {
+function recordAttachedEvents(node: Node, keep: readonly VolumeAttachment[], wanted: ReadonlyMap<string, DesiredVolume>, view: View): void {
   const known = new Set(node.status?.volumesAttached?.map(({ name }) => name))
   for (const { metadata, spec, status } of keep) {
     const volumeName = spec?.source.persistentVolumeName ?? ''

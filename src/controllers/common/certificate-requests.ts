@@ -29,31 +29,31 @@ export function requestPem({ spec }: CertificateSigningRequest): string {
 }
 
 /** Returns an error message if the request is not valid for a kubelet client certificate. */
-export function kubeletClientFault(content: RequestContent, usages: readonly string[]): string | undefined {
+export function validateKubeletClientCsr(content: RequestContent, usages: readonly string[]): string | undefined {
   if (!isOnly(content.organizations, nodesGroup)) return 'subject organization is not system:nodes'
   if (content.dnsNames.length > 0) return 'DNS subjectAltNames are not allowed'
   if (content.emailAddresses.length > 0) return 'Email subjectAltNames are not allowed'
   if (content.ipAddressCount > 0) return 'IP subjectAltNames are not allowed'
   if (content.uris.length > 0) return 'URI subjectAltNames are not allowed'
   if (!content.commonName.startsWith(nodeUserPrefix)) return 'subject common name does not begin with system:node:'
-  return usagesFault(usages, 'client auth')
+  return validateUsages(usages, 'client auth')
 }
 
 /** Returns an error message if the request is not valid for a kubelet serving certificate. */
-export function kubeletServingFault(content: RequestContent, usages: readonly string[]): string | undefined {
+export function validateKubeletServingCsr(content: RequestContent, usages: readonly string[]): string | undefined {
   if (!isOnly(content.organizations, nodesGroup)) return 'subject organization is not system:nodes'
   if (content.dnsNames.length === 0 && content.ipAddressCount === 0) return 'DNS or IP subjectAltName is required'
   if (content.emailAddresses.length > 0) return 'Email subjectAltNames are not allowed'
   if (content.uris.length > 0) return 'URI subjectAltNames are not allowed'
   if (!content.commonName.startsWith(nodeUserPrefix)) return 'subject common name does not begin with system:node:'
-  return usagesFault(usages, 'server auth')
+  return validateUsages(usages, 'server auth')
 }
 
 /** Requires exactly `purpose` and digital signature. Key encipherment, which RSA keys need, is optional. */
-function usagesFault(usages: readonly string[], purpose: string): string | undefined {
-  const asked = new Set(usages)
-  asked.delete('key encipherment')
-  if (asked.size === 2 && asked.has('digital signature') && asked.has(purpose)) return undefined
+function validateUsages(usages: readonly string[], purpose: string): string | undefined {
+  const requested = new Set(usages)
+  requested.delete('key encipherment')
+  if (requested.size === 2 && requested.has('digital signature') && requested.has(purpose)) return undefined
   return `usages must be digital signature, ${purpose} and, optionally, key encipherment`
 }
 

@@ -2,7 +2,7 @@ import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Informer } from '../../client/informer.js'
 
 /** Overlays a controller's own writes on an informer cache until the cache catches up with them. */
-export class Latest<T extends KubeObject> {
+export class MutationCache<T extends KubeObject> {
   readonly #informer: Informer<T>
   readonly #written = new Map<string, T>()
 

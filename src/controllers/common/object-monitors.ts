@@ -9,7 +9,7 @@ import { resources } from '../../client/resources.js'
 import type { View } from '../controller.js'
 
 /** The resources for which other controllers cache full objects. */
-const keptWhole: ReadonlySet<string> = new Set(
+const fullyCached: ReadonlySet<string> = new Set(
   [
     resources.pods,
     resources.nodes,
@@ -59,7 +59,7 @@ export class ObjectMonitors {
   /** Opens a monitor. The watch uses the client of the first caller. */
   open(of: GroupVersionResource, view: View): ObjectMonitor {
     const name = nameOf(of)
-    if (keptWhole.has(name)) return { informer: view.informer(of), close: () => undefined }
+    if (fullyCached.has(name)) return { informer: view.informer(of), close: () => undefined }
     let entry = this.#entries.get(name)
     if (!entry || entry.ending.signal.aborted) this.#entries.set(name, (entry = this.#start(of, view)))
     const used = entry

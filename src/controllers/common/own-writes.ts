@@ -22,8 +22,8 @@ export class OwnWrites {
   readonly #byKey = new Map<string, Written>()
 
   /** Records the object that the API server returned for a write. */
-  wrote(key: string, answer: KubeObject): void {
-    this.#of(key).versions.add(Number(answer.metadata.resourceVersion))
+  wrote(key: string, response: KubeObject): void {
+    this.#of(key).versions.add(Number(response.metadata.resourceVersion))
   }
 
   /** Records a deletion. `cacheKey` is the object's "namespace/name". */

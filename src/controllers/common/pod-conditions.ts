@@ -14,9 +14,9 @@ export async function patchPodStatus(client: Client, pod: Pod, change: StatusCha
   const { namespace = '', name = '', uid } = pod.metadata
   const { condition, phase } = change
   const old = condition && findCondition(pod, condition.type)
-  const isNews = condition && (old?.status !== condition.status || old.reason !== condition.reason || old.message !== condition.message)
-  if (!isNews && (phase === undefined || phase === pod.status?.phase)) return false
-  const conditions = isNews
+  const hasChanged = condition && (old?.status !== condition.status || old.reason !== condition.reason || old.message !== condition.message)
+  if (!hasChanged && (phase === undefined || phase === pod.status?.phase)) return false
+  const conditions = hasChanged
     ? [{ ...condition, ...(old?.status === condition.status ? {} : { lastTransitionTime: timestamp(nowMs) }) }]
     : undefined
   const body = { metadata: { uid }, status: { ...(phase ? { phase } : {}), ...(conditions ? { conditions } : {}) } }

@@ -35,11 +35,11 @@ export class ServiceMembers {
   /** Returns the keys of the Services that select a pod. An update calls it with the old pod first, then the new one. */
   podKeys(pod: Pod): readonly string[] {
     const key = keyOf(pod)
-    const isThere = this.#view.lister<Pod>(resources.pods).get(key) === pod
+    const isCached = this.#view.lister<Pod>(resources.pods).get(key) === pod
     const services = servicesOfPod(pod, this.#view)
     for (const service of services) {
       const pods = this.#byService.get(service)?.pods
-      if (isThere) pods?.add(key)
+      if (isCached) pods?.add(key)
       else pods?.delete(key)
     }
     return services

@@ -1,7 +1,7 @@
 import { findCondition } from '../../api/conditions.js'
 import type { Pod, Service } from '../../api/types/core-v1.js'
 
-interface Known {
+interface ServiceState {
   readonly service: string
   readonly pods: ReadonlyMap<string, string>
 }
@@ -10,8 +10,8 @@ interface Known {
  * Computes the last-change-trigger-time of a Service: the time of the earliest change since the previous sync. Call `forget` when a Service
  * is deleted.
  */
-export class TriggerTimes {
-  readonly #known = new Map<string, Known>()
+export class TriggerTimeTracker {
+  readonly #known = new Map<string, ServiceState>()
 
   /** Returns the trigger time, or undefined if no timestamp has changed. */
   observe(key: string, service: Service, pods: readonly Pod[]): string | undefined {

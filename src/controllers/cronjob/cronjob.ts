@@ -12,7 +12,7 @@ import type { ObjectReference } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import { finishedCondition, isJobFinished, isJobSucceeded } from '../common/jobs.js'
 import { controllerOf, isControlledBy, ownerIndex, ownerIndexValues } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
@@ -52,7 +52,7 @@ export function cronJobController(): Controller {
       const before = schedules.get(key)
       schedules.set(key, text)
       // A changed schedule starts at its next run time. Earlier times do not count as missed.
-      return new Run(cronJob, view, (version) => written.set(key, version)).reconcile(before !== undefined && before !== text)
+      return new CronJobSync(cronJob, view, (version) => written.set(key, version)).reconcile(before !== undefined && before !== text)
     },
   }
 }
@@ -63,7 +63,7 @@ function keysOfJob(job: Job): readonly string[] {
 }
 
 /** One reconcile of one CronJob. */
-class Run {
+class CronJobSync {
   readonly #view: View
   readonly #cronJob: CronJob
   readonly #namespace: string
@@ -85,7 +85,7 @@ class Run {
     // Delete old Jobs first, so that they cause no more events.
     for (const job of jobsBeyondHistory(this.#cronJob, jobs)) await this.#delete(job)
     try {
-      await this.#follow(jobs)
+      await this.#syncActiveJobs(jobs)
       if (!this.#cronJob.metadata.deletionTimestamp) outcome = await this.#schedule(rescheduled)
     } catch (error) {
       failure = error
@@ -97,17 +97,21 @@ class Run {
   }
 
   /** Updates status.active and status.lastSuccessfulTime from the existing Jobs. */
-  async #follow(jobs: readonly Job[]): Promise<void> {
+  async #syncActiveJobs(jobs: readonly Job[]): Promise<void> {
     const children = new Set(jobs.map((job) => job.metadata.uid))
     for (const job of jobs) {
       const listed = this.#status.active?.some((each) => each.uid === job.metadata.uid) ?? false
       if (!isJobFinished(job)) {
-        if (!listed) await this.#noteUnexpected(job)
+        if (!listed) await this.#reportUnexpectedJob(job)
         continue
       }
       if (listed) {
-        this.#drop(job.metadata.uid)
-        this.#say('Normal', 'SawCompletedJob', `Saw completed job: ${job.metadata.name}, condition: ${finishedCondition(job)?.type}`)
+        this.#deleteFromActiveList(job.metadata.uid)
+        this.#recordEvent(
+          'Normal',
+          'SawCompletedJob',
+          `Saw completed job: ${job.metadata.name}, condition: ${finishedCondition(job)?.type}`,
+        )
       }
       const completed = job.status?.completionTime
       if (isJobSucceeded(job) && completed && Date.parse(completed) > Date.parse(this.#status.lastSuccessfulTime ?? timestamp(0)))
@@ -116,21 +120,21 @@ class Run {
     for (const active of this.#status.active ?? []) {
       // A new Job may not be in the cache yet, so confirm with a live read that it is missing.
       if (children.has(active.uid ?? '') || (await this.#read(active))) continue
-      this.#say('Normal', 'MissingJob', `Active job went missing: ${active.name}`)
-      this.#drop(active.uid)
+      this.#recordEvent('Normal', 'MissingJob', `Active job went missing: ${active.name}`)
+      this.#deleteFromActiveList(active.uid)
     }
   }
 
-  async #noteUnexpected(job: Job): Promise<void> {
+  async #reportUnexpectedJob(job: Job): Promise<void> {
     const fresh = await this.#cronJobs().get(this.#namespace, this.#cronJob.metadata.name ?? '')
     if (fresh.status?.active?.some((each) => each.uid === job.metadata.uid)) return
-    this.#say('Warning', 'UnexpectedJob', `Saw a job that the controller did not create or forgot: ${job.metadata.name}`)
+    this.#recordEvent('Warning', 'UnexpectedJob', `Saw a job that the controller did not create or forgot: ${job.metadata.name}`)
   }
 
   async #schedule(rescheduled: boolean): Promise<Outcome | void> {
     const { spec } = this.#cronJob
     if (spec.timeZone !== undefined && !zoneNamed(spec.timeZone)) {
-      return this.#say('Warning', 'UnknownTimeZone', `invalid timeZone: "${spec.timeZone}": unknown time zone ${spec.timeZone}`)
+      return this.#recordEvent('Warning', 'UnknownTimeZone', `invalid timeZone: "${spec.timeZone}": unknown time zone ${spec.timeZone}`)
     }
     if (spec.suspend) return
     const schedule = this.#parse()
@@ -138,7 +142,7 @@ class Run {
     const now = this.#view.clock.now()
     const due = dueTime({ ...this.#cronJob, status: this.#status }, schedule, now)
     if (due.kind === 'never') {
-      return this.#say(
+      return this.#recordEvent(
         'Warning',
         'InvalidSchedule',
         `invalid schedule: ${spec.schedule} : time difference between two schedules is less than 1 second`,
@@ -146,7 +150,7 @@ class Run {
     }
     if (due.kind === 'due') {
       if (due.tooMany)
-        this.#say(
+        this.#recordEvent(
           'Warning',
           'TooManyMissedTimes',
           'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew',
@@ -160,7 +164,7 @@ class Run {
   #parse(): Schedule | undefined {
     const { schedule, timeZone } = this.#cronJob.spec
     if (namesZone(schedule))
-      this.#say(
+      this.#recordEvent(
         'Warning',
         'UnsupportedSchedule',
         'CRON_TZ or TZ used in schedule is not officially supported, use the timeZone field instead',
@@ -169,7 +173,7 @@ class Run {
       return parseSchedule(schedule, timeZone)
     } catch (error) {
       if (!(error instanceof CronError)) throw error
-      this.#say('Warning', 'UnparseableSchedule', `unparseable schedule: "${schedule}" : ${error.message}`)
+      this.#recordEvent('Warning', 'UnparseableSchedule', `unparseable schedule: "${schedule}" : ${error.message}`)
       return undefined
     }
   }
@@ -177,7 +181,7 @@ class Run {
   #mayStart(atMs: number, now: number): boolean {
     const { startingDeadlineSeconds, concurrencyPolicy } = this.#cronJob.spec
     if (startingDeadlineSeconds !== undefined && atMs + startingDeadlineSeconds * 1000 < now) {
-      this.#say('Warning', 'MissSchedule', `Missed scheduled time to start a job: ${new Date(atMs).toUTCString()}`)
+      this.#recordEvent('Warning', 'MissSchedule', `Missed scheduled time to start a job: ${new Date(atMs).toUTCString()}`)
       return false
     }
     const active = this.#status.active ?? []
@@ -185,7 +189,11 @@ class Run {
     if (active.some((each) => each.name === name)) return false
     if (this.#status.lastScheduleTime !== undefined && Date.parse(this.#status.lastScheduleTime) === atMs) return false
     if (concurrencyPolicy === 'Forbid' && active.length > 0) {
-      this.#say('Normal', 'JobAlreadyActive', 'Not starting job because prior execution is running and concurrency policy is Forbid')
+      this.#recordEvent(
+        'Normal',
+        'JobAlreadyActive',
+        'Not starting job because prior execution is running and concurrency policy is Forbid',
+      )
       return false
     }
     return true
@@ -204,7 +212,7 @@ class Run {
     for (const active of this.#status.active ?? []) {
       const job = await this.#read(active)
       if (!job) {
-        this.#say('Warning', 'FailedGet', `Get job: ${active.name} not found`)
+        this.#recordEvent('Warning', 'FailedGet', `Get job: ${active.name} not found`)
         throw new Error(`could not replace job ${this.#namespace}/${active.name}: the job no longer exists`)
       }
       if (!(await this.#delete(job))) throw new Error(`could not replace job ${this.#namespace}/${active.name}`)
@@ -219,11 +227,11 @@ class Run {
     const wanted = jobFor(this.#cronJob, atMs)
     try {
       const job = await this.#jobs().create(wanted)
-      this.#say('Normal', 'SuccessfulCreate', `Created job ${job.metadata.name}`)
+      this.#recordEvent('Normal', 'SuccessfulCreate', `Created job ${job.metadata.name}`)
       return job
     } catch (error) {
       if (!hasReason(error, 'AlreadyExists')) {
-        if (!isGoingNamespace(error)) this.#say('Warning', 'FailedCreate', `Error creating job: ${messageOf(error)}`)
+        if (!isNamespaceTerminatingError(error)) this.#recordEvent('Warning', 'FailedCreate', `Error creating job: ${messageOf(error)}`)
         throw error
       }
     }
@@ -239,12 +247,12 @@ class Run {
       await this.#jobs().delete(this.#namespace, name, { propagationPolicy: 'Background' })
     } catch (error) {
       if (!hasReason(error, 'NotFound')) {
-        this.#say('Warning', 'FailedDelete', `Deleted job: ${messageOf(error)}`)
+        this.#recordEvent('Warning', 'FailedDelete', `Deleted job: ${messageOf(error)}`)
         return false
       }
     }
-    this.#drop(job.metadata.uid)
-    this.#say('Normal', 'SuccessfulDelete', `Deleted job ${name}`)
+    this.#deleteFromActiveList(job.metadata.uid)
+    this.#recordEvent('Normal', 'SuccessfulDelete', `Deleted job ${name}`)
     return true
   }
 
@@ -252,7 +260,7 @@ class Run {
     return ignoreNotFound(this.#jobs().get(this.#namespace, name))
   }
 
-  #drop(uid: string | undefined): void {
+  #deleteFromActiveList(uid: string | undefined): void {
     const active = (this.#status.active ?? []).filter((each) => each.uid !== uid)
     this.#status = { ...this.#status, active: active.length > 0 ? active : undefined }
   }
@@ -263,7 +271,7 @@ class Run {
     this.#onWritten(Number(metadata.resourceVersion))
   }
 
-  #say(type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#view.events.event({ ...this.#cronJob, apiVersion: 'batch/v1', kind: 'CronJob' }, type, reason, message)
   }
 

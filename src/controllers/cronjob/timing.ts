@@ -3,7 +3,7 @@ import type { Schedule } from '../../api/cron/schedule.js'
 import type { CronJob } from '../../api/types/batch-v1.js'
 
 /** Delays the requeue slightly to allow for clock skew (upstream's nextScheduleDelta). */
-const lateMs = 100
+const nextScheduleDeltaMs = 100
 /** More missed runs than this suggest a wrong schedule or clock, and cause a warning event. */
 const manyMissed = 100
 
@@ -33,7 +33,7 @@ export function msUntilNext(cronJob: CronJob, schedule: Schedule, nowMs: number)
   const missed = missedTimes(cronJob, schedule, nowMs, false)
   const fromMs = missed ? (missed.latestMs ?? (missed.count === 0 ? missed.sinceMs : nowMs)) : nowMs
   const next = schedule.next(fromMs)
-  return next === undefined ? undefined : Math.max(0, next + lateMs - nowMs)
+  return next === undefined ? undefined : Math.max(0, next + nextScheduleDeltaMs - nowMs)
 }
 
 /** Estimates the number of missed runs from the first interval, to avoid iterating over a year of one-minute runs. */

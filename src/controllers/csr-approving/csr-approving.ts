@@ -7,7 +7,7 @@ import type { CertificateSigningRequest } from '../../api/types/certificates-v1.
 import { timestamp } from '../../base/clock.js'
 import { resources } from '../../client/resources.js'
 import type { RequestContent } from '../../pki/signing-requests.js'
-import { hasCondition, kubeletClientFault, type ReadRequest, requestPem, signers } from '../common/certificate-requests.js'
+import { hasCondition, validateKubeletClientCsr, type ReadRequest, requestPem, signers } from '../common/certificate-requests.js'
 import { updateSubresource } from '../common/subresource.js'
 import type { Controller, View } from '../controller.js'
 
@@ -33,7 +33,8 @@ export function certificateApprovingController(read: ReadRequest): Controller {
       const request = view.lister<Request>(resources.certificateSigningRequests).get(name)
       if (!request || request.status?.certificate || hasCondition(request, 'Approved') || hasCondition(request, 'Denied')) return
       const permissions = permissionsFor(request, contentOf(request, read))
-      for (const permission of permissions) if (await mayAsk(request, permission, view)) return approve(request, messages[permission], view)
+      for (const permission of permissions)
+        if (await authorize(request, permission, view)) return approve(request, messages[permission], view)
       // Throw to retry, because no event arrives if the permission is granted later.
       if (permissions.length > 0)
         throw new Error(`recognized csr "${name}" as ${permissions.join(', ')} but subject access review was not approved`)
@@ -54,11 +55,11 @@ function contentOf(request: Request, read: ReadRequest): RequestContent | undefi
  * CSR.
  */
 export function permissionsFor({ spec }: Request, content: RequestContent | undefined): Permission[] {
-  if (!content || spec.signerName !== signers.kubeletClient || kubeletClientFault(content, spec.usages ?? []) !== undefined) return []
+  if (!content || spec.signerName !== signers.kubeletClient || validateKubeletClientCsr(content, spec.usages ?? []) !== undefined) return []
   return spec.username === content.commonName ? ['selfnodeclient', 'nodeclient'] : ['nodeclient']
 }
 
-async function mayAsk({ spec }: Request, subresource: Permission, { client }: View): Promise<boolean> {
+async function authorize({ spec }: Request, subresource: Permission, { client }: View): Promise<boolean> {
   const { username, uid, groups, extra } = spec
   const review = await client.resource<SubjectAccessReview>(reviews).create({
     apiVersion: 'authorization.k8s.io/v1',

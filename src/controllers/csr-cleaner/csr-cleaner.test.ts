@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import { signers } from '../common/certificate-requests.js'
 import { signingRequest } from '../../pki/testdata/request.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
-import { certificateCleanerController, isPast } from './csr-cleaner.js'
+import { certificateCleanerController, isDueForCleanup } from './csr-cleaner.js'
 
 const madeMs = Date.UTC(2026, 0, 1)
 const hourMs = 3_600_000
@@ -25,13 +25,13 @@ describe('a CSR is due for cleanup', () => {
     ['an hour after it failed', { conditions: conditions('Failed') }, 1],
     ['an hour after it was granted', { conditions: conditions('Approved'), certificate: btoa('PEM') }, 1],
   ])('%s', (_, status, hours) => {
-    expect(isPast(request(status), madeMs + hours * hourMs, never)).toBe(false)
-    expect(isPast(request(status), madeMs + hours * hourMs + 1, never)).toBe(true)
+    expect(isDueForCleanup(request(status), madeMs + hours * hourMs, never)).toBe(false)
+    expect(isDueForCleanup(request(status), madeMs + hours * hourMs + 1, never)).toBe(true)
   })
 
   it('when its certificate has expired, and not while it waits for its signer', () => {
-    expect(isPast(request({ certificate: btoa('PEM') }), madeMs, () => madeMs - 1)).toBe(true)
-    expect(isPast(request({ conditions: conditions('Approved') }), madeMs + 100 * hourMs, never)).toBe(false)
+    expect(isDueForCleanup(request({ certificate: btoa('PEM') }), madeMs, () => madeMs - 1)).toBe(true)
+    expect(isDueForCleanup(request({ conditions: conditions('Approved') }), madeMs + 100 * hourMs, never)).toBe(false)
   })
 })
 

@@ -9,7 +9,7 @@ import type { Controller, View } from '../controller.js'
 type Request = CertificateSigningRequest
 
 const hourMs = 3_600_000
-const deletionsAtOnce = 5
+const concurrentDeletions = 5
 
 /** Returns a certificate's expiration time, or undefined if the PEM is not a certificate. */
 export type NotAfter = (pem: string) => number | undefined
@@ -22,7 +22,7 @@ export function certificateCleanerController(notAfter: NotAfter): Controller {
     async reconcile(_, view) {
       const requests = view.lister<Request>(resources.certificateSigningRequests).list()
       await clean(
-        requests.filter((request) => isPast(request, view.clock.now(), notAfter)),
+        requests.filter((request) => isDueForCleanup(request, view.clock.now(), notAfter)),
         view,
       )
       return { requeueAfterMs: hourMs }
@@ -31,7 +31,7 @@ export function certificateCleanerController(notAfter: NotAfter): Controller {
 }
 
 async function clean(requests: readonly Request[], { client, logger }: View): Promise<void> {
-  const errors = await inParallel(requests, deletionsAtOnce, async ({ metadata: { name = '', uid } }) => {
+  const errors = await inParallel(requests, concurrentDeletions, async ({ metadata: { name = '', uid } }) => {
     await client.resource(resources.certificateSigningRequests).delete('', name, { preconditions: { uid } })
   })
   for (const error of errors)
@@ -39,7 +39,7 @@ async function clean(requests: readonly Request[], { client, logger }: View): Pr
 }
 
 /** Returns whether the CSR was issued, denied or failed over an hour ago, has been pending for a day, or has an expired certificate. */
-export function isPast(request: Request, nowMs: number, notAfter: NotAfter): boolean {
+export function isDueForCleanup(request: Request, nowMs: number, notAfter: NotAfter): boolean {
   const { status, metadata } = request
   const conditions = status?.conditions ?? []
   if (status?.certificate && (notAfter(atob(status.certificate)) ?? nowMs) < nowMs) return true

@@ -3,13 +3,13 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { CertificateSigningRequest } from '../../api/types/certificates-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { createAuthority } from '../../pki/certificates.js'
+import { createCa } from '../../pki/certificates.js'
 import { issueForRequest, readRequest, type RequestContent } from '../../pki/signing-requests.js'
 import { signingRequest, type TestRequest } from '../../pki/testdata/request.js'
 import { signers } from '../common/certificate-requests.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { certificateSigningController } from './csr-signing.js'
-import { signerFault, validity } from './signing.js'
+import { validateForSigner, validity } from './signing.js'
 
 const node: RequestContent = {
   commonName: 'system:node:n',
@@ -30,7 +30,7 @@ describe('the signers of kubernetes.io', () => {
     ['any client', signers.apiServerClient, { commonName: 'jane', organizations: ['dev'] }, ['client auth']],
     ['anything', signers.legacyUnknown, { commonName: 'x', dnsNames: ['x'] }, ['code signing']],
   ])('sign %s', (_, signer, content, usages) => {
-    expect(signerFault(signer, { ...node, ...content }, usages)).toBeUndefined()
+    expect(validateForSigner(signer, { ...node, ...content }, usages)).toBeUndefined()
   })
 
   it.each<[string, string, Partial<RequestContent>, string[]]>([
@@ -45,7 +45,7 @@ describe('the signers of kubernetes.io', () => {
     ['a client that is no client', signers.apiServerClient, {}, ['digital signature']],
     ['a client that would serve', signers.apiServerClient, {}, ['client auth', 'server auth']],
   ])('do not sign %s', (_, signer, content, usages) => {
-    expect(signerFault(signer, { ...node, ...content }, usages)).toEqual(expect.any(String))
+    expect(validateForSigner(signer, { ...node, ...content }, usages)).toEqual(expect.any(String))
   })
 })
 
@@ -67,7 +67,7 @@ describe('certificatesigningrequest-signing-controller', () => {
 
   const start = async () => {
     const clock = new VirtualClock()
-    const authority = await createAuthority('kubernetes', { nowMs: clock.now() })
+    const authority = await createCa('kubernetes', { nowMs: clock.now() })
     const pairs = Object.fromEntries(Object.values(signers).map((signer) => [signer, authority]))
     const options = { durationMs: 86_400_000, pairs, read: readRequest, issue: issueForRequest }
     running = await runTestControllers({ controllers: [certificateSigningController(options)], clock })

@@ -7,12 +7,12 @@ import type { IssueOptions } from '../../pki/signing-requests.js'
 import { hasCondition, isApproved, type ReadRequest, requestPem } from '../common/certificate-requests.js'
 import type { Controller, View } from '../controller.js'
 import type { ClusterSigning, SigningPair } from '../options.js'
-import { signerFault, validity } from './signing.js'
+import { validateForSigner, validity } from './signing.js'
 
 export interface CertificateSigningOptions extends ClusterSigning {
   readonly read: ReadRequest
   /** Issues a certificate. Throws a TypeError if the request is invalid. */
-  readonly issue: (authority: SigningPair, pem: string, options: IssueOptions) => string
+  readonly issue: (signerCa: SigningPair, pem: string, options: IssueOptions) => string
 }
 
 type Request = CertificateSigningRequest
@@ -29,9 +29,9 @@ export function certificateSigningController(options: CertificateSigningOptions)
     async reconcile(name, view) {
       const request = view.lister<Request>(resources.certificateSigningRequests).get(name)
       if (!request || request.status?.certificate || !isApproved(request) || hasCondition(request, 'Failed')) return
-      const authority = options.pairs[request.spec.signerName]
-      if (!authority) return
-      const outcome = sign(request, authority, options, view.clock.now())
+      const signerCa = options.pairs[request.spec.signerName]
+      if (!signerCa) return
+      const outcome = sign(request, signerCa, options, view.clock.now())
       if ('failure' in outcome) return writeFailure(request, outcome.failure, view)
       const { certificate } = outcome
       await view.client
@@ -50,7 +50,7 @@ function sign(
   const { signerName, usages = [], expirationSeconds } = request.spec
   try {
     const pem = requestPem(request)
-    const failure = signerFault(signerName, read(pem), usages)
+    const failure = validateForSigner(signerName, read(pem), usages)
     if (failure !== undefined) return { failure }
     return { certificate: btoa(issue(ca, pem, { usages, ...validity(durationMs, expirationSeconds, nowMs) })) }
   } catch (error) {

@@ -3,7 +3,7 @@ import type { ControllerRevision, DaemonSet } from '../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { defaultServiceAccount, play, type Play } from '../testdata/pods.js'
+import { defaultServiceAccount, play, type PodTransition } from '../testdata/pods.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { targetNode } from './daemon-pods.js'
 import { daemonSetController } from './daemonset.js'
@@ -54,7 +54,7 @@ describe('daemonset-controller', () => {
         await made.settled()
       },
       /** Sets the status of the pods of this version (on this node). */
-      async play(what: Play, version: string, node?: string) {
+      async play(what: PodTransition, version: string, node?: string) {
         const chosen = (await all()).filter((pod) => pod.metadata.labels?.v === version && (!node || targetNode(pod) === node))
         await play(made.client, clock, chosen, what)
         await made.settled()

@@ -15,13 +15,13 @@ import { sameJson } from '../../api/same-json.js'
 import { msUntilAvailable } from '../../api/pods/pod-state.js'
 import { indexPodsByNode, podsOnNode } from '../common/pods-by-node.js'
 import type { Controller, Outcome, View } from '../controller.js'
-import { forgetRevisions, ownRevisions, revisionLabel } from '../history/history.js'
+import { deleteRevisions, ownRevisions, revisionLabel } from '../history/history.js'
 import { daemonSetKind, podsByNode } from './daemon-pods.js'
-import { FailedPods } from './failed-pods.js'
+import { FailedPodsBackoff } from './failed-pods.js'
 import { type Placement, placementOf } from './nodes.js'
-import { daemonSetStatus, manage, rollingUpdate, type Scene } from './plan.js'
-import { applySteps, sayOf } from './pod-writer.js'
-import { presentRevision } from './revision.js'
+import { daemonSetStatus, manage, rollingUpdate, type SyncSnapshot } from './plan.js'
+import { syncNodes, eventRecorderFor } from './pod-writer.js'
+import { ensureCurrentRevision } from './revision.js'
 
 export function daemonSetController(): Controller {
   let state: State | undefined
@@ -35,7 +35,7 @@ export function daemonSetController(): Controller {
       {
         resource: resources.nodes,
         toKeys: (object, view, change) => (change === 'delete' ? [] : keysOfNode(object as Node, view, stateOf(view))),
-        changed: (object, old) => isOtherNode(object as Node, old as Node),
+        changed: (object, old) => affectsPlacement(object as Node, old as Node),
       },
       { resource: resources.controllerRevisions, toKeys: (object) => keysOfOwned(object as ControllerRevision) },
     ],
@@ -48,7 +48,7 @@ export function daemonSetController(): Controller {
     async reconcile(key, view) {
       const set = view.lister<DaemonSet>(resources.daemonSets).get(key)
       if (!set) return stateOf(view).forget(key)
-      return new Sync(key, set, view, stateOf(view)).run()
+      return new DaemonSetSync(key, set, view, stateOf(view)).run()
     },
   }
 }
@@ -64,13 +64,13 @@ interface Compiled {
 class State {
   readonly expectations: Expectations
   readonly pace: Pace
-  readonly failed: FailedPods
+  readonly failed: FailedPodsBackoff
   readonly #compiled = new Map<string, Compiled>()
 
   constructor(view: View) {
     this.expectations = new Expectations(view.clock)
     this.pace = new Pace(view.clock)
-    this.failed = new FailedPods(view.clock)
+    this.failed = new FailedPodsBackoff(view.clock)
   }
 
   /** Returns the DaemonSet's compiled selector and placement rule, cached until its spec changes. */
@@ -126,12 +126,12 @@ function keysOfOwned(revision: ControllerRevision): readonly string[] {
 }
 
 /** Only labels and taints decide where daemon pods go; heartbeats do not. */
-function isOtherNode(node: Node, old: Node): boolean {
+function affectsPlacement(node: Node, old: Node): boolean {
   return !sameJson(node.metadata.labels, old.metadata.labels) || !sameJson(node.spec?.taints, old.spec?.taints)
 }
 
 /** One reconcile of one DaemonSet. */
-class Sync {
+class DaemonSetSync {
   readonly #key: string
   readonly #set: DaemonSet
   readonly #view: View
@@ -149,7 +149,7 @@ class Sync {
     const { selector, placement } = this.#state.compiled(set)
     if (selector.empty) {
       const message = 'This daemon set is selecting all pods. A non-empty selector is required.'
-      return sayOf(this.#view, set)('Warning', 'SelectingAll', message)
+      return eventRecorderFor(this.#view, set)('Warning', 'SelectingAll', message)
     }
     if (set.metadata.deletionTimestamp) return
     const settled = this.#state.expectations.satisfied(this.#key)
@@ -159,25 +159,25 @@ class Sync {
       resource: resources.daemonSets,
       selector,
     })
-    const current = await presentRevision(this.#view, set, revisions)
+    const current = await ensureCurrentRevision(this.#view, set, revisions)
     const hash = current.metadata.labels?.[revisionLabel] ?? ''
     const claimed = await this.#claim(selector)
     const nodes = this.#view.lister<Node>(resources.nodes).list()
     this.#state.pace.ran(this.#key, nodes.length + claimed.length)
-    const scene = { set, nodes, pods: podsByNode(claimed), placement, hash, nowMs: this.#view.clock.now() }
+    const snapshot = { set, nodes, pods: podsByNode(claimed), placement, hash, nowMs: this.#view.clock.now() }
     let failure: unknown
     let retryMs: number | undefined
     if (settled) {
       try {
-        retryMs = await this.#act(scene)
-        await this.#forget(revisions, current, claimed)
+        retryMs = await this.#syncPods(snapshot)
+        await this.#cleanupHistory(revisions, current, claimed)
       } catch (error) {
         failure = error
       }
     }
-    await this.#report(scene, settled)
+    await this.#updateStatus(snapshot, settled)
     if (failure !== undefined) throw failure
-    return this.#nextLook(claimed, retryMs)
+    return this.#requeue(claimed, retryMs)
   }
 
   async #claim(selector: Selector): Promise<Pod[]> {
@@ -194,43 +194,43 @@ class Sync {
   }
 
   /** Creates and deletes pods. Returns the delay until the next failed pod may be replaced. */
-  async #act(scene: Scene): Promise<number | undefined> {
+  async #syncPods(snapshot: SyncSnapshot): Promise<number | undefined> {
     let retryMs: number | undefined
-    const say = sayOf(this.#view, this.#set)
-    const managed = manage(scene, (_pod, node) => {
+    const recordEvent = eventRecorderFor(this.#view, this.#set)
+    const managed = manage(snapshot, (_pod, node) => {
       const wait = this.#state.failed.waitMs(`${this.#set.metadata.uid}/${this.#set.status?.observedGeneration ?? 0}/${node}`)
       if (wait > 0) retryMs = Math.min(wait, retryMs ?? wait)
       return wait === 0
     })
     for (const { metadata, status, spec } of managed.ended) {
       const what = `daemon pod ${metadata.namespace}/${metadata.name} on node ${spec?.nodeName}`
-      if (status?.phase === 'Failed') say('Warning', 'FailedDaemonPod', `Found failed ${what}, will try to kill it`)
-      else say('Normal', 'SucceededDaemonPod', `Found succeeded ${what}, will try to delete it`)
+      if (status?.phase === 'Failed') recordEvent('Warning', 'FailedDaemonPod', `Found failed ${what}, will try to kill it`)
+      else recordEvent('Normal', 'SucceededDaemonPod', `Found succeeded ${what}, will try to delete it`)
     }
-    const writing = { view: this.#view, set: this.#set, key: this.#key, hash: scene.hash, expectations: this.#state.expectations }
-    await applySteps(writing, managed)
-    if (managed.create.length === 0 && managed.delete.length === 0) await applySteps(writing, rollingUpdate(scene))
+    const writing = { view: this.#view, set: this.#set, key: this.#key, hash: snapshot.hash, expectations: this.#state.expectations }
+    await syncNodes(writing, managed)
+    if (managed.create.length === 0 && managed.delete.length === 0) await syncNodes(writing, rollingUpdate(snapshot))
     return retryMs
   }
 
   /** Deletes old revisions beyond the limit, oldest first, but none that a pod still has. */
-  async #forget(revisions: readonly ControllerRevision[], current: ControllerRevision, pods: readonly Pod[]): Promise<void> {
+  async #cleanupHistory(revisions: readonly ControllerRevision[], current: ControllerRevision, pods: readonly Pod[]): Promise<void> {
     const old = revisions.filter((each) => each.metadata.name !== current.metadata.name)
     const beyond = old.length - (this.#set.spec?.revisionHistoryLimit ?? 10)
     if (beyond <= 0) return
     const live = new Set(pods.map((pod) => pod.metadata.labels?.[revisionLabel]))
     const unused = old.filter((each) => !live.has(each.metadata.labels?.[revisionLabel]))
-    await forgetRevisions(this.#view, unused.slice(0, beyond))
+    await deleteRevisions(this.#view, unused.slice(0, beyond))
   }
 
-  async #report(scene: Scene, settled: boolean): Promise<void> {
-    const status = daemonSetStatus(scene, settled)
+  async #updateStatus(snapshot: SyncSnapshot, settled: boolean): Promise<void> {
+    const status = daemonSetStatus(snapshot, settled)
     if (sameJson(status, this.#set.status)) return
     await this.#view.client.resource<DaemonSet>(resources.daemonSets).updateStatus({ ...this.#set, status })
   }
 
   /** Requeues for the time when a pod becomes available or a backoff expires, because neither causes a watch event. */
-  #nextLook(pods: readonly Pod[], retryMs: number | undefined): Outcome | undefined {
+  #requeue(pods: readonly Pod[], retryMs: number | undefined): Outcome | undefined {
     const waits = retryMs === undefined ? [] : [retryMs]
     const minReadySeconds = this.#set.spec?.minReadySeconds ?? 0
     if (minReadySeconds > 0) {

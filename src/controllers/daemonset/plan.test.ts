@@ -4,9 +4,9 @@ import type { Node, Pod } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { makeDaemonPod, podsByNode } from './daemon-pods.js'
-import { FailedPods } from './failed-pods.js'
+import { FailedPodsBackoff } from './failed-pods.js'
 import { placementOf } from './nodes.js'
-import { daemonSetStatus, manage, rollingUpdate, type Scene } from './plan.js'
+import { daemonSetStatus, manage, rollingUpdate, type SyncSnapshot } from './plan.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
 const setOf = (spec: Partial<DaemonSetSpec> = {}, podSpec: object = {}): DaemonSet => ({
@@ -44,7 +44,7 @@ const pod = (on: string, made: Made = {}): Pod => ({
     ],
   },
 })
-const scene = (set: DaemonSet, nodes: Node[], pods: Pod[]): Scene => ({
+const scene = (set: DaemonSet, nodes: Node[], pods: Pod[]): SyncSnapshot => ({
   set,
   nodes,
   pods: podsByNode(pods),
@@ -199,7 +199,7 @@ describe('status', () => {
 describe('replacing failed pods', () => {
   it('backs off exponentially for each node', async () => {
     const clock = new VirtualClock()
-    const failed = new FailedPods(clock)
+    const failed = new FailedPodsBackoff(clock)
     expect(failed.waitMs('x')).toBe(0)
     expect(failed.waitMs('x')).toBe(1000)
     expect(failed.waitMs('y')).toBe(0)

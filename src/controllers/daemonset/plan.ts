@@ -8,7 +8,7 @@ import { isUpdated, oldestFirst } from './daemon-pods.js'
 import type { Placement } from './nodes.js'
 
 /** The inputs of one reconcile. */
-export interface Scene {
+export interface SyncSnapshot {
   readonly set: DaemonSet
   readonly nodes: readonly Node[]
   /** The pods by target node. See podsByNode. */
@@ -34,39 +34,39 @@ export interface Management extends Steps {
  * Plans one pod for each eligible node, and deletes finished or misplaced pods. `mayReplace` returns whether the backoff for a failed pod
  * has expired.
  */
-export function manage(scene: Scene, mayReplace: (pod: Pod, node: string) => boolean): Management {
+export function manage(snapshot: SyncSnapshot, mayReplace: (pod: Pod, node: string) => boolean): Management {
   const create: string[] = []
-  const gone: Pod[] = []
+  const toDelete: Pod[] = []
   const ended: Pod[] = []
   const known = new Set<string>()
-  for (const node of scene.nodes) {
+  for (const node of snapshot.nodes) {
     const name = node.metadata.name ?? ''
     known.add(name)
-    const { run, stay } = scene.placement(node)
-    const there = scene.pods.get(name)
-    if (!there) {
+    const { run, stay } = snapshot.placement(node)
+    const nodePods = snapshot.pods.get(name)
+    if (!nodePods) {
       if (run) create.push(name)
     } else if (!stay) {
-      gone.push(...there.filter((pod) => !pod.metadata.deletionTimestamp))
+      toDelete.push(...nodePods.filter((pod) => !pod.metadata.deletionTimestamp))
     } else {
-      const present = there.filter((pod) => !pod.metadata.deletionTimestamp)
+      const present = nodePods.filter((pod) => !pod.metadata.deletionTimestamp)
       const finished = present.filter((pod) => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed')
       ended.push(...finished.filter((pod) => pod.status?.phase === 'Succeeded' || mayReplace(pod, name)))
       const running = present.filter((pod) => !finished.includes(pod))
-      if (surgeOf(scene.set, 1) === 0) gone.push(...oldestFirst(running).slice(1))
+      if (surgeOf(snapshot.set, 1) === 0) toDelete.push(...oldestFirst(running).slice(1))
       else if (running.length === 0 && run) create.push(name)
-      else gone.push(...beyondSurge(scene, running))
+      else toDelete.push(...beyondSurge(snapshot, running))
     }
   }
   // Delete unscheduled pods whose target node no longer exists.
-  for (const [name, pods] of scene.pods) {
-    if (!known.has(name)) gone.push(...pods.filter((pod) => !pod.spec?.nodeName && !pod.metadata.deletionTimestamp))
+  for (const [name, pods] of snapshot.pods) {
+    if (!known.has(name)) toDelete.push(...pods.filter((pod) => !pod.spec?.nodeName && !pod.metadata.deletionTimestamp))
   }
-  return { create, delete: [...ended, ...gone], ended }
+  return { create, delete: [...ended, ...toDelete], ended }
 }
 
 /** Returns a node's excess pods. During a surge, a node keeps one ready old pod until its one new pod is available. */
-function beyondSurge({ set, hash, nowMs }: Scene, running: readonly Pod[]): Pod[] {
+function beyondSurge({ set, hash, nowMs }: SyncSnapshot, running: readonly Pod[]): Pod[] {
   if (running.length < 2) return []
   const sorted = oldestFirst(running)
   const fresh = sorted.find((pod) => isUpdated(set, pod, hash))
@@ -79,26 +79,26 @@ function beyondSurge({ set, hash, nowMs }: Scene, running: readonly Pod[]): Pod[
 const none: Steps = { create: [], delete: [] }
 
 /** The next steps of a rolling update, within maxUnavailable or maxSurge. */
-export function rollingUpdate(scene: Scene): Steps {
-  const { set, nodes, placement } = scene
+export function rollingUpdate(snapshot: SyncSnapshot): Steps {
+  const { set, nodes, placement } = snapshot
   if (set.spec?.updateStrategy?.type === 'OnDelete') return none
   const wanted = new Set(nodes.filter((node) => placement(node).run).map((node) => node.metadata.name ?? ''))
   // Include eligible nodes without a pod, which count as unavailable, and ineligible nodes that still have one.
-  const names = new Set([...scene.pods.keys(), ...wanted])
+  const names = new Set([...snapshot.pods.keys(), ...wanted])
   const surge = surgeOf(set, wanted.size)
-  return surge > 0 ? surgeSteps(scene, names, surge) : replaceSteps(scene, names, unavailableOf(set, wanted.size, surge))
+  return surge > 0 ? surgeSteps(snapshot, names, surge) : replaceSteps(snapshot, names, unavailableOf(set, wanted.size, surge))
 }
 
 /** Plans an update without surge. It deletes all unavailable old pods, and as many available ones as maxUnavailable allows. */
-function replaceSteps(scene: Scene, names: ReadonlySet<string>, maxUnavailable: number): Steps {
+function replaceSteps(snapshot: SyncSnapshot, names: ReadonlySet<string>, maxUnavailable: number): Steps {
   let unavailable = 0
   const broken: Pod[] = []
   const candidates: Pod[] = []
   for (const name of names) {
-    const { fresh, old, tooMany } = onNode(scene, name)
+    const { fresh, old, tooMany } = onNode(snapshot, name)
     if (tooMany || Boolean(fresh) === Boolean(old)) unavailable++
-    else if (fresh) unavailable += available(scene, fresh) ? 0 : 1
-    else if (old && available(scene, old)) candidates.push(old)
+    else if (fresh) unavailable += available(snapshot, fresh) ? 0 : 1
+    else if (old && available(snapshot, old)) candidates.push(old)
     else if (old) {
       broken.push(old)
       unavailable++
@@ -108,27 +108,27 @@ function replaceSteps(scene: Scene, names: ReadonlySet<string>, maxUnavailable: 
 }
 
 /** Plans an update with surge. It creates the new pod first, and deletes the old one once the new one is available. */
-function surgeSteps(scene: Scene, names: ReadonlySet<string>, maxSurge: number): Steps {
+function surgeSteps(snapshot: SyncSnapshot, names: ReadonlySet<string>, maxSurge: number): Steps {
   let surging = 0
-  const atOnce: string[] = []
+  const immediate: string[] = []
   const candidates: string[] = []
   const done: Pod[] = []
   for (const name of names) {
-    const { fresh, old, tooMany } = onNode(scene, name)
+    const { fresh, old, tooMany } = onNode(snapshot, name)
     if (tooMany) surging++
     else if (old && !fresh) {
-      if (available(scene, old)) candidates.push(name)
-      else atOnce.push(name)
+      if (available(snapshot, old)) candidates.push(name)
+      else immediate.push(name)
     } else if (old && fresh) {
-      if (available(scene, fresh)) done.push(old)
+      if (available(snapshot, fresh)) done.push(old)
       else surging++
     }
   }
-  return { create: [...atOnce, ...candidates.slice(0, Math.max(0, maxSurge - surging))], delete: done }
+  return { create: [...immediate, ...candidates.slice(0, Math.max(0, maxSurge - surging))], delete: done }
 }
 
 /** Returns the node's updated pod and old pod, or `tooMany` if it has several of either. */
-function onNode({ set, pods, hash }: Scene, name: string): { fresh?: Pod; old?: Pod; tooMany?: boolean } {
+function onNode({ set, pods, hash }: SyncSnapshot, name: string): { fresh?: Pod; old?: Pod; tooMany?: boolean } {
   let fresh: Pod | undefined
   let old: Pod | undefined
   for (const pod of pods.get(name) ?? []) {
@@ -142,7 +142,7 @@ function onNode({ set, pods, hash }: Scene, name: string): { fresh?: Pod; old?: 
 }
 
 const minReadySeconds = (set: DaemonSet): number => set.spec?.minReadySeconds ?? 0
-const available = (scene: Scene, pod: Pod): boolean => isPodAvailable(pod, minReadySeconds(scene.set), scene.nowMs)
+const available = (snapshot: SyncSnapshot, pod: Pod): boolean => isPodAvailable(pod, minReadySeconds(snapshot.set), snapshot.nowMs)
 
 function surgeOf(set: DaemonSet, desired: number): number {
   const { type, rollingUpdate: rolling } = set.spec?.updateStrategy ?? {}
@@ -156,21 +156,21 @@ function unavailableOf(set: DaemonSet, desired: number, surge: number): number {
 }
 
 /** Computes the status. observedGeneration advances only if `settled`, which means that the expectations are satisfied. */
-export function daemonSetStatus(scene: Scene, settled: boolean): DaemonSetStatus {
-  const { set, nodes, pods, placement, hash } = scene
+export function daemonSetStatus(snapshot: SyncSnapshot, settled: boolean): DaemonSetStatus {
+  const { set, nodes, pods, placement, hash } = snapshot
   const count = { desired: 0, current: 0, updated: 0, ready: 0, available: 0, misscheduled: 0 }
   for (const node of nodes) {
-    const there = pods.get(node.metadata.name ?? '')
+    const nodePods = pods.get(node.metadata.name ?? '')
     if (!placement(node).run) {
-      if (there) count.misscheduled++
+      if (nodePods) count.misscheduled++
       continue
     }
     count.desired++
-    const [pod] = there ? oldestFirst(there) : []
+    const [pod] = nodePods ? oldestFirst(nodePods) : []
     if (!pod) continue
     count.current++
     if (isReady(pod)) count.ready++
-    if (available(scene, pod)) count.available++
+    if (available(snapshot, pod)) count.available++
     if (isUpdated(set, pod, hash)) count.updated++
   }
   const unavailable = count.desired - count.available

@@ -5,7 +5,11 @@ import type { View } from '../controller.js'
 import { createRevision, isOfTemplate, makeRevision, nextRevision, renumber, revisionLabel } from '../history/history.js'
 import { daemonSetKind } from './daemon-pods.js'
 
-export async function presentRevision(view: View, set: DaemonSet, sorted: readonly ControllerRevision[]): Promise<ControllerRevision> {
+export async function ensureCurrentRevision(
+  view: View,
+  set: DaemonSet,
+  sorted: readonly ControllerRevision[],
+): Promise<ControllerRevision> {
   const template = set.spec?.template ?? {}
   const found = sorted.filter((each) => isOfTemplate(each, template)).at(-1)
   if (found) return found === sorted.at(-1) ? found : renumber(view, found, nextRevision(sorted))

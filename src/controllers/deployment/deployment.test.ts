@@ -4,7 +4,7 @@ import type { Event, Pod } from '../../api/types/core-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { conflict, FaultyTransport } from '../../client/testdata/faulty-transport.js'
-import { replicaController, replicaSetFlavour } from '../replicaset/replicaset.js'
+import { replicaController, replicaSetFlavor } from '../replicaset/replicaset.js'
 import { defaultServiceAccount, play } from '../testdata/pods.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { deploymentController } from './deployment.js'
@@ -23,7 +23,7 @@ describe('deployment-controller with replicaset-controller', () => {
   beforeEach(async () => {
     clock = new VirtualClock()
     running = await runTestControllers({
-      controllers: [deploymentController(), replicaController(replicaSetFlavour)],
+      controllers: [deploymentController(), replicaController(replicaSetFlavor)],
       clock,
       prepare: defaultServiceAccount,
       through: (server) => (network = new FaultyTransport(server)),

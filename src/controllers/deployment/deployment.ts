@@ -14,13 +14,13 @@ import { claimObjects, liveOwner } from '../common/claim.js'
 import { controllerOf, isControlledBy, orphansOf, ownerIndex, ownerIndexValues } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { isRolling } from './bounds.js'
 import { byAge, findNewReplicaSet, replicasOf, revisionOf, sameTemplate, totalReplicas } from './replica-sets.js'
 import { requestedRollback, rollBack } from './rollback.js'
 import { annotationsFor, deploymentKind, makeReplicaSet, nextRevision, sizeAnnotations } from './revision.js'
-import { isScalingEvent, newSetReplicas, proportionalScale, type Scale, setsToForget, shrinkOldSets } from './scaling.js'
+import { isScalingEvent, newSetReplicas, proportionalScale, type Scale, replicaSetsToCleanUp, shrinkOldSets } from './scaling.js'
 import { annotations } from './replica-sets.js'
 import { deadlineMs, deploymentStatus, hasDeadline, isComplete, setCondition, withProgress } from './status.js'
 
@@ -37,7 +37,7 @@ export function deploymentController(): Controller {
       view.informer<ReplicaSet>(resources.replicaSets).addIndex(ownerIndex, ownerIndexValues)
       view.informer<Pod>(resources.pods).addIndex(ownerIndex, ownerIndexValues)
     },
-    reconcile: (key, view) => new Rollout(key, view).run(),
+    reconcile: (key, view) => new Rollout(key, view).syncDeployment(),
   }
 }
 
@@ -68,17 +68,17 @@ class Rollout {
     this.#view = view
   }
 
-  async run(): Promise<Outcome | void> {
+  async syncDeployment(): Promise<Outcome | void> {
     const found = this.#view.lister<Deployment>(resources.deployments).get(this.#key)
     if (!found) return
     this.#deployment = found
     const sets = await this.#claim()
-    if (found.metadata.deletionTimestamp) return this.#report(findNewReplicaSet(found, sets), sets, 'counts')
-    await this.#markPaused()
+    if (found.metadata.deletionTimestamp) return this.#syncStatus(findNewReplicaSet(found, sets), sets, 'counts')
+    await this.#checkPausedConditions()
     const rollback = this.#deployment.spec?.paused ? undefined : requestedRollback(this.#deployment)
     if (rollback !== undefined) return this.#rollBack(sets, rollback)
     if (this.#deployment.spec?.paused || isScalingEvent(this.#deployment, sets)) return this.#resize(sets)
-    return isRolling(this.#deployment) ? this.#roll(sets) : this.#recreate(sets)
+    return isRolling(this.#deployment) ? this.#rolloutRolling(sets) : this.#rolloutRecreate(sets)
   }
 
   async #claim(): Promise<ReplicaSet[]> {
@@ -97,7 +97,7 @@ class Rollout {
   }
 
   /** Records a pause or resume in the Progressing condition, which stops or restarts the progress deadline. */
-  async #markPaused(): Promise<void> {
+  async #checkPausedConditions(): Promise<void> {
     const deployment = this.#deployment
     const progressing = findCondition(deployment, 'Progressing')
     if (!hasDeadline(deployment) || progressing?.reason === 'ProgressDeadlineExceeded') return
@@ -111,55 +111,55 @@ class Rollout {
   }
 
   async #rollBack(sets: readonly ReplicaSet[], requested: bigint): Promise<void> {
-    const newSet = await this.#newSet(sets, true)
+    const newSet = await this.#getNewReplicaSet(sets, true)
     const old = sets.filter((set) => set.metadata.uid !== newSet?.metadata.uid)
     const { deployment, event } = rollBack(this.#deployment, [...old, ...(newSet ? [newSet] : [])], requested)
     await this.#deployments().update(deployment)
-    this.#say(...event)
+    this.#recordEvent(...event)
   }
 
   async #resize(sets: readonly ReplicaSet[]): Promise<Outcome | void> {
-    const newSet = await this.#newSet(sets, false)
+    const newSet = await this.#getNewReplicaSet(sets, false)
     const old = sets.filter((set) => set.metadata.uid !== newSet?.metadata.uid)
-    const sized = await this.#apply(proportionalScale(this.#deployment, newSet, old), [...old, ...(newSet ? [newSet] : [])])
-    if (this.#deployment.spec?.paused) await this.#forget(old)
-    return this.#report(
+    const sized = await this.#scaleReplicaSets(proportionalScale(this.#deployment, newSet, old), [...old, ...(newSet ? [newSet] : [])])
+    if (this.#deployment.spec?.paused) await this.#cleanupDeployment(old)
+    return this.#syncStatus(
       sized.find((set) => set.metadata.uid === newSet?.metadata.uid),
       sized,
       'counts',
     )
   }
 
-  async #roll(sets: readonly ReplicaSet[]): Promise<Outcome | void> {
-    const newSet = await this.#newSet(sets, true)
+  async #rolloutRolling(sets: readonly ReplicaSet[]): Promise<Outcome | void> {
+    const newSet = await this.#getNewReplicaSet(sets, true)
     if (!newSet) return
     const old = sets.filter((set) => set.metadata.uid !== newSet.metadata.uid)
     const all = [...old, newSet]
     const replicas = newSetReplicas(this.#deployment, newSet, all)
     const grow = replicas === replicasOf(newSet) ? [] : [{ set: newSet, replicas }]
     const steps = grow.length > 0 ? grow : shrinkOldSets(this.#deployment, old, newSet)
-    const sized = await this.#apply(steps, all)
+    const sized = await this.#scaleReplicaSets(steps, all)
     return this.#finish(sized, newSet)
   }
 
   /** Starts new pods only after all old pods have stopped. */
-  async #recreate(sets: readonly ReplicaSet[]): Promise<Outcome | void> {
-    const present = await this.#newSet(sets, false)
+  async #rolloutRecreate(sets: readonly ReplicaSet[]): Promise<Outcome | void> {
+    const present = await this.#getNewReplicaSet(sets, false)
     const old = sets.filter((set) => set.metadata.uid !== present?.metadata.uid)
     const down = old.filter((set) => replicasOf(set) > 0).map((set) => ({ set, replicas: 0 }))
     if (down.length > 0) {
-      const sized = await this.#apply(down, sets)
-      return this.#report(present, sized)
+      const sized = await this.#scaleReplicaSets(down, sets)
+      return this.#syncStatus(present, sized)
     }
-    if (this.#oldPodsRun(old)) return this.#report(present, sets)
-    const newSet = present ?? (await this.#newSet(sets, true))
+    if (this.#oldPodsRunning(old)) return this.#syncStatus(present, sets)
+    const newSet = present ?? (await this.#getNewReplicaSet(sets, true))
     if (!newSet) return
     const wanted = this.#deployment.spec?.replicas ?? 1
-    const sized = await this.#apply(replicasOf(newSet) === wanted ? [] : [{ set: newSet, replicas: wanted }], [...old, newSet])
+    const sized = await this.#scaleReplicaSets(replicasOf(newSet) === wanted ? [] : [{ set: newSet, replicas: wanted }], [...old, newSet])
     return this.#finish(sized, newSet)
   }
 
-  #oldPodsRun(old: readonly ReplicaSet[]): boolean {
+  #oldPodsRunning(old: readonly ReplicaSet[]): boolean {
     const pods = this.#view.lister<Pod>(resources.pods)
     return old.some((set) => pods.by(ownerIndex, set.metadata.uid ?? '').some((pod) => !isPodFinished(pod)))
   }
@@ -167,15 +167,15 @@ class Rollout {
   async #finish(sized: readonly ReplicaSet[], newSet: ReplicaSet): Promise<Outcome | void> {
     const present = sized.find((set) => set.metadata.uid === newSet.metadata.uid)
     const status = deploymentStatus(this.#deployment, present, sized, this.#view.clock.now())
-    if (isComplete(this.#deployment, status)) await this.#forget(sized.filter((set) => set !== present))
-    return this.#report(present, sized)
+    if (isComplete(this.#deployment, status)) await this.#cleanupDeployment(sized.filter((set) => set !== present))
+    return this.#syncStatus(present, sized)
   }
 
   /**
    * Returns the new ReplicaSet, and creates it if it is missing and `create` is set. It also syncs the revision annotations of the
    * ReplicaSet and the Deployment.
    */
-  async #newSet(sets: readonly ReplicaSet[], create: boolean): Promise<ReplicaSet | undefined> {
+  async #getNewReplicaSet(sets: readonly ReplicaSet[], create: boolean): Promise<ReplicaSet | undefined> {
     const existing = findNewReplicaSet(this.#deployment, sets)
     const revision = nextRevision(sets.filter((set) => set !== existing))
     if (!existing) {
@@ -192,7 +192,7 @@ class Rollout {
         spec: { ...existing.spec, selector: existing.spec?.selector ?? {}, minReadySeconds },
       })
     }
-    await this.#note(revisionOf(set), 'FoundNewReplicaSet', `Found new replica set "${set.metadata.name}"`, false)
+    await this.#recordRevision(revisionOf(set), 'FoundNewReplicaSet', `Found new replica set "${set.metadata.name}"`, false)
     return set
   }
 
@@ -206,12 +206,13 @@ class Rollout {
     } catch (error) {
       if (hasReason(error, 'AlreadyExists')) return this.#afterCollision(made, error)
       // Creates are expected to fail in a terminating namespace.
-      if (!isGoingNamespace(error)) await this.#noteFailure(`Failed to create new replica set "${made.metadata.name}": ${messageOf(error)}`)
+      if (!isNamespaceTerminatingError(error))
+        await this.#recordCreateFailure(`Failed to create new replica set "${made.metadata.name}": ${messageOf(error)}`)
       throw error
     }
     if (replicasOf(set) > 0)
-      this.#say('Normal', 'ScalingReplicaSet', `Scaled up replica set ${set.metadata.name} from 0 to ${replicasOf(set)}`)
-    await this.#note(revision, 'NewReplicaSetCreated', `Created new replica set "${set.metadata.name}"`, true)
+      this.#recordEvent('Normal', 'ScalingReplicaSet', `Scaled up replica set ${set.metadata.name} from 0 to ${replicasOf(set)}`)
+    await this.#recordRevision(revision, 'NewReplicaSetCreated', `Created new replica set "${set.metadata.name}"`, true)
     return set
   }
 
@@ -231,7 +232,7 @@ class Rollout {
    * Sets the revision annotation and the Progressing condition. `always` overwrites an existing condition. One status update writes both,
    * so the annotation does not increment the generation.
    */
-  async #note(revision: bigint, reason: string, message: string, always: boolean): Promise<void> {
+  async #recordRevision(revision: bigint, reason: string, message: string, always: boolean): Promise<void> {
     const { metadata, status, spec } = this.#deployment
     const isNumbered = metadata.annotations?.[annotations.revision] === String(revision)
     const isNoted = !hasDeadline(this.#deployment) || (!always && status?.conditions?.some((each) => each.type === 'Progressing'))
@@ -256,8 +257,8 @@ class Rollout {
     }
   }
 
-  async #noteFailure(message: string): Promise<void> {
-    this.#say('Warning', 'ReplicaSetCreateError', message)
+  async #recordCreateFailure(message: string): Promise<void> {
+    this.#recordEvent('Warning', 'ReplicaSetCreateError', message)
     if (!hasDeadline(this.#deployment)) return
     const condition: DeploymentCondition = {
       type: 'Progressing',
@@ -273,7 +274,7 @@ class Rollout {
   }
 
   /** Scales the ReplicaSets in `steps` and updates their replica annotations. Returns all ReplicaSets, oldest first. */
-  async #apply(steps: readonly Scale[], all: readonly ReplicaSet[]): Promise<ReplicaSet[]> {
+  async #scaleReplicaSets(steps: readonly Scale[], all: readonly ReplicaSet[]): Promise<ReplicaSet[]> {
     const size = sizeAnnotations(this.#deployment)
     const target = new Map(steps.map(({ set, replicas }) => [set.metadata.uid, replicas]))
     const sized = await Promise.all(
@@ -285,7 +286,7 @@ class Rollout {
         const updated = await this.#sets().update({ ...set, metadata, spec: { ...set.spec, selector: set.spec?.selector ?? {}, replicas } })
         if (replicas !== replicasOf(set)) {
           const direction = replicas > replicasOf(set) ? 'up' : 'down'
-          this.#say(
+          this.#recordEvent(
             'Normal',
             'ScalingReplicaSet',
             `Scaled ${direction} replica set ${set.metadata.name} from ${replicasOf(set)} to ${replicas}`,
@@ -297,9 +298,9 @@ class Rollout {
     return sized.sort(byAge)
   }
 
-  async #forget(old: readonly ReplicaSet[]): Promise<void> {
+  async #cleanupDeployment(old: readonly ReplicaSet[]): Promise<void> {
     await Promise.all(
-      setsToForget(this.#deployment, old, revisionOf).map(async (set) => {
+      replicaSetsToCleanUp(this.#deployment, old, revisionOf).map(async (set) => {
         await ignoreNotFound(
           this.#sets().delete(set.metadata.namespace ?? '', set.metadata.name ?? '', { preconditions: { uid: set.metadata.uid } }),
         )
@@ -308,7 +309,7 @@ class Rollout {
   }
 
   /** Writes the status. Pass 'counts' to leave the Progressing condition alone, because scaling or pausing is not rollout progress. */
-  async #report(newSet: ReplicaSet | undefined, sets: readonly ReplicaSet[], what?: 'counts'): Promise<Outcome | void> {
+  async #syncStatus(newSet: ReplicaSet | undefined, sets: readonly ReplicaSet[], what?: 'counts'): Promise<Outcome | void> {
     const deployment = this.#deployment
     const nowMs = this.#view.clock.now()
     const plain = deploymentStatus(deployment, newSet, sets, nowMs)
@@ -328,7 +329,7 @@ class Rollout {
     return this.#view.client.resource<ReplicaSet>(resources.replicaSets)
   }
 
-  #say(type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#view.events.event({ ...this.#deployment, apiVersion: 'apps/v1', kind: 'Deployment' }, type, reason, message)
   }
 }

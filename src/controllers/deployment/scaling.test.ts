@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import { boundsOf } from './bounds.js'
-import { isScalingEvent, newSetReplicas, proportionalScale, setsToForget, shrinkOldSets } from './scaling.js'
+import { isScalingEvent, newSetReplicas, proportionalScale, replicaSetsToCleanUp, shrinkOldSets } from './scaling.js'
 
 const deployment = (
   replicas: number,
@@ -86,7 +86,7 @@ describe('scaling', () => {
 
 it('forgets idle old sets beyond the history limit, oldest revision first', () => {
   const sets = [1, 2, 3].map((revision) => set(0, 0, { revision: String(revision) }))
-  const gone = setsToForget(deployment(1, {}, { revisionHistoryLimit: 1 }), sets, (each) =>
+  const gone = replicaSetsToCleanUp(deployment(1, {}, { revisionHistoryLimit: 1 }), sets, (each) =>
     BigInt(each.metadata.annotations?.revision ?? 0),
   )
   expect(gone).toEqual([sets[0], sets[1]])

@@ -28,21 +28,21 @@ export function newSetReplicas(deployment: Deployment, newSet: ReplicaSet, all: 
 export function shrinkOldSets(deployment: Deployment, old: readonly ReplicaSet[], newSet: ReplicaSet): Scale[] {
   const { wanted, maxUnavailable } = boundsOf(deployment)
   if (totalReplicas(old) === 0) return []
-  const mustStay = wanted - maxUnavailable
+  const minAvailable = wanted - maxUnavailable
   const newUnavailable = replicasOf(newSet) - availableOf(newSet)
-  let mayGo = totalReplicas([...old, newSet]) - mustStay - newUnavailable
-  if (mayGo <= 0) return []
+  let maxScaledDown = totalReplicas([...old, newSet]) - minAvailable - newUnavailable
+  if (maxScaledDown <= 0) return []
 
   const sizes = new Map(old.map((set) => [set, replicasOf(set)]))
   const sorted = [...old].sort(byAge)
   if (sorted.some((set) => replicasOf(set) > 0 && availableOf(set) > replicasOf(set))) return []
   for (const set of sorted) {
     const unhealthy = replicasOf(set) - availableOf(set)
-    const gone = Math.min(mayGo, Math.max(0, unhealthy))
+    const gone = Math.min(maxScaledDown, Math.max(0, unhealthy))
     sizes.set(set, replicasOf(set) - gone)
-    mayGo -= gone
+    maxScaledDown -= gone
   }
-  let spare = Math.max(0, totalOf([...old, newSet], 'availableReplicas') - mustStay)
+  let spare = Math.max(0, totalOf([...old, newSet], 'availableReplicas') - minAvailable)
   for (const set of sorted) {
     const size = sizes.get(set) ?? 0
     const gone = Math.min(spare, size)
@@ -78,7 +78,7 @@ export function proportionalScale(deployment: Deployment, newSet: ReplicaSet | u
   }
   if (!isRolling(deployment)) return []
   const allowed = wanted > 0 ? wanted + maxSurge : 0
-  return shareOut(active, allowed - totalReplicas(active), { allowed, existing: deployment.status?.replicas ?? 0 })
+  return distribute(active, allowed - totalReplicas(active), { allowed, existing: deployment.status?.replicas ?? 0 })
 }
 
 /** Returns whether the new ReplicaSet has all desired replicas available, so that the old ones can scale to zero. */
@@ -91,7 +91,7 @@ function isSaturated(newSet: ReplicaSet, wanted: number): boolean {
  * Distributes `difference` in proportion to size, and gives the remainder to the largest ReplicaSet. On a tie, the newest grows first and
  * the oldest shrinks first.
  */
-function shareOut(active: readonly ReplicaSet[], difference: number, size: Size): Scale[] {
+function distribute(active: readonly ReplicaSet[], difference: number, size: Size): Scale[] {
   const order = [...active].sort((a, b) => {
     const size = replicasOf(b) - replicasOf(a)
     if (size !== 0) return size
@@ -125,7 +125,11 @@ function fraction(set: ReplicaSet, difference: number, given: number, { allowed,
 }
 
 /** Returns the empty old ReplicaSets that exceed revisionHistoryLimit, oldest revision first. */
-export function setsToForget(deployment: Deployment, old: readonly ReplicaSet[], revision: (set: ReplicaSet) => bigint): ReplicaSet[] {
+export function replicaSetsToCleanUp(
+  deployment: Deployment,
+  old: readonly ReplicaSet[],
+  revision: (set: ReplicaSet) => bigint,
+): ReplicaSet[] {
   const limit = deployment.spec?.revisionHistoryLimit
   if (limit === undefined) return []
   const idle = old.filter((set) => !set.metadata.deletionTimestamp)

@@ -57,7 +57,7 @@ export function deviceTaintEvictionController(): Controller {
       {
         resource: resources.pods,
         toKeys: (object) => ((object as Pod).spec?.resourceClaims?.length ? [keyOf(object)] : []),
-        changed: (object, old) => !sameJson(concern(object as Pod), concern(old as Pod)),
+        changed: (object, old) => !sameJson(relevantFields(object as Pod), relevantFields(old as Pod)),
       },
     ],
     start(view) {
@@ -80,7 +80,7 @@ export function deviceTaintEvictionController(): Controller {
       const dueMs = podDueMs(pod, view, (slices) => withRuleTaints(slices, rules))
       if (planned.get(key)?.done) return undefined
       if (dueMs === undefined) {
-        if (planned.delete(key)) say(pod, 'Cancelling deletion', view)
+        if (planned.delete(key)) recordEvent(pod, 'Cancelling deletion', view)
         return undefined
       }
       const delayMs = dueMs - view.clock.now()
@@ -119,7 +119,7 @@ function podsEvictedBy(rule: DeviceTaintRule, view: View): Pod[] {
   return pods.filter((pod) => !pod.metadata.deletionTimestamp && isEvictedBy(rule, pod, view))
 }
 
-const concern = ({ spec, status }: Pod) => [spec?.nodeName, status?.resourceClaimStatuses]
+const relevantFields = ({ spec, status }: Pod) => [spec?.nodeName, status?.resourceClaimStatuses]
 
 /** Returns the pod's eviction time, based on the ResourceClaims reserved for its UID. Unscheduled pods are never evicted. */
 function podDueMs(pod: Pod, view: View, tainted: (slices: readonly ResourceSlice[]) => readonly ResourceSlice[]): number | undefined {
@@ -136,7 +136,7 @@ function podDueMs(pod: Pod, view: View, tainted: (slices: readonly ResourceSlice
 async function evict(pod: Pod, view: View): Promise<void> {
   if (pod.metadata.deletionTimestamp) return
   const { namespace, name } = splitKey(keyOf(pod))
-  say(pod, 'Marking for deletion', view)
+  recordEvent(pod, 'Marking for deletion', view)
   try {
     await patchPodStatus(view.client, pod, { condition: beingEvicted }, view.clock.now())
     await view.client.resource(resources.pods).delete(namespace, name, { preconditions: { uid: pod.metadata.uid } })
@@ -145,6 +145,6 @@ async function evict(pod: Pod, view: View): Promise<void> {
   }
 }
 
-function say(pod: Pod, message: string, view: View): void {
+function recordEvent(pod: Pod, message: string, view: View): void {
   view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Normal', 'DeviceTaintManagerEviction', message)
 }

@@ -17,7 +17,7 @@ export interface Expected {
 /**
  * Returns whether the PDB is relative to the scale of the pods' owners. That applies to maxUnavailable and to a percentage in minAvailable.
  */
-export function asksForScale({ spec }: PodDisruptionBudget): boolean {
+export function needsOwnerScale({ spec }: PodDisruptionBudget): boolean {
   return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string'
 }
 

@@ -5,10 +5,10 @@ import type { PodDisruptionBudget, PodDisruptionBudgetSpec } from '../../api/typ
 import { timestamp } from '../../base/clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { replicaController, replicaSetFlavour } from '../replicaset/replicaset.js'
+import { replicaController, replicaSetFlavor } from '../replicaset/replicaset.js'
 import { defaultServiceAccount, play } from '../testdata/pods.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
-import { asksForScale, budgetStatus, disruptedOf, expectedOf, healthyOf } from './budget.js'
+import { needsOwnerScale, budgetStatus, disruptedOf, expectedOf, healthyOf } from './budget.js'
 import { disruptionController } from './disruption.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
@@ -24,7 +24,7 @@ describe('a budget', () => {
     expect(expectedOf(budget({ minAvailable: '30%' }), 9, 4)).toEqual({ expectedPods: 4, desiredHealthy: 2 })
     expect(expectedOf(budget({ maxUnavailable: 5 }), 9, 4)).toEqual({ expectedPods: 4, desiredHealthy: 0 })
     expect(expectedOf(budget({ minAvailable: 3 }), 9, 0)).toEqual({ expectedPods: 9, desiredHealthy: 3 })
-    expect([budget({ minAvailable: 3 }), budget({ minAvailable: '3%' }), budget({ maxUnavailable: 0 })].map(asksForScale)).toEqual([
+    expect([budget({ minAvailable: 3 }), budget({ minAvailable: '3%' }), budget({ maxUnavailable: 0 })].map(needsOwnerScale)).toEqual([
       false,
       true,
       true,
@@ -61,7 +61,7 @@ describe('disruption-controller', () => {
 
   async function start(spec: PodDisruptionBudgetSpec) {
     const clock = new VirtualClock()
-    const controllers = [disruptionController(), replicaController(replicaSetFlavour)]
+    const controllers = [disruptionController(), replicaController(replicaSetFlavor)]
     const made = await runTestControllers({ controllers, clock, prepare: defaultServiceAccount })
     running = made
     await made.client.resource<ReplicaSet>(resources.replicaSets).create({

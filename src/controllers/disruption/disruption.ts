@@ -17,7 +17,7 @@ import { sameJson } from '../../api/same-json.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { selectorText } from '../common/selector-text.js'
 import type { Controller, Outcome, View } from '../controller.js'
-import { asksForScale, budgetStatus, disruptedOf, expectedOf, failSafeStatus, healthyOf } from './budget.js'
+import { needsOwnerScale, budgetStatus, disruptedOf, expectedOf, failSafeStatus, healthyOf } from './budget.js'
 import { Scales } from './scale.js'
 
 /** A DisruptionTarget condition is stale if the pod is not deleted within this time (KEP-3329). */
@@ -40,7 +40,7 @@ export function disruptionController(): Controller {
     const budgets = view.lister<PodDisruptionBudget>(resources.podDisruptionBudgets).list(pod.metadata.namespace)
     const keys = budgets.filter((budget) => selectorOf(budget).matches(pod.metadata.labels)).map(keyOf)
     // An update also calls this with the old pod. Record the event only for the new one.
-    if (keys.length > 1 && view.lister<Pod>(resources.pods).get(keyOf(pod)) === pod) sayAmbiguous(pod, keys, view)
+    if (keys.length > 1 && view.lister<Pod>(resources.pods).get(keyOf(pod)) === pod) warnMultipleBudgets(pod, keys, view)
     const now = paced(keys, view, paceOf(view))
     return change !== 'delete' && isDisruptionTarget(pod) ? [...now, podPrefix + keyOf(pod)] : now
   }
@@ -49,7 +49,7 @@ export function disruptionController(): Controller {
     view
       .lister<PodDisruptionBudget>(resources.podDisruptionBudgets)
       .list(namespace)
-      .filter((budget) => asksForScale(budget) && selectorOf(budget).matches(labels))
+      .filter((budget) => needsOwnerScale(budget) && selectorOf(budget).matches(labels))
       .map(keyOf)
   const owner = (resource: GroupVersionResource) => ({
     resource,
@@ -66,7 +66,7 @@ export function disruptionController(): Controller {
       ...[resources.deployments, resources.replicaSets, resources.replicationControllers, resources.statefulSets].map(owner),
     ],
     async reconcile(key, view) {
-      if (key.startsWith(podPrefix)) return takeBackTarget(key.slice(podPrefix.length), view)
+      if (key.startsWith(podPrefix)) return syncStalePodDisruption(key.slice(podPrefix.length), view)
       const budget = view.lister<PodDisruptionBudget>(resources.podDisruptionBudgets).get(key)
       if (!budget) return paceOf(view).forget(key)
       const all = view.lister<Pod>(resources.pods).list(budget.metadata.namespace)
@@ -83,7 +83,7 @@ export function disruptionController(): Controller {
 }
 
 /** Records a warning, because the Eviction API rejects a pod that has several PDBs. */
-function sayAmbiguous(pod: Pod, budgets: readonly string[], view: View): void {
+function warnMultipleBudgets(pod: Pod, budgets: readonly string[], view: View): void {
   const message = `The pod matches more than one PodDisruptionBudget: ${budgets.join(', ')}`
   view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', 'MultiplePodDisruptionBudgets', message)
 }
@@ -94,18 +94,18 @@ interface Owner {
 }
 
 async function syncBudget(budget: PodDisruptionBudget, pods: readonly Pod[], scales: Scales, view: View): Promise<Outcome | void> {
-  const say = (type: 'Normal' | 'Warning', reason: string, message: string) =>
+  const recordEvent = (type: 'Normal' | 'Warning', reason: string, message: string) =>
     view.events.event({ ...budget, apiVersion: 'policy/v1', kind: 'PodDisruptionBudget' }, type, reason, message)
-  if (pods.length === 0) say('Normal', 'NoPods', 'No matching pods found')
+  if (pods.length === 0) recordEvent('Normal', 'NoPods', 'No matching pods found')
   const now = view.clock.now()
   let scale = 0
-  if (asksForScale(budget)) {
+  if (needsOwnerScale(budget)) {
     try {
       const owners = await scales.of(pods, view)
       scale = owners.scale
-      if (owners.hasUnmanaged) say('Warning', 'UnmanagedPods', unmanagedMessage(budget.spec?.selector))
+      if (owners.hasUnmanaged) recordEvent('Warning', 'UnmanagedPods', unmanagedMessage(budget.spec?.selector))
     } catch (error) {
-      say('Warning', 'CalculateExpectedPodCountFailed', `Failed to calculate the number of expected pods: ${messageOf(error)}`)
+      recordEvent('Warning', 'CalculateExpectedPodCountFailed', `Failed to calculate the number of expected pods: ${messageOf(error)}`)
       await write(budget, failSafeStatus(budget, messageOf(error), now), view)
       throw error
     }
@@ -141,7 +141,7 @@ function isDisruptionTarget(pod: Pod): boolean {
   return isConditionTrue(pod, 'DisruptionTarget') && !pod.metadata.deletionTimestamp && !isPodFinished(pod)
 }
 
-async function takeBackTarget(key: string, view: View): Promise<Outcome | void> {
+async function syncStalePodDisruption(key: string, view: View): Promise<Outcome | void> {
   const pod = view.lister<Pod>(resources.pods).get(key)
   if (!pod || !isDisruptionTarget(pod)) return
   const since = Date.parse(findCondition(pod, 'DisruptionTarget')?.lastTransitionTime ?? '')

@@ -8,13 +8,13 @@ import type { Endpoints, Pod, Service } from '../../api/types/core-v1.js'
 import { triggerTimeAnnotation } from '../../api/well-known.js'
 import { assert, messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import { batched, changesEndpoints, hasClusterIp, headlessLabel } from '../common/service-pods.js'
 import { sameJson } from '../../api/same-json.js'
-import { Latest } from '../common/latest.js'
+import { MutationCache } from '../common/latest.js'
 import { Pace } from '../common/pace.js'
 import { ServiceMembers } from '../common/service-members.js'
-import { TriggerTimes } from '../common/trigger-times.js'
+import { TriggerTimeTracker } from '../common/trigger-times.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { addressesMax, countAddresses, subsetsOf, truncate } from './subsets.js'
 
@@ -31,25 +31,25 @@ export interface EndpointOptions {
 }
 
 export function endpointController({ batchPeriodMs = 0 }: EndpointOptions = {}): Controller {
-  let memory: Memory | undefined
+  let state: ControllerState | undefined
   return {
     name: 'endpoints-controller',
     eventSource: 'endpoint-controller',
     watches: [
-      { resource: resources.services, toKeys: (object) => memory?.members.serviceKeys(object) ?? [] },
+      { resource: resources.services, toKeys: (object) => state?.members.serviceKeys(object) ?? [] },
       {
         resource: resources.pods,
-        toKeys: (object, view) => batched(memory?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
+        toKeys: (object, view) => batched(state?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
         changed: changesEndpoints,
       },
       // Recreate deleted Endpoints.
       { resource: resources.endpoints, toKeys: (object, _view, change) => (change === 'delete' ? [keyOf(object)] : []) },
     ],
     start(view) {
-      memory = {
+      state = {
         members: new ServiceMembers(view),
-        times: new TriggerTimes(),
-        latest: new Latest(view.informer<Endpoints>(resources.endpoints)),
+        times: new TriggerTimeTracker(),
+        latest: new MutationCache(view.informer<Endpoints>(resources.endpoints)),
         pace: new Pace(view.clock),
       }
       // A Service may have been deleted while the controller was not running.
@@ -58,24 +58,24 @@ export function endpointController({ batchPeriodMs = 0 }: EndpointOptions = {}):
       }
     },
     async reconcile(key, view) {
-      assert(memory, 'reconcile before start')
-      return reconcile(key, view, memory)
+      assert(state, 'reconcile before start')
+      return reconcile(key, view, state)
     },
   }
 }
 
-interface Memory {
+interface ControllerState {
   readonly members: ServiceMembers
-  readonly times: TriggerTimes
-  readonly latest: Latest<Endpoints>
+  readonly times: TriggerTimeTracker
+  readonly latest: MutationCache<Endpoints>
   readonly pace: Pace
 }
 
-async function reconcile(key: string, view: View, { members, times, latest, pace }: Memory): Promise<Outcome | void> {
+async function reconcile(key: string, view: View, { members, times, latest, pace }: ControllerState): Promise<Outcome | void> {
   const service = view.lister<Service>(resources.services).get(key)
   const present = latest.get(key)
   if (!service) {
-    for (const memory of [members, times, latest, pace]) memory.forget(key)
+    for (const state of [members, times, latest, pace]) state.forget(key)
     const { namespace, name } = splitKey(key)
     if (present) await ignoreNotFound(view.client.resource(resources.endpoints).delete(namespace, name))
     return undefined
@@ -128,12 +128,12 @@ export function desired(
   }
 }
 
-async function write(view: View, wanted: Endpoints, present: Endpoints | undefined, latest: Latest<Endpoints>): Promise<void> {
+async function write(view: View, wanted: Endpoints, present: Endpoints | undefined, latest: MutationCache<Endpoints>): Promise<void> {
   const endpoints = view.client.resource<Endpoints>(resources.endpoints)
   try {
     latest.wrote(await (present ? endpoints.update(wanted) : endpoints.create(wanted)))
   } catch (error) {
-    if (!present && isGoingNamespace(error)) return
+    if (!present && isNamespaceTerminatingError(error)) return
     if (!hasReason(error, 'Conflict') && !hasReason(error, 'AlreadyExists')) {
       const about = { ...wanted, apiVersion: 'v1', kind: 'Endpoints' }
       const [reason, verb] = present ? ['FailedToUpdateEndpoint', 'update'] : ['FailedToCreateEndpoint', 'create']

@@ -15,11 +15,11 @@ import { batched, changesEndpoints, type Family, isEndpoint } from '../common/se
 import { Pace } from '../common/pace.js'
 import { sameJson } from '../../api/same-json.js'
 import { ServiceMembers } from '../common/service-members.js'
-import { TriggerTimes } from '../common/trigger-times.js'
+import { TriggerTimeTracker } from '../common/trigger-times.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { orderSlicePorts } from '../common/port-order.js'
 import { endpointOf, familiesOf, portMapKey, portsOf } from './endpoints.js'
-import { layOut, managedByLabel, type PortGroup, type SliceChanges, sliceManager } from './slices.js'
+import { planSlices, managedByLabel, type PortGroup, type SliceChanges, sliceManager } from './slices.js'
 import { TopologyRouting } from './topology-routing.js'
 import { indexSlices, slicesOf, writeSlices } from './write-slices.js'
 
@@ -31,23 +31,23 @@ export interface EndpointSliceOptions {
 }
 
 export function endpointSliceController({ endpointsPerSliceMax = 100, batchPeriodMs = 0 }: EndpointSliceOptions = {}): Controller {
-  let memory: Memory | undefined
+  let state: ControllerState | undefined
   return {
     name: 'endpointslice-controller',
     eventSource: 'endpoint-slice-controller',
     watches: [
-      { resource: resources.services, toKeys: (object) => memory?.members.serviceKeys(object) ?? [] },
+      { resource: resources.services, toKeys: (object) => state?.members.serviceKeys(object) ?? [] },
       {
         resource: resources.pods,
-        toKeys: (object, view) => batched(memory?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
+        toKeys: (object, view) => batched(state?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
         changed: changesEndpoints,
       },
       // A node update syncs only Services with topology aware routing. Other slices pick up a new zone when their pods change.
       {
         resource: resources.nodes,
         toKeys: (object, _view, change) => [
-          ...(change === 'add' ? (memory?.waiting.arrived(keyOf(object)) ?? []) : []),
-          ...(memory?.routing.nodesChanged() ?? []),
+          ...(change === 'add' ? (state?.waiting.arrived(keyOf(object)) ?? []) : []),
+          ...(state?.routing.nodesChanged() ?? []),
         ],
         changed: (object, old) => !sameJson(capacity(object as Node), capacity(old as Node)),
       },
@@ -56,15 +56,15 @@ export function endpointSliceController({ endpointsPerSliceMax = 100, batchPerio
         toKeys(object, _view, change) {
           if (object.metadata.labels?.[managedByLabel] !== sliceManager) return []
           const key = `${object.metadata.namespace}/${object.metadata.labels[serviceNameLabel]}`
-          return memory?.writes.seen(key, object, keyOf(object), change) ? [key] : []
+          return state?.writes.seen(key, object, keyOf(object), change) ? [key] : []
         },
       },
     ],
     start(view) {
       indexSlices(view)
-      memory = {
+      state = {
         members: new ServiceMembers(view),
-        times: new TriggerTimes(),
+        times: new TriggerTimeTracker(),
         writes: new OwnWrites(),
         waiting: new WaitingForNodes(),
         routing: new TopologyRouting(view),
@@ -72,8 +72,8 @@ export function endpointSliceController({ endpointsPerSliceMax = 100, batchPerio
       }
     },
     async reconcile(key, view): Promise<Outcome | void> {
-      assert(memory, 'reconcile before start')
-      const { members, times, writes, routing, pace } = memory
+      assert(state, 'reconcile before start')
+      const { members, times, writes, routing, pace } = state
       const service = view.lister<Service>(resources.services).get(key)
       if (!service) {
         for (const each of [members, times, writes, routing, pace]) each.forget(key)
@@ -84,15 +84,15 @@ export function endpointSliceController({ endpointsPerSliceMax = 100, batchPerio
       const waitMs = pace.delayMs(key)
       if (waitMs > 0) return { requeueAfterMs: waitMs }
       const pods = members.of(service)
-      if (await sync(key, { service, pods, view, memory, max: endpointsPerSliceMax })) pace.ran(key, pods.length)
+      if (await syncService(key, { service, pods, view, memory: state, max: endpointsPerSliceMax })) pace.ran(key, pods.length)
       return undefined
     },
   }
 }
 
-interface Memory {
+interface ControllerState {
   readonly members: ServiceMembers
-  readonly times: TriggerTimes
+  readonly times: TriggerTimeTracker
   readonly writes: OwnWrites
   readonly waiting: WaitingForNodes
   readonly routing: TopologyRouting
@@ -103,12 +103,12 @@ interface Sync {
   readonly service: Service
   readonly pods: readonly Pod[]
   readonly view: View
-  readonly memory: Memory
+  readonly memory: ControllerState
   readonly max: number
 }
 
 /** Returns whether any slice was written. */
-async function sync(key: string, { service, pods, view, memory, max }: Sync): Promise<boolean> {
+async function syncService(key: string, { service, pods, view, memory, max }: Sync): Promise<boolean> {
   const { times, writes, waiting, routing } = memory
   const triggerTime = times.observe(key, service, pods)
   const slices = slicesOf(view, key, sliceManager).filter((slice) => !slice.metadata.deletionTimestamp)
@@ -121,7 +121,7 @@ async function sync(key: string, { service, pods, view, memory, max }: Sync): Pr
   }
   for (const family of families) {
     const present = slices.filter(({ addressType }) => addressType === family)
-    const changes = layOut({ service, family, present, groups: groupsOf(family), max })
+    const changes = planSlices({ service, family, present, groups: groupsOf(family), max })
     const touched = new Set([...changes.update, ...changes.remove].map(({ metadata }) => metadata.name))
     const unchanged = present.filter(({ metadata }) => !touched.has(metadata.name))
     const hinted = routing.hinted(key, { service, family, changes, unchanged })

@@ -3,7 +3,7 @@ import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { endpointOf } from './endpoints.js'
 import { withHints } from './hints.js'
-import { layOut, type SliceChanges } from './slices.js'
+import { planSlices, type SliceChanges } from './slices.js'
 
 const service: Service = { metadata: { name: 's', namespace: 'ns', uid: 'u' }, spec: { clusterIP: '10.0.0.1' } }
 const endpoint = (n: number, ready = true): Endpoint => ({
@@ -13,8 +13,8 @@ const endpoint = (n: number, ready = true): Endpoint => ({
 })
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => endpoint(from + i))
 const ports = [{ name: '', port: 80, protocol: 'TCP' as const }]
-const run = (present: EndpointSlice[], endpoints: Endpoint[], more: Partial<Parameters<typeof layOut>[0]> = {}) =>
-  layOut({ service, family: 'IPv4', present, groups: endpoints.length ? [{ ports, endpoints }] : [], max: 10, ...more })
+const run = (present: EndpointSlice[], endpoints: Endpoint[], more: Partial<Parameters<typeof planSlices>[0]> = {}) =>
+  planSlices({ service, family: 'IPv4', present, groups: endpoints.length ? [{ ports, endpoints }] : [], max: 10, ...more })
 const named = (changes: SliceChanges, prefix = 'a'): EndpointSlice[] =>
   changes.create.map((slice, i) => ({ ...slice, metadata: { ...slice.metadata, name: `${prefix}${i}` } }))
 const sizes = (slices: EndpointSlice[]) => slices.map(({ metadata, endpoints }) => [metadata.name, endpoints?.length])

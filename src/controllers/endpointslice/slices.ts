@@ -37,7 +37,7 @@ export interface Layout {
   readonly max: number
 }
 
-export function layOut({ service, family, present, groups, max }: Layout): SliceChanges {
+export function planSlices({ service, family, present, groups, max }: Layout): SliceChanges {
   const changes: SliceChanges = { create: [], update: [], remove: [] }
   const byPorts = new Map<string, EndpointSlice[]>()
   for (const slice of present) {
@@ -50,7 +50,7 @@ export function layOut({ service, family, present, groups, max }: Layout): Slice
     byPorts.delete(key)
   }
   for (const slices of byPorts.values()) changes.remove.push(...slices)
-  if (present.length === changes.remove.length && changes.create.length === 0) keepOne(service, family, changes)
+  if (present.length === changes.remove.length && changes.create.length === 0) ensurePlaceholder(service, family, changes)
   recycle(service, changes)
   return changes
 }
@@ -78,12 +78,12 @@ function fill({ service, family, ports, endpoints, slices, max }: Filling, chang
   }
   const waiting = [...desired.values()]
   touched.sort((a, b) => sizeOf(b) - sizeOf(a))
-  for (const slice of touched) pour(waiting, slice, max)
+  for (const slice of touched) moveEndpoints(waiting, slice, max)
   while (waiting.length > 0) {
     const roomy = waiting.length < max ? fullestWithRoom(untouched, waiting.length, max) : undefined
     const slice: EndpointSlice = roomy ? { ...roomy, endpoints: [...(roomy.endpoints ?? [])] } : newSlice(service, family, ports)
     untouched = untouched.filter((each) => each !== roomy)
-    pour(waiting, slice, max)
+    moveEndpoints(waiting, slice, max)
     if (roomy) touched.push(slice)
     else changes.create.push(slice)
   }
@@ -110,7 +110,7 @@ function keep(slice: EndpointSlice, desired: Map<string, Endpoint>): { kept: End
   return { kept, changed }
 }
 
-function pour(waiting: Endpoint[], slice: EndpointSlice, max: number): void {
+function moveEndpoints(waiting: Endpoint[], slice: EndpointSlice, max: number): void {
   const room = Math.max(0, max - sizeOf(slice))
   ;(slice.endpoints ??= []).push(...waiting.splice(0, room))
 }
@@ -125,7 +125,7 @@ function fullestWithRoom(slices: readonly EndpointSlice[], count: number, max: n
 }
 
 /** Keeps an empty placeholder slice, so that clients can see that the Service has no endpoints. */
-function keepOne(service: Service, family: Family, changes: SliceChanges): void {
+function ensurePlaceholder(service: Service, family: Family, changes: SliceChanges): void {
   const placeholder = newSlice(service, family, [])
   const [only, ...others] = changes.remove
   if (

@@ -34,14 +34,14 @@ export class TopologyRouting {
   }
 
   hinted(key: string, { service, family, changes, unchanged }: Routing): SliceChanges {
-    if (!asksForTopology(service)) {
-      if (this.#isOn.get(key)) this.#say(key, service, family, 'The Service no longer requests topology aware routing')
+    if (!requestsTopologyHints(service)) {
+      if (this.#isOn.get(key)) this.#recordEvent(key, service, family, 'The Service no longer requests topology aware routing')
       this.forget(key)
       return withHints(changes, unchanged, service.spec?.trafficDistribution)
     }
     this.#shares ??= { value: zoneShares(this.#view.lister<Node>(resources.nodes).list()) }
     const routed = withTopologyHints(changes, unchanged, this.#shares.value)
-    this.#say(key, service, family, routed.off)
+    this.#recordEvent(key, service, family, routed.off)
     return routed.changes
   }
 
@@ -50,7 +50,7 @@ export class TopologyRouting {
   }
 
   /** Records one event when hints are enabled. While they are disabled, it records one on every sync, to show that the problem persists. */
-  #say(key: string, service: Service, family: Family, off: string | undefined): void {
+  #recordEvent(key: string, service: Service, family: Family, off: string | undefined): void {
     const isOn = off === undefined
     const wasOn = this.#isOn.get(key)
     this.#isOn.set(key, isOn)
@@ -67,6 +67,6 @@ export class TopologyRouting {
   }
 }
 
-function asksForTopology({ metadata }: Service): boolean {
+function requestsTopologyHints({ metadata }: Service): boolean {
   return annotations.some((name) => ['auto', 'Auto'].includes(metadata.annotations?.[name] ?? ''))
 }

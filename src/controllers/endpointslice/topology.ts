@@ -119,8 +119,8 @@ class Zones {
   /** Reassigns endpoints from zones with a surplus to zones with a deficit. */
   balance(): void {
     for (;;) {
-      const to = this.#neediest()
-      const from = to && this.#richest(to.deficit < 1 && this.#count(to.zone) >= to.minimum)
+      const to = this.#largestDeficit()
+      const from = to && this.#largestSurplus(to.deficit < 1 && this.#count(to.zone) >= to.minimum)
       const endpoint = from && this.#movable.get(from)?.pop()
       if (!to || !from || !endpoint) return
       this.#counts.set(from, this.#count(from) - 1)
@@ -140,7 +140,7 @@ class Zones {
     else this.#movable.set(zone, [endpoint])
   }
 
-  #neediest(): { zone: string; deficit: number; minimum: number } | undefined {
+  #largestDeficit(): { zone: string; deficit: number; minimum: number } | undefined {
     let neediest: { zone: string; deficit: number; minimum: number } | undefined
     for (const [zone, { desired, minimum }] of this.#allocations) {
       const deficit = desired - this.#count(zone)
@@ -150,7 +150,7 @@ class Zones {
   }
 
   /** Returns the zone with the largest surplus. With `onlyWhole`, the surplus must be at least one endpoint. */
-  #richest(onlyWhole: boolean): string | undefined {
+  #largestSurplus(onlyWhole: boolean): string | undefined {
     let richest: string | undefined
     let most = 0
     for (const [zone, endpoints] of this.#movable) {

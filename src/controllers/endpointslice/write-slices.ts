@@ -4,7 +4,7 @@ import { ignoreNotFound } from '../../api/status.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { serviceNameLabel, triggerTimeAnnotation } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import type { OwnWrites } from '../common/own-writes.js'
 import type { View } from '../controller.js'
 import { managedByLabel, type SliceChanges } from './slices.js'
@@ -40,7 +40,7 @@ export async function writeSlices(key: string, changes: SliceChanges, { view, wr
     try {
       writes.wrote(key, await slices.create(stamped(slice)))
     } catch (error) {
-      if (isGoingNamespace(error)) return
+      if (isNamespaceTerminatingError(error)) return
       throw error
     }
   }

@@ -5,7 +5,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { ephemeralClaimName, indexPodsByClaim, podsOfClaim } from '../common/claims-of-pods.js'
 import { controllerReference, isControlledBy } from '../../api/owner.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import type { Controller, View } from '../controller.js'
 
 const podKind = { group: '', version: 'v1', kind: 'Pod' }
@@ -72,6 +72,6 @@ async function ensureClaim(pod: Pod, volume: Volume, view: View): Promise<void> 
   try {
     await view.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims).create(claim)
   } catch (error) {
-    if (!isGoingNamespace(error)) throw error
+    if (!isNamespaceTerminatingError(error)) throw error
   }
 }

@@ -11,11 +11,11 @@ import { inParallel } from '../common/parallel.js'
 import type { Graph } from './graph.js'
 import type { Kinds } from './kinds.js'
 import { foregroundFinalizer, type Identity, type Node, orphanFinalizer, refersTo } from './node.js'
-import { classify, type Verdict, verdictOn } from './references.js'
+import { classify, type CollectionDecision, decideCollection } from './references.js'
 import { deleteKnown, type Located, patchMetadata, readLive } from './writer.js'
 
 /** The number of dependents to orphan concurrently. */
-const orphansAtOnce = 20
+const concurrentOrphans = 20
 
 /** Signals that the object cannot be processed yet and should be retried. */
 export class Undecided extends Error {
@@ -51,28 +51,28 @@ export class Collector {
     if (references.length === 0) return
     const classified = await classify(references, (reference) => this.#ownerOf(reference, node))
     const isDeletingDependents = [...node.dependents].some((dependent) => dependent.isDeletingDependents)
-    await this.#carryOut(verdictOn(object, classified, { count: node.dependents.size, isDeletingDependents }), at, object)
+    await this.#carryOut(decideCollection(object, classified, { count: node.dependents.size, isDeletingDependents }), at, object)
   }
 
-  async #carryOut(verdict: Verdict, at: Located, object: KubeObject): Promise<void> {
+  async #carryOut(decision: CollectionDecision, at: Located, object: KubeObject): Promise<void> {
     const { client } = this.#deps
-    if (verdict.do === 'nothing') return
-    if (verdict.do === 'disown') {
-      const kept = new Set(verdict.keep.map(({ uid }) => uid))
-      const judged = new Set(object.metadata.ownerReferences?.map(({ uid }) => uid))
+    if (decision.do === 'nothing') return
+    if (decision.do === 'disown') {
+      const kept = new Set(decision.keep.map(({ uid }) => uid))
+      const classifiedUids = new Set(object.metadata.ownerReferences?.map(({ uid }) => uid))
       return patchMetadata(client, at, object, ({ metadata: { ownerReferences = [] } }) => ({
         // Keep any owner that was added after the references were classified.
-        ownerReferences: ownerReferences.filter(({ uid }) => kept.has(uid) || !judged.has(uid)),
+        ownerReferences: ownerReferences.filter(({ uid }) => kept.has(uid) || !classifiedUids.has(uid)),
       }))
     }
-    if (!verdict.unblock) return deleteKnown(client, at, object, verdict.policy)
+    if (!decision.unblock) return deleteKnown(client, at, object, decision.policy)
     await patchMetadata(client, at, object, ({ metadata: { ownerReferences = [] } }) =>
       ownerReferences.some((owner) => owner.blockOwnerDeletion)
         ? { ownerReferences: ownerReferences.map((owner) => ({ ...owner, blockOwnerDeletion: false })) }
         : undefined,
     )
     const live = await readLive(client, at)
-    if (live) await deleteKnown(client, at, live, verdict.policy)
+    if (live) await deleteKnown(client, at, live, decision.policy)
   }
 
   /** Removes the owner reference from all dependents, and then removes the owner's orphan finalizer. */
@@ -80,7 +80,7 @@ export class Collector {
     const { client, cached } = this.#deps
     if (!node.resource) return
     const { uid } = node.identity
-    const errors = await inParallel([...node.dependents], orphansAtOnce, async (dependent) => {
+    const errors = await inParallel([...node.dependents], concurrentOrphans, async (dependent) => {
       if (!dependent.resource) return
       const at = located(dependent.identity, dependent.resource)
       const object = cached(dependent) ?? (await readLive(client, at))

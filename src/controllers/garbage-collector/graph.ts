@@ -44,10 +44,10 @@ export class Graph {
     const isNew = node === undefined
     const owners = object.metadata.ownerReferences ?? []
     if (!node) this.#nodes.set(identity.uid, (node = new Node(identity, resource)))
-    else this.#place(node, identity, resource)
-    this.#own(node, owners, isNew)
+    else this.#setIdentity(node, identity, resource)
+    this.#updateOwners(node, owners, isNew)
     if (object.metadata.deletionTimestamp) node.isBeingDeleted = true
-    this.#react(node, object, isNew ? undefined : old)
+    this.#processTransitions(node, object, isNew ? undefined : old)
   }
 
   /** Records that an object was deleted. */
@@ -83,7 +83,7 @@ export class Graph {
   }
 
   /** Sets a node's observed identity. If the node was virtual, it enqueues the dependents whose references do not match. */
-  #place(node: Node, identity: Identity, resource: DiscoveredResource): void {
+  #setIdentity(node: Node, identity: Identity, resource: DiscoveredResource): void {
     if (!node.isObserved && !sameIdentity(node.identity, identity))
       for (const dependent of partition(node.dependents, identity).others) {
         if (identity.namespace !== '' && dependent.identity.namespace !== identity.namespace)
@@ -94,7 +94,7 @@ export class Graph {
     node.resource = resource
   }
 
-  #own(node: Node, owners: readonly OwnerReference[], isNew: boolean): void {
+  #updateOwners(node: Node, owners: readonly OwnerReference[], isNew: boolean): void {
     const before = node.owners
     node.owners = owners
     if (sameOwners(before, owners)) return
@@ -112,24 +112,24 @@ export class Graph {
 
   /** Links the node to its owners. Returns true if any reference does not match its owner's identity. */
   #addToOwners(node: Node, owners: readonly OwnerReference[]): boolean {
-    let doubtful = false
+    let hasMismatch = false
     for (const owner of owners) {
       const { apiVersion, kind, name, uid } = owner
       const found = this.#nodes.get(uid)
       if (!found) {
-        const hearsay = new Node({ apiVersion, kind, name, uid, namespace: node.identity.namespace })
-        this.#nodes.set(uid, hearsay)
-        hearsay.addDependent(node)
-        this.#work.attemptToDelete(hearsay)
+        const virtualNode = new Node({ apiVersion, kind, name, uid, namespace: node.identity.namespace })
+        this.#nodes.set(uid, virtualNode)
+        virtualNode.addDependent(node)
+        this.#work.attemptToDelete(virtualNode)
         continue
       }
       found.addDependent(node)
       if (refersTo(owner, node.identity, found.identity)) continue
-      doubtful = true
+      hasMismatch = true
       const { namespace } = found.identity
       if (found.isObserved && namespace !== '' && namespace !== node.identity.namespace) this.#work.invalidNamespace(node, found.identity)
     }
-    return doubtful
+    return hasMismatch
   }
 
   #wake(uid: string): void {
@@ -146,7 +146,7 @@ export class Graph {
   }
 
   /** Handles the start of an orphan or foreground deletion. */
-  #react(node: Node, object: KubeObject, old: KubeObject | undefined): void {
+  #processTransitions(node: Node, object: KubeObject, old: KubeObject | undefined): void {
     if (begins(object, old, orphanFinalizer)) return this.#work.attemptToOrphan(node)
     if (!begins(object, old, foregroundFinalizer)) return
     node.isDeletingDependents = true

@@ -29,7 +29,7 @@ export async function classify(
   return { solid, dangling, waiting }
 }
 
-export type Verdict =
+export type CollectionDecision =
   | { readonly do: 'nothing' }
   /** Keeps only these references. */
   | { readonly do: 'disown'; readonly keep: readonly OwnerReference[] }
@@ -39,11 +39,11 @@ export type Verdict =
  * Decides whether to delete an object. With a solid owner, it stays and loses its other references. If an owner is waiting and the object
  * has dependents, it is deleted in the foreground too. `unblock` then clears blockOwnerDeletion to break a possible cycle.
  */
-export function verdictOn(
+export function decideCollection(
   object: KubeObject,
   { solid, dangling, waiting }: Classified,
   dependents: { readonly count: number; readonly isDeletingDependents: boolean },
-): Verdict {
+): CollectionDecision {
   if (solid.length > 0) return dangling.length + waiting.length === 0 ? { do: 'nothing' } : { do: 'disown', keep: solid }
   if (waiting.length > 0 && dependents.count > 0) return { do: 'delete', policy: 'Foreground', unblock: dependents.isDeletingDependents }
   const policy = hasFinalizer(object, 'orphan') ? 'Orphan' : hasFinalizer(object, foregroundFinalizer) ? 'Foreground' : 'Background'

@@ -44,7 +44,7 @@ export class WatchedResources {
     this.#monitors = monitors
     this.#sink = sink
     this.kinds = new Kinds(view.clock, () => this.sync())
-    this.#filled = this.#first()
+    this.#filled = this.#initialSync()
     this.#filled.catch(() => undefined)
     view.signal.addEventListener('abort', () => this.#stop(), { once: true })
   }
@@ -71,13 +71,13 @@ export class WatchedResources {
   }
 
   /** Waits for the initial sync of all resources. Before that, unobserved objects would look absent. */
-  async #first(): Promise<void> {
+  async #initialSync(): Promise<void> {
     const { clock, signal } = this.#view
     for (let waitMs = 100; this.#watched.size === 0; waitMs = Math.min(2 * waitMs, 5_000)) {
       await this.sync()
       if (this.#watched.size === 0) await clock.sleep(waitMs, signal)
     }
-    await this.#fill([...this.#watched.values()], undefined)
+    await this.#waitForSync([...this.#watched.values()], undefined)
   }
 
   async #sync(): Promise<void> {
@@ -86,13 +86,13 @@ export class WatchedResources {
       const discovery = await discover(client)
       if (signal.aborted) return
       this.kinds.set(discovery)
-      this.#follow(discovery)
+      this.#syncMonitors(discovery)
     } catch (error) {
       if (!signal.aborted) logger.warn('API discovery failed, keeping the current watches', { error: messageOf(error) })
     }
   }
 
-  #follow(discovery: Discovery): void {
+  #syncMonitors(discovery: Discovery): void {
     const wanted = new Map<string, DiscoveredResource>()
     for (const resource of discovery.preferred)
       if (supports(resource, 'delete', 'list', 'watch') && !ignored.has(nameOf(resource))) wanted.set(nameOf(resource), resource)
@@ -112,7 +112,7 @@ export class WatchedResources {
       close(watched)
       for (const { metadata } of watched.monitor.informer.lister.list()) this.#sink.remove(metadata.uid ?? '')
     }
-    if (opened.length > 0) this.#filled = Promise.all([this.#filled, this.#fill(opened, fillMsMax)]).then(() => undefined)
+    if (opened.length > 0) this.#filled = Promise.all([this.#filled, this.#waitForSync(opened, fillMsMax)]).then(() => undefined)
     this.#filled.catch(() => undefined)
   }
 
@@ -137,7 +137,7 @@ export class WatchedResources {
     return { resource, monitor, removeHandler }
   }
 
-  #fill(watched: readonly Watched[], msMax: number | undefined): Promise<void> {
+  #waitForSync(watched: readonly Watched[], msMax: number | undefined): Promise<void> {
     return new Promise((resolve) => {
       let left = watched.length
       const cancel = msMax === undefined ? () => undefined : this.#view.clock.timer(msMax, resolve)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ControllerRevision } from '../../api/types/apps-v1.js'
-import { byRevision, isOfTemplate, makeRevision, nextRevision, revisionsToForget, templateOf, templatePatch } from './history.js'
+import { byRevision, isOfTemplate, makeRevision, nextRevision, revisionsToPrune, templateOf, templatePatch } from './history.js'
 
 const kind = { group: 'apps', version: 'v1', kind: 'StatefulSet' }
 const template = { metadata: { labels: { app: 's' } }, spec: { containers: [{ name: 'c', image: 'one' }] } }
@@ -37,7 +37,7 @@ describe('the history', () => {
   })
   it('prunes the oldest unused revisions', () => {
     const forgotten = (limit: number, ...live: string[]) =>
-      revisionsToForget(sorted, (name) => live.includes(name), limit).map((each) => each.metadata.name)
+      revisionsToPrune(sorted, (name) => live.includes(name), limit).map((each) => each.metadata.name)
     expect(forgotten(1, 'd')).toEqual(['a', 'b'])
     expect(forgotten(0, 'd', 'a')).toEqual(['b', 'c'])
     expect(forgotten(9, 'd')).toEqual([])

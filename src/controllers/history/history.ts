@@ -124,7 +124,7 @@ export async function renumber(view: View, old: ControllerRevision, revision: nu
 }
 
 /** Returns the oldest unused revisions that exceed the limit. */
-export function revisionsToForget(
+export function revisionsToPrune(
   sorted: readonly ControllerRevision[],
   isLive: (name: string) => boolean,
   limit = 10,
@@ -133,7 +133,7 @@ export function revisionsToForget(
   return unused.slice(0, Math.max(0, unused.length - Math.max(0, limit)))
 }
 
-export async function forgetRevisions(view: View, revisions: readonly ControllerRevision[]): Promise<void> {
+export async function deleteRevisions(view: View, revisions: readonly ControllerRevision[]): Promise<void> {
   for (const { metadata } of revisions) {
     await ignoreNotFound(
       view.client

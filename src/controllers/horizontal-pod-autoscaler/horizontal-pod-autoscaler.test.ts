@@ -9,7 +9,7 @@ import { defaultControllerOptions } from '../options.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { horizontalPodAutoscalerController } from './horizontal-pod-autoscaler.js'
 import { limitReplicas, type LimitsInput } from './limits.js'
-import { type Asked, replicasByAverage, replicasByUtilization } from './replicas.js'
+import { type ReplicaInput, replicasByAverage, replicasByUtilization } from './replicas.js'
 
 const labels = { app: 'web' }
 const deployment = (replicas: number): Deployment => ({
@@ -153,7 +153,7 @@ const pod = (name: string, more: Partial<Pod['status']> = {}): Pod => ({
 })
 const nowMs = Date.parse('2026-01-01T01:00:00Z')
 
-function asked(uses: readonly (number | undefined)[], more: Partial<Asked> = {}): Asked {
+function asked(uses: readonly (number | undefined)[], more: Partial<ReplicaInput> = {}): ReplicaInput {
   const pods = uses.map((_, i) => pod(`p${i}`))
   const metrics = new Map(uses.flatMap((value, i) => (value === undefined ? [] : [[`p${i}`, { value, atMs: nowMs, windowMs: 30_000 }]])))
   const readiness = { cpuInitializationMs: 300_000, initialReadinessDelayMs: 30_000 }

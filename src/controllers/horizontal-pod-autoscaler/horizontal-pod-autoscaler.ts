@@ -20,7 +20,7 @@ import { resources } from '../../client/resources.js'
 import { withConditionInPlace } from '../../api/conditions.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Controller, Outcome, View } from '../controller.js'
-import { limitReplicas, memoryMsMax, type Past } from './limits.js'
+import { limitReplicas, historyMsMax, type ScalingHistory } from './limits.js'
 import { MetricFailure, type MetricProposal, proposalOf } from './metric-replicas.js'
 import type { Readiness, Tolerance } from './replicas.js'
 import { ScaleTargets } from './scale-targets.js'
@@ -32,7 +32,7 @@ export interface AutoscalerOptions extends Readiness {
 }
 
 export function horizontalPodAutoscalerController(options: AutoscalerOptions): Controller {
-  const past = new Map<string, Past>()
+  const past = new Map<string, ScalingHistory>()
   const selectors: Selectors = new Map()
   const targets = new ScaleTargets()
   return {
@@ -56,14 +56,14 @@ export function horizontalPodAutoscalerController(options: AutoscalerOptions): C
       }
       let memory = past.get(key)
       if (!memory) past.set(key, (memory = { recommendations: [], ups: [], downs: [] }))
-      forget(memory, view.clock.now() - memoryMsMax)
-      await new Look(autoscaler, { view, options, targets, selectors, past: memory }).run()
+      forget(memory, view.clock.now() - historyMsMax)
+      await new AutoscalerSync(autoscaler, { view, options, targets, selectors, past: memory }).reconcileAutoscaler()
       return { requeueAfterMs: options.syncPeriodMs }
     },
   }
 }
 
-function forget(past: Past, beforeMs: number): void {
+function forget(past: ScalingHistory, beforeMs: number): void {
   past.recommendations = past.recommendations.filter(({ atMs }) => atMs > beforeMs)
   past.ups = past.ups.filter(({ atMs }) => atMs > beforeMs)
   past.downs = past.downs.filter(({ atMs }) => atMs > beforeMs)
@@ -77,12 +77,12 @@ function toleranceOf({ spec: { behavior } }: HorizontalPodAutoscaler, standard: 
   return { down: of(behavior?.scaleDown?.tolerance), up: of(behavior?.scaleUp?.tolerance) }
 }
 
-interface Means {
+interface SyncDeps {
   readonly view: View
   readonly selectors: Selectors
   readonly options: AutoscalerOptions
   readonly targets: ScaleTargets
-  readonly past: Past
+  readonly past: ScalingHistory
 }
 
 interface Decision {
@@ -94,26 +94,26 @@ interface Decision {
 }
 
 /** One reconcile of one HorizontalPodAutoscaler. */
-class Look {
+class AutoscalerSync {
   readonly #autoscaler: HorizontalPodAutoscaler
-  readonly #means: Means
+  readonly #deps: SyncDeps
   #conditions: HorizontalPodAutoscalerCondition[]
 
-  constructor(autoscaler: HorizontalPodAutoscaler, means: Means) {
+  constructor(autoscaler: HorizontalPodAutoscaler, deps: SyncDeps) {
     this.#autoscaler = autoscaler
-    this.#means = means
+    this.#deps = deps
     this.#conditions = [...(autoscaler.status?.conditions ?? [])]
   }
 
-  async run(): Promise<void> {
-    const { view, targets } = this.#means
+  async reconcileAutoscaler(): Promise<void> {
+    const { view, targets } = this.#deps
     const { scaleTargetRef } = this.#autoscaler.spec
     const namespace = this.#autoscaler.metadata.namespace ?? ''
     let scale: Scale
     try {
       scale = await targets.read(view.client, namespace, scaleTargetRef)
     } catch (error) {
-      this.#say('Warning', 'FailedGetScale', messageOf(error))
+      this.#recordEvent('Warning', 'FailedGetScale', messageOf(error))
       this.#condition(
         'AbleToScale',
         'False',
@@ -138,7 +138,7 @@ class Look {
 
   async #decide(scale: Scale, current: number): Promise<Decision> {
     const { minReplicas = 1, maxReplicas } = this.#autoscaler.spec
-    const { past, view } = this.#means
+    const { past, view } = this.#deps
     if (past.recommendations.length === 0) past.recommendations.push({ atMs: view.clock.now(), replicas: current })
     // A target that a user has scaled to zero is paused. The condition records that the autoscaler did it instead (KEP-2021).
     const scaledToZero = this.#conditions.some(({ type, status }) => type === 'ScaledToZero' && status === 'True')
@@ -148,9 +148,9 @@ class Look {
     }
     if (current > maxReplicas) return { replicas: maxReplicas, reason: 'Current number of replicas above Spec.MaxReplicas' }
     if (current < minReplicas) return { replicas: minReplicas, reason: 'Current number of replicas below Spec.MinReplicas' }
-    const { highest, metrics } = await this.#askMetrics(scale, current)
+    const { highest, metrics } = await this.#computeReplicasForMetrics(scale, current)
     if (!highest) return { replicas: undefined, reason: '', metrics }
-    const { options } = this.#means
+    const { options } = this.#deps
     const limited = limitReplicas({
       current,
       proposed: highest.replicas,
@@ -168,8 +168,8 @@ class Look {
   }
 
   /** Evaluates every metric and returns the highest proposal. If any metric fails, the target is not scaled down. */
-  async #askMetrics(scale: Scale, current: number): Promise<{ highest?: MetricProposal; metrics: MetricStatus[] }> {
-    const { view, options, targets } = this.#means
+  async #computeReplicasForMetrics(scale: Scale, current: number): Promise<{ highest?: MetricProposal; metrics: MetricStatus[] }> {
+    const { view, options, targets } = this.#deps
     const selector = scale.status?.selector ?? ''
     const pods = this.#selectedPods(selector)
     if (!pods) return { metrics: [] }
@@ -199,7 +199,7 @@ class Look {
         failures.push(error)
         // Add an empty entry, so that the status lines up with spec.metrics.
         metrics.push({ type: '' })
-        this.#say('Warning', error.reason, error.message)
+        this.#recordEvent('Warning', error.reason, error.message)
       }
     }
     if (!highest || (failures.length > 0 && highest.replicas < current)) {
@@ -208,7 +208,7 @@ class Look {
       this.#condition('ScalingActive', 'False', reason, `the HPA was unable to compute the replica count: ${message}`)
       const cause = metric ? `failed to get ${metric}: ${message}` : message
       const count = `${failures.length} invalid out of ${specs.length}`
-      this.#say('Warning', 'FailedComputeMetricsReplicas', `invalid metrics (${count}), first error is: ${cause}`)
+      this.#recordEvent('Warning', 'FailedComputeMetricsReplicas', `invalid metrics (${count}), first error is: ${cause}`)
       return { metrics }
     }
     this.#condition(
@@ -225,11 +225,11 @@ class Look {
    * undefined.
    */
   #selectedPods(selector: string): readonly Pod[] | undefined {
-    const { view, selectors } = this.#means
+    const { view, selectors } = this.#deps
     const inactive = (reason: string, message: string, event = message, eventReason = reason) => {
       this.#condition('ScalingActive', 'False', reason, message)
-      this.#say('Warning', eventReason, event)
-      this.#say('Warning', 'FailedComputeMetricsReplicas', event)
+      this.#recordEvent('Warning', eventReason, event)
+      this.#recordEvent('Warning', 'FailedComputeMetricsReplicas', event)
       return undefined
     }
     if (selector === '')
@@ -239,21 +239,21 @@ class Look {
     selectors.set(keyOf(this.#autoscaler), matches)
     const all = view.lister<Pod>(resources.pods).list(namespace)
     const pods = all.filter((pod) => matches.matches(pod.metadata.labels))
-    const rivals = [...selectors].filter(
+    const overlapping = [...selectors].filter(
       ([key, other]) => key.startsWith(`${namespace}/`) && pods.some(({ metadata }) => other.matches(metadata.labels)),
     )
-    if (rivals.length <= 1) return pods
-    const keys = rivals.map(([key]) => key).join(' ')
+    if (overlapping.length <= 1) return pods
+    const keys = overlapping.map(([key]) => key).join(' ')
     return inactive('AmbiguousSelector', `pods by selector ${selector} are controlled by multiple HPAs: [${keys}]`)
   }
 
   async #rescale(scale: Scale, replicas: number, why: string): Promise<boolean> {
-    const { view, targets, past } = this.#means
+    const { view, targets, past } = this.#deps
     const current = scale.spec?.replicas ?? 0
     try {
       await targets.resize(view.client, this.#autoscaler.spec.scaleTargetRef, { scale, replicas })
     } catch (error) {
-      this.#say('Warning', 'FailedRescale', `New size: ${replicas}; reason: ${why}; error: ${messageOf(error)}`)
+      this.#recordEvent('Warning', 'FailedRescale', `New size: ${replicas}; reason: ${why}; error: ${messageOf(error)}`)
       this.#condition(
         'AbleToScale',
         'False',
@@ -265,7 +265,7 @@ class Look {
     this.#condition('AbleToScale', 'True', 'SucceededRescale', `the HPA controller was able to update the target scale to ${replicas}`)
     if (replicas === 0) this.#condition('ScaledToZero', 'True', 'ScaledToZero', 'the HPA controller scaled the workload to zero')
     else this.#condition('ScaledToZero', 'False', 'NotScaledToZero', 'the HPA controller did not scale the workload to zero')
-    this.#say('Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${why}`)
+    this.#recordEvent('Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${why}`)
     const changes = replicas > current ? past.ups : past.downs
     changes.push({ atMs: view.clock.now(), by: Math.abs(replicas - current) })
     return true
@@ -281,16 +281,16 @@ class Look {
       observedGeneration: this.#autoscaler.metadata.generation,
     }
     if (sameJson(status, old)) return
-    const of = this.#means.view.client.resource<HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers)
+    const of = this.#deps.view.client.resource<HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers)
     await ignoreNotFound(of.updateStatus({ ...this.#autoscaler, status }))
   }
 
   #condition(type: string, status: string, reason: string, message: string): void {
-    this.#conditions = withConditionInPlace(this.#conditions, { type, status, reason, message }, this.#means.view.clock.now())
+    this.#conditions = withConditionInPlace(this.#conditions, { type, status, reason, message }, this.#deps.view.clock.now())
   }
 
-  #say(type: 'Normal' | 'Warning', reason: string, message: string): void {
-    this.#means.view.events.event(
+  #recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
+    this.#deps.view.events.event(
       { ...this.#autoscaler, apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler' },
       type,
       reason,

@@ -2,7 +2,7 @@
 import type { HPAScalingRules, HorizontalPodAutoscalerBehavior, HorizontalPodAutoscalerCondition } from '../../api/types/autoscaling-v2.js'
 
 /** The recent recommendations and scale events of one HPA. */
-export interface Past {
+export interface ScalingHistory {
   recommendations: { readonly atMs: number; readonly replicas: number }[]
   ups: Change[]
   downs: Change[]
@@ -21,7 +21,7 @@ export interface LimitsInput {
   readonly max: number
   readonly behavior: HorizontalPodAutoscalerBehavior | undefined
   readonly downscaleStabilizationMs: number
-  readonly past: Past
+  readonly past: ScalingHistory
   readonly nowMs: number
 }
 
@@ -30,20 +30,20 @@ export interface Limited {
   readonly conditions: readonly HorizontalPodAutoscalerCondition[]
 }
 
-type Verdict = { readonly replicas: number; readonly reason: string; readonly message: string }
+type Recommendation = { readonly replicas: number; readonly reason: string; readonly message: string }
 
 /** The longest time that any policy or window may look back (API validation). */
-export const memoryMsMax = 3_600_000
+export const historyMsMax = 3_600_000
 
 export function limitReplicas(input: LimitsInput): Limited {
   const stable = input.behavior ? stabilizedByRules(input, input.behavior) : stabilizedDown(input)
-  const verdict = input.behavior ? boundedByRules(input, input.behavior, stable.replicas) : bounded(input, stable.replicas)
-  const isLimited = verdict.replicas !== stable.replicas
+  const recommendation = input.behavior ? boundedByRules(input, input.behavior, stable.replicas) : bounded(input, stable.replicas)
+  const isLimited = recommendation.replicas !== stable.replicas
   return {
-    replicas: verdict.replicas,
+    replicas: recommendation.replicas,
     conditions: [
       { type: 'AbleToScale', status: 'True', reason: stable.reason, message: stable.message },
-      { type: 'ScalingLimited', status: isLimited ? 'True' : 'False', reason: verdict.reason, message: verdict.message },
+      { type: 'ScalingLimited', status: isLimited ? 'True' : 'False', reason: recommendation.reason, message: recommendation.message },
     ],
   }
 }
@@ -58,13 +58,13 @@ const heldUp = {
   message: 'recent recommendations were lower than current one, applying the lowest recent recommendation',
 }
 
-function stabilizedDown({ proposed, past, nowMs, downscaleStabilizationMs }: LimitsInput): Verdict {
+function stabilizedDown({ proposed, past, nowMs, downscaleStabilizationMs }: LimitsInput): Recommendation {
   const recent = past.recommendations.filter(({ atMs }) => atMs > nowMs - downscaleStabilizationMs)
   const replicas = recent.reduce((most, each) => Math.max(most, each.replicas), proposed)
   return { replicas, ...(replicas === proposed ? ready : heldDown) }
 }
 
-function stabilizedByRules(input: LimitsInput, { scaleUp, scaleDown }: HorizontalPodAutoscalerBehavior): Verdict {
+function stabilizedByRules(input: LimitsInput, { scaleUp, scaleDown }: HorizontalPodAutoscalerBehavior): Recommendation {
   const { proposed, current, past, nowMs } = input
   const windowMs = (rules: HPAScalingRules | undefined, standard: number) =>
     rules?.stabilizationWindowSeconds === undefined ? standard : rules.stabilizationWindowSeconds * 1000
@@ -82,7 +82,7 @@ const tooFastUp = { reason: 'ScaleUpLimit', message: 'the desired replica count 
 const tooFastDown = { reason: 'ScaleDownLimit', message: 'the desired replica count is decreasing faster than the maximum scale rate' }
 
 /** Without spec.behavior, one step scales up to twice the replicas or to four, whichever is greater. */
-function bounded({ current, min, max }: LimitsInput, proposed: number): Verdict {
+function bounded({ current, min, max }: LimitsInput, proposed: number): Recommendation {
   const rate = Math.max(2 * current, 4)
   if (proposed < min) return { replicas: min, ...tooFew }
   if (proposed <= Math.min(max, rate)) return { replicas: proposed, ...inRange }
@@ -97,7 +97,7 @@ const standardUp: HPAScalingRules = {
 }
 const standardDown: HPAScalingRules = { policies: [{ type: 'Percent', value: 100, periodSeconds: 15 }] }
 
-function boundedByRules(input: LimitsInput, behavior: HorizontalPodAutoscalerBehavior, proposed: number): Verdict {
+function boundedByRules(input: LimitsInput, behavior: HorizontalPodAutoscalerBehavior, proposed: number): Recommendation {
   const { current, min, max } = input
   if (proposed > current) {
     const rate = Math.max(current, rateLimit(input, { ...standardUp, ...behavior.scaleUp }, 'up'))

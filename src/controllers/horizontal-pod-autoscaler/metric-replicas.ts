@@ -7,9 +7,9 @@ import { podUsage } from '../../api/resource-usage/pod.js'
 import { messageOf } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { selectorText } from '../common/selector-text.js'
-import { externalMetric, objectMetric, podsMetric, resourceUse } from './metrics-api.js'
+import { externalMetric, objectMetric, podsMetric, resourceUsage } from './metrics-api.js'
 import {
-  type Asked,
+  type ReplicaInput,
   isWithin,
   replicasByAverage,
   replicasByUtilization,
@@ -102,19 +102,19 @@ async function ofResource(
   const { client, autoscaler, selector, pods } = input
   const namespace = autoscaler.metadata.namespace ?? ''
   const what = { namespace, selector, resource: name, ...(container === undefined ? {} : { container }) }
-  const metrics = await resourceUse(client, what).catch((error: unknown) => {
+  const metrics = await resourceUsage(client, what).catch((error: unknown) => {
     throw new Error(`unable to get metrics for resource ${name}: ${messageOf(error)}`)
   })
-  const asked = askedOf(input, metrics, name === 'cpu')
+  const replicaInput = replicaInputOf(input, metrics, name === 'cpu')
   const member = type === 'Resource' ? 'resource' : 'containerResource'
   const status = (current: object) =>
     ({ type, [member]: { name, ...(container === undefined ? {} : { container }), current } }) as MetricStatus
   if (target.averageUtilization === undefined) {
-    const { replicas, average } = replicasByAverage(asked, quantityMilliValue(target.averageValue))
+    const { replicas, average } = replicasByAverage(replicaInput, quantityMilliValue(target.averageValue))
     return { replicas, name: `${name} resource`, status: status({ averageValue: milliText(average, name) }) }
   }
   const requests = requestsOf(pods, name, container)
-  const { replicas, average, utilization } = replicasByUtilization(asked, requests, target.averageUtilization)
+  const { replicas, average, utilization } = replicasByUtilization(replicaInput, requests, target.averageUtilization)
   const current = { averageValue: milliText(average, name), averageUtilization: utilization }
   const kind = type === 'Resource' ? 'resource' : 'container resource'
   return { replicas, name: `${name} ${kind} utilization (percentage of request)`, status: status(current) }
@@ -131,7 +131,7 @@ async function ofPods({ metric, target }: NonNullable<MetricSpec['pods']>, input
   }).catch((error: unknown) => {
     throw new Error(`unable to get metric ${metric.name}: ${messageOf(error)}`)
   })
-  const { replicas, average } = replicasByAverage(askedOf(input, metrics, false), quantityMilliValue(target.averageValue))
+  const { replicas, average } = replicasByAverage(replicaInputOf(input, metrics, false), quantityMilliValue(target.averageValue))
   return {
     replicas,
     name: `pods metric ${metric.name}`,
@@ -154,7 +154,7 @@ async function ofObject(
     const { kind, name } = describedObject
     throw new Error(`unable to get metric ${metric.name}: ${messageOf(error)} on ${kind} ${namespace}/${name}`)
   })
-  const { replicas, current } = sharedUse(use, target, input)
+  const { replicas, current } = replicasForSharedMetric(use, target, input)
   return {
     replicas,
     name: `${describedObject.kind} metric ${metric.name}`,
@@ -172,12 +172,12 @@ async function ofExternal({ metric, target }: NonNullable<MetricSpec['external']
   }).catch((error: unknown) => {
     throw new Error(`unable to get external metric ${namespace}/${metric.name}/${selector}: ${messageOf(error)}`)
   })
-  const { replicas, current } = sharedUse(use, target, input)
+  const { replicas, current } = replicasForSharedMetric(use, target, input)
   return { replicas, name: `external metric ${metric.name}(${selector})`, status: { type: 'External', external: { metric, current } } }
 }
 
 /** Computes the replicas for an Object or External metric, whose target is either a total value or an average per pod. */
-function sharedUse(use: number, target: MetricTarget, { current, statusReplicas, pods, tolerance }: MetricsInput) {
+function replicasForSharedMetric(use: number, target: MetricTarget, { current, statusReplicas, pods, tolerance }: MetricsInput) {
   if (target.averageValue !== undefined) {
     const each = quantityMilliValue(target.averageValue)
     const ratio = use / (each * statusReplicas)
@@ -189,7 +189,11 @@ function sharedUse(use: number, target: MetricTarget, { current, statusReplicas,
   return { replicas: replicasByValue({ current, tolerance, pods }, ratio), current: { value: milliText(use) } }
 }
 
-function askedOf({ current, pods, readiness, tolerance, nowMs }: MetricsInput, metrics: Asked['metrics'], isCpu: boolean): Asked {
+function replicaInputOf(
+  { current, pods, readiness, tolerance, nowMs }: MetricsInput,
+  metrics: ReplicaInput['metrics'],
+  isCpu: boolean,
+): ReplicaInput {
   return { current, pods, metrics, isCpu, readiness, tolerance, nowMs }
 }
 

@@ -29,7 +29,7 @@ interface MetricValueList {
 }
 
 /** Queries a metrics API. An error names the API and, as in client-go, also the request if the server gave no details. */
-async function ask<T>(
+async function fetchMetrics<T>(
   client: Client,
   { api, path, what }: { api: 'resource' | 'custom' | 'external'; path: string; what: string },
   query: Readonly<Record<string, string>>,
@@ -47,12 +47,16 @@ async function ask<T>(
 }
 
 /** Returns each pod's usage of a resource, for one container or all. Pods with an unmeasured container are omitted. */
-export async function resourceUse(
+export async function resourceUsage(
   client: Client,
   { namespace, selector, resource, container }: { namespace: string; selector: string; resource: string; container?: string },
 ): Promise<Map<string, PodMetric>> {
   const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${namespace}/pods`
-  const list = await ask<PodMetricsList>(client, { api: 'resource', path, what: 'pods.metrics.k8s.io' }, { labelSelector: selector })
+  const list = await fetchMetrics<PodMetricsList>(
+    client,
+    { api: 'resource', path, what: 'pods.metrics.k8s.io' },
+    { labelSelector: selector },
+  )
   if (!list.items?.length) throw new Error('no metrics returned from resource metrics API')
   const found = new Map<string, PodMetric>()
   for (const { metadata, timestamp, window, containers = [] } of list.items) {
@@ -71,7 +75,10 @@ export async function podsMetric(
 ): Promise<Map<string, PodMetric>> {
   const path = `/apis/custom.metrics.k8s.io/v1beta2/namespaces/${namespace}/pods/*/${metric}`
   const from = { api: 'custom', path, what: 'pods.custom.metrics.k8s.io *' } as const
-  const list = await ask<MetricValueList>(client, from, { labelSelector: selector, metricLabelSelector: selectorText(metricSelector) })
+  const list = await fetchMetrics<MetricValueList>(client, from, {
+    labelSelector: selector,
+    metricLabelSelector: selectorText(metricSelector),
+  })
   const found = new Map<string, PodMetric>()
   for (const { describedObject, timestamp, windowSeconds = 60, value } of list.items ?? [])
     found.set(describedObject?.name ?? '', {
@@ -92,7 +99,7 @@ export async function objectMetric(
   const what = group ? `${of.resource}.${group}` : of.resource
   const path = `/apis/custom.metrics.k8s.io/v1beta2/namespaces/${of.namespace}/${what}/${of.object.name}/${of.metric}`
   const from = { api: 'custom', path, what: `${what}.custom.metrics.k8s.io ${of.object.name}` } as const
-  const list = await ask<MetricValueList>(client, from, { metricLabelSelector: selectorText(of.metricSelector) })
+  const list = await fetchMetrics<MetricValueList>(client, from, { metricLabelSelector: selectorText(of.metricSelector) })
   const [first] = list.items ?? []
   if (!first) throw new Error('no metrics returned from custom metrics API')
   return quantityMilliValue(first.value)
@@ -104,7 +111,7 @@ export async function externalMetric(
 ): Promise<number> {
   const path = `/apis/external.metrics.k8s.io/v1beta1/namespaces/${namespace}/${metric}`
   const from = { api: 'external', path, what: `${metric}.external.metrics.k8s.io` } as const
-  const list = await ask<MetricValueList>(client, from, { labelSelector: selectorText(metricSelector) })
+  const list = await fetchMetrics<MetricValueList>(client, from, { labelSelector: selectorText(metricSelector) })
   if (!list.items?.length) throw new Error('no metrics returned from external metrics API')
   return list.items.reduce((sum, { value }) => sum + quantityMilliValue(value), 0)
 }

@@ -25,7 +25,7 @@ export interface Tolerance {
 
 export const isWithin = ({ down, up }: Tolerance, ratio: number): boolean => ratio >= 1 - down && ratio <= 1 + up
 
-export interface Asked {
+export interface ReplicaInput {
   readonly current: number
   readonly pods: readonly Pod[]
   /** The metric samples by pod name. */
@@ -36,7 +36,7 @@ export interface Asked {
   readonly nowMs: number
 }
 
-export interface Answer {
+export interface ReplicaResult {
   readonly replicas: number
   /** Usage as a percentage of requests. Set only for a Utilization target. */
   readonly utilization?: number
@@ -50,7 +50,7 @@ interface Groups {
   readonly missing: readonly string[]
 }
 
-function groupPods({ pods, metrics, isCpu, readiness, nowMs }: Asked): Groups {
+function groupPods({ pods, metrics, isCpu, readiness, nowMs }: ReplicaInput): Groups {
   const ready = new Map<string, number>()
   const unready: string[] = []
   const missing: string[] = []
@@ -81,7 +81,7 @@ function isStarting(pod: Pod, metric: PodMetric, { cpuInitializationMs, initialR
  * Computes the replicas for a Utilization target. `requests` is in milli-units by pod name. Throws upstream's errors if no metrics are
  * usable.
  */
-export function replicasByUtilization(asked: Asked, requests: ReadonlyMap<string, number>, targetPercent: number): Answer {
+export function replicasByUtilization(input: ReplicaInput, requests: ReadonlyMap<string, number>, targetPercent: number): ReplicaResult {
   const measure = (values: ReadonlyMap<string, number>) => {
     let used = 0
     let requested = 0
@@ -97,25 +97,25 @@ export function replicasByUtilization(asked: Asked, requests: ReadonlyMap<string
   }
   // For a scale-down, assume that a pod without metrics uses at least its full request.
   const full = (name: string) => ((requests.get(name) ?? 0) * Math.max(100, targetPercent)) / 100
-  return replicasOf(asked, measure, full)
+  return replicasOf(input, measure, full)
 }
 
-export function replicasByAverage(asked: Asked, target: number): Answer {
+export function replicasByAverage(input: ReplicaInput, target: number): ReplicaResult {
   const measure = (values: ReadonlyMap<string, number>) => {
     const average = Math.trunc([...values.values()].reduce((sum, value) => sum + value, 0) / values.size)
     return { ratio: average / target, average }
   }
-  return replicasOf(asked, measure, () => target)
+  return replicasOf(input, measure, () => target)
 }
 
 const noPods = 'no pods returned by selector while calculating replica count'
 
 type Measure = (values: ReadonlyMap<string, number>) => { ratio: number; average: number; utilization?: number }
 
-function replicasOf(asked: Asked, measure: Measure, assumedWhenLow: (pod: string) => number): Answer {
-  const { current, tolerance } = asked
-  if (asked.pods.length === 0) throw new Error(noPods)
-  const { ready, unready, missing } = groupPods(asked)
+function replicasOf(input: ReplicaInput, measure: Measure, assumedWhenLow: (pod: string) => number): ReplicaResult {
+  const { current, tolerance } = input
+  if (input.pods.length === 0) throw new Error(noPods)
+  const { ready, unready, missing } = groupPods(input)
   if (ready.size === 0) throw new Error('did not receive metrics for targeted pods (pods might be unready)')
   const { ratio, ...seen } = measure(ready)
   const isNear = (value: number) => isWithin(tolerance, value)
@@ -125,15 +125,15 @@ function replicasOf(asked: Asked, measure: Measure, assumedWhenLow: (pod: string
   if (ratio < 1) for (const name of missing) values.set(name, assumedWhenLow(name))
   else if (ratio > 1) for (const name of missing) values.set(name, 0)
   if (countsUnready) for (const name of unready) values.set(name, 0)
-  const careful = measure(values).ratio
-  const turned = (ratio < 1 && careful > 1) || (ratio > 1 && careful < 1)
-  const replicas = Math.ceil(careful * values.size)
-  const against = (careful < 1 && replicas > current) || (careful > 1 && replicas < current)
-  return { replicas: isNear(careful) || turned || against ? current : replicas, ...seen }
+  const adjustedRatio = measure(values).ratio
+  const turned = (ratio < 1 && adjustedRatio > 1) || (ratio > 1 && adjustedRatio < 1)
+  const replicas = Math.ceil(adjustedRatio * values.size)
+  const against = (adjustedRatio < 1 && replicas > current) || (adjustedRatio > 1 && replicas < current)
+  return { replicas: isNear(adjustedRatio) || turned || against ? current : replicas, ...seen }
 }
 
 /** Computes the replicas for an Object or External metric by scaling the number of ready pods. */
-export function replicasByValue({ current, tolerance, pods }: Pick<Asked, 'current' | 'tolerance' | 'pods'>, ratio: number): number {
+export function replicasByValue({ current, tolerance, pods }: Pick<ReplicaInput, 'current' | 'tolerance' | 'pods'>, ratio: number): number {
   if (current === 0) return Math.ceil(ratio)
   if (isWithin(tolerance, ratio)) return current
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${noPods}`)

@@ -13,7 +13,7 @@ import { resources } from '../../client/resources.js'
 import type { Controller, View } from '../controller.js'
 import { classOf } from '../persistent-volume-binder/binding.js'
 import {
-  claimFault,
+  validateClaim,
   directoryOf,
   helperLabel,
   helperName,
@@ -70,27 +70,27 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
   const storageClass = view.lister<StorageClass>(resources.storageClasses).get(classOf(claim))
   if (!storageClass || view.lister<PersistentVolume>(resources.persistentVolumes).get(volumeName(claim))) return
   const about = { ...claim, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }
-  const refuse = (why: string) =>
+  const recordFailure = (why: string) =>
     view.events.event(
       about,
       'Warning',
       'ProvisioningFailed',
       `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${why}`,
     )
-  const fault = claimFault(claim)
-  if (fault) return refuse(fault)
+  const problem = validateClaim(claim)
+  if (problem) return recordFailure(problem)
   const nodeName = claim.metadata.annotations?.[selectedNodeAnnotation]
   if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return
   if (nodeName === undefined && options.helper)
-    return refuse('configuration error, no node was specified: the StorageClass must have volumeBindingMode WaitForFirstConsumer')
+    return recordFailure('configuration error, no node was specified: the StorageClass must have volumeBindingMode WaitForFirstConsumer')
   const node = nodeName === undefined ? undefined : view.lister<Node>(resources.nodes).get(nodeName)
-  if (nodeName !== undefined && !node) return refuse(`node "${nodeName}" not found`)
+  if (nodeName !== undefined && !node) return recordFailure(`node "${nodeName}" not found`)
   const path = directoryOf(claim, storageClass, options)
   const outcome = await runHelper({ task: 'create', volume: volumeName(claim), path, node, options }, view, () =>
     view.events.event(about, 'Normal', 'Provisioning', `External provisioner is provisioning volume for claim "${keyOf(claim)}"`),
   )
   if (outcome === 'failed') {
-    refuse(`failed to create the directory ${path} on node ${nodeName}`)
+    recordFailure(`failed to create the directory ${path} on node ${nodeName}`)
     throw new Error(`failed to create the directory ${path} on node ${nodeName}`)
   }
   if (outcome !== 'done') return

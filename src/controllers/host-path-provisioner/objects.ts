@@ -19,11 +19,11 @@ export interface HostPathOptions {
   /** The StorageClass provisioner names to handle. */
   readonly provisioners: readonly string[]
   /** Without helper pods, the kubelet creates a directory when it mounts it, and the directory is never removed. */
-  readonly helper?: HelperPlace
+  readonly helper?: HelperPodConfig
 }
 
 /** Configures the pods that create and remove directories on the nodes. */
-export interface HelperPlace {
+export interface HelperPodConfig {
   /** An image with sh, mkdir and rm. */
   readonly image: string
   readonly namespace: string
@@ -52,7 +52,7 @@ export function directoryOf(claim: PersistentVolumeClaim, storageClass: StorageC
 }
 
 /** Returns an error message if the provisioner does not support the PVC. */
-export function claimFault({ spec }: PersistentVolumeClaim): string | undefined {
+export function validateClaim({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec?.volumeMode === 'Block') return 'block volumes are not supported, because this provisioner creates directories'
   const shared = (spec?.accessModes ?? []).find((mode) => mode !== 'ReadWriteOnce' && mode !== 'ReadWriteOncePod')
   if (shared)
@@ -120,7 +120,7 @@ export interface HelperOptions {
   readonly volume: string
   readonly path: string
   readonly nodeName: string
-  readonly place: HelperPlace
+  readonly place: HelperPodConfig
 }
 
 /** Builds a helper pod, which mounts only the parent of the volume's directory. */

@@ -107,36 +107,36 @@ function podsToKeep(job: Job, pods: readonly Pod[], active: readonly Pod[], done
 }
 
 /** The outcome of a Job. It is written to an interim condition first, and to the terminal condition once all pods have terminated. */
-export interface Verdict {
+export interface JobOutcome {
   readonly success: boolean
   readonly reason: string
   readonly message: string
 }
 
-export const completionsReached: Verdict = {
+export const completionsReached: JobOutcome = {
   success: true,
   reason: 'CompletionsReached',
   message: 'Reached expected number of succeeded pods',
 }
 
-const failure = (reason: string, message: string): Verdict => ({ success: false, reason, message })
+const failure = (reason: string, message: string): JobOutcome => ({ success: false, reason, message })
 
 /** Returns the recorded or newly reached outcome, if any. `isComplete` checks the completion count separately. */
-export function verdictOf(job: Job, assessment: Assessment, nowMs: number): Verdict | undefined {
-  return saidBefore(job) ?? failedPolicy(job, assessment) ?? beyondLimits(job, assessment, nowMs) ?? byIndexes(job, assessment)
+export function jobOutcomeOf(job: Job, assessment: Assessment, nowMs: number): JobOutcome | undefined {
+  return recordedOutcome(job) ?? failedPolicy(job, assessment) ?? beyondLimits(job, assessment, nowMs) ?? byIndexes(job, assessment)
 }
 
 export function conditionOf(job: Job, type: string): JobCondition | undefined {
   return job.status?.conditions?.find((each) => each.type === type && each.status === 'True')
 }
 
-function saidBefore(job: Job): Verdict | undefined {
+function recordedOutcome(job: Job): JobOutcome | undefined {
   const met = conditionOf(job, 'SuccessCriteriaMet')
-  const said = met ?? conditionOf(job, 'FailureTarget')
-  return said && { success: said === met, reason: said.reason ?? '', message: said.message ?? '' }
+  const recorded = met ?? conditionOf(job, 'FailureTarget')
+  return recorded && { success: recorded === met, reason: recorded.reason ?? '', message: recorded.message ?? '' }
 }
 
-function failedPolicy(job: Job, { pods }: Assessment): Verdict | undefined {
+function failedPolicy(job: Job, { pods }: Assessment): JobOutcome | undefined {
   const policy = job.spec?.podFailurePolicy
   if (!policy) return undefined
   for (const pod of pods) {
@@ -146,7 +146,7 @@ function failedPolicy(job: Job, { pods }: Assessment): Verdict | undefined {
   return undefined
 }
 
-function beyondLimits(job: Job, assessment: Assessment, nowMs: number): Verdict | undefined {
+function beyondLimits(job: Job, assessment: Assessment, nowMs: number): JobOutcome | undefined {
   const limit = job.spec?.backoffLimit ?? 6
   if (assessment.failed > limit || restartsBeyond(job, assessment.pods, limit))
     return failure('BackoffLimitExceeded', 'Job has reached the specified backoff limit')
@@ -173,7 +173,7 @@ export function deadlineMs(job: Job, nowMs: number): number | undefined {
   return Date.parse(start) + seconds * 1000 - nowMs
 }
 
-function byIndexes(job: Job, { failedIndexes, succeededIndexes }: Assessment): Verdict | undefined {
+function byIndexes(job: Job, { failedIndexes, succeededIndexes }: Assessment): JobOutcome | undefined {
   if (!isIndexed(job)) return undefined
   if (failedIndexes) {
     const { maxFailedIndexes, completions = 0 } = job.spec ?? {}

@@ -1,7 +1,7 @@
 /** Updates the conditions of a Job. */
 import type { Job, JobCondition, JobStatus } from '../../api/types/batch-v1.js'
 import { timestamp } from '../../base/clock.js'
-import type { Verdict } from './assessment.js'
+import type { JobOutcome } from './assessment.js'
 import { isSuspended } from './job-pods.js'
 
 /** Returns the list with the condition set. A False condition only replaces an existing one and is never added. */
@@ -19,14 +19,14 @@ export function ensureCondition(
 }
 
 /** Adds the interim condition, which records the outcome before the pods' finalizers are removed. */
-export function withInterim(status: JobStatus, { success, reason, message }: Verdict, nowMs: number): JobStatus {
+export function withInterim(status: JobStatus, { success, reason, message }: JobOutcome, nowMs: number): JobStatus {
   const type = success ? 'SuccessCriteriaMet' : 'FailureTarget'
   if (status.conditions?.some((each) => each.type === type && each.status === 'True')) return status
   return { ...status, conditions: ensureCondition(status.conditions, { type, status: 'True', reason, message }, nowMs) }
 }
 
 /** Adds the Complete or Failed condition. */
-export function withFinal(status: JobStatus, { success, reason, message }: Verdict, nowMs: number): JobStatus {
+export function withFinal(status: JobStatus, { success, reason, message }: JobOutcome, nowMs: number): JobStatus {
   const type = success ? 'Complete' : 'Failed'
   const conditions = ensureCondition(status.conditions, { type, status: 'True', reason, message }, nowMs)
   return { ...status, conditions, ...(success ? { completionTime: timestamp(nowMs) } : {}) }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Job, JobSpec, JobStatus } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
-import { assess, isComplete, verdictOf } from './assessment.js'
+import { assess, isComplete, jobOutcomeOf } from './assessment.js'
 import { noFailures, remainingMs, withEnded } from './backoff.js'
 import { ensureCondition, withSuspension } from './conditions.js'
 import { IndexSet } from './indexes.js'
@@ -65,7 +65,7 @@ const pod = (of: Made = {}): Pod => ({
   },
 })
 const none = new Set<string>()
-const verdict = (job: Job, pods: Pod[]) => verdictOf(job, assess(job, pods, none), nowMs)?.reason
+const verdict = (job: Job, pods: Pod[]) => jobOutcomeOf(job, assess(job, pods, none), nowMs)?.reason
 const scaling = (job: Job, pods: Pod[], failures = noFailures) => {
   const step = scalingOf(job, assess(job, pods, none), failures, nowMs)
   return step.kind === 'remove' ? { remove: step.pods.map((each) => each.metadata.name) } : step

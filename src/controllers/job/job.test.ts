@@ -3,7 +3,7 @@ import type { Job, JobSpec } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { defaultServiceAccount, play, type Play } from '../testdata/pods.js'
+import { defaultServiceAccount, play, type PodTransition } from '../testdata/pods.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { jobController } from './job.js'
 
@@ -41,7 +41,7 @@ describe('job-controller', () => {
         await made.settled()
       },
       /** Sets the status of `count` unfinished pods, optionally limited to `indexes`. */
-      async play(what: Play, count: number, indexes?: string[], exitCode?: number) {
+      async play(what: PodTransition, count: number, indexes?: string[], exitCode?: number) {
         const chosen = (await running_()).filter((pod) => !indexes || indexes.includes(pod.metadata.labels?.[indexLabel] ?? ''))
         expect(chosen.length).toBeGreaterThanOrEqual(count)
         await play(made.client, clock, chosen.slice(0, count), what, exitCode)

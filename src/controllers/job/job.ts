@@ -15,11 +15,11 @@ import { controllerOf, orphansOf, ownerIndex, ownerIndexValues } from '../../api
 import { paced } from '../common/pace.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Controller, Outcome, View } from '../controller.js'
-import { assess, type Assessment, completionsReached, deadlineMs, isComplete, type Verdict, verdictOf } from './assessment.js'
+import { assess, type Assessment, completionsReached, deadlineMs, isComplete, type JobOutcome, jobOutcomeOf } from './assessment.js'
 import { type Failures, withEnded } from './backoff.js'
 import { withFinal, withInterim, withSuspension } from './conditions.js'
 import { isSuspended, isTracked, jobKind, trackingFinalizer } from './job-pods.js'
-import { JobMemory } from './memory.js'
+import { JobControllerState } from './memory.js'
 import { PodWriter, untrack } from './pod-writer.js'
 import { scalingOf } from './scaling.js'
 import { countReleased, trackingOf } from './tracking.js'
@@ -30,62 +30,62 @@ const ourName = 'kubernetes.io/job-controller'
 const strayPrefix = 'pod/'
 
 export function jobController(): Controller {
-  let memory: JobMemory | undefined
-  const memoryOf = (view: View) => (memory ??= new JobMemory(view.clock))
+  let state: JobControllerState | undefined
+  const stateOf = (view: View) => (state ??= new JobControllerState(view.clock))
   return {
     name: 'job-controller',
     retries: { firstMs: 1_000, longestMs: 60_000 },
     watches: [
-      { resource: resources.jobs, toKeys: (object, view, change) => keysOfJob(object as Job, view, change, memoryOf(view)) },
-      { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change, memoryOf(view)) },
+      { resource: resources.jobs, toKeys: (object, view, change) => keysOfJob(object as Job, view, change, stateOf(view)) },
+      { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change, stateOf(view)) },
     ],
     start(view) {
-      memory = new JobMemory(view.clock)
+      state = new JobControllerState(view.clock)
       view.informer<Pod>(resources.pods).addIndex(ownerIndex, ownerIndexValues)
     },
     async reconcile(key, view) {
-      if (key.startsWith(strayPrefix)) return releaseStray(key.slice(strayPrefix.length), view)
+      if (key.startsWith(strayPrefix)) return syncOrphanPod(key.slice(strayPrefix.length), view)
       const cached = view.lister<Job>(resources.jobs).get(key)
-      if (!cached) return memoryOf(view).forget(key)
-      const job = memoryOf(view).latest(key, cached)
+      if (!cached) return stateOf(view).forget(key)
+      const job = stateOf(view).latest(key, cached)
       if (job.spec?.managedBy !== undefined && job.spec.managedBy !== ourName) return
-      if (isJobFinished(job)) return memoryOf(view).forget(key)
-      return new Sync(key, job, view, memoryOf(view)).run()
+      if (isJobFinished(job)) return stateOf(view).forget(key)
+      return new JobSync(key, job, view, stateOf(view)).syncJob()
     },
   }
 }
 
 type Change = 'add' | 'update' | 'delete'
 
-function keysOfJob(job: Job, view: View, change: Change, memory: JobMemory): readonly string[] {
+function keysOfJob(job: Job, view: View, change: Change, state: JobControllerState): readonly string[] {
   const key = keyOf(job)
   if (change === 'add') return [key]
-  if (change === 'update') return paced([key], view, memory.pace)
+  if (change === 'update') return paced([key], view, state.pace)
   const left = view.lister<Pod>(resources.pods).by(ownerIndex, job.metadata.uid ?? '')
   return [key, ...left.filter(isTracked).map((pod) => strayPrefix + keyOf(pod))]
 }
 
-function keysOfPod(pod: Pod, view: View, change: Change, memory: JobMemory): readonly string[] {
+function keysOfPod(pod: Pod, view: View, change: Change, state: JobControllerState): readonly string[] {
   const { namespace = '', name = '', uid = '', labels, deletionTimestamp } = pod.metadata
-  if (change === 'delete' || !isTracked(pod)) memory.released.delete(uid)
+  if (change === 'delete' || !isTracked(pod)) state.released.delete(uid)
   const stray = change !== 'delete' && isTracked(pod) ? [strayPrefix + keyOf(pod)] : []
   const controller = controllerOf(pod)
   if (!controller) {
     if (change === 'delete') return []
     const jobs = view.lister<Job>(resources.jobs).list(namespace)
-    return [...jobs.filter((job) => memory.selectorOf(job).matches(labels)).map(keyOf), ...stray]
+    return [...jobs.filter((job) => state.selectorOf(job).matches(labels)).map(keyOf), ...stray]
   }
   if (controller.kind !== 'Job') return []
   const key = `${namespace}/${controller.name}`
-  if (change === 'add') memory.expectations.created(key)
-  if (change === 'delete' || deletionTimestamp) memory.expectations.deleted(key, name)
+  if (change === 'add') state.expectations.created(key)
+  if (change === 'delete' || deletionTimestamp) state.expectations.deleted(key, name)
   const job = view.lister<Job>(resources.jobs).get(key)
   const alive = job !== undefined && job.metadata.uid === controller.uid && !isJobFinished(job)
-  return alive ? paced([key], view, memory.pace) : [...paced([key], view, memory.pace), ...stray]
+  return alive ? paced([key], view, state.pace) : [...paced([key], view, state.pace), ...stray]
 }
 
 /** Removes the tracking finalizer from a pod that has no Job, or whose Job is deleted or finished. */
-async function releaseStray(key: string, view: View): Promise<void> {
+async function syncOrphanPod(key: string, view: View): Promise<void> {
   const pod = view.lister<Pod>(resources.pods).get(key)
   if (!pod || !isTracked(pod)) return
   const controller = controllerOf(pod)
@@ -113,51 +113,51 @@ interface Progress {
 }
 
 /** One reconcile of one Job. */
-class Sync {
+class JobSync {
   readonly #key: string
   readonly #job: Job
   readonly #view: View
-  readonly #memory: JobMemory
+  readonly #state: JobControllerState
   readonly #writer: PodWriter
 
-  constructor(key: string, job: Job, view: View, memory: JobMemory) {
+  constructor(key: string, job: Job, view: View, state: JobControllerState) {
     this.#key = key
     this.#view = view
-    this.#memory = memory
+    this.#state = state
     const startTime = job.status?.startTime ?? (isSuspended(job) ? undefined : timestamp(view.clock.now()))
     this.#job = { ...job, status: { ...job.status, ...(startTime === undefined ? {} : { startTime }) } }
-    this.#writer = new PodWriter(job, key, view, memory.expectations)
+    this.#writer = new PodWriter(job, key, view, state.expectations)
     this.#written = job
   }
 
   /** The Job as it was last read or written. */
   #written: Job
 
-  async run(): Promise<Outcome | void> {
-    const settled = this.#memory.expectations.satisfied(this.#key)
-    const pods = await this.#claim(this.#memory.selectorOf(this.#written))
-    this.#memory.pace.ran(this.#key, pods.length)
+  async syncJob(): Promise<Outcome | void> {
+    const settled = this.#state.expectations.satisfied(this.#key)
+    const pods = await this.#claim(this.#state.selectorOf(this.#written))
+    this.#state.pace.ran(this.#key, pods.length)
     const job = this.#job
-    const assessment = assess(job, pods, this.#memory.released)
-    const failures = withEnded(this.#memory.failures(this.#key), assessment.newlySucceeded, assessment.newlyFailed)
+    const assessment = assess(job, pods, this.#state.released)
+    const failures = withEnded(this.#state.failures(this.#key), assessment.newlySucceeded, assessment.newlyFailed)
     const nowMs = this.#view.clock.now()
     const progress: Progress = { active: assessment.active.length, ready: assessment.ready, terminating: assessment.terminating }
     let status: JobStatus = job.status ?? {}
-    let verdict = verdictOf(job, assessment, nowMs)
-    if (verdict) {
+    let outcome = jobOutcomeOf(job, assessment, nowMs)
+    if (outcome) {
       // The Job cannot finish while expectations are pending or a pod deletion has failed.
-      if (!(await this.#endAll(assessment, progress)) || !settled) verdict = undefined
+      if (!(await this.#deleteActivePods(assessment, progress)) || !settled) outcome = undefined
     } else {
       const managed = settled && !job.metadata.deletionTimestamp
-      if (managed) await this.#scale(assessment, failures, progress)
-      if (progress.waitMs !== undefined && progress.ready > 0) return this.#nextLook(progress)
-      if (isComplete(job, assessment.succeeded, progress.active)) verdict = completionsReached
+      if (managed) await this.#manageJob(assessment, failures, progress)
+      if (progress.waitMs !== undefined && progress.ready > 0) return this.#requeue(progress)
+      if (isComplete(job, assessment.succeeded, progress.active)) outcome = completionsReached
       else if (managed) status = this.#noteSuspension(status)
     }
     status = { ...status, active: progress.active || undefined, ready: progress.ready, terminating: progress.terminating }
-    await this.#track(assessment, status, verdict, failures)
+    await this.#trackJobStatusAndRemoveFinalizers(assessment, status, outcome, failures)
     if (progress.error !== undefined) throw progress.error
-    return this.#nextLook(progress)
+    return this.#requeue(progress)
   }
 
   async #claim(selector: Selector): Promise<Pod[]> {
@@ -174,13 +174,13 @@ class Sync {
     })
   }
 
-  async #endAll({ active }: Assessment, progress: Progress): Promise<boolean> {
+  async #deleteActivePods({ active }: Assessment, progress: Progress): Promise<boolean> {
     const ended = await this.#writer.end(active)
     applyEnded(progress, ended)
     return ended.count === active.length
   }
 
-  async #scale(assessment: Assessment, failures: Failures, progress: Progress): Promise<void> {
+  async #manageJob(assessment: Assessment, failures: Failures, progress: Progress): Promise<void> {
     const scaling = scalingOf(this.#job, assessment, failures, this.#view.clock.now())
     if (scaling.kind === 'remove') applyEnded(progress, await this.#writer.remove(scaling.pods))
     else if (scaling.kind === 'wait') {
@@ -197,43 +197,48 @@ class Sync {
 
   #noteSuspension(before: JobStatus): JobStatus {
     const { status, event } = withSuspension(this.#job, before, this.#view.clock.now())
-    if (event) this.#writer.say('Normal', event, event === 'Suspended' ? 'Job suspended' : 'Job resumed')
+    if (event) this.#writer.recordEvent('Normal', event, event === 'Suspended' ? 'Job suspended' : 'Job resumed')
     return status
   }
 
   /** Counts finished pods (see tracking.ts), and adds the terminal condition once none are left to count. */
-  async #track(assessment: Assessment, plain: JobStatus, verdict: Verdict | undefined, failures: Failures): Promise<void> {
-    const tracking = trackingOf(this.#job, assessment, plain, verdict)
-    const interim = verdict ? withInterim(tracking.status, verdict, this.#view.clock.now()) : tracking.status
+  async #trackJobStatusAndRemoveFinalizers(
+    assessment: Assessment,
+    plain: JobStatus,
+    outcome: JobOutcome | undefined,
+    failures: Failures,
+  ): Promise<void> {
+    const tracking = trackingOf(this.#job, assessment, plain, outcome)
+    const interim = outcome ? withInterim(tracking.status, outcome, this.#view.clock.now()) : tracking.status
     await this.#write(interim)
-    this.#memory.setFailures(this.#key, failures)
-    for (const pod of tracking.release) this.#memory.released.add(pod.metadata.uid ?? '')
+    this.#state.setFailures(this.#key, failures)
+    for (const pod of tracking.release) this.#state.released.add(pod.metadata.uid ?? '')
     const { released, error } = await this.#writer.release(tracking.release)
-    for (const { metadata } of tracking.release) if (!released.has(metadata.uid ?? '')) this.#memory.released.delete(metadata.uid ?? '')
+    for (const { metadata } of tracking.release) if (!released.has(metadata.uid ?? '')) this.#state.released.delete(metadata.uid ?? '')
     const left = assessment.pods.filter((pod) => assessment.isCountable(pod) && !released.has(pod.metadata.uid ?? ''))
     const status = countReleased(interim, new Set(left.map((pod) => pod.metadata.uid ?? '')))
     const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {}
-    const ended = verdict && !error && !tracking.more && succeeded.length + failed.length + (status.terminating ?? 0) === 0
-    await this.#write(ended ? withFinal(status, verdict, this.#view.clock.now()) : status)
+    const ended = outcome && !error && !tracking.more && succeeded.length + failed.length + (status.terminating ?? 0) === 0
+    await this.#write(ended ? withFinal(status, outcome, this.#view.clock.now()) : status)
     if (error !== undefined) throw error
-    if (ended) this.#sayEnded(verdict, status)
+    if (ended) this.#recordJobFinished(outcome, status)
   }
 
   async #write(status: JobStatus): Promise<void> {
     if (sameJson(status, this.#written.status ?? {})) return
     this.#written = await this.#view.client.resource<Job>(resources.jobs).updateStatus({ ...this.#written, status })
-    this.#memory.wrote(this.#key, this.#written)
+    this.#state.wrote(this.#key, this.#written)
   }
 
-  #sayEnded({ success, reason, message }: Verdict, status: JobStatus): void {
-    if (!success) return this.#writer.say('Warning', reason, message)
+  #recordJobFinished({ success, reason, message }: JobOutcome, status: JobStatus): void {
+    if (!success) return this.#writer.recordEvent('Warning', reason, message)
     const completions = this.#job.spec?.completions
     if (completions !== undefined && (status.succeeded ?? 0) > completions)
-      this.#writer.say('Warning', 'TooManySucceededPods', 'Too many succeeded pods running after completion count reached')
-    this.#writer.say('Normal', 'Completed', 'Job completed')
+      this.#writer.recordEvent('Warning', 'TooManySucceededPods', 'Too many succeeded pods running after completion count reached')
+    this.#writer.recordEvent('Normal', 'Completed', 'Job completed')
   }
 
-  #nextLook({ waitMs }: Progress): Outcome | undefined {
+  #requeue({ waitMs }: Progress): Outcome | undefined {
     const waits = [waitMs, deadlineMs({ ...this.#job, status: this.#written.status ?? {} }, this.#view.clock.now())]
     const known = waits.filter((each) => each !== undefined && each > 0) as number[]
     return known.length > 0 ? { requeueAfterMs: Math.min(...known) } : undefined

@@ -6,7 +6,7 @@ import { Expectations } from '../common/expectations.js'
 import { Pace } from '../common/pace.js'
 import { type Failures, noFailures } from './backoff.js'
 
-export class JobMemory {
+export class JobControllerState {
   readonly expectations: Expectations
   readonly pace: Pace
   /** The UIDs of counted pods whose finalizer removal has not reached the cache yet. */

@@ -6,12 +6,12 @@ import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import type { Expectations } from '../common/expectations.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import { slowStartBatch } from '../common/slow-start.js'
 import type { View } from '../controller.js'
 import { isTracked, makeJobPod, trackingFinalizer } from './job-pods.js'
 
-export interface Ended {
+export interface PodWriteResult {
   readonly count: number
   readonly ready: number
   readonly error?: unknown
@@ -31,7 +31,7 @@ export class PodWriter {
   }
 
   /** Creates pods. For an Indexed Job, `indexes` lists their indexes, and `replaced` holds the failed pods that they replace. */
-  async create(count: number, indexes: readonly number[] | undefined, replaced: ReadonlyMap<number, Pod>): Promise<Ended> {
+  async create(count: number, indexes: readonly number[] | undefined, replaced: ReadonlyMap<number, Pod>): Promise<PodWriteResult> {
     this.#expectations.expect(this.#key, count)
     let tried = 0
     const { succeeded, error } = await slowStartBatch(count, async (position) => {
@@ -39,20 +39,20 @@ export class PodWriter {
       const index = indexes?.[position]
       try {
         const pod = await this.#pods().create(makeJobPod(this.#job, index, index === undefined ? undefined : replaced.get(index)))
-        this.say('Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)
+        this.recordEvent('Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)
       } catch (failure) {
         this.#expectations.created(this.#key)
-        if (!isGoingNamespace(failure)) this.say('Warning', 'FailedCreate', `Error creating: ${messageOf(failure)}`)
+        if (!isNamespaceTerminatingError(failure)) this.recordEvent('Warning', 'FailedCreate', `Error creating: ${messageOf(failure)}`)
         throw failure
       }
     })
     for (let skipped = count - tried; skipped > 0; skipped--) this.#expectations.created(this.#key)
     // Creates are expected to fail in a terminating namespace.
-    return { count: succeeded, ready: 0, ...(isGoingNamespace(error) ? {} : { error }) }
+    return { count: succeeded, ready: 0, ...(isNamespaceTerminatingError(error) ? {} : { error }) }
   }
 
   /** Deletes excess pods. They must not be counted, so the finalizer is removed first. */
-  async remove(pods: readonly Pod[]): Promise<Ended> {
+  async remove(pods: readonly Pod[]): Promise<PodWriteResult> {
     this.#expectations.expect(
       this.#key,
       0,
@@ -70,7 +70,7 @@ export class PodWriter {
   }
 
   /** Deletes the pods of a finishing Job. They keep the finalizer until they are counted. */
-  end(pods: readonly Pod[]): Promise<Ended> {
+  end(pods: readonly Pod[]): Promise<PodWriteResult> {
     return this.#end(pods, (pod) => this.#delete(pod))
   }
 
@@ -82,11 +82,11 @@ export class PodWriter {
     return { released, error: results.find((each) => each.status === 'rejected')?.reason }
   }
 
-  say(type: 'Normal' | 'Warning', reason: string, message: string): void {
+  recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#view.events.event({ ...this.#job, apiVersion: 'batch/v1', kind: 'Job' }, type, reason, message)
   }
 
-  async #end(pods: readonly Pod[], end: (pod: Pod) => Promise<void>): Promise<Ended> {
+  async #end(pods: readonly Pod[], end: (pod: Pod) => Promise<void>): Promise<PodWriteResult> {
     const results = await Promise.allSettled(pods.map(end))
     const ended = pods.filter((_, i) => results[i]?.status === 'fulfilled')
     return {
@@ -101,10 +101,10 @@ export class PodWriter {
       await this.#pods().delete(namespace, name, { preconditions: { uid } })
     } catch (error) {
       if (hasReason(error, 'NotFound')) return
-      this.say('Warning', 'FailedDelete', `Error deleting: ${messageOf(error)}`)
+      this.recordEvent('Warning', 'FailedDelete', `Error deleting: ${messageOf(error)}`)
       throw error
     }
-    this.say('Normal', 'SuccessfulDelete', `Deleted pod: ${name}`)
+    this.recordEvent('Normal', 'SuccessfulDelete', `Deleted pod: ${name}`)
   }
 
   #untrack(pod: Pod): Promise<void> {

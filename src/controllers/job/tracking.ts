@@ -4,7 +4,7 @@
  */
 import type { Job, JobStatus } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import type { Assessment, Verdict } from './assessment.js'
+import type { Assessment, JobOutcome } from './assessment.js'
 import { hasSucceeded, indexOf, isFailed, isIndexed } from './job-pods.js'
 import { matchFailurePolicy } from './policies.js'
 
@@ -21,7 +21,7 @@ export interface Tracking {
 }
 
 /** Computes the next tracking step. `status` includes the other changes of this reconcile. `outcome` is set if the Job is finishing. */
-export function trackingOf(job: Job, assessment: Assessment, status: JobStatus, verdict: Verdict | undefined): Tracking {
+export function trackingOf(job: Job, assessment: Assessment, status: JobStatus, outcome: JobOutcome | undefined): Tracking {
   const stillTracked = new Set(assessment.pods.filter(assessment.isCountable).map((pod) => pod.metadata.uid ?? ''))
   const settled = countReleased(status, stillTracked)
   const listed = {
@@ -33,7 +33,7 @@ export function trackingOf(job: Job, assessment: Assessment, status: JobStatus, 
   const release: Pod[] = []
   let more = false
   for (const pod of assessment.pods) {
-    if (!assessment.isCountable(pod) || !mayRelease(job, pod, assessment, verdict)) continue
+    if (!assessment.isCountable(pod) || !mayRelease(job, pod, assessment, outcome)) continue
     release.push(pod)
     const uid = pod.metadata.uid ?? ''
     if (hasSucceeded(pod) && !known.failed.has(uid)) {
@@ -41,7 +41,7 @@ export function trackingOf(job: Job, assessment: Assessment, status: JobStatus, 
       if (!isIndexed(job) && !known.succeeded.has(uid)) listed.succeeded.push(uid)
       // Adding an index is idempotent, so its UID does not need to be listed.
       else if (index !== undefined && !assessment.succeededBefore.has(index)) succeededIndexes.push(index)
-    } else if (!known.failed.has(uid) && countsAsFailed(job, pod, verdict)) listed.failed.push(uid)
+    } else if (!known.failed.has(uid) && countsAsFailed(job, pod, outcome)) listed.failed.push(uid)
     if (succeededIndexes.length + listed.succeeded.length + listed.failed.length >= uncountedMax) {
       more = true
       break
@@ -55,16 +55,16 @@ function uncountedOf(succeeded: readonly string[], failed: readonly string[]) {
   return { ...(succeeded.length ? { succeeded: [...succeeded] } : {}), ...(failed.length ? { failed: [...failed] } : {}) }
 }
 
-function mayRelease(job: Job, pod: Pod, assessment: Assessment, verdict: Verdict | undefined): boolean {
-  if (job.metadata.deletionTimestamp || verdict || hasSucceeded(pod)) return true
+function mayRelease(job: Job, pod: Pod, assessment: Assessment, outcome: JobOutcome | undefined): boolean {
+  if (job.metadata.deletionTimestamp || outcome || hasSucceeded(pod)) return true
   if (!isFailed(job, pod)) return false
   const index = indexOf(job, pod)
   return index === undefined || assessment.kept.get(index)?.metadata.uid !== pod.metadata.uid
 }
 
 /** When the Job fails, its running pods count as failed too. */
-function countsAsFailed(job: Job, pod: Pod, verdict: Verdict | undefined): boolean {
-  if (!isFailed(job, pod) && (!verdict || verdict.success)) return false
+function countsAsFailed(job: Job, pod: Pod, outcome: JobOutcome | undefined): boolean {
+  if (!isFailed(job, pod) && (!outcome || outcome.success)) return false
   if (isIndexed(job) && indexOf(job, pod) === undefined) return false
   return matchFailurePolicy(job.spec?.podFailurePolicy, pod).counts
 }

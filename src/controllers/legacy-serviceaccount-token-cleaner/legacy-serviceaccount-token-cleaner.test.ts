@@ -3,7 +3,7 @@ import type { Pod, Secret, ServiceAccount } from '../../api/types/core-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
-import { fateOf, legacyTokenCleanerController } from './legacy-serviceaccount-token-cleaner.js'
+import { cleanupActionOf, legacyTokenCleanerController } from './legacy-serviceaccount-token-cleaner.js'
 
 const invalidSince = 'kubernetes.io/legacy-token-invalid-since'
 const lastUsed = 'kubernetes.io/legacy-token-last-used'
@@ -21,7 +21,7 @@ describe('a generated token (KEP-2799)', () => {
     ['is deleted after that period', old, { [invalidSince]: '2025-12-31' }, 'delete'],
     ['is invalidated again if its invalid-since label is malformed', old, { [invalidSince]: 'x' }, 'invalidate'],
   ])('%s', (_, creationTimestamp, labels, fate) => {
-    expect(fateOf({ metadata: { name: 's', creationTimestamp, labels } }, horizonMs)).toBe(fate)
+    expect(cleanupActionOf({ metadata: { name: 's', creationTimestamp, labels } }, horizonMs)).toBe(fate)
   })
 })
 

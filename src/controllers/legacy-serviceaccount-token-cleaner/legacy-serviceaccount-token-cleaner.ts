@@ -14,7 +14,7 @@ import { resources } from '../../client/resources.js'
 import { inParallel } from '../common/parallel.js'
 import type { Controller, View } from '../controller.js'
 
-const writesAtOnce = 5
+const concurrentWrites = 5
 
 /** `cleanUpPeriodMs`: --legacy-service-account-token-clean-up-period. */
 export function legacyTokenCleanerController(cleanUpPeriodMs: number): Controller {
@@ -59,13 +59,13 @@ async function clean(view: View, horizonMs: number): Promise<void> {
     .list()
     .filter((secret) => !mounted.has(keyOf(secret)) && isGenerated(secret, accounts.get(accountKeyOf(secret))))
   const secrets = client.resource<Secret>(resources.secrets)
-  const errors = await inParallel(generated, writesAtOnce, async (secret) => {
+  const errors = await inParallel(generated, concurrentWrites, async (secret) => {
     const { namespace = '', name = '', uid, resourceVersion } = secret.metadata
-    const fate = fateOf(secret, horizonMs)
-    if (fate === 'invalidate') {
+    const action = cleanupActionOf(secret, horizonMs)
+    if (action === 'invalidate') {
       const body = { metadata: { uid, labels: { [legacyTokenInvalidSinceLabel]: dateOf(clock.now()) } } }
       await secrets.patch(namespace, name, { type: 'merge', body })
-    } else if (fate === 'delete') await secrets.delete(namespace, name, { preconditions: { resourceVersion } })
+    } else if (action === 'delete') await secrets.delete(namespace, name, { preconditions: { resourceVersion } })
   })
   for (const error of errors)
     if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict'))
@@ -81,7 +81,7 @@ function isGenerated({ metadata: { name, annotations = {} } }: Secret, account: 
 }
 
 /** Decides how to handle an auto-generated token. It is kept if it was created or used since `horizonMs`. */
-export function fateOf({ metadata }: Secret, horizonMs: number): 'keep' | 'invalidate' | 'delete' {
+export function cleanupActionOf({ metadata }: Secret, horizonMs: number): 'keep' | 'invalidate' | 'delete' {
   const { creationTimestamp = '', deletionTimestamp, labels = {} } = metadata
   if (deletionTimestamp || !(Date.parse(creationTimestamp) < horizonMs)) return 'keep'
   const horizon = dateOf(horizonMs)

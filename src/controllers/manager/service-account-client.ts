@@ -80,8 +80,8 @@ function serviceAccountClient(account: string, { root, transport, userAgent, clo
     pass({ ...request, headers: { ...request.headers, authorization: `Bearer ${await tokens.current()}` } })
   const asAccount: Transport = {
     async request(request) {
-      const answer = await send(request, (each) => transport.request(each))
-      if (answer.status !== 401) return answer
+      const response = await send(request, (each) => transport.request(each))
+      if (response.status !== 401) return response
       // The token became invalid early, because the ServiceAccount was recreated or the signing key changed.
       tokens.drop()
       return send(request, (each) => transport.request(each))
@@ -125,24 +125,24 @@ class Tokens {
 
   async #request(): Promise<string> {
     const startedMs = this.#clock.monotonic()
-    const answer = await this.#ask().catch(async (error: unknown) => {
+    const response = await this.#createToken().catch(async (error: unknown) => {
       if (!hasReason(error, 'NotFound')) throw error
-      await this.#makeAccount()
-      return this.#ask()
+      await this.#createServiceAccount()
+      return this.#createToken()
     })
-    const text = answer.status?.token ?? ''
+    const text = response.status?.token ?? ''
     this.#token = { text, untilMs: startedMs + tokenSeconds * 1000 * renewAfter }
     return text
   }
 
-  #ask(): Promise<TokenRequest> {
+  #createToken(): Promise<TokenRequest> {
     const body: TokenRequest = { metadata: {}, spec: { expirationSeconds: tokenSeconds } }
     return this.#root
       .resource<ServiceAccount>(resources.serviceAccounts)
       .createSubresource<TokenRequest, TokenRequest>(namespace, this.#account, 'token', body)
   }
 
-  async #makeAccount(): Promise<void> {
+  async #createServiceAccount(): Promise<void> {
     try {
       await this.#root.resource<ServiceAccount>(resources.serviceAccounts).create({ metadata: { name: this.#account, namespace } })
     } catch (error) {

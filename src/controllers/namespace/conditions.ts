@@ -3,7 +3,7 @@ import { timestamp } from '../../base/clock.js'
 import type { ContentReport } from './content.js'
 
 /** The conditions of a terminating namespace, with the reason and message that each has when it is False. */
-const fine = {
+const healthyConditions = {
   NamespaceDeletionDiscoveryFailure: { reason: 'ResourcesDiscovered', message: 'All resources successfully discovered' },
   NamespaceDeletionGroupVersionParsingFailure: { reason: 'ParsedGroupVersions', message: 'All legacy kube types successfully parsed' },
   NamespaceDeletionContentFailure: {
@@ -13,7 +13,7 @@ const fine = {
   NamespaceContentRemaining: { reason: 'ContentRemoved', message: 'All content successfully removed' },
   NamespaceFinalizersRemaining: { reason: 'ContentHasNoFinalizers', message: 'All content-preserving finalizers finished' },
 } as const
-type ConditionType = keyof typeof fine
+type ConditionType = keyof typeof healthyConditions
 
 /** Returns the conditions after a deletion pass, or the same array if nothing changed. lastTransitionTime changes only with the status. */
 export function deletionConditions(
@@ -21,11 +21,11 @@ export function deletionConditions(
   report: ContentReport,
   nowMs: number,
 ): readonly NamespaceCondition[] {
-  const wrong = faultsOf(report)
+  const wrong = problemsOf(report)
   let conditions = old ?? []
-  for (const type of Object.keys(fine) as ConditionType[]) {
-    const fault = wrong[type]
-    const wanted = { type, status: fault ? 'True' : 'False', ...(fault ?? fine[type]) }
+  for (const type of Object.keys(healthyConditions) as ConditionType[]) {
+    const problem = wrong[type]
+    const wanted = { type, status: problem ? 'True' : 'False', ...(problem ?? healthyConditions[type]) }
     const before = conditions.find((condition) => condition.type === type)
     if (!before) conditions = [...conditions, { ...wanted, lastTransitionTime: timestamp(nowMs) }]
     else if (before.status !== wanted.status || before.reason !== wanted.reason || before.message !== wanted.message) {
@@ -39,7 +39,7 @@ export function deletionConditions(
 
 const nothingCounted: Pick<ContentReport, 'remaining' | 'finalizers'> = { remaining: new Map(), finalizers: new Map() }
 
-function faultsOf(report: ContentReport): Partial<Record<ConditionType, { reason: string; message: string }>> {
+function problemsOf(report: ContentReport): Partial<Record<ConditionType, { reason: string; message: string }>> {
   const { discoveryFailures, deletionFailures, waitsForPods } = report
   // Like upstream, report no remaining content until all pods are deleted.
   const { remaining, finalizers } = waitsForPods ? nothingCounted : report

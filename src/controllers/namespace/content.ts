@@ -25,7 +25,7 @@ export interface ContentReport {
 
 /** Upstream's estimate of the time that a finalizer needs. */
 const finalizerSeconds = 15
-const requestsAtOnce = 10
+const concurrentRequests = 10
 
 /**
  * Deletes the content of a namespace. Pods are deleted first (KEP-5080), so that their NetworkPolicies, Secrets and PVCs outlive them.
@@ -66,7 +66,7 @@ export async function deleteContent(
   if (report.remaining.size > 0 || report.deletionFailures.length > 0) return report
   await inParallel(
     deletable.filter((of) => of !== pods),
-    requestsAtOnce,
+    concurrentRequests,
     pass,
   )
   return report
@@ -94,7 +94,7 @@ async function deleteAll(client: Client, namespace: string, of: DiscoveredResour
   const deletion = { propagationPolicy: 'Background' } as const
   if (supports(of, 'deletecollection')) await client.resource(of).deleteCollection({ namespace }, deletion)
   else {
-    const errors = await inParallel(items, requestsAtOnce, async (item) => {
+    const errors = await inParallel(items, concurrentRequests, async (item) => {
       await client.resource(of).delete(namespace, item.metadata.name ?? '', deletion)
     })
     const serious = errors.find((error) => !hasReason(error, 'NotFound'))

@@ -18,7 +18,7 @@ const finalizer = 'kubernetes'
  */
 const settleMs = 2_000
 /** The initial delay between passes. It doubles up to about half of the estimated remaining time. */
-const lookMsMin = 500
+const recheckMsMin = 500
 
 interface Progress {
   readonly sinceMs: number
@@ -35,7 +35,7 @@ export function namespaceController(): Controller {
         resource: resources.namespaces,
         toKeys: (object, _, change) => (object.metadata.deletionTimestamp || change === 'delete' ? [object.metadata.name ?? ''] : []),
         // Ignore the controller's own condition updates.
-        changed: (object, old) => isNews(object as Namespace, old as Namespace),
+        changed: (object, old) => hasDeletionChanged(object as Namespace, old as Namespace),
       },
       { resource: resources.pods, toKeys: (object, view, change) => (change === 'delete' ? lastPodOf(object as Pod, view) : []) },
     ],
@@ -47,12 +47,12 @@ export function namespaceController(): Controller {
       }
       let own = progress.get(name)
       if (!own) progress.set(name, (own = { sinceMs: view.clock.monotonic(), looks: 0 }))
-      return empty(namespace, own, view)
+      return syncTerminatingNamespace(namespace, own, view)
     },
   }
 }
 
-function isNews(namespace: Namespace, old: Namespace): boolean {
+function hasDeletionChanged(namespace: Namespace, old: Namespace): boolean {
   return (
     namespace.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
     namespace.spec?.finalizers?.length !== old.spec?.finalizers?.length ||
@@ -70,7 +70,7 @@ async function liveNamespace(name: string, { client }: View): Promise<Namespace 
   return ignoreNotFound(client.resource<Namespace>(resources.namespaces).get('', name))
 }
 
-async function empty(found: Namespace, own: Progress, view: View): Promise<Outcome | undefined> {
+async function syncTerminatingNamespace(found: Namespace, own: Progress, view: View): Promise<Outcome | undefined> {
   const { clock, client } = view
   const name = found.metadata.name ?? ''
   const begunMs = clock.monotonic()
@@ -82,7 +82,8 @@ async function empty(found: Namespace, own: Progress, view: View): Promise<Outco
   const stays = !isEmpty || (found.spec?.finalizers?.length ?? 0) > 1 || (found.metadata.finalizers?.length ?? 0) > 0
   const namespace = stays ? await writeConditions(found, report, view) : found
   if (isEmpty) return finalize(namespace, view)
-  if (report.estimateSeconds > 0) return { requeueAfterMs: Math.min((report.estimateSeconds / 2 + 1) * 1000, lookMsMin * 2 ** own.looks++) }
+  if (report.estimateSeconds > 0)
+    return { requeueAfterMs: Math.min((report.estimateSeconds / 2 + 1) * 1000, recheckMsMin * 2 ** own.looks++) }
   throw new Error(
     `failed to delete some resources in the namespace: ${[...report.deletionFailures, ...report.discoveryFailures.keys()].join('; ')}`,
   )

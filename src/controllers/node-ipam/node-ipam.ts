@@ -33,9 +33,9 @@ export function nodeIpamController(options: NodeIpamOptions): Controller {
     ],
     start(view) {
       // Record all existing CIDRs before the first allocation.
-      for (const node of view.lister<Node>(resources.nodes).list()) allocator.note(node)
+      for (const node of view.lister<Node>(resources.nodes).list()) allocator.occupyCidrs(node)
     },
-    reconcile: (key, view) => allocator.serve(key, view),
+    reconcile: (key, view) => allocator.allocateOrOccupyCidr(key, view),
   }
 }
 
@@ -53,7 +53,7 @@ class Allocator {
     for (const set of this.#sets) for (const cidr of serviceCidrs) set.occupy(cidr)
   }
 
-  note(node: Node): void {
+  occupyCidrs(node: Node): void {
     const cidrs = cidrsOf(node)
     if (cidrs.length === 0) return
     cidrs.forEach((cidr, index) => this.#sets[index]?.occupy(cidr))
@@ -71,10 +71,10 @@ class Allocator {
     return next === undefined ? [] : [next]
   }
 
-  async serve(name: string, view: View): Promise<void> {
+  async allocateOrOccupyCidr(name: string, view: View): Promise<void> {
     const node = view.lister<Node>(resources.nodes).get(name)
     if (!node) return
-    if (cidrsOf(node).length > 0) return this.note(node)
+    if (cidrsOf(node).length > 0) return this.occupyCidrs(node)
     // The CIDRs are already allocated, but the cache is stale.
     if (this.#held.has(name)) return
     const cidrs = this.#allocate()
@@ -86,8 +86,8 @@ class Allocator {
       await view.client.resource(resources.nodes).patch('', name, { type: 'strategic', body })
     } catch (error) {
       this.#held.delete(name)
-      this.#giveBack(cidrs)
-      say(node, 'CIDRAssignmentFailed', view)
+      this.#releaseCidrs(cidrs)
+      recordStatusChange(node, 'CIDRAssignmentFailed', view)
       throw error
     }
   }
@@ -97,7 +97,7 @@ class Allocator {
     const name = keyOf(node)
     if (this.#waiting.has(name)) return
     this.#waiting.add(name)
-    say(node, 'CIDRNotAvailable', view)
+    recordStatusChange(node, 'CIDRNotAvailable', view)
     view.logger.warn('Cannot allocate a pod CIDR for the node: the cluster CIDR is exhausted', { node: name })
   }
 
@@ -106,7 +106,7 @@ class Allocator {
     for (const set of this.#sets) {
       const cidr = set.allocate()
       if (cidr === undefined) {
-        this.#giveBack(cidrs)
+        this.#releaseCidrs(cidrs)
         return undefined
       }
       cidrs.push(cidr)
@@ -114,11 +114,11 @@ class Allocator {
     return cidrs
   }
 
-  #giveBack(cidrs: readonly string[]): void {
+  #releaseCidrs(cidrs: readonly string[]): void {
     cidrs.forEach((cidr, index) => this.#sets[index]?.release(cidr))
   }
 }
 
-function say(node: Node, reason: string, view: View): void {
+function recordStatusChange(node: Node, reason: string, view: View): void {
   view.events.event({ ...node, apiVersion: 'v1', kind: 'Node' }, 'Normal', reason, `Node ${node.metadata.name} status is now: ${reason}`)
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, NodeCondition } from '../../api/types/core-v1.js'
-import { judge, type NodeHealth } from './health.js'
+import { evaluateNodeHealth, type NodeHealth } from './health.js'
 import { changedTaints, noExecuteChange, noScheduleChange } from './taints.js'
 
 const grace = { monitorMs: 50_000, startupMs: 60_000 }
@@ -17,7 +17,7 @@ const ready = (status: string, lastHeartbeatTime?: string): NodeCondition => ({
   ...(lastHeartbeatTime ? { lastHeartbeatTime } : {}),
 })
 const lease = (renewTime: string): Lease => ({ metadata: { name: 'n' }, spec: { renewTime } })
-const look = (of: Node, ms: number, known?: NodeHealth, renewed?: Lease) => judge(of, renewed, known, grace, at(ms))
+const look = (of: Node, ms: number, known?: NodeHealth, renewed?: Lease) => evaluateNodeHealth(of, renewed, known, grace, at(ms))
 const brief = (conditions: NodeCondition[] | undefined) => conditions?.map(({ type, status, reason }) => [type, status, reason])
 
 describe('a node that goes silent', () => {

@@ -27,7 +27,7 @@ export interface Now {
   readonly monotonicMs: number
 }
 
-export interface Verdict {
+export interface HealthEvaluation {
   readonly health: NodeHealth
   /** The Ready condition before this evaluation, or Unknown if the node had none. `current` is the condition afterward. */
   readonly observed: NodeCondition
@@ -41,14 +41,20 @@ const nodeConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'
 
 export const readyOf = (node: Node): NodeCondition | undefined => findCondition(node, 'Ready')
 
-export function judge(node: Node, lease: Lease | undefined, known: NodeHealth | undefined, grace: GracePeriods, now: Now): Verdict {
+export function evaluateNodeHealth(
+  node: Node,
+  lease: Lease | undefined,
+  known: NodeHealth | undefined,
+  grace: GracePeriods,
+  now: Now,
+): HealthEvaluation {
   const ready = readyOf(node)
   const created = node.metadata.creationTimestamp
   const observed = ready ?? { type: 'Ready', status: 'Unknown', lastHeartbeatTime: created, lastTransitionTime: created }
   const health = probe(ready, lease, known, now, created)
   const graceMs = ready ? grace.monitorMs : grace.startupMs
   if (now.monotonicMs - health.probedMs <= graceMs) return { health, observed, current: ready }
-  const conditions = silenced(node, now.wallMs)
+  const conditions = unknownConditions(node, now.wallMs)
   const current = conditions.find(({ type }) => type === 'Ready')
   if (ready?.status === 'Unknown') return { health, observed, current }
   return { health: { ...health, ready: current }, observed, current, conditions }
@@ -80,7 +86,7 @@ function probe(
   }
 }
 
-function silenced(node: Node, wallMs: number): NodeCondition[] {
+function unknownConditions(node: Node, wallMs: number): NodeCondition[] {
   const conditions = (node.status?.conditions ?? []).map((condition) => {
     if (!nodeConditions.includes(condition.type) || condition.status === 'Unknown') return condition
     return {

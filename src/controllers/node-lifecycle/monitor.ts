@@ -12,7 +12,7 @@ import { concurrently } from '../common/concurrently.js'
 import { podsOnNode } from '../common/pods-by-node.js'
 import type { Outcome, View } from '../controller.js'
 import { EvictionQueue } from './eviction-queue.js'
-import { type GracePeriods, judge, type NodeHealth, type Now, readyOf, type Verdict } from './health.js'
+import { type GracePeriods, evaluateNodeHealth, type NodeHealth, type Now, readyOf, type HealthEvaluation } from './health.js'
 import { markNotReady } from './lost-pods.js'
 import { hasTaint, noExecuteChange, writeTaints } from './taints.js'
 import { disruptionStep, type EvictionRates, isExcludedFromDisruption, type ZoneState, zoneOf } from './zones.js'
@@ -38,9 +38,9 @@ export const evictKey = 'evict'
 const writersMax = 8
 const triesMax = 5
 
-interface Seen {
+interface EvaluatedNode {
   readonly node: Node
-  readonly evaluation: Verdict
+  readonly evaluation: HealthEvaluation
 }
 
 export class Monitor {
@@ -53,38 +53,38 @@ export class Monitor {
   #states: ReadonlyMap<string, ZoneState> = new Map()
   /** The nodes for which marking the pods as not ready must be retried. */
   readonly #unmarked = new Set<string>()
-  #isLooking = false
+  #isMonitoring = false
 
   constructor(options: NodeLifecycleOptions) {
     this.#options = options
   }
 
-  async look(view: View): Promise<Outcome> {
-    this.#isLooking = true
+  async monitorNodeHealth(view: View): Promise<Outcome> {
+    this.#isMonitoring = true
     try {
-      await this.#lookAtAll(view.lister<Node>(resources.nodes).list(), view)
+      await this.#checkNodes(view.lister<Node>(resources.nodes).list(), view)
     } finally {
-      this.#isLooking = false
+      this.#isMonitoring = false
     }
     view.enqueue(evictKey)
     return { requeueAfterMs: this.#options.monitorPeriodMs }
   }
 
-  async #lookAtAll(nodes: readonly Node[], view: View): Promise<void> {
-    await this.#takeStock(nodes, view)
+  async #checkNodes(nodes: readonly Node[], view: View): Promise<void> {
+    await this.#syncKnownNodes(nodes, view)
     const now = { wallMs: view.clock.now(), monotonicMs: view.clock.monotonic() }
-    const busy: Seen[] = []
+    const busy: EvaluatedNode[] = []
     for (const node of nodes) {
-      const seen = { node, evaluation: this.#judge(node, view, now) }
+      const seen = { node, evaluation: this.#evaluate(node, view, now) }
       if (this.#needsWork(seen)) busy.push(seen)
       else this.#remember(seen)
     }
-    await concurrently(busy, writersMax, (seen) => this.#tend(seen, view, now))
-    await this.#weighZones(nodes, view)
+    await concurrently(busy, writersMax, (seen) => this.#updateNode(seen, view, now))
+    await this.#handleDisruption(nodes, view)
   }
 
   /** Handles the nodes that were added or removed since the last pass. */
-  async #takeStock(nodes: readonly Node[], view: View): Promise<void> {
+  async #syncKnownNodes(nodes: readonly Node[], view: View): Promise<void> {
     const present = new Set<string>()
     const fresh: Node[] = []
     for (const node of nodes) {
@@ -100,16 +100,16 @@ export class Monitor {
     }
     for (const [name, node] of this.#known) {
       if (present.has(name)) continue
-      this.#say(view, node, 'RemovingNode', `Node ${name} event: Removing Node ${name} from Controller`)
+      this.#recordEvent(view, node, 'RemovingNode', `Node ${name} event: Removing Node ${name} from Controller`)
       this.#forget(name)
     }
     for (const node of fresh) {
       const { name } = node.metadata
-      this.#say(view, node, 'RegisteredNode', `Node ${name} event: Registered Node ${name} in Controller`)
+      this.#recordEvent(view, node, 'RegisteredNode', `Node ${name} event: Registered Node ${name} in Controller`)
     }
     // Keep the existing taints of unhealthy nodes, so that their pods' tolerationSeconds do not restart.
-    const well = fresh.filter((node) => (readyOf(node)?.status ?? 'True') === 'True')
-    await concurrently(well, writersMax, (node) => this.#guard(view, node, () => this.#reachable(node, view)))
+    const healthy = fresh.filter((node) => (readyOf(node)?.status ?? 'True') === 'True')
+    await concurrently(healthy, writersMax, (node) => this.#guard(view, node, () => this.#markNodeAsReachable(node, view)))
   }
 
   #forget(name: string): void {
@@ -118,43 +118,43 @@ export class Monitor {
     this.#unmarked.delete(name)
   }
 
-  #judge(node: Node, view: View, now: Now, liveLease?: Lease): Verdict {
+  #evaluate(node: Node, view: View, now: Now, liveLease?: Lease): HealthEvaluation {
     const { name = '' } = node.metadata
     const lease = liveLease ?? view.lister<Lease>(resources.leases).get(`${nodeLeaseNamespace}/${name}`)
-    return judge(node, lease, this.#health.get(name), this.#options.grace, now)
+    return evaluateNodeHealth(node, lease, this.#health.get(name), this.#options.grace, now)
   }
 
-  #remember({ node, evaluation }: Seen): void {
+  #remember({ node, evaluation }: EvaluatedNode): void {
     const { name = '' } = node.metadata
     this.#health.set(name, evaluation.health)
     this.#ready.set(name, evaluation.current)
   }
 
   /** Returns false for a node that is still healthy, so that the common case allocates no promise. */
-  #needsWork({ node, evaluation }: Seen): boolean {
+  #needsWork({ node, evaluation }: EvaluatedNode): boolean {
     if (evaluation.conditions || this.#unmarked.has(node.metadata.name ?? '')) return true
     if (evaluation.current === undefined) return false
     return evaluation.current.status !== 'True' || noExecuteChange('True').remove.some((taint) => hasTaint(node, taint))
   }
 
-  async #tend(seen: Seen, view: View, now: Now): Promise<void> {
+  async #updateNode(seen: EvaluatedNode, view: View, now: Now): Promise<void> {
     await this.#guard(view, seen.node, async () => {
       const { node, evaluation } = seen.evaluation.conditions ? await this.#writeConditions(seen, view, now) : seen
       this.#remember({ node, evaluation })
       if (!evaluation.current) return
       // Mark the pods first, because only this pass sees the transition from Ready.
       await this.#markPods(node, evaluation, view)
-      await this.#plan(node, evaluation.current.status, view)
+      await this.#processTaintBaseEviction(node, evaluation.current.status, view)
     })
   }
 
   /** Writes the Unknown conditions. After a conflict, it evaluates the node again, because the node may have reported. */
-  async #writeConditions(seen: Seen, view: View, now: Now): Promise<Seen> {
+  async #writeConditions(seen: EvaluatedNode, view: View, now: Now): Promise<EvaluatedNode> {
     const nodes = view.client.resource<Node>(resources.nodes)
     let { node } = seen
     // Under load, the cache can lag behind a node that renews its Lease in time.
     const lease = await ignoreNotFound(view.client.resource(resources.leases).get(nodeLeaseNamespace, node.metadata.name ?? ''))
-    let evaluation = this.#judge(node, view, now, lease)
+    let evaluation = this.#evaluate(node, view, now, lease)
     for (let tries = 1; evaluation.conditions; tries++) {
       try {
         const written = await nodes.updateStatus({ ...node, status: { ...node.status, conditions: evaluation.conditions } })
@@ -162,16 +162,16 @@ export class Monitor {
       } catch (error) {
         if (!hasReason(error, 'Conflict') || tries === triesMax) throw error
         node = await nodes.get('', node.metadata.name ?? '')
-        evaluation = this.#judge(node, view, now, lease)
+        evaluation = this.#evaluate(node, view, now, lease)
       }
     }
     return { node, evaluation }
   }
 
   /** Updates the NoExecute taint from the Ready condition. Swapping and removing it are immediate. Adding it is rate-limited per zone. */
-  async #plan(node: Node, ready: string, view: View): Promise<void> {
+  async #processTaintBaseEviction(node: Node, ready: string, view: View): Promise<void> {
     const { name = '' } = node.metadata
-    if (ready === 'True') return this.#reachable(node, view)
+    if (ready === 'True') return this.#markNodeAsReachable(node, view)
     const change = noExecuteChange(ready)
     if (change.remove.some((taint) => hasTaint(node, taint))) return writeTaints(view, node, change)
     const queue = this.#queueOf(zoneOf(node))
@@ -179,7 +179,7 @@ export class Monitor {
     queue.add(name)
   }
 
-  async #reachable(node: Node, view: View): Promise<void> {
+  async #markNodeAsReachable(node: Node, view: View): Promise<void> {
     this.#queueOf(zoneOf(node)).remove(node.metadata.name ?? '')
     await writeTaints(view, node, noExecuteChange('True'))
   }
@@ -191,9 +191,9 @@ export class Monitor {
   }
 
   /** Adds the NoExecute taint to queued nodes, as far as the rate limits allow. */
-  async taintNext(view: View): Promise<Outcome | void> {
+  async doNoExecuteTaintingPass(view: View): Promise<Outcome | void> {
     // The running monitor pass may pause evictions. It enqueues this key again when it finishes.
-    if (this.#isLooking) return undefined
+    if (this.#isMonitoring) return undefined
     const waits: number[] = []
     for (const queue of this.#queues.values()) {
       const nowMs = view.clock.monotonic()
@@ -214,10 +214,10 @@ export class Monitor {
     return waits.length > 0 ? { requeueAfterMs: Math.min(...waits) } : undefined
   }
 
-  async #markPods(node: Node, { observed, current }: Verdict, view: View): Promise<void> {
+  async #markPods(node: Node, { observed, current }: HealthEvaluation, view: View): Promise<void> {
     const { name = '' } = node.metadata
     const isLost = current?.status !== 'True' && observed.status === 'True'
-    if (isLost) this.#say(view, node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`)
+    if (isLost) this.#recordEvent(view, node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`)
     else if (!this.#unmarked.has(name) || observed.status === 'True') return void this.#unmarked.delete(name)
     this.#unmarked.add(name)
     await concurrently(podsOnNode(view, name), writersMax, (pod) => markNotReady(pod, view))
@@ -225,7 +225,7 @@ export class Monitor {
   }
 
   /** Updates the disruption state and eviction rate of each zone. */
-  async #weighZones(nodes: readonly Node[], view: View): Promise<void> {
+  async #handleDisruption(nodes: readonly Node[], view: View): Promise<void> {
     const conditions = new Map<string, (NodeCondition | undefined)[]>()
     for (const node of nodes) {
       const { name = '' } = node.metadata
@@ -241,7 +241,7 @@ export class Monitor {
     for (const [zone, rate] of step.rates) this.#queueOf(zone).setRate(rate, nowMs)
     if (step.turn === 'everything-down') {
       view.logger.info('No node is ready, pausing pod evictions')
-      await concurrently(nodes, writersMax, (node) => this.#guard(view, node, () => this.#reachable(node, view)))
+      await concurrently(nodes, writersMax, (node) => this.#guard(view, node, () => this.#markNodeAsReachable(node, view)))
     }
     // Restart every node's grace period, because heartbeats may not have been visible during the outage.
     if (step.turn === 'back') for (const health of this.#health.values()) health.probedMs = nowMs
@@ -268,7 +268,7 @@ export class Monitor {
     }
   }
 
-  #say(view: View, node: Node, reason: string, message: string): void {
+  #recordEvent(view: View, node: Node, reason: string, message: string): void {
     view.events.event({ ...node, apiVersion: 'v1', kind: 'Node' }, 'Normal', reason, message)
   }
 }

@@ -39,8 +39,8 @@ export function nodeLifecycleController(options: NodeLifecycleOptions = nodeLife
       view.enqueue(monitorKey)
     },
     async reconcile(key, view) {
-      if (key === monitorKey) return monitor.look(view)
-      if (key === evictKey) return monitor.taintNext(view)
+      if (key === monitorKey) return monitor.monitorNodeHealth(view)
+      if (key === evictKey) return monitor.doNoExecuteTaintingPass(view)
       const slash = key.indexOf('/')
       const name = key.slice(slash + 1)
       if (key.startsWith('node/')) return reconcileNode(name, view)

@@ -13,11 +13,11 @@ export function classOf({ metadata, spec }: PersistentVolume | PersistentVolumeC
 }
 
 /** Returns whether the PVC leaves its class unset, as opposed to setting it to ''. */
-export const asksForNoClassAtAll = (claim: PersistentVolumeClaim): boolean =>
+export const isClassUnset = (claim: PersistentVolumeClaim): boolean =>
   !hasAnnotation(claim, betaStorageClassAnnotation) && claim.spec?.storageClassName === undefined
 
 /** Returns whether the PV's claimRef matches the PVC. A claimRef without a UID pre-binds the PV by name. */
-export function pointsAt(volume: PersistentVolume, { metadata: { namespace, name, uid } }: PersistentVolumeClaim): boolean {
+export function isVolumeBoundToClaim(volume: PersistentVolume, { metadata: { namespace, name, uid } }: PersistentVolumeClaim): boolean {
   const ref = volume.spec?.claimRef
   return ref !== undefined && ref.namespace === namespace && ref.name === name && (!ref.uid || ref.uid === uid)
 }
@@ -25,7 +25,7 @@ export function pointsAt(volume: PersistentVolume, { metadata: { namespace, name
 /** Returns the PV with a claimRef to the PVC, or undefined if it already has one with the right UID. */
 export function volumeBoundTo(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume | undefined {
   const { namespace, name, uid, resourceVersion } = claim.metadata
-  const isOurs = !pointsAt(volume, claim)
+  const isOurs = !isVolumeBoundToClaim(volume, claim)
   if (!isOurs && volume.spec?.claimRef?.uid === uid) return undefined
   return {
     ...volume,

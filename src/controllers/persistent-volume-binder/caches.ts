@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import { indexPodsByClaim } from '../common/claims-of-pods.js'
 import type { View } from '../controller.js'
 import { classOf, hasAnnotation } from './binding.js'
-import { Latest } from '../common/latest.js'
+import { MutationCache } from '../common/latest.js'
 
 /** Options for PVCs that match no existing PV. */
 export interface Provisioning {
@@ -17,8 +17,8 @@ export interface Provisioning {
 
 export interface Caches extends Provisioning {
   readonly view: View
-  readonly claims: Latest<PersistentVolumeClaim>
-  readonly volumes: Latest<PersistentVolume>
+  readonly claims: MutationCache<PersistentVolumeClaim>
+  readonly volumes: MutationCache<PersistentVolume>
 }
 
 export const claimKey = (namespace: string | undefined, name: string | undefined): string => `claim/${namespace}/${name}`
@@ -43,5 +43,5 @@ export function makeCaches(view: View, provisioning: Provisioning): Caches {
   const volumes = view.informer<PersistentVolume>(resources.persistentVolumes)
   volumes.addIndex(indexes.freeByClass, (volume) => (volume.spec?.claimRef ? [] : [classOf(volume)]))
   volumes.addIndex(indexes.byClaim, ({ spec }) => (spec?.claimRef ? [`${spec.claimRef.namespace}/${spec.claimRef.name}`] : []))
-  return { view, ...provisioning, claims: new Latest(claims), volumes: new Latest(volumes) }
+  return { view, ...provisioning, claims: new MutationCache(claims), volumes: new MutationCache(volumes) }
 }

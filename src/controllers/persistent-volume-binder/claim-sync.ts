@@ -8,7 +8,7 @@ import { podsOfClaim } from '../common/claims-of-pods.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 import { boundStatus, claimBoundTo, classOf, unboundStatus, volumeBoundTo } from './binding.js'
-import { type ClaimStep, claimStep, type Said } from './claim-step.js'
+import { type ClaimStep, claimStep, type EventMessage } from './claim-step.js'
 import { type Caches, indexes } from './caches.js'
 
 export class ClaimSync {
@@ -18,13 +18,13 @@ export class ClaimSync {
     this.#caches = caches
   }
 
-  async run(key: string): Promise<void> {
+  async syncClaim(key: string): Promise<void> {
     const claim = this.#caches.claims.get(key)
     if (!claim) return
-    await this.#carryOut(claim, claimStep(claim, this.#world(key, claim)))
+    await this.#carryOut(claim, claimStep(claim, this.#contextOf(key, claim)))
   }
 
-  #world(key: string, claim: PersistentVolumeClaim): Parameters<typeof claimStep>[1] {
+  #contextOf(key: string, claim: PersistentVolumeClaim): Parameters<typeof claimStep>[1] {
     const { view, volumes, provisions, provisionsHostPaths } = this.#caches
     const lister = view.lister<PersistentVolume>(resources.persistentVolumes)
     const candidates = [...lister.by(indexes.freeByClass, classOf(claim)), ...lister.by(indexes.byClaim, key)]
@@ -46,10 +46,10 @@ export class ClaimSync {
       case 'bind':
         return this.#bind(claim, step.volume)
       case 'wait':
-        if (step.event) this.#say(claim, step.event)
+        if (step.event) this.#recordEvent(claim, step.event)
         return void (await this.#setStatus(claim, unboundStatus(claim, 'Pending')))
       case 'lose':
-        if (await this.#setStatus(claim, unboundStatus(claim, 'Lost'))) this.#say(claim, step.event)
+        if (await this.#setStatus(claim, unboundStatus(claim, 'Lost'))) this.#recordEvent(claim, step.event)
         return undefined
       case 'use-class':
         return this.#update({ ...claim, spec: { ...claim.spec, storageClassName: step.name } })
@@ -82,7 +82,7 @@ export class ClaimSync {
       [storageProvisionerAnnotation]: provisioner,
     }
     if (!sameJson(annotations, claim.metadata.annotations)) await this.#update({ ...claim, metadata: { ...claim.metadata, annotations } })
-    this.#say(claim, {
+    this.#recordEvent(claim, {
       type: 'Normal',
       reason: 'ExternalProvisioning',
       message: `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`,
@@ -103,7 +103,7 @@ export class ClaimSync {
     return true
   }
 
-  #say(claim: PersistentVolumeClaim, { type, reason, message }: Said): void {
+  #recordEvent(claim: PersistentVolumeClaim, { type, reason, message }: EventMessage): void {
     this.#caches.view.events.event({ ...claim, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }, type, reason, message)
   }
 }

@@ -73,8 +73,8 @@ export function persistentVolumeBinder(options: BinderOptions = {}): Controller 
       }
       const { namespace: kind, name } = splitKey(key)
       if (kind === 'class') wakeWaiting(name, view)
-      else if (kind === 'claim') await new ClaimSync(caches).run(name)
-      else await new VolumeSync(caches).run(name)
+      else if (kind === 'claim') await new ClaimSync(caches).syncClaim(name)
+      else await new VolumeSync(caches).syncVolume(name)
       return undefined
     },
   }

@@ -8,8 +8,8 @@ import {
   selectedNodeAnnotation,
 } from '../../api/well-known.js'
 import { claimBoundTo, volumeBoundTo, volumeUnbound } from './binding.js'
-import { claimStep, type ClaimWorld } from './claim-step.js'
-import { bestVolume, misfit } from './matching.js'
+import { claimStep, type ClaimContext } from './claim-step.js'
+import { findBestMatchForClaim, checkVolumeSatisfyClaim } from './matching.js'
 import { reclaim, volumeStep } from './volume-step.js'
 
 type VolumeSpec = NonNullable<PersistentVolume['spec']>
@@ -32,7 +32,7 @@ const claim = (storage: string, more: ClaimSpec = {}, annotations: Record<string
   status: { phase: 'Pending' },
 })
 const reserved = { claimRef: { namespace: 'ns', name: 'claim' } }
-const best = (of: PersistentVolumeClaim, ...volumes: PersistentVolume[]) => bestVolume(of, volumes, false)?.metadata.name
+const best = (of: PersistentVolumeClaim, ...volumes: PersistentVolume[]) => findBestMatchForClaim(of, volumes, false)?.metadata.name
 
 describe('the volume for a claim', () => {
   it('is the smallest that is large enough', () => {
@@ -58,11 +58,11 @@ describe('the volume for a claim', () => {
     expect(best(claim('1Gi'), volume('small', '1Gi'), volume('mine', '1Mi', reserved))).toBe('small')
   })
   it('must satisfy the claim even if the claim names it', () => {
-    expect(misfit(volume('v', '1Gi'), claim('2Gi'))).toBe('requested PV is too small')
-    expect(misfit(volume('v', '1Gi', { storageClassName: '' }), claim('1Gi'))).toBe('storageClassName does not match')
-    expect(misfit(volume('v', '1Gi', { volumeMode: 'Block' }), claim('1Gi'))).toBe('incompatible volumeMode')
-    expect(misfit(volume('v', '1Gi', { accessModes: ['ReadOnlyMany'] }), claim('1Gi'))).toBe('incompatible accessMode')
-    expect(misfit(volume('v', '1Gi'), claim('1Gi'))).toBeUndefined()
+    expect(checkVolumeSatisfyClaim(volume('v', '1Gi'), claim('2Gi'))).toBe('requested PV is too small')
+    expect(checkVolumeSatisfyClaim(volume('v', '1Gi', { storageClassName: '' }), claim('1Gi'))).toBe('storageClassName does not match')
+    expect(checkVolumeSatisfyClaim(volume('v', '1Gi', { volumeMode: 'Block' }), claim('1Gi'))).toBe('incompatible volumeMode')
+    expect(checkVolumeSatisfyClaim(volume('v', '1Gi', { accessModes: ['ReadOnlyMany'] }), claim('1Gi'))).toBe('incompatible accessMode')
+    expect(checkVolumeSatisfyClaim(volume('v', '1Gi'), claim('1Gi'))).toBeUndefined()
   })
 })
 
@@ -72,7 +72,7 @@ describe('a claim', () => {
     provisioner,
     volumeBindingMode,
   })
-  const empty: ClaimWorld = {
+  const empty: ClaimContext = {
     named: undefined,
     candidates: [],
     storageClass: undefined,
@@ -81,8 +81,8 @@ describe('a claim', () => {
     provisions: true,
     provisionsHostPaths: false,
   }
-  const step = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => claimStep(of, { ...empty, ...world })
-  const outcome = (of: PersistentVolumeClaim, world: Partial<ClaimWorld> = {}) => {
+  const step = (of: PersistentVolumeClaim, world: Partial<ClaimContext> = {}) => claimStep(of, { ...empty, ...world })
+  const outcome = (of: PersistentVolumeClaim, world: Partial<ClaimContext> = {}) => {
     const next = step(of, world)
     return [next.do, 'event' in next ? next.event?.reason : undefined]
   }

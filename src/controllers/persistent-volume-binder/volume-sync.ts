@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import { podsOfClaim } from '../common/claims-of-pods.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { volumeUnbound } from './binding.js'
-import type { Said } from './claim-step.js'
+import type { EventMessage } from './claim-step.js'
 import { type Caches, claimKey } from './caches.js'
 import { scrubVolume } from './recycler.js'
 import { reclaim, volumeStep } from './volume-step.js'
@@ -19,7 +19,7 @@ export class VolumeSync {
     this.#caches = caches
   }
 
-  async run(name: string): Promise<void> {
+  async syncVolume(name: string): Promise<void> {
     const volume = this.#caches.volumes.get(name)
     if (!volume) return this.#caches.volumes.forget(name)
     const claim = await this.#claimOf(volume)
@@ -78,12 +78,12 @@ export class VolumeSync {
     const users = podsOfClaim(view, `${namespace}/${name}`).filter((pod) => !isPodFinished(pod))
     if (users.length > 0) {
       const names = users.map(({ metadata }) => metadata.name).join(',')
-      return this.#say(volume, { type: 'Normal', reason: 'VolumeFailedRecycle', message: `Volume is used by pods: ${names}` })
+      return this.#recordEvent(volume, { type: 'Normal', reason: 'VolumeFailedRecycle', message: `Volume is used by pods: ${names}` })
     }
     const outcome = await scrubVolume(volume, view)
     if (outcome === 'running') return
     if (outcome !== 'done') return this.#fail(volume, 'VolumeFailedRecycle', `Recycle failed: ${outcome.failed}`)
-    this.#say(volume, { type: 'Normal', reason: 'VolumeRecycled', message: 'Volume recycled' })
+    this.#recordEvent(volume, { type: 'Normal', reason: 'VolumeRecycled', message: 'Volume recycled' })
     await this.#unbind(volume)
   }
 
@@ -93,7 +93,7 @@ export class VolumeSync {
   }
 
   async #fail(volume: PersistentVolume, reason: string, message: string): Promise<void> {
-    if (volume.status?.phase !== 'Failed') this.#say(volume, { type: 'Warning', reason, message })
+    if (volume.status?.phase !== 'Failed') this.#recordEvent(volume, { type: 'Warning', reason, message })
     await this.#setPhase(volume, 'Failed', message)
   }
 
@@ -106,13 +106,13 @@ export class VolumeSync {
 
   #reportMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): void {
     const [volumeName, claimName] = [volume.metadata.name, claim?.metadata.name]
-    const said = (message: string): Said => ({ type: 'Warning', reason: 'VolumeMismatch', message })
-    this.#say(
+    const mismatchEvent = (message: string): EventMessage => ({ type: 'Warning', reason: 'VolumeMismatch', message })
+    this.#recordEvent(
       volume,
-      said(`Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claimName}" due to incompatible volumeMode.`),
+      mismatchEvent(`Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claimName}" due to incompatible volumeMode.`),
     )
     if (!claim) return
-    const { type, reason, message } = said(
+    const { type, reason, message } = mismatchEvent(
       `Cannot bind PersistentVolume "${volumeName}" to requested PersistentVolumeClaim "${claimName}" due to incompatible volumeMode.`,
     )
     this.#caches.view.events.event({ ...claim, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }, type, reason, message)
@@ -122,7 +122,7 @@ export class VolumeSync {
     return this.#caches.view.client.resource<PersistentVolume>(resources.persistentVolumes)
   }
 
-  #say(volume: PersistentVolume, { type, reason, message }: Said): void {
+  #recordEvent(volume: PersistentVolume, { type, reason, message }: EventMessage): void {
     this.#caches.view.events.event({ ...volume, apiVersion: 'v1', kind: 'PersistentVolume' }, type, reason, message)
   }
 }

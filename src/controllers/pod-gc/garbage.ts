@@ -7,7 +7,7 @@ const outOfServiceTaint = 'node.kubernetes.io/out-of-service'
 const isEvicted = ({ status }: Pod): boolean => status?.phase === 'Failed' && status.reason === 'Evicted'
 
 /** Sorts pods in deletion order: evicted pods first, then the oldest. */
-function byWorth(a: Pod, b: Pod): number {
+function byDeletionOrder(a: Pod, b: Pod): number {
   if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1
   const [first = '', second = ''] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp]
   if (first !== second) return first < second ? -1 : 1
@@ -15,15 +15,15 @@ function byWorth(a: Pod, b: Pod): number {
 }
 
 /** Returns the terminated pods that exceed --terminated-pod-gc-threshold. A threshold of 0 keeps all. */
-export function surplusEnded(pods: readonly Pod[], threshold: number): readonly Pod[] {
+export function excessTerminatedPods(pods: readonly Pod[], threshold: number): readonly Pod[] {
   if (threshold <= 0) return []
   const ended = pods.filter(({ status }) => status?.phase === 'Succeeded' || status?.phase === 'Failed')
   if (ended.length <= threshold) return []
-  return ended.sort(byWorth).slice(0, ended.length - threshold)
+  return ended.sort(byDeletionOrder).slice(0, ended.length - threshold)
 }
 
 /** Returns the terminating pods on nodes that are not Ready and have the out-of-service taint (KEP-2268). */
-export function endingOnDeadNodes(pods: readonly Pod[], nodeOf: (name: string) => Node | undefined): readonly Pod[] {
+export function terminatingOnOutOfServiceNodes(pods: readonly Pod[], nodeOf: (name: string) => Node | undefined): readonly Pod[] {
   return pods.filter(({ metadata, spec }) => {
     const node = metadata.deletionTimestamp && spec?.nodeName ? nodeOf(spec.nodeName) : undefined
     return node !== undefined && isOutOfService(node)
@@ -35,6 +35,6 @@ function isOutOfService(node: Node): boolean {
 }
 
 /** Returns the terminating pods that have no node, which no kubelet will ever delete. */
-export function endingUnscheduled(pods: readonly Pod[]): readonly Pod[] {
+export function unscheduledTerminatingPods(pods: readonly Pod[]): readonly Pod[] {
   return pods.filter(({ metadata, spec }) => metadata.deletionTimestamp && !spec?.nodeName)
 }

@@ -3,7 +3,7 @@ import type { Node, Pod } from '../../api/types/core-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
-import { surplusEnded } from './garbage.js'
+import { excessTerminatedPods } from './garbage.js'
 import { podGarbageCollectorController } from './pod-gc.js'
 
 describe('terminated pods', () => {
@@ -18,8 +18,8 @@ describe('terminated pods', () => {
       ended('evicted', 5, 'Evicted'),
       { metadata: { name: 'runs' }, status: { phase: 'Running' } },
     ]
-    expect(surplusEnded(pods, 1).map(({ metadata }) => metadata.name)).toEqual(['evicted', 'old'])
-    expect([surplusEnded(pods, 3), surplusEnded(pods, 0)]).toEqual([[], []])
+    expect(excessTerminatedPods(pods, 1).map(({ metadata }) => metadata.name)).toEqual(['evicted', 'old'])
+    expect([excessTerminatedPods(pods, 3), excessTerminatedPods(pods, 0)]).toEqual([[], []])
   })
 })
 

@@ -10,7 +10,7 @@ import { concurrently } from '../common/concurrently.js'
 import { disruptionTarget, patchPodStatus } from '../common/pod-conditions.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
-import { endingOnDeadNodes, endingUnscheduled, surplusEnded } from './garbage.js'
+import { terminatingOnOutOfServiceNodes, unscheduledTerminatingPods, excessTerminatedPods } from './garbage.js'
 
 const periodMs = 20_000
 /** How long a node must be missing from the cache before the controller checks with the API server. */
@@ -31,9 +31,9 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
     async reconcile(_key, view): Promise<Outcome> {
       const pods = view.lister<Pod>(resources.pods).list()
       const nodes = view.lister<Node>(resources.nodes)
-      await removeAll(surplusEnded(pods, terminatedPodThreshold), view)
+      await removeAll(excessTerminatedPods(pods, terminatedPodThreshold), view)
       await removeAll(
-        endingOnDeadNodes(pods, (name) => nodes.get(name)),
+        terminatingOnOutOfServiceNodes(pods, (name) => nodes.get(name)),
         view,
       )
       const gone = await goneNodes(pods, missing, view)
@@ -42,7 +42,7 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
         view,
         true,
       )
-      await removeAll(endingUnscheduled(pods), view)
+      await removeAll(unscheduledTerminatingPods(pods), view)
       return { requeueAfterMs: periodMs }
     },
   }

@@ -5,7 +5,7 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { defaultServiceAccount, play } from '../testdata/pods.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
-import { replicaController, replicaSetFlavour, replicationControllerFlavour } from './replicaset.js'
+import { replicaController, replicaSetFlavor, replicationControllerFlavor } from './replicaset.js'
 
 const labels = { app: 'web' }
 const template = { metadata: { labels }, spec: { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] } }
@@ -24,7 +24,7 @@ describe('replicaset-controller', () => {
   beforeEach(async () => {
     clock = new VirtualClock()
     running = await runTestControllers({
-      controllers: [replicaController(replicaSetFlavour), replicaController(replicationControllerFlavour)],
+      controllers: [replicaController(replicaSetFlavor), replicaController(replicationControllerFlavor)],
       clock,
       prepare: defaultServiceAccount,
     })

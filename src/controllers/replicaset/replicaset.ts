@@ -13,7 +13,7 @@ import { resources } from '../../client/resources.js'
 import { claimObjects, liveOwner } from '../common/claim.js'
 import { Expectations } from '../common/expectations.js'
 import { controllerOf, controllerReference, orphansOf, ownerIndex, ownerIndexValues } from '../../api/owner.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import { podFromTemplate } from '../common/pod-template.js'
 import { sameJson } from '../../api/same-json.js'
 import { isPodActive, isPodFinished, msUntilAvailable } from '../../api/pods/pod-state.js'
@@ -31,7 +31,7 @@ const updateWaitMsPerReplica = 0.02
 const updateWaitMsMax = 2_000
 
 /** The differences between a ReplicaSet and a ReplicationController. */
-interface Flavour {
+interface Flavor {
   readonly name: string
   readonly eventSource: string
   readonly resource: GroupVersionResource
@@ -43,7 +43,7 @@ interface Flavour {
 
 type Owner = ReplicaSet | ReplicationController
 
-export const replicaSetFlavour: Flavour = {
+export const replicaSetFlavor: Flavor = {
   name: 'replicaset-controller',
   eventSource: 'replicaset-controller',
   resource: resources.replicaSets,
@@ -52,7 +52,7 @@ export const replicaSetFlavour: Flavour = {
   selector: (owner) => labelSelectorOf((owner as ReplicaSet).spec?.selector),
 }
 
-export const replicationControllerFlavour: Flavour = {
+export const replicationControllerFlavor: Flavor = {
   name: 'replicationcontroller-controller',
   eventSource: 'replication-controller',
   resource: resources.replicationControllers,
@@ -64,7 +64,7 @@ export const replicationControllerFlavour: Flavour = {
   },
 }
 
-export function replicaController(flavor: Flavour): Controller {
+export function replicaController(flavor: Flavor): Controller {
   let expectations: Expectations | undefined
   const selectors = new WeakMap<Owner, Selector>()
   const selectorOf = (owner: Owner) => {
@@ -116,11 +116,11 @@ export function replicaController(flavor: Flavour): Controller {
       const wanted = owner.spec?.replicas ?? 1
       let error: unknown
       if (settled && !owner.metadata.deletionTimestamp) {
-        error = await scale({ key, owner, active, wanted, flavor, view, expectations })
+        error = await manageReplicas({ key, owner, active, wanted, flavor, view, expectations })
       }
       await writeStatus({ owner, mine, active, wanted, error, flavor, view })
       if (error !== undefined) throw error
-      return nextLook(owner, active, view)
+      return requeueWhenAvailable(owner, active, view)
     },
   }
 }
@@ -147,7 +147,7 @@ function assertStarted(expectations: Expectations | undefined): asserts expectat
   if (!expectations) throw new Error('assertion failed: reconcile before start')
 }
 
-async function claimPods(owner: Owner, selector: Selector, flavor: Flavour, view: View): Promise<Pod[]> {
+async function claimPods(owner: Owner, selector: Selector, flavor: Flavor, view: View): Promise<Pod[]> {
   const pods = view.lister<Pod>(resources.pods)
   const orphans = pods.by(ownerIndex, orphansOf(owner.metadata.namespace ?? '')).filter(isPodActive)
   return claimObjects(view.client, {
@@ -165,13 +165,13 @@ interface Scaling {
   readonly owner: Owner
   readonly active: readonly Pod[]
   readonly wanted: number
-  readonly flavor: Flavour
+  readonly flavor: Flavor
   readonly view: View
   readonly expectations: Expectations
 }
 
 /** Creates or deletes pods to approach the desired count. Returns the first error after all requests have finished. */
-async function scale(scaling: Scaling): Promise<unknown> {
+async function manageReplicas(scaling: Scaling): Promise<unknown> {
   const difference = scaling.wanted - scaling.active.length
   if (difference > 0) return createPods(scaling, Math.min(difference, burstReplicas))
   if (difference < 0) return deletePods(scaling, Math.min(-difference, burstReplicas))
@@ -190,7 +190,7 @@ async function createPods({ key, owner, flavor, view, expectations }: Scaling, c
       view.events.event(withKind(owner, flavor), 'Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)
     } catch (failure) {
       expectations.created(key)
-      if (!isGoingNamespace(failure))
+      if (!isNamespaceTerminatingError(failure))
         view.events.event(withKind(owner, flavor), 'Warning', 'FailedCreate', `Error creating: ${messageOf(failure)}`)
       throw failure
     }
@@ -198,7 +198,7 @@ async function createPods({ key, owner, flavor, view, expectations }: Scaling, c
   for (let skipped = count - tried; skipped > 0; skipped--) expectations.created(key)
   view.logger.debug('Created pods', { owner: key, wanted: count, created: succeeded })
   // Creates are expected to fail in a terminating namespace.
-  return isGoingNamespace(error) ? undefined : error
+  return isNamespaceTerminatingError(error) ? undefined : error
 }
 
 async function deletePods({ key, owner, active, flavor, view, expectations }: Scaling, count: number): Promise<unknown> {
@@ -227,8 +227,8 @@ async function deletePods({ key, owner, active, flavor, view, expectations }: Sc
 }
 
 /** Returns the active pods of all ReplicaSets with the same owner, to rank pods by node. As upstream, a standalone ReplicaSet has none. */
-function relatedPods(owner: Owner, flavor: Flavour, view: View): Pod[] {
-  const family = flavor === replicaSetFlavour ? controllerOf(owner) : undefined
+function relatedPods(owner: Owner, flavor: Flavor, view: View): Pod[] {
+  const family = flavor === replicaSetFlavor ? controllerOf(owner) : undefined
   if (!family) return []
   const pods = view.lister<Pod>(resources.pods)
   const sets = view.lister<ReplicaSet>(resources.replicaSets).list(owner.metadata.namespace)
@@ -242,7 +242,7 @@ interface Reporting {
   readonly active: readonly Pod[]
   readonly wanted: number
   readonly error: unknown
-  readonly flavor: Flavour
+  readonly flavor: Flavor
   readonly view: View
 }
 
@@ -274,7 +274,7 @@ async function writeStatus({ owner, mine, active, wanted, error, flavor, view }:
 }
 
 /** Requeues for the time when minReadySeconds passes, because that causes no watch event. */
-function nextLook(owner: Owner, active: readonly Pod[], view: View): { requeueAfterMs: number } | undefined {
+function requeueWhenAvailable(owner: Owner, active: readonly Pod[], view: View): { requeueAfterMs: number } | undefined {
   const minReadySeconds = owner.spec?.minReadySeconds ?? 0
   if (minReadySeconds === 0) return undefined
   let soonestMs = Number.POSITIVE_INFINITY
@@ -282,7 +282,7 @@ function nextLook(owner: Owner, active: readonly Pod[], view: View): { requeueAf
   return Number.isFinite(soonestMs) ? { requeueAfterMs: soonestMs } : undefined
 }
 
-function withKind(owner: Owner, flavor: Flavour): KubeObject {
+function withKind(owner: Owner, flavor: Flavor): KubeObject {
   return {
     ...owner,
     apiVersion: flavor.kind.group ? `${flavor.kind.group}/${flavor.kind.version}` : flavor.kind.version,

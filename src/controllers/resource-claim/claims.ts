@@ -60,7 +60,7 @@ export const consumerOf = (pod: Pod): ResourceClaimConsumerReference => ({
 })
 
 /** Returns status.reservedFor without the pods for which `isGone` is true. Consumers that are not pods are kept. */
-export function standingReservations(
+export function remainingReservations(
   claim: ResourceClaim,
   isGone: (consumer: ResourceClaimConsumerReference) => boolean,
 ): ResourceClaimConsumerReference[] {

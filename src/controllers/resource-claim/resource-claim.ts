@@ -11,9 +11,9 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { applyStatus } from '../common/apply-status.js'
 import { controllerOf } from '../../api/owner.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import type { Controller, View } from '../controller.js'
-import { claimFromTemplate, claimMadeFor, claimNames, consumerOf, isPodDone, standingReservations } from './claims.js'
+import { claimFromTemplate, claimMadeFor, claimNames, consumerOf, isPodDone, remainingReservations } from './claims.js'
 
 const ownerIndex = 'claimOwner'
 const podsByClaim = 'podsByResourceClaim'
@@ -73,9 +73,9 @@ function keysOfPod(pod: Pod, view: View, change: string): readonly string[] {
   return [...claimKeys(pod), ...made.map((claim) => `claim/${keyOf(claim)}`)]
 }
 
-type Made = Map<string, ResourceClaim>
+type CreatedClaims = Map<string, ResourceClaim>
 
-async function syncPod(key: string, view: View, made: Made): Promise<void> {
+async function syncPod(key: string, view: View, made: CreatedClaims): Promise<void> {
   const pod = view.lister<Pod>(resources.pods).get(key)
   if (!pod || pod.metadata.deletionTimestamp || isPodDone(pod)) return
   const statuses: PodResourceClaimStatus[] = []
@@ -85,7 +85,7 @@ async function syncPod(key: string, view: View, made: Made): Promise<void> {
       const name = await ensureClaim(pod, entry, view, made)
       if (name !== undefined) statuses.push({ name: entry.name, resourceClaimName: name })
     } catch (error) {
-      if (isGoingNamespace(error)) return
+      if (isNamespaceTerminatingError(error)) return
       const about = { ...pod, apiVersion: 'v1', kind: 'Pod' }
       view.events.event(about, 'Warning', 'FailedResourceClaimCreation', `PodResourceClaim ${entry.name}: ${messageOf(error)}`)
       throw error
@@ -96,11 +96,11 @@ async function syncPod(key: string, view: View, made: Made): Promise<void> {
 }
 
 /** Finds or creates the entry's ResourceClaim and returns its name. Returns undefined if the pod's status already lists an existing one. */
-async function ensureClaim(pod: Pod, entry: PodResourceClaim, view: View, made: Made): Promise<string | undefined> {
+async function ensureClaim(pod: Pod, entry: PodResourceClaim, view: View, made: CreatedClaims): Promise<string | undefined> {
   const { namespace = '', uid = '' } = pod.metadata
   const claims = view.lister<ResourceClaim>(resources.resourceClaims)
-  const said = pod.status?.resourceClaimStatuses?.find(({ name }) => name === entry.name)?.resourceClaimName
-  if (said !== undefined && claims.get(`${namespace}/${said}`)) return undefined
+  const recorded = pod.status?.resourceClaimStatuses?.find(({ name }) => name === entry.name)?.resourceClaimName
+  if (recorded !== undefined && claims.get(`${namespace}/${recorded}`)) return undefined
   const key = `${uid}/${entry.name}`
   const cached = claimMadeFor(pod, entry, claims.by(ownerIndex, uid))
   if (cached) return cached.metadata.name
@@ -117,7 +117,7 @@ async function ensureClaim(pod: Pod, entry: PodResourceClaim, view: View, made: 
 }
 
 /** Drops the entries that have reached the cache. They are in write order, so the scan stops at the first newer one. */
-function forgetSeen(made: Made, reached: number): void {
+function forgetSeen(made: CreatedClaims, reached: number): void {
   for (const [key, { metadata }] of made) {
     if (Number(metadata.resourceVersion) > reached) return
     made.delete(key)
@@ -127,8 +127,8 @@ function forgetSeen(made: Made, reached: number): void {
 /** Writes the new statuses together with the existing ones, because server-side apply would remove omitted entries. */
 async function writeStatuses(pod: Pod, added: readonly PodResourceClaimStatus[], view: View): Promise<void> {
   const { namespace, name, uid } = pod.metadata
-  const said = (pod.status?.resourceClaimStatuses ?? []).filter((old) => !added.some((each) => each.name === old.name))
-  const status = { resourceClaimStatuses: [...said, ...added] }
+  const recorded = (pod.status?.resourceClaimStatuses ?? []).filter((old) => !added.some((each) => each.name === old.name))
+  const status = { resourceClaimStatuses: [...recorded, ...added] }
   const applied = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, uid }, status }
   await ignoreNotFound(applyStatus(view.client, resources.pods, applied, 'ResourceClaimController'))
 }
@@ -147,19 +147,19 @@ async function syncClaim(key: string, view: View): Promise<void> {
   if (!found) return
   const resource = view.client.resource<ResourceClaim>(resources.resourceClaims)
   const gone = await goneConsumers(found, view)
-  const reservedFor = standingReservations(found, ({ uid }) => gone.has(uid))
+  const reservedFor = remainingReservations(found, ({ uid }) => gone.has(uid))
   const isFree = reservedFor.length === 0
-  const hasFallen = reservedFor.length < (found.status?.reservedFor?.length ?? 0)
+  const hasReleasedConsumer = reservedFor.length < (found.status?.reservedFor?.length ?? 0)
   const isScheduled = found.metadata.finalizers?.includes(allocationFinalizer) ?? false
   // The scheduler adds its finalizer before it writes the allocation, so do not deallocate a claim that was never reserved.
-  const givesBack = isFree && isScheduled && (hasFallen || found.metadata.deletionTimestamp !== undefined)
+  const shouldDeallocate = isFree && isScheduled && (hasReleasedConsumer || found.metadata.deletionTimestamp !== undefined)
   let claim = found
-  if (hasFallen || (givesBack && found.status?.allocation)) {
+  if (hasReleasedConsumer || (shouldDeallocate && found.status?.allocation)) {
     const { allocation, reservedFor: _, ...status } = found.status ?? {}
-    const rest = { ...(isFree ? {} : { reservedFor }), ...(allocation && !givesBack ? { allocation } : {}) }
+    const rest = { ...(isFree ? {} : { reservedFor }), ...(allocation && !shouldDeallocate ? { allocation } : {}) }
     claim = await resource.updateStatus({ ...found, status: { ...status, ...rest } })
   }
-  if (givesBack) {
+  if (shouldDeallocate) {
     const finalizers = claim.metadata.finalizers?.filter((each) => each !== allocationFinalizer) ?? []
     claim = await resource.update({ ...claim, metadata: { ...claim.metadata, finalizers } })
   }

@@ -15,7 +15,7 @@ export class ObjectCounts {
   readonly #onChange: OnChange
   readonly #open = new Map<string, Promise<ObjectMonitor>>()
   #served: Promise<ReadonlyMap<string, DiscoveredResource>> | undefined
-  #askedAtMs = 0
+  #discoveredAtMs = 0
 
   constructor(view: View, monitors: ObjectMonitors, onChange: OnChange) {
     this.#view = view
@@ -40,8 +40,8 @@ export class ObjectCounts {
 
   #discovered(): Promise<ReadonlyMap<string, DiscoveredResource>> {
     const { client, clock } = this.#view
-    if (this.#served && clock.monotonic() - this.#askedAtMs < discoveryMs) return this.#served
-    this.#askedAtMs = clock.monotonic()
+    if (this.#served && clock.monotonic() - this.#discoveredAtMs < discoveryMs) return this.#served
+    this.#discoveredAtMs = clock.monotonic()
     const served = discover(client).then(
       ({ preferred }) =>
         new Map(preferred.filter((of) => of.namespaced && supports(of, 'create', 'delete', 'list', 'watch')).map((of) => [nameOf(of), of])),

@@ -5,7 +5,7 @@
 import { type GroupVersionResource, keyOf, type KubeObject } from '../../api/object.js'
 import { quantityMilliValue } from '../../api/quantity.js'
 import { hasReason } from '../../api/status.js'
-import type { ClaimSurroundings } from '../../api/resource-usage/claim.js'
+import type { ClaimLookups } from '../../api/resource-usage/claim.js'
 import type { Pod, ResourceQuota } from '../../api/types/core-v1.js'
 import type { DeviceClass, ResourceClaim } from '../../api/types/resource-v1.js'
 import { resources } from '../../client/resources.js'
@@ -28,7 +28,7 @@ const gatherMsPerObject = 0.2
 /** Admission has already charged for a new object. This later recount corrects a count made from a stale cache. */
 const addedMs = 2_000
 /** The resources that are cached as full objects, so that usage can be computed from their specs. */
-const whole: ReadonlyMap<string, GroupVersionResource> = new Map(
+const fullyCached: ReadonlyMap<string, GroupVersionResource> = new Map(
   [
     resources.pods,
     resources.services,
@@ -93,7 +93,7 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
       const namespace = quota.metadata.namespace ?? ''
       const found: Counted[] = []
       for (const of of countedResources(quota)) {
-        const known = whole.get(`${of.resource}.${of.group}`)
+        const known = fullyCached.get(`${of.resource}.${of.group}`)
         const objects = known ? view.lister(known).list(namespace) : await counts.objects(of, namespace)
         if (objects) found.push({ ...of, objects })
       }
@@ -116,7 +116,7 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
   }
 }
 
-function surroundings(view: View): ClaimSurroundings {
+function surroundings(view: View): ClaimLookups {
   return {
     deviceClass: (name) => view.lister<DeviceClass>(resources.deviceClasses).get(name),
     pod: (key) => view.lister<Pod>(resources.pods).get(key),

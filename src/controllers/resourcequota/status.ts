@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../api/object.js'
 import { type Amount, addAmounts, compareAmounts, amountOf, formatAmount, zero } from '../../api/resource-usage/amount.js'
-import { alone } from '../../api/resource-usage/claim.js'
+import { noLookups } from '../../api/resource-usage/claim.js'
 import { countedBy, resourcesOf } from '../../api/resource-usage/counted.js'
 import { sumUsage } from '../../api/resource-usage/object.js'
 import type { ResourceQuota, ResourceQuotaStatus } from '../../api/types/core-v1.js'
@@ -16,7 +16,7 @@ export function quotaStatus(
   quota: ResourceQuota,
   counted: readonly Counted[],
   nowMs: number,
-  around = alone,
+  around = noLookups,
 ): ResourceQuotaStatus | undefined {
   const hard = quota.spec?.hard ?? {}
   const usage = new Map<string, Amount>()

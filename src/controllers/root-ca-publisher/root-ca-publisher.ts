@@ -2,7 +2,7 @@
 import { hasReason } from '../../api/status.js'
 import type { ConfigMap, Namespace } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { isNamespaceActive, isNamespaceGoing } from '../common/namespaces.js'
+import { isNamespaceActive, isNamespaceUnavailableError } from '../common/namespaces.js'
 import type { Controller } from '../controller.js'
 
 const mapName = 'kube-root-ca.crt'
@@ -42,7 +42,7 @@ export function rootCaPublisher(rootCa: string): Controller {
         if (found) await maps.update(wanted(namespace, found))
         else await maps.create(wanted(namespace))
       } catch (error) {
-        if (!hasReason(error, 'AlreadyExists') && !hasReason(error, 'NotFound') && !isNamespaceGoing(error)) throw error
+        if (!hasReason(error, 'AlreadyExists') && !hasReason(error, 'NotFound') && !isNamespaceUnavailableError(error)) throw error
       }
     },
   }

@@ -3,7 +3,7 @@ import type { IPAddress, ServiceCIDR } from '../../api/types/networking-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
-import { isDispensable, serviceCidrController } from './service-cidr.js'
+import { canDeleteCidr, serviceCidrController } from './service-cidr.js'
 
 const cidr = (name: string, ...cidrs: string[]): ServiceCIDR => ({ metadata: { name }, spec: { cidrs } })
 const address = (name: string): IPAddress => ({
@@ -14,13 +14,13 @@ const address = (name: string): IPAddress => ({
 describe('a ServiceCIDR can be deleted', () => {
   const small = cidr('small', '10.0.1.0/24')
   it('when none of its addresses is in use', () => {
-    expect(isDispensable(small, [small], [address('10.0.2.1')])).toBe(true)
-    expect(isDispensable(small, [small], [address('10.0.1.1')])).toBe(false)
+    expect(canDeleteCidr(small, [small], [address('10.0.2.1')])).toBe(true)
+    expect(canDeleteCidr(small, [small], [address('10.0.1.1')])).toBe(false)
   })
   it('when other ServiceCIDRs cover it or all of its used addresses', () => {
-    expect(isDispensable(small, [small, cidr('large', '10.0.0.0/16')], [address('10.0.1.1')])).toBe(true)
-    expect(isDispensable(small, [small, cidr('half', '10.0.1.0/25')], [address('10.0.1.1')])).toBe(true)
-    expect(isDispensable(small, [small, cidr('half', '10.0.1.0/25')], [address('10.0.1.129')])).toBe(false)
+    expect(canDeleteCidr(small, [small, cidr('large', '10.0.0.0/16')], [address('10.0.1.1')])).toBe(true)
+    expect(canDeleteCidr(small, [small, cidr('half', '10.0.1.0/25')], [address('10.0.1.1')])).toBe(true)
+    expect(canDeleteCidr(small, [small, cidr('half', '10.0.1.0/25')], [address('10.0.1.129')])).toBe(false)
   })
 })
 

@@ -27,9 +27,9 @@ export function serviceCidrController(): Controller {
       {
         resource: resources.serviceCidrs,
         // A change to one ServiceCIDR can unblock the deletion of another.
-        toKeys: (object, view) => [keyOf(object), ...ending(view)],
+        toKeys: (object, view) => [keyOf(object), ...terminatingKeys(view)],
       },
-      { resource: resources.ipAddresses, toKeys: (_object, view, change) => (change === 'delete' ? ending(view) : []) },
+      { resource: resources.ipAddresses, toKeys: (_object, view, change) => (change === 'delete' ? terminatingKeys(view) : []) },
     ],
     async reconcile(key, view): Promise<Outcome | void> {
       const cidr = view.lister<ServiceCIDR>(resources.serviceCidrs).get(key)
@@ -37,7 +37,7 @@ export function serviceCidrController(): Controller {
       const { deletionTimestamp } = cidr.metadata
       if (deletionTimestamp) {
         const all = view.lister<ServiceCIDR>(resources.serviceCidrs).list()
-        if (!isDispensable(cidr, all, view.lister<IPAddress>(resources.ipAddresses).list())) return setReady(cidr, terminating, view)
+        if (!canDeleteCidr(cidr, all, view.lister<IPAddress>(resources.ipAddresses).list())) return setReady(cidr, terminating, view)
         const leftMs = Date.parse(deletionTimestamp) + graceMs - view.clock.now()
         if (leftMs > 0) return { requeueAfterMs: leftMs }
       }
@@ -57,13 +57,13 @@ const terminating = {
   message: 'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR',
 } as const
 
-function ending(view: View): readonly string[] {
+function terminatingKeys(view: View): readonly string[] {
   const all = view.lister<ServiceCIDR>(resources.serviceCidrs).list()
   return all.filter(({ metadata }) => metadata.deletionTimestamp).map(keyOf)
 }
 
 /** Returns whether other ServiceCIDRs cover this one entirely, or cover all of its allocated addresses. */
-export function isDispensable(cidr: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
+export function canDeleteCidr(cidr: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
   const own = cidrsOf(cidr)
   const others = all.filter(({ metadata }) => metadata.name !== cidr.metadata.name).flatMap(cidrsOf)
   const isWithin = own.every((each) =>

@@ -2,7 +2,7 @@
 import { hasReason } from '../../api/status.js'
 import type { Namespace, ServiceAccount } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import { isNamespaceActive, isNamespaceGoing } from '../common/namespaces.js'
+import { isNamespaceActive, isNamespaceUnavailableError } from '../common/namespaces.js'
 import type { Controller } from '../controller.js'
 
 const accountName = 'default'
@@ -28,7 +28,7 @@ export function serviceAccountController(): Controller {
       try {
         await view.client.resource<ServiceAccount>(resources.serviceAccounts).create({ metadata: { namespace, name: accountName } })
       } catch (error) {
-        if (!hasReason(error, 'AlreadyExists') && !isNamespaceGoing(error)) throw error
+        if (!hasReason(error, 'AlreadyExists') && !isNamespaceUnavailableError(error)) throw error
       }
     },
   }

@@ -29,7 +29,7 @@ export interface Plan {
 const nothing: Plan = { ended: [], missing: [], kept: [], waitedFor: [], condemned: [], scaleDown: [], outdated: [] }
 
 /** An ordinal in the desired range, and its pod if one exists. */
-interface Place {
+interface ReplicaSlot {
   readonly ordinal: number
   readonly pod: Pod | undefined
 }
@@ -44,11 +44,11 @@ export function planOf(set: StatefulSet, pods: readonly Pod[], updateRevision: s
   const ending = condemned.filter((pod) => !pod.metadata.deletionTimestamp)
   if (set.spec?.podManagementPolicy === 'Parallel')
     return { ...plan, scaleDown: ending, outdated: toUpdate(set, places, updateRevision, health) }
-  if (condemned.length > 0) return { ...plan, scaleDown: nextToEnd(condemned, health) }
+  if (condemned.length > 0) return { ...plan, scaleDown: nextToDelete(condemned, health) }
   return { ...plan, outdated: toUpdate(set, places, updateRevision, health) }
 }
 
-function arrange(set: StatefulSet, pods: readonly Pod[]): { places: Place[]; condemned: Pod[] } {
+function arrange(set: StatefulSet, pods: readonly Pod[]): { places: ReplicaSlot[]; condemned: Pod[] } {
   const start = startOrdinal(set)
   const byOrdinal = new Map<number, Pod>()
   const outside: [number, Pod][] = []
@@ -68,7 +68,7 @@ interface InRange {
   readonly waits: boolean
 }
 
-function ordered(places: readonly Place[], health: Health): InRange {
+function ordered(places: readonly ReplicaSlot[], health: Health): InRange {
   const kept: Pod[] = []
   for (const { ordinal, pod } of places) {
     if (!pod) return { plan: { kept, missing: [ordinal] }, waits: true }
@@ -79,7 +79,7 @@ function ordered(places: readonly Place[], health: Health): InRange {
   return { plan: { kept }, waits: false }
 }
 
-function parallel(places: readonly Place[]): InRange {
+function parallel(places: readonly ReplicaSlot[]): InRange {
   const there = places.flatMap(({ pod }) => (pod ? [pod] : []))
   return {
     plan: {
@@ -95,14 +95,14 @@ function parallel(places: readonly Place[]): InRange {
  * Returns the highest condemned pod if it is available. An unavailable pod is returned only if it is the lowest unavailable one, which
  * prevents a deadlock.
  */
-function nextToEnd(condemned: readonly Pod[], health: Health): Pod[] {
+function nextToDelete(condemned: readonly Pod[], health: Health): Pod[] {
   const [highest] = condemned
   if (!highest || highest.metadata.deletionTimestamp) return []
-  const firstUnwell = condemned.findLast((pod) => !health.isAvailable(pod))
-  return health.isReadyLongEnough(highest) || highest === firstUnwell ? [highest] : []
+  const firstUnhealthy = condemned.findLast((pod) => !health.isAvailable(pod))
+  return health.isReadyLongEnough(highest) || highest === firstUnhealthy ? [highest] : []
 }
 
-function toUpdate(set: StatefulSet, places: readonly Place[], updateRevision: string, health: Health): Pod[] {
+function toUpdate(set: StatefulSet, places: readonly ReplicaSlot[], updateRevision: string, health: Health): Pod[] {
   const { updateStrategy, podManagementPolicy } = set.spec ?? {}
   if (updateStrategy?.type === 'OnDelete') return []
   const { partition = 0, maxUnavailable = 1 } = updateStrategy?.rollingUpdate ?? {}

@@ -5,7 +5,7 @@ import type { PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { isControlledBy } from '../../api/owner.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import type { View } from '../controller.js'
 import { claimOwners, isStaleClaim } from './claims.js'
 import { claimsOf, hasIdentity, identityLabels, makePod, ordinalOf, podName, type PodOrigin } from './identity.js'
@@ -36,11 +36,11 @@ export class PodWriter {
       // The pod was created earlier and the cache is stale. Its watch event will follow.
       if (hasReason(error, 'AlreadyExists') && isControlledBy(await this.#pods().get(this.#namespace, name), this.#set)) return
       // Record no event if another owner's pod has the name, because it would repeat on every retry.
-      if (!isGoingNamespace(error) && !hasReason(error, 'AlreadyExists')) this.#sayPod('create', name, error)
+      if (!isNamespaceTerminatingError(error) && !hasReason(error, 'AlreadyExists')) this.#recordPodEvent('create', name, error)
       throw error
     }
-    await this.keepClaims(pod)
-    this.#sayPod('create', name)
+    await this.updateClaimOwners(pod)
+    this.#recordPodEvent('create', name)
   }
 
   async delete(pod: Pod): Promise<void> {
@@ -49,41 +49,41 @@ export class PodWriter {
       await this.#pods().delete(this.#namespace, name, { preconditions: { uid } })
     } catch (error) {
       if (hasReason(error, 'NotFound')) return
-      this.#sayPod('delete', name, error)
+      this.#recordPodEvent('delete', name, error)
       throw error
     }
-    this.#sayPod('delete', name)
+    this.#recordPodEvent('delete', name)
   }
 
   /** Creates the missing PVCs of a Pending pod. */
-  async supply(pod: Pod): Promise<void> {
+  async createMissingClaims(pod: Pod): Promise<void> {
     const ordinal = ordinalOf(this.#set, pod)
     if (ordinal === undefined || pod.status?.phase !== 'Pending' || pod.metadata.deletionTimestamp) return
     await this.#makeClaims(ordinal)
-    await this.keepClaims(pod)
+    await this.updateClaimOwners(pod)
   }
 
   /** Reconciles the pod's identity labels, its PVCs and their owner references. */
-  async keep(pod: Pod): Promise<void> {
+  async updateIdentity(pod: Pod): Promise<void> {
     const ordinal = ordinalOf(this.#set, pod)
     if (ordinal === undefined) return
-    await this.supply(pod)
+    await this.createMissingClaims(pod)
     const { name = '', uid } = pod.metadata
     const isIdentified = hasIdentity(pod)
     try {
-      const hasOtherOwners = await this.keepClaims(pod)
+      const hasOtherOwners = await this.updateClaimOwners(pod)
       if (isIdentified && !hasOtherOwners) return
       const body = { metadata: { uid, labels: identityLabels(name, ordinal) } }
       if (!isIdentified) await this.#pods().patch(this.#namespace, name, { type: 'merge', body })
     } catch (error) {
-      this.#sayPod('update', name, error)
+      this.#recordPodEvent('update', name, error)
       throw error
     }
-    this.#sayPod('update', name)
+    this.#recordPodEvent('update', name)
   }
 
   /** Updates the owner references of the pod's PVCs to match the retention policy. Returns whether any changed. */
-  async keepClaims(pod: Pod): Promise<boolean> {
+  async updateClaimOwners(pod: Pod): Promise<boolean> {
     const ordinal = ordinalOf(this.#set, pod)
     if (ordinal === undefined) return false
     let hasChanged = false
@@ -108,11 +108,11 @@ export class PodWriter {
         await this.#claimClient().create({ ...wanted, metadata: { ...wanted.metadata, ...(ownerReferences ? { ownerReferences } : {}) } })
       } catch (error) {
         if (hasReason(error, 'AlreadyExists')) continue
-        if (!isGoingNamespace(error))
-          this.#say('Warning', 'FailedCreate', `Create Claim ${name} for ${pod} failed error: ${messageOf(error)}`)
+        if (!isNamespaceTerminatingError(error))
+          this.#recordEvent('Warning', 'FailedCreate', `Create Claim ${name} for ${pod} failed error: ${messageOf(error)}`)
         throw error
       }
-      this.#say('Normal', 'SuccessfulCreate', `Create Claim ${name} ${pod} success`)
+      this.#recordEvent('Normal', 'SuccessfulCreate', `Create Claim ${name} ${pod} success`)
     }
   }
 
@@ -121,14 +121,14 @@ export class PodWriter {
     return claimsOf(this.#set, ordinal).map((wanted) => ({ wanted, there: lister.get(`${this.#namespace}/${wanted.metadata.name}`) }))
   }
 
-  #sayPod(verb: 'create' | 'update' | 'delete', name: string, error?: unknown): void {
+  #recordPodEvent(verb: 'create' | 'update' | 'delete', name: string, error?: unknown): void {
     const noun = { create: 'Create', update: 'Update', delete: 'Delete' }[verb]
     const what = `${noun} Pod ${name} in StatefulSet ${this.#set.metadata.name}`
-    if (error === undefined) this.#say('Normal', `Successful${noun}`, `${what} successful`)
-    else this.#say('Warning', `Failed${noun}`, `${what} failed error: ${messageOf(error)}`)
+    if (error === undefined) this.#recordEvent('Normal', `Successful${noun}`, `${what} successful`)
+    else this.#recordEvent('Warning', `Failed${noun}`, `${what} failed error: ${messageOf(error)}`)
   }
 
-  #say(type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#view.events.event({ ...this.#set, apiVersion: 'apps/v1', kind: 'StatefulSet' }, type, reason, message)
   }
 

@@ -3,7 +3,7 @@ import type { ControllerRevision, StatefulSet } from '../../api/types/apps-v1.js
 import type { Event, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
-import { defaultServiceAccount, play, type Play } from '../testdata/pods.js'
+import { defaultServiceAccount, play, type PodTransition } from '../testdata/pods.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { statefulSetController } from './statefulset.js'
 
@@ -39,7 +39,7 @@ describe('statefulset-controller', () => {
         await sets.patch('default', 's', { type: 'merge', body: { spec: change } })
         await made.settled()
       },
-      async play(what: Play, ...names: string[]) {
+      async play(what: PodTransition, ...names: string[]) {
         await play(
           made.client,
           clock,

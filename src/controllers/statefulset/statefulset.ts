@@ -9,7 +9,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { claimObjects, liveOwner } from '../common/claim.js'
 import { controllerOf, orphansOf, ownerIndex, ownerIndexValues } from '../../api/owner.js'
-import { isGoingNamespace } from '../common/namespaces.js'
+import { isNamespaceTerminatingError } from '../common/namespaces.js'
 import { Pace, paced } from '../common/pace.js'
 import { sameJson } from '../../api/same-json.js'
 import { msUntilAvailable } from '../../api/pods/pod-state.js'
@@ -17,13 +17,13 @@ import { slowStartBatch } from '../common/slow-start.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import {
   createRevision,
-  forgetRevisions,
+  deleteRevisions,
   isOfTemplate,
   makeRevision,
   nextRevision,
   ownRevisions,
   renumber,
-  revisionsToForget,
+  revisionsToPrune,
   templateOf,
 } from '../history/history.js'
 import { ordinalOf, revisionOfPod, statefulSetKind } from './identity.js'
@@ -62,7 +62,7 @@ export function statefulSetController(): Controller {
       const set = view.lister<StatefulSet>(resources.statefulSets).get(key)
       if (!set) return paceOf(view).forget(key)
       paceOf(view).ran(key, set.status?.replicas ?? 0)
-      return new Sync(set, selectorOf(set), view).run()
+      return new StatefulSetSync(set, selectorOf(set), view).syncStatefulSet()
     },
   }
 }
@@ -77,7 +77,7 @@ function keysOfPod(pod: Pod, view: View, change: string, selectorOf: (set: State
 }
 
 /** One reconcile of one StatefulSet. */
-class Sync {
+class StatefulSetSync {
   readonly #view: View
   readonly #set: StatefulSet
   readonly #selector: Selector
@@ -88,7 +88,7 @@ class Sync {
     this.#view = view
   }
 
-  async run(): Promise<Outcome | void> {
+  async syncStatefulSet(): Promise<Outcome | void> {
     const set = this.#set
     const all = await ownRevisions(this.#view, {
       object: set,
@@ -101,21 +101,21 @@ class Sync {
     const names: Revisions = { current: current.metadata.name ?? '', update: update.metadata.name ?? '', collisionCount }
     let failure: unknown
     try {
-      await this.#act(pods, current, update)
+      await this.#updateStatefulSet(pods, current, update)
     } catch (error) {
-      if (!isGoingNamespace(error)) failure = error
+      if (!isNamespaceTerminatingError(error)) failure = error
     }
     const status = statefulSetStatus(set, pods, names, this.#view.clock.now())
     if (!sameJson(status, set.status)) {
       await this.#view.client.resource<StatefulSet>(resources.statefulSets).updateStatus({ ...set, status })
     }
     const live = new Set([names.current, names.update, ...pods.map(revisionOfPod)])
-    await forgetRevisions(
+    await deleteRevisions(
       this.#view,
-      revisionsToForget(all, (name) => live.has(name), set.spec?.revisionHistoryLimit),
+      revisionsToPrune(all, (name) => live.has(name), set.spec?.revisionHistoryLimit),
     )
     if (failure !== undefined) throw failure
-    return this.#nextLook(pods)
+    return this.#requeue(pods)
   }
 
   async #claim(): Promise<Pod[]> {
@@ -151,23 +151,23 @@ class Sync {
     return { current, update, collisionCount }
   }
 
-  async #act(pods: readonly Pod[], current: ControllerRevision, update: ControllerRevision): Promise<void> {
+  async #updateStatefulSet(pods: readonly Pod[], current: ControllerRevision, update: ControllerRevision): Promise<void> {
     const set = this.#set
     const writer = new PodWriter(set, this.#view)
     const origin = (revision: ControllerRevision) => ({ template: templateOf(revision), revision: revision.metadata.name ?? '' })
     const [old, fresh] = [origin(current), origin(update)]
     const plan = planOf(set, pods, fresh.revision, this.#view.clock.now())
     await each(plan.ended, (pod) => writer.delete(pod))
-    await each(plan.kept, (pod) => writer.keep(pod))
-    await each(plan.waitedFor, (pod) => writer.supply(pod))
+    await each(plan.kept, (pod) => writer.updateIdentity(pod))
+    await each(plan.waitedFor, (pod) => writer.createMissingClaims(pod))
     await each(plan.missing, (ordinal) => writer.create(ordinal, usesCurrentRevision(set, ordinal) ? old : fresh))
-    await each(plan.condemned, async (pod) => void (await writer.keepClaims(pod)))
+    await each(plan.condemned, async (pod) => void (await writer.updateClaimOwners(pod)))
     await each(plan.scaleDown, (pod) => writer.delete(pod))
     await each(plan.outdated, (pod) => writer.delete(pod))
   }
 
   /** Requeues for the time when minReadySeconds passes, because that causes no watch event. */
-  #nextLook(pods: readonly Pod[]): Outcome | undefined {
+  #requeue(pods: readonly Pod[]): Outcome | undefined {
     const minReadySeconds = this.#set.spec?.minReadySeconds ?? 0
     if (minReadySeconds === 0) return undefined
     const now = this.#view.clock.now()

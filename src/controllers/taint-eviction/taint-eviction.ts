@@ -39,9 +39,9 @@ export function taintEvictionController(): Controller {
         resource: resources.pods,
         toKeys(object, view, change) {
           const key = keyOf(object)
-          return scheduled.has(key) || (change !== 'delete' && isConcerned(object as Pod, view)) ? [key] : []
+          return scheduled.has(key) || (change !== 'delete' && isOnTaintedNode(object as Pod, view)) ? [key] : []
         },
-        changed: (object, old) => !sameJson(concern(object as Pod), concern(old as Pod)),
+        changed: (object, old) => !sameJson(relevantFields(object as Pod), relevantFields(old as Pod)),
       },
     ],
     start: indexPodsByNode,
@@ -55,14 +55,14 @@ export function taintEvictionController(): Controller {
   }
 }
 
-const concern = ({ spec }: Pod) => [spec?.nodeName, spec?.tolerations]
+const relevantFields = ({ spec }: Pod) => [spec?.nodeName, spec?.tolerations]
 
-function isConcerned(pod: Pod, view: View): boolean {
+function isOnTaintedNode(pod: Pod, view: View): boolean {
   const node = pod.spec?.nodeName ? view.lister<Node>(resources.nodes).get(pod.spec.nodeName) : undefined
   return node !== undefined && noExecuteTaints(node).length > 0
 }
 
-interface World {
+interface EvictionContext {
   readonly key: string
   readonly pod: Pod | undefined
   readonly taints: readonly Taint[]
@@ -71,14 +71,14 @@ interface World {
 }
 
 class Decision {
-  readonly #world: World
+  readonly #context: EvictionContext
 
-  constructor(world: World) {
-    this.#world = world
+  constructor(context: EvictionContext) {
+    this.#context = context
   }
 
   async carryOut(): Promise<Outcome | void> {
-    const { key, pod, taints, view, scheduled } = this.#world
+    const { key, pod, taints, view, scheduled } = this.#context
     const delayMs = pod && evictionDelayMs(taints, pod.spec?.tolerations ?? [])
     const old = scheduled.get(key)
     if (!pod || delayMs === undefined || (old && old.uid !== pod.metadata.uid)) this.#cancel()
@@ -98,19 +98,19 @@ class Decision {
   }
 
   #cancel(): void {
-    const { key, pod, view, scheduled } = this.#world
+    const { key, pod, view, scheduled } = this.#context
     const old = scheduled.get(key)
     scheduled.delete(key)
     if (!old || old.done) return
     const { namespace, name } = splitKey(key)
-    this.#say(pod ?? { metadata: { namespace, name } }, `Cancelling deletion of Pod ${key}`)
+    this.#recordEvent(pod ?? { metadata: { namespace, name } }, `Cancelling deletion of Pod ${key}`)
     view.logger.info('Canceled the eviction of a pod', { pod: key })
   }
 
   async #evict(pod: Pod): Promise<void> {
-    const { key, view, scheduled } = this.#world
+    const { key, view, scheduled } = this.#context
     const { namespace = '', name = '', uid } = pod.metadata
-    this.#say(pod, `Marking for deletion Pod ${key}`)
+    this.#recordEvent(pod, `Marking for deletion Pod ${key}`)
     try {
       const condition = disruptionTarget(pod, 'DeletionByTaintManager', 'Taint manager: deleting due to NoExecute taint')
       await patchPodStatus(view.client, pod, { condition }, view.clock.now())
@@ -121,7 +121,7 @@ class Decision {
     scheduled.set(key, { uid, dueMs: view.clock.monotonic(), done: true })
   }
 
-  #say(pod: Pod, message: string): void {
-    this.#world.view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Normal', 'TaintManagerEviction', message)
+  #recordEvent(pod: Pod, message: string): void {
+    this.#context.view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Normal', 'TaintManagerEviction', message)
   }
 }

@@ -4,12 +4,12 @@ import { type Clock, timestamp } from '../../base/clock.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 
-export type Play = 'ready' | 'unready' | 'succeeded' | 'failed' | 'gone'
+export type PodTransition = 'ready' | 'unready' | 'succeeded' | 'failed' | 'gone'
 
 const phases = { ready: 'Running', unready: 'Running', succeeded: 'Succeeded', failed: 'Failed' } as const
 
 /** Sets the status of each pod. `gone` force-deletes the pods instead. */
-export async function play(client: Client, clock: Clock, pods: readonly Pod[], what: Play, exitCode = 1): Promise<void> {
+export async function play(client: Client, clock: Clock, pods: readonly Pod[], what: PodTransition, exitCode = 1): Promise<void> {
   const of = client.resource<Pod>(resources.pods)
   for (const { metadata, spec } of pods) {
     const { namespace = '', name = '' } = metadata

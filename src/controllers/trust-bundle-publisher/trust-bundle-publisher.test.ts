@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { resources } from '../../client/resources.js'
-import { createAuthority } from '../../pki/certificates.js'
+import { createCa } from '../../pki/certificates.js'
 import { bundleDigest } from '../../pki/pem.js'
 import { runTestControllers } from '../testdata/run.js'
 import { trustBundlePublisher } from './trust-bundle-publisher.js'
 
 it('replaces the bundle of an earlier CA, and leaves other bundles alone', async () => {
-  const { cert: earlier } = await createAuthority('earlier', { nowMs: Date.now() })
-  const { cert } = await createAuthority('current', { nowMs: Date.now() })
+  const { cert: earlier } = await createCa('earlier', { nowMs: Date.now() })
+  const { cert } = await createCa('current', { nowMs: Date.now() })
   const prefix = 'kubernetes.io:kube-apiserver-serving:'
   const run = await runTestControllers({
     controllers: [trustBundlePublisher(cert, bundleDigest(cert))],

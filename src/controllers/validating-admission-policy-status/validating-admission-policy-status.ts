@@ -20,7 +20,7 @@ export function validatingAdmissionPolicyStatusController(): Controller {
       if (!policy) return
       const { generation = 0 } = policy.metadata
       if (generation <= (policy.status?.observedGeneration ?? 0)) return
-      const expressionWarnings = typeWarnings(policy, knownKinds(await definitionsOf(policy, view)))
+      const expressionWarnings = typeWarnings(policy, knownKinds(await crdsOf(policy, view)))
       const typeChecking = expressionWarnings.length > 0 ? { expressionWarnings } : {}
       const applied = {
         apiVersion: 'admissionregistration.k8s.io/v1',
@@ -34,7 +34,7 @@ export function validatingAdmissionPolicyStatusController(): Controller {
 }
 
 /** Fetches the CRDs that a policy matches. There are few, so they are read on demand instead of cached. */
-async function definitionsOf({ spec }: ValidatingAdmissionPolicy, view: View): Promise<readonly CustomResourceDefinition[]> {
+async function crdsOf({ spec }: ValidatingAdmissionPolicy, view: View): Promise<readonly CustomResourceDefinition[]> {
   const names = new Set<string>()
   for (const { apiGroups = [], apiVersions = [], resources: named = [] } of spec?.matchConstraints?.resourceRules ?? [])
     for (const group of apiGroups)
@@ -54,22 +54,22 @@ async function definitionsOf({ spec }: ValidatingAdmissionPolicy, view: View): P
         }),
     ),
   )
-  return found.filter((definition) => definition !== undefined)
+  return found.filter((crd) => crd !== undefined)
 }
 
-function knownKinds(definitions: readonly CustomResourceDefinition[]): KnownKinds {
+function knownKinds(crds: readonly CustomResourceDefinition[]): KnownKinds {
   return {
     kindOf({ group, version, resource }) {
       const builtin = builtinResource({ group, version, resource })
       if (builtin) return { group, version, kind: builtin.kind }
-      const custom = definitions.find(({ spec }) => spec.group === group && spec.names.plural === resource)
+      const custom = crds.find(({ spec }) => spec.group === group && spec.names.plural === resource)
       const isServed = custom?.spec.versions.some(({ name, served }) => served && name === version)
       return custom && isServed ? { group, version, kind: custom.spec.names.kind } : undefined
     },
     typeOf(kind) {
       const builtin = builtinType(kind)
       if (builtin) return builtin
-      const custom = definitions.find(({ spec }) => spec.group === kind.group && spec.names.kind === kind.kind)
+      const custom = crds.find(({ spec }) => spec.group === kind.group && spec.names.kind === kind.kind)
       const schema = custom?.spec.versions.find(({ name }) => name === kind.version)?.schema?.openAPIV3Schema
       return schema && schemaType(schema, kind.kind, true)
     },

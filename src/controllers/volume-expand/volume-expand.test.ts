@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { PersistentVolumeClaim } from '../../api/types/core-v1.js'
-import { asksForMore } from './volume-expand.js'
+import { needsExpansion } from './volume-expand.js'
 
 describe('a PVC needs expansion', () => {
   const claim = (request: string, has: string, phase: 'Bound' | 'Pending' = 'Bound'): PersistentVolumeClaim => ({
@@ -9,10 +9,10 @@ describe('a PVC needs expansion', () => {
     status: { phase, capacity: { storage: has } },
   })
   it('if it is bound and requests more than its capacity', () => {
-    expect([asksForMore(claim('2Gi', '1Gi')), asksForMore(claim('1Gi', '1024Mi')), asksForMore(claim('2Gi', '1Gi', 'Pending'))]).toEqual([
-      true,
-      false,
-      false,
-    ])
+    expect([
+      needsExpansion(claim('2Gi', '1Gi')),
+      needsExpansion(claim('1Gi', '1024Mi')),
+      needsExpansion(claim('2Gi', '1Gi', 'Pending')),
+    ]).toEqual([true, false, false])
   })
 })

@@ -5,7 +5,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/co
 import { resources } from '../../client/resources.js'
 import type { Controller } from '../controller.js'
 
-export function asksForMore({ metadata, spec, status }: PersistentVolumeClaim): boolean {
+export function needsExpansion({ metadata, spec, status }: PersistentVolumeClaim): boolean {
   if (status?.phase !== 'Bound' || metadata.deletionTimestamp) return false
   return quantityValue(spec?.resources?.requests?.storage) > quantityValue(status.capacity?.storage)
 }
@@ -17,14 +17,14 @@ export function volumeExpandController(): Controller {
     watches: [
       {
         resource: resources.persistentVolumeClaims,
-        toKeys: (object, _view, change) => (change !== 'delete' && asksForMore(object as PersistentVolumeClaim) ? [keyOf(object)] : []),
-        changed: (object, old) => !asksForMore(old as PersistentVolumeClaim) && asksForMore(object as PersistentVolumeClaim),
+        toKeys: (object, _view, change) => (change !== 'delete' && needsExpansion(object as PersistentVolumeClaim) ? [keyOf(object)] : []),
+        changed: (object, old) => !needsExpansion(old as PersistentVolumeClaim) && needsExpansion(object as PersistentVolumeClaim),
       },
       { resource: resources.persistentVolumes, toKeys: () => [], changed: () => false },
     ],
     reconcile(key, view) {
       const claim = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).get(key)
-      if (!claim || !asksForMore(claim)) return Promise.resolve()
+      if (!claim || !needsExpansion(claim)) return Promise.resolve()
       const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(claim.spec?.volumeName ?? '')
       if (volume?.spec?.claimRef?.uid !== claim.metadata.uid)
         return Promise.reject(new Error(`cannot expand PVC ${key}: its PersistentVolume is not bound to it`))

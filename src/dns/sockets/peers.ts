@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { connect as connectTcp, isIPv6 } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { trustingEach } from '../../base/node/trust.js'
+import { partialChainTrust } from '../../base/node/trust.js'
 import { framed, unframer } from './framing.js'
 import type { Connection, Peer, PeerHandlers } from './network.js'
 
@@ -50,7 +50,7 @@ export function streamPeer({ host, port, tls }: Peer, { message, closed }: PeerH
         port,
         ...(name ? { servername: name } : {}),
         ca: tls.ca,
-        ...trustingEach,
+        ...partialChainTrust,
         cert: tls.cert,
         key: tls.key,
         ALPNProtocols: ['dot'],

@@ -226,7 +226,7 @@ export class Query {
   }
 
   /** Returns a copy of the query with another name, type or class. */
-  asking(change: { readonly name?: string; readonly type?: number; readonly class?: number }): Query {
+  withQuestion(change: { readonly name?: string; readonly type?: number; readonly class?: number }): Query {
     const { client, id, flags: word, edns, depth } = this
     return new Query({ client, id, flags: word, edns, depth, name: this.name, type: this.type, class: this.class, ...change })
   }
@@ -280,7 +280,7 @@ export function readQuery(bytes: Buffer, client: Client): Packet {
 }
 
 /** Creates an internal query, for example for the target of a CNAME. `from` is the query that caused it. */
-export function ownQuery(name: string, type: number, { from, flags: word }: { from?: Query; flags?: number } = {}): Query {
+export function internalQuery(name: string, type: number, { from, flags: word }: { from?: Query; flags?: number } = {}): Query {
   return new Query({
     client: from?.client ?? { transport: 'tcp', address: '127.0.0.1', port: 0 },
     id: from?.id ?? 0,

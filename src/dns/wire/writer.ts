@@ -34,7 +34,7 @@ export class MessageWriter {
     // The response has an OPT record, which extended codes need, only if the query had one.
     const optSize = edns ? optBytes : 0
     const size = template.bytes.length
-    if (size + optSize > query.sizeMax || template.cut) return this.#cut(query, answer, template, query.sizeMax - optSize)
+    if (size + optSize > query.sizeMax || template.cut) return this.#truncate(query, answer, template, query.sizeMax - optSize)
     const out = Buffer.allocUnsafe(size + optSize)
     out.set(template.bytes)
     this.#patch(out, query, answer, template)
@@ -83,7 +83,7 @@ export class MessageWriter {
     }
   }
 
-  #cut(query: Query, answer: Answer, template: Template, room: number): Buffer {
+  #truncate(query: Query, answer: Answer, template: Template, room: number): Buffer {
     const whole = Buffer.from(template.bytes)
     this.#patch(whole, query, answer, template)
     let kept = 0
@@ -209,7 +209,7 @@ export class MessageWriter {
 }
 
 /** Returns a header-only error response, for a packet whose question cannot be decoded. */
-export function refusal(bytes: Buffer, rcode: number): Buffer {
+export function errorResponse(bytes: Buffer, rcode: number): Buffer {
   const out = Buffer.alloc(headerBytes)
   bytes.copy(out, 0, 0, 2)
   out.writeUInt16BE(flags.QR | (bytes.readUInt16BE(2) & (0x7800 | flags.RD)) | rcode, 2)

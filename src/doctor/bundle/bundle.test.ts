@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { ConnectionError } from '../../client/client.js'
 import type { Diagnosis } from '../diagnose.js'
 import { examineCluster } from '../doctor.js'
@@ -112,7 +112,7 @@ test('a bundle cannot choose the program that runs a script on a host', () => {
 
 test('a bundle of hosts alone replays their files', async () => {
   const root = join(directory, 'host')
-  for (const [path, text] of Object.entries(await controlPlane(1))) writeFileWhole(join(root, path), text ?? '')
+  for (const [path, text] of Object.entries(await controlPlane(1))) writeFileAtomically(join(root, path), text ?? '')
   const hosts = [{ node: 'cp-1', root, isOn: true, components: [], view: directoryView(root) }]
   const collected = await collect({ machines: { hosts, shared: [] } }, nowMs + 400 * dayMs)
   rmSync(root, { recursive: true })

@@ -1,7 +1,7 @@
 /** The file format of `quorate doctor --bundle`. A bundle holds what one run read, so that a later run can read the same. */
 import { statSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import type { Finding } from '../check.js'
 import { subjectText } from '../subject.js'
@@ -75,7 +75,7 @@ export function writeBundle(path: string, bundle: Bundle): void {
   const text = `${JSON.stringify(bundle)}\n`
   if (Buffer.byteLength(text) > bytesMax)
     throw new QuorateError('FileTooLarge', `the bundle would be larger than ${bytesMax / 2 ** 20} MiB`)
-  writeFileWhole(path, text, { mode: 0o600 })
+  writeFileAtomically(path, text, { mode: 0o600 })
 }
 
 /** Throws QuorateError FileUnreadable, FileTooLarge or BundleInvalid. */

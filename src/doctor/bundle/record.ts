@@ -2,7 +2,7 @@
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { ConnectionError } from '../../client/client.js'
 import type { Diagnosis } from '../diagnose.js'
-import { type Examining, examineCluster, examineHosts, type Patient } from '../doctor.js'
+import { type ExamineOptions, examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
 import type { HostView } from '../host/view.js'
 import { type Bundle, bundleKind, bundleVersion, callKey, type Outcome, recordedFunction, sampleScript, type ViewFacts } from './format.js'
 import { redactRun } from './redaction/calls.js'
@@ -13,8 +13,8 @@ import { gapsOf } from './verify.js'
 /** Diagnoses a cluster, or only hosts, and returns what it has read without credentials. `name` is the name in the report. */
 export async function collectBundle(
   name: string,
-  patient: Patient | Pick<Patient, 'machines'>,
-  options: Examining,
+  patient: DoctorTarget | Pick<DoctorTarget, 'machines'>,
+  options: ExamineOptions,
 ): Promise<{ readonly diagnosis: Diagnosis; readonly bundle: Bundle }> {
   const tape = new Tape()
   const machines = recordedMachines(patient.machines, tape)
@@ -41,7 +41,7 @@ export async function collectBundle(
   return { diagnosis, bundle: { kind: bundleKind, version: bundleVersion, ...run, gaps, calls } }
 }
 
-function recordedApi({ access, client }: Patient, tape: Tape): Omit<Patient, 'machines'> {
+function recordedApi({ access, client }: DoctorTarget, tape: Tape): Omit<DoctorTarget, 'machines'> {
   return {
     access,
     client: clientOver((request) => tape.record(requestKey(request), async () => replyOf(request, await client.raw(request)))),
@@ -49,7 +49,7 @@ function recordedApi({ access, client }: Patient, tape: Tape): Omit<Patient, 'ma
   }
 }
 
-function recordedMachines({ hosts, ...shared }: Patient['machines'], tape: Tape): Patient['machines'] {
+function recordedMachines({ hosts, ...shared }: DoctorTarget['machines'], tape: Tape): DoctorTarget['machines'] {
   const recorded = (name: string, read: Read): Read => {
     return (...args) => tape.record(callKey(name, ...args), () => read(...args))
   }
@@ -60,7 +60,7 @@ function recordedMachines({ hosts, ...shared }: Patient['machines'], tape: Tape)
   }
 }
 
-function machineFacts({ hosts, ...shared }: Patient['machines']): Bundle['machines'] {
+function machineFacts({ hosts, ...shared }: DoctorTarget['machines']): Bundle['machines'] {
   return {
     ...Object.fromEntries(Object.entries(shared).map(([name, part]) => [name, isRead(part) ? recordedFunction : part])),
     hosts: hosts.map((host) => ({ ...host, view: host.view && factsOf(host.view) })),

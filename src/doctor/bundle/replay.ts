@@ -8,7 +8,7 @@ import { quotedWord, sh } from '../../base/shell-word.js'
 import { ConnectionError } from '../../client/client.js'
 import type { Found } from '../check.js'
 import type { Diagnosis, Examination } from '../diagnose.js'
-import { examineCluster, examineHosts, type Patient } from '../doctor.js'
+import { examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
 import { withSudo } from '../host/scripts.js'
 import { type HostView, unreadable } from '../host/view.js'
 import { clipped } from '../text.js'
@@ -94,19 +94,19 @@ function player(outcomeOf: OutcomeOf): Play {
   }
 }
 
-function machinesOf({ machines }: Run, play: Play): Patient['machines'] {
+function machinesOf({ machines }: Run, play: Play): DoctorTarget['machines'] {
   const parts = Object.entries(machines).map(([name, part]) => [
     name,
     part === recordedFunction ? (...args: readonly unknown[]) => play(callKey(name, ...args)) : withKnownCommands(part),
   ])
-  const { hosts, ...shared } = Object.fromEntries(parts) as Patient['machines']
+  const { hosts, ...shared } = Object.fromEntries(parts) as DoctorTarget['machines']
   return {
     ...shared,
     hosts: hosts.map((host) => (host.view ? { ...host, view: replayedView(host.node, host.view as unknown as ViewFacts, play) } : host)),
   }
 }
 
-function apiOf(server: string, outcomeOf: OutcomeOf): Omit<Patient, 'machines'> {
+function apiOf(server: string, outcomeOf: OutcomeOf): Omit<DoctorTarget, 'machines'> {
   const play = player(outcomeOf)
   return {
     access: { server, insecureSkipVerify: false, headers: {} },

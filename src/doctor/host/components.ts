@@ -1,5 +1,5 @@
 import type { Check, Finding } from '../check.js'
-import { shownLines, tellingLine } from '../log-lines.js'
+import { shownLines, errorLine } from '../log-lines.js'
 import { componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../subject.js'
 import { clipped } from '../text.js'
 import { fatalErrorIn } from './fatal-error.js'
@@ -68,7 +68,7 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
   const log = (host.view && (await ifReadable(lastLinesOn(host.view, name)))) ?? []
   const manifest = `/etc/kubernetes/manifests/${name}.yaml`
   const hasLostLease = !isRunning && log.slice(-3).some((line) => lostLease.test(line))
-  const reported = message && !isSymptom.test(message) ? clipped(message) : tellingLine(log)
+  const reported = message && !isSymptom.test(message) ? clipped(message) : errorLine(log)
   const said = hasLostLease ? 'it exited because it could not renew its leader Lease' : reported
   return {
     cause: `${name} on ${host.node} ${isRunning ? 'is not ready' : 'is not running'}${said ? `: ${said}` : ''}`,

@@ -6,7 +6,7 @@ import type { LocalCluster, LocalNode } from '../../local/cluster.js'
 import { commandOn } from '../../local/context.js'
 import type { ComponentStatus, NodeStatus } from '../../local/status/probes.js'
 import type { ClusterStatus } from '../../local/status/status.js'
-import type { Patient } from '../doctor.js'
+import type { DoctorTarget } from '../doctor.js'
 import { directoryView } from './directory-view.js'
 import type { Host, SharedPart } from './host.js'
 import { queryStore } from './local-store.js'
@@ -15,7 +15,7 @@ import { shellView } from './shell-view.js'
 import { surveyStaticPods } from './survey.js'
 import type { HostView } from './view.js'
 
-export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<Patient['machines']> {
+export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<DoctorTarget['machines']> {
   const status = await settledStatus(cluster, clock)
   const { endpoints } = cluster.store
   return {

@@ -6,7 +6,7 @@ import { messageOf } from '../../base/errors.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
 import type { LocalCluster, StoreEndpoint } from '../../local/cluster.js'
 import { commandOn } from '../../local/context.js'
-import { MemberClient, memberFault } from '../../storage/etcd/member-client.js'
+import { MemberClient, describeMemberError } from '../../storage/etcd/member-client.js'
 import type { EtcdAnswer } from './control-plane/etcd/answer.js'
 
 const timeoutMs = 2_000
@@ -30,7 +30,7 @@ async function query(clock: Clock, url: string, pki?: string): Promise<Omit<Etcd
     const [status, members] = await Promise.all([client.status(), client.members()])
     return { status: { ...status, members } }
   } catch (error) {
-    const fault = memberFault(error)
+    const fault = describeMemberError(error)
     return { fault, isUnknown: pki === undefined || /certificate|tls|ssl/i.test(fault) }
   } finally {
     client.close()

@@ -43,14 +43,16 @@ export const bookkeeper: Drill = task({
       sh`kubectl create rolebinding bookkeeper --role=bookkeeper --user=${name} -n drill-bookkeeper`,
     ],
   },
-  inject: (bench) => create(bench, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'tax-rates' } }),
-  async evaluate(bench) {
-    const { spec, status } = (await lookUpGlobal(bench, resources.certificateSigningRequests, name)) ?? {}
+  inject: (context) => create(context, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'tax-rates' } }),
+  async evaluate(context) {
+    const { spec, status } = (await lookUpGlobal(context, resources.certificateSigningRequests, name)) ?? {}
     const subject = spec && readRequest(Buffer.from(spec.request, 'base64').toString())
     const isRequested = subject?.commonName === name && spec?.signerName === signerName
     // The organizations of a certificate become the user's groups, so they can grant access too.
     const identity = { user: name, groups: ['system:authenticated', ...(subject?.organizations ?? [])] }
-    const { goals, rules } = await leastPrivilege(bench, identity, [{ namespace: bench.namespace, verb: 'list', resource: 'configmaps' }])
+    const { goals, rules } = await leastPrivilege(context, identity, [
+      { namespace: context.namespace, verb: 'list', resource: 'configmaps' },
+    ])
     return {
       goals: [
         [isRequested, `no CertificateSigningRequest ${name} requests a client certificate for that user`],
@@ -60,5 +62,5 @@ export const bookkeeper: Drill = task({
       rules,
     }
   },
-  undo: (bench) => removeGlobal(bench, resources.certificateSigningRequests, name),
+  undo: (context) => removeGlobal(context, resources.certificateSigningRequests, name),
 })

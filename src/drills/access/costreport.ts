@@ -27,14 +27,14 @@ export const costreport: Drill = task({
       sh`kubectl create clusterrolebinding ${name} --clusterrole=${name} --serviceaccount=drill-costreport:costreport`,
     ],
   },
-  inject: (bench) => create(bench, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'costreport' } }),
-  evaluate: (bench) =>
-    leastPrivilege(bench, serviceAccountOf(bench, 'costreport'), [
+  inject: (context) => create(context, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'costreport' } }),
+  evaluate: (context) =>
+    leastPrivilege(context, serviceAccountOf(context, 'costreport'), [
       { verb: 'list', resource: 'nodes' },
       { verb: 'list', resource: 'persistentvolumes' },
     ]),
-  async undo(bench) {
-    await removeGlobal(bench, resources.clusterRoleBindings, name)
-    await removeGlobal(bench, resources.clusterRoles, name)
+  async undo(context) {
+    await removeGlobal(context, resources.clusterRoleBindings, name)
+    await removeGlobal(context, resources.clusterRoles, name)
   },
 })

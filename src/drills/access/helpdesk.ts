@@ -23,10 +23,10 @@ export const helpdesk: Drill = task({
       'kubectl create rolebinding helpdesk --role=helpdesk --serviceaccount=drill-helpdesk:helpdesk -n drill-helpdesk',
     ],
   },
-  inject: (bench) => create(bench, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'helpdesk' } }),
-  evaluate(bench) {
-    const pods = { namespace: bench.namespace, resource: 'pods' }
-    return leastPrivilege(bench, serviceAccountOf(bench, 'helpdesk'), [
+  inject: (context) => create(context, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'helpdesk' } }),
+  evaluate(context) {
+    const pods = { namespace: context.namespace, resource: 'pods' }
+    return leastPrivilege(context, serviceAccountOf(context, 'helpdesk'), [
       { ...pods, verb: 'get' },
       { ...pods, verb: 'list' },
       { ...pods, verb: 'get', subresource: 'log' },

@@ -1,7 +1,7 @@
 /** Asks the API server's authorizer what a user can do, which covers every role and binding. */
 import type { KubeObject } from '../../api/object.js'
 import type { SubjectAccessReview } from '../../api/types/authorization-v1.js'
-import type { Bench } from '../drill.js'
+import type { DrillContext } from '../drill.js'
 import type { Requirement } from '../task.js'
 
 export interface Identity {
@@ -30,14 +30,14 @@ const namespaced = [
 ]
 const clusterScoped = [{ resource: 'nodes' }, { resource: 'persistentvolumes' }, { group: rbac, resource: 'clusterrolebindings' }]
 
-export function serviceAccountOf({ namespace }: Bench, name: string): Identity {
+export function serviceAccountOf({ namespace }: DrillContext, name: string): Identity {
   return {
     user: `system:serviceaccount:${namespace}:${name}`,
     groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated'],
   }
 }
 
-export async function isAllowed({ client }: Bench, identity: Identity, resourceAttributes: Permission): Promise<boolean> {
+export async function isAllowed({ client }: DrillContext, identity: Identity, resourceAttributes: Permission): Promise<boolean> {
   const review = { metadata: {}, spec: { user: identity.user, groups: [...identity.groups], resourceAttributes } }
   const { status } = await client.resource<SubjectAccessReview & KubeObject>(reviews).create(review)
   return status?.allowed ?? false
@@ -49,21 +49,21 @@ function describe({ verb, resource, subresource, namespace }: Permission): strin
 
 /** Returns one goal for each needed permission, and the rule that a sample of all other permissions is denied. */
 export async function leastPrivilege(
-  bench: Bench,
+  context: DrillContext,
   identity: Identity,
   needed: readonly Permission[],
 ): Promise<{ readonly goals: readonly Requirement[]; readonly rules: readonly Requirement[] }> {
   const goals: Requirement[] = []
-  for (const each of needed) goals.push([await isAllowed(bench, identity, each), `${identity.user} cannot ${describe(each)}`])
+  for (const each of needed) goals.push([await isAllowed(context, identity, each), `${identity.user} cannot ${describe(each)}`])
   const targets = [
-    ...[bench.namespace, 'kube-system'].flatMap((namespace) => namespaced.map((each) => ({ ...each, namespace }))),
+    ...[context.namespace, 'kube-system'].flatMap((namespace) => namespaced.map((each) => ({ ...each, namespace }))),
     ...clusterScoped,
   ]
   const others = targets
     .flatMap((target) => verbs.map((verb) => ({ ...target, verb })))
     .filter((other) => !needed.some((each) => describe(each) === describe(other)))
   for (const other of others)
-    if (await isAllowed(bench, identity, other))
+    if (await isAllowed(context, identity, other))
       return { goals, rules: [[false, `${identity.user} can ${describe(other)}, which is more access than it needs`]] }
   return { goals, rules: [] }
 }

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { PolicyRule } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
-import type { Bench } from '../drill.js'
+import type { DrillContext } from '../drill.js'
 import { type Rehearsal, startRehearsal } from '../testdata/rehearse.js'
 import { prices } from './prices.js'
 
 let rehearsal: Rehearsal
-let bench: Bench
+let context: DrillContext
 beforeAll(async () => {
   rehearsal = await startRehearsal()
-  bench = await rehearsal.begin(prices)
+  context = await rehearsal.begin(prices)
   await rehearsal.clock.advance(30_000)
 })
 afterAll(() => rehearsal.stop())
@@ -18,7 +18,7 @@ const apiGroup = 'rbac.authorization.k8s.io'
 
 /** Binds the ServiceAccount to a ClusterRole, or to a new Role with the given rules, and grades the result. */
 async function faultsWith(grant: string | PolicyRule[]): Promise<readonly string[]> {
-  const { client, namespace } = bench
+  const { client, namespace } = context
   const metadata = { name: 'attempt', namespace }
   const isBuiltIn = typeof grant === 'string'
   if (!isBuiltIn) {
@@ -32,7 +32,7 @@ async function faultsWith(grant: string | PolicyRule[]): Promise<readonly string
   })
   onTestFinished(() => client.resource(resources.roleBindings).delete(namespace, 'attempt'))
   await rehearsal.clock.advance(1000)
-  return prices.faults(bench)
+  return prices.faults(context)
 }
 
 const read = { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] }

@@ -1,8 +1,8 @@
 import type { ConfigMap, ServiceAccount } from '../../api/types/core-v1.js'
 import type { Role, RoleBinding } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
-import type { Bench, Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import type { DrillContext, Drill } from '../drill.js'
+import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
 import { isAllowed, type Permission, serviceAccountOf } from './permissions.js'
 
@@ -15,7 +15,7 @@ const role: Role = {
   metadata: { name: 'price-reader' },
   rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['get', 'list', 'watch'] }],
 }
-const binding = ({ namespace }: Bench): RoleBinding => ({
+const binding = ({ namespace }: DrillContext): RoleBinding => ({
   apiVersion: `${apiGroup}/v1`,
   kind: 'RoleBinding',
   metadata: { name: 'price-reader' },
@@ -65,18 +65,25 @@ export const prices: Drill = {
     ],
     mend: ['kubectl set subject rolebinding price-reader --serviceaccount=drill-prices:price-import -n drill-prices'],
   },
-  inject: (bench) =>
-    create(bench, account, list, role, binding(bench), app({ name: 'prices', replicas: 1, pod: { serviceAccountName: 'price-import' } })),
-  async faults(bench) {
-    const { client, namespace } = bench
-    const missing = await replicasMissing(bench, 'prices', 1)
+  inject: (context) =>
+    create(
+      context,
+      account,
+      list,
+      role,
+      binding(context),
+      app({ name: 'prices', replicas: 1, pod: { serviceAccountName: 'price-import' } }),
+    ),
+  async faults(context) {
+    const { client, namespace } = context
+    const missing = await replicasMissing(context, 'prices', 1)
     if (missing.length > 0) return missing
     const { spec } = await client.resource(resources.deployments).get(namespace, 'prices')
-    const user = serviceAccountOf(bench, spec?.template.spec?.serviceAccountName ?? 'default')
-    if (!(await isAllowed(bench, user, { namespace, verb: 'get', ...priceList })))
+    const user = serviceAccountOf(context, spec?.template.spec?.serviceAccountName ?? 'default')
+    if (!(await isAllowed(context, user, { namespace, verb: 'get', ...priceList })))
       return ['the price import is not allowed to read its ConfigMap']
     for (const permission of excessivePermissions(namespace))
-      if (await isAllowed(bench, user, permission))
+      if (await isAllowed(context, user, permission))
         return [
           `the price import can ${permission.verb} ${permission.resource} in namespace ${permission.namespace}, which is more access than it needs`,
         ]

@@ -1,9 +1,9 @@
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import type { Drill } from '../drill.js'
-import { until } from '../judge.js'
+import { until } from '../checks.js'
 import { nodesWithout } from '../nodes.js'
-import { keepManifest, manifestOf, restoreManifests } from './manifests.js'
+import { saveManifest, manifestOf, restoreManifests } from './manifests.js'
 
 const component = 'kube-apiserver'
 const nodeOf = ({ controlPlanes }: LocalCluster) => controlPlanes.at(-1) ?? ''
@@ -29,15 +29,15 @@ export const audit: Drill = {
   },
   isClusterWide: true,
   unfit: ({ controlPlanes }) => (controlPlanes.length < 2 ? 'it needs at least two control plane nodes' : undefined),
-  async inject(bench) {
-    const node = nodeOf(bench.cluster)
-    const text = keepManifest(bench, node, component)
-    writeFileWhole(manifestOf(bench, node, component), text.replace(/^( *- )--authorization-mode=/m, '$1--audit-log-maxage=30d\n$&'))
-    await until(bench, `stop kube-apiserver on ${node}`, async () => (await nodesWithout(bench.cluster, component)).includes(node))
+  async inject(context) {
+    const node = nodeOf(context.cluster)
+    const text = saveManifest(context, node, component)
+    writeFileAtomically(manifestOf(context, node, component), text.replace(/^( *- )--authorization-mode=/m, '$1--audit-log-maxage=30d\n$&'))
+    await until(context, `stop kube-apiserver on ${node}`, async () => (await nodesWithout(context.cluster, component)).includes(node))
   },
   async faults({ cluster }) {
     const { length } = await nodesWithout(cluster, component)
     return length > 0 ? [`${cluster.controlPlanes.length - length} of ${cluster.controlPlanes.length} API servers are ready`] : []
   },
-  undo: (bench) => restoreManifests(bench, component),
+  undo: (context) => restoreManifests(context, component),
 }

@@ -1,15 +1,15 @@
 import { join } from 'node:path'
-import { remove, writeFileWhole } from '../../base/node/files.js'
+import { remove, writeFileAtomically } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
-import type { Bench, Drill } from '../drill.js'
-import { replicasMissing, until } from '../judge.js'
+import type { DrillContext, Drill } from '../drill.js'
+import { replicasMissing, until } from '../checks.js'
 import { nodesWithout } from '../nodes.js'
 import { app, create } from '../objects.js'
-import { keepManifest, manifestOf, restoreManifests } from './manifests.js'
+import { saveManifest, manifestOf, restoreManifests } from './manifests.js'
 
 const component = 'kube-scheduler'
 const backup = 'etc/kubernetes/manifests-before-upgrade'
-const backupOf = ({ cluster }: Bench, node: string) => join(cluster.node(node).root(), backup)
+const backupOf = ({ cluster }: DrillContext, node: string) => join(cluster.node(node).root(), backup)
 
 export const campaign: Drill = {
   id: 'campaign',
@@ -29,26 +29,26 @@ export const campaign: Drill = {
     find: ['kubectl get pods -n kube-system', 'quorate status'],
     mend: [sh`In the directory of every control plane node, run: mv ${backup}/kube-scheduler.yaml etc/kubernetes/manifests/`],
   },
-  async inject(bench) {
-    const { cluster } = bench
+  async inject(context) {
+    const { cluster } = context
     for (const node of cluster.controlPlanes) {
-      writeFileWhole(join(backupOf(bench, node), `${component}.yaml`), keepManifest(bench, node, component))
-      remove(manifestOf(bench, node, component))
+      writeFileAtomically(join(backupOf(context, node), `${component}.yaml`), saveManifest(context, node, component))
+      remove(manifestOf(context, node, component))
     }
     const isGone = async () => (await nodesWithout(cluster, component)).length === cluster.controlPlanes.length
-    await until(bench, `stop every ${component}`, isGone)
-    await create(bench, app({ name: 'campaign' }))
+    await until(context, `stop every ${component}`, isGone)
+    await create(context, app({ name: 'campaign' }))
   },
-  async faults(bench) {
-    const missing = await replicasMissing(bench, 'campaign', 2)
+  async faults(context) {
+    const missing = await replicasMissing(context, 'campaign', 2)
     if (missing.length > 0) return missing
-    const { length } = await nodesWithout(bench.cluster, component)
+    const { length } = await nodesWithout(context.cluster, component)
     return length > 0
       ? [`the pods are running, but ${length} control plane ${length === 1 ? 'node is' : 'nodes are'} still missing a component`]
       : []
   },
-  async undo(bench) {
-    for (const node of bench.cluster.controlPlanes) remove(backupOf(bench, node))
-    await restoreManifests(bench, component)
+  async undo(context) {
+    for (const node of context.cluster.controlPlanes) remove(backupOf(context, node))
+    await restoreManifests(context, component)
   },
 }

@@ -38,18 +38,18 @@ export const fanswap: Drill = task({
     ],
   },
   unfit: ({ workers }) => (workers.length < 2 ? 'it needs at least two workers' : undefined),
-  async inject(bench) {
-    await create(bench, budget)
-    await createRunning(bench, { name: 'tracking', replicas: 1 })
-    const name = (await livePods(bench, 'tracking'))[0]?.spec?.nodeName ?? ''
-    bench.notes.set('node', name)
-    await patchNode(bench, { metadata: { name } }, { metadata: { labels: { [label]: 'due' } } })
+  async inject(context) {
+    await create(context, budget)
+    await createRunning(context, { name: 'tracking', replicas: 1 })
+    const name = (await livePods(context, 'tracking'))[0]?.spec?.nodeName ?? ''
+    context.notes.set('node', name)
+    await patchNode(context, { metadata: { name } }, { metadata: { labels: { [label]: 'due' } } })
   },
-  async evaluate(bench) {
-    const name = bench.notes.get('node') ?? ''
-    const node = await lookUpGlobal(bench, resources.nodes, name)
-    const pods = await livePods(bench, 'tracking')
-    const { spec } = (await lookUp(bench, resources.podDisruptionBudgets, 'tracking')) ?? {}
+  async evaluate(context) {
+    const name = context.notes.get('node') ?? ''
+    const node = await lookUpGlobal(context, resources.nodes, name)
+    const pods = await livePods(context, 'tracking')
+    const { spec } = (await lookUp(context, resources.podDisruptionBudgets, 'tracking')) ?? {}
     return {
       goals: [
         [node?.spec?.unschedulable, `node ${name} still accepts new pods`],
@@ -57,15 +57,15 @@ export const fanswap: Drill = task({
       ],
       rules: [
         [spec?.minAvailable === 1 && spec.selector?.matchLabels?.app === 'tracking', 'the PodDisruptionBudget was changed or deleted'],
-        await stillRuns(bench, 'tracking', 1),
+        await stillRuns(context, 'tracking', 1),
       ],
     }
   },
-  async undo(bench) {
-    const name = bench.notes.get('node')
+  async undo(context) {
+    const name = context.notes.get('node')
     if (name)
       await ignoreNotFound(
-        patchNode(bench, { metadata: { name } }, { metadata: { labels: { [label]: null } }, spec: { unschedulable: null } }),
+        patchNode(context, { metadata: { name } }, { metadata: { labels: { [label]: null } }, spec: { unschedulable: null } }),
       )
   },
 })

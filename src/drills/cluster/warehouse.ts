@@ -1,14 +1,14 @@
 import { isReady } from '../../api/conditions.js'
 import { hostnameLabel } from '../../api/well-known.js'
 import { resources } from '../../client/resources.js'
-import type { Bench, Drill } from '../drill.js'
-import { replicasMissing, until } from '../judge.js'
+import type { DrillContext, Drill } from '../drill.js'
+import { replicasMissing, until } from '../checks.js'
 import { app, create } from '../objects.js'
 
 const note = 'worker'
 
 /** Also checks that the pod's node is on, because the API reports a failed node only after a delay. */
-async function works({ client, namespace, cluster }: Bench): Promise<boolean> {
+async function works({ client, namespace, cluster }: DrillContext): Promise<boolean> {
   const { items } = await client.resource(resources.pods).list({ namespace, labelSelector: 'app=warehouse' })
   const isDead = (node: string) => cluster.workers.includes(node) && !cluster.isOn(node)
   return items.some((pod) => isReady(pod) && !pod.metadata.deletionTimestamp && !isDead(pod.spec?.nodeName ?? ''))
@@ -33,16 +33,16 @@ export const warehouse: Drill = {
     mend: ['quorate start NODE'],
   },
   unfit: ({ workers, isOn }) => (workers.some(isOn) ? undefined : 'it needs a running simulated worker'),
-  async inject(bench) {
-    const { cluster, notes } = bench
+  async inject(context) {
+    const { cluster, notes } = context
     const worker = cluster.workers.find((each) => cluster.isOn(each)) ?? ''
     notes.set(note, worker)
-    await create(bench, app({ name: 'warehouse', replicas: 1, pod: { nodeSelector: { [hostnameLabel]: worker } } }))
-    await until(bench, 'start a pod', () => works(bench))
+    await create(context, app({ name: 'warehouse', replicas: 1, pod: { nodeSelector: { [hostnameLabel]: worker } } }))
+    await until(context, 'start a pod', () => works(context))
     await cluster.kill(worker)
   },
-  faults: async (bench) =>
-    (await works(bench)) ? replicasMissing(bench, 'warehouse', 1) : ['no pod of Deployment warehouse is responding'],
+  faults: async (context) =>
+    (await works(context)) ? replicasMissing(context, 'warehouse', 1) : ['no pod of Deployment warehouse is responding'],
   async undo({ cluster, notes }) {
     const worker = notes.get(note)
     if (worker !== undefined && cluster.workers.includes(worker)) await cluster.start(worker)

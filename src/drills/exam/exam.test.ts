@@ -7,31 +7,31 @@ import { resources } from '../../client/resources.js'
 import { domains } from '../drill.js'
 import { drills } from '../drills.js'
 import { DrillRecord } from '../record.js'
-import { drillNamed, endDrill, type Place, startDrill } from '../session.js'
+import { drillNamed, endDrill, type DrillSession, startDrill } from '../session.js'
 import { type Rehearsal, startRehearsal } from '../testdata/rehearse.js'
 import { type ExamStep, endExam, nextTask, requireNoExam, resumeExam, startExam } from './exam.js'
 import { chooseTasks, reportOf } from './plan.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'quorate-exam-'))
 let rehearsal: Rehearsal
-let place: Place
+let session: DrillSession
 beforeAll(async () => {
   rehearsal = await startRehearsal()
   await rehearsal.clock.advance(10_000)
-  place = { ...rehearsal.bench(drillNamed('cart')), record: new DrillRecord(directory) }
+  session = { ...rehearsal.contextOf(drillNamed('cart')), record: new DrillRecord(directory) }
 })
 afterAll(async () => {
   await rehearsal.stop()
   rmSync(directory, { recursive: true })
 })
 
-const run = (command: (place: Place) => Promise<ExamStep>) => rehearsal.during(command(place))
-const plan = (...tasks: string[]) => place.record.saveExam({ limitMs: 60_000, tasks, results: [], phase: 'between' })
+const run = (command: (session: DrillSession) => Promise<ExamStep>) => rehearsal.during(command(session))
+const plan = (...tasks: string[]) => session.record.saveExam({ limitMs: 60_000, tasks, results: [], phase: 'between' })
 const scaleNewsletter = () =>
-  place.client.resource(resources.deployments).patch('drill-newsletter', 'newsletter', { type: 'merge', body: { spec: { replicas: 1 } } })
+  session.client.resource(resources.deployments).patch('drill-newsletter', 'newsletter', { type: 'merge', body: { spec: { replicas: 1 } } })
 
 async function expectCleanedUp(): Promise<void> {
-  const { items } = await place.client.resource(resources.namespaces).list()
+  const { items } = await session.client.resource(resources.namespaces).list()
   expect(items.filter(({ metadata }) => metadata.name?.startsWith('drill-'))).toEqual([])
   expect(readdirSync(directory)).toEqual([])
 }
@@ -57,14 +57,14 @@ test('the score weights the domains that had tasks, and 66% passes', () => {
 test('an exam grades each task, with partial credit, and cleans up', async () => {
   plan('newsletter', 'receipts', 'preview')
   expect(await run(resumeExam)).toMatchObject({ task: { drill: { id: 'newsletter' }, number: 1, total: 3 } })
-  expect(() => requireNoExam(place.record)).toThrow('an exam is running')
+  expect(() => requireNoExam(session.record)).toThrow('an exam is running')
   await scaleNewsletter()
   await run(nextTask)
   const metadata = { name: 'incident', namespace: 'drill-receipts' }
-  await place.client.resource(resources.configMaps).create({ metadata, data: { container: 'printer' } })
+  await session.client.resource(resources.configMaps).create({ metadata, data: { container: 'printer' } })
   expect(await run(resumeExam)).toMatchObject({ task: { drill: { id: 'receipts' }, number: 2 } })
   await run(nextTask)
-  expect(existsSync(join(place.record.filesDirectory, 'base/kustomization.yaml'))).toBe(true)
+  expect(existsSync(join(session.record.filesDirectory, 'base/kustomization.yaml'))).toBe(true)
   expect(await run(nextTask)).toMatchObject({
     report: { score: 42, passed: false, tasks: [{ credit: 1 }, { credit: 0.5 }, { credit: 0 }] },
   })
@@ -81,7 +81,7 @@ test.each([nextTask, endExam, resumeExam])('work after the time is up earns noth
 })
 
 test('an interrupted setup is repeated instead of graded, and a task that does not fit is left out', async () => {
-  await rehearsal.during(startDrill(place, drillNamed('newsletter')))
+  await rehearsal.during(startDrill(session, drillNamed('newsletter')))
   await scaleNewsletter()
   plan('newsletter', 'storefinder')
   expect(await run(nextTask)).toMatchObject({ task: { number: 1, total: 2 } })
@@ -89,11 +89,11 @@ test('an interrupted setup is repeated instead of graded, and a task that does n
 })
 
 test('an exam starts only with enough drills, and not while a drill of an earlier release is running', async () => {
-  const start = (tasks: number) => run(() => startExam(place, { minutes: 5, tasks, random: seededRandom(1) }))
+  const start = (tasks: number) => run(() => startExam(session, { minutes: 5, tasks, random: seededRandom(1) }))
   await expect(start(1000)).rejects.toMatchObject({ code: 'BadUsage' })
   writeFileSync(join(directory, 'drill.json'), JSON.stringify({ id: 'cart', startedAtMs: 0, hints: 1, notes: {} }))
   await expect(start(1)).rejects.toMatchObject({ code: 'DrillRunning' })
-  await rehearsal.during(endDrill(place))
+  await rehearsal.during(endDrill(session))
   await expect(run(nextTask)).rejects.toMatchObject({ code: 'NoDrill' })
   await expectCleanedUp()
 })

@@ -8,7 +8,7 @@ import type { Drill } from '../drill.js'
 import { drills } from '../drills.js'
 import { whyUnfit } from '../fit.js'
 import type { DrillRecord, Exam } from '../record.js'
-import { drillNamed, endDrill, gradeDrill, type Place, requireNoDrill, startDrill } from '../session.js'
+import { drillNamed, endDrill, gradeDrill, type DrillSession, requireNoDrill, startDrill } from '../session.js'
 import { chooseTasks, type Report, reportOf } from './plan.js'
 
 export interface ExamOptions {
@@ -28,8 +28,8 @@ export interface OpenTask {
 /** The open task, or the report of an exam that has ended and has been cleaned up. */
 export type ExamStep = { readonly task: OpenTask } | { readonly report: Report }
 
-export async function startExam(place: Place, { minutes, tasks, random }: ExamOptions): Promise<ExamStep> {
-  const { record, cluster } = place
+export async function startExam(session: DrillSession, { minutes, tasks, random }: ExamOptions): Promise<ExamStep> {
+  const { record, cluster } = session
   requireNoExam(record)
   requireNoDrill(record)
   const candidates = drills.filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, cluster))
@@ -42,7 +42,7 @@ export async function startExam(place: Place, { minutes, tasks, random }: ExamOp
     phase: 'between',
   })
   try {
-    return await resumeExam(place)
+    return await resumeExam(session)
   } catch (error) {
     if (!record.running()) record.endExam()
     throw error
@@ -50,30 +50,30 @@ export async function startExam(place: Place, { minutes, tasks, random }: ExamOp
 }
 
 /** Returns the open task, after setting it up if necessary. Ends the exam if no task or no time is left. */
-export async function resumeExam(place: Place): Promise<ExamStep> {
-  const { record } = place
+export async function resumeExam(session: DrillSession): Promise<ExamStep> {
+  const { record } = session
   for (;;) {
     const exam = runningExam(record)
     const id = exam.tasks[exam.results.length]
-    const leftMs = timeLeftMs(place, exam)
-    if (id === undefined || leftMs <= 0 || exam.phase === 'over') return finish(place, exam)
+    const leftMs = timeLeftMs(session, exam)
+    if (id === undefined || leftMs <= 0 || exam.phase === 'over') return finish(session, exam)
     const drill = drillNamed(id)
     if (exam.phase === 'open' && record.running())
       return { task: { drill, number: exam.results.length + 1, total: exam.tasks.length, leftMs } }
-    await openTask(place, exam, drill)
+    await openTask(session, exam, drill)
   }
 }
 
 /** Grades the open task, and opens the next one. */
-export async function nextTask(place: Place): Promise<ExamStep> {
-  await submit(place)
-  return resumeExam(place)
+export async function nextTask(session: DrillSession): Promise<ExamStep> {
+  await submit(session)
+  return resumeExam(session)
 }
 
 /** Grades the open task, and ends the exam. */
-export async function endExam(place: Place): Promise<ExamStep> {
-  await submit(place)
-  return finish(place, runningExam(place.record))
+export async function endExam(session: DrillSession): Promise<ExamStep> {
+  await submit(session)
+  return finish(session, runningExam(session.record))
 }
 
 /** Throws QuorateError during an exam, in which the commands for single drills would reveal hints and solutions. */
@@ -90,17 +90,17 @@ function runningExam(record: DrillRecord): Exam {
   throw new QuorateError('NoDrill', 'no exam is running in this cluster', { remedy: 'Run `quorate drill exam` to start one.' })
 }
 
-function timeLeftMs({ record, clock }: Place, { limitMs, results, phase }: Exam): number {
+function timeLeftMs({ record, clock }: DrillSession, { limitMs, results, phase }: Exam): number {
   const running = phase === 'open' ? record.running() : undefined
   return results.reduce((left, { tookMs }) => left - tookMs, limitMs) - (running ? clock.now() - running.startedAtMs : 0)
 }
 
-async function openTask(place: Place, exam: Exam, drill: Drill): Promise<void> {
-  const { record } = place
+async function openTask(session: DrillSession, exam: Exam, drill: Drill): Promise<void> {
+  const { record } = session
   // This is the previous task, or one whose setup was interrupted.
-  if (record.running()) await endDrill(place)
+  if (record.running()) await endDrill(session)
   try {
-    await startDrill(place, drill)
+    await startDrill(session, drill)
     record.saveExam({ ...exam, phase: 'open' })
   } catch (error) {
     const isSpecificToTask = error instanceof QuorateError && ['DrillUnfit', 'NamespaceTaken', 'ClusterSlow'].includes(error.code)
@@ -111,16 +111,16 @@ async function openTask(place: Place, exam: Exam, drill: Drill): Promise<void> {
 }
 
 /** No process watches the clock, so the check cannot distinguish late work from earlier work. A late task therefore earns nothing. */
-async function submit(place: Place): Promise<void> {
-  const exam = runningExam(place.record)
-  if (exam.phase !== 'open' || !place.record.running() || timeLeftMs(place, exam) <= 0) return
-  place.record.saveExam({ ...exam, results: [...exam.results, await gradeDrill(place)], phase: 'between' })
+async function submit(session: DrillSession): Promise<void> {
+  const exam = runningExam(session.record)
+  if (exam.phase !== 'open' || !session.record.running() || timeLeftMs(session, exam) <= 0) return
+  session.record.saveExam({ ...exam, results: [...exam.results, await gradeDrill(session)], phase: 'between' })
 }
 
-async function finish(place: Place, exam: Exam): Promise<ExamStep> {
-  const { record } = place
+async function finish(session: DrillSession, exam: Exam): Promise<ExamStep> {
+  const { record } = session
   record.saveExam({ ...exam, phase: 'over' })
-  if (record.running()) await endDrill(place)
+  if (record.running()) await endDrill(session)
   const report = reportOf(exam.tasks.map(drillNamed), exam.results)
   record.endExam()
   return { report }

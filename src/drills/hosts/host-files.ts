@@ -1,7 +1,7 @@
 /** Changes files on a lab's hosts, and restores them when the drill ends. */
 import { QuorateError } from '../../base/errors.js'
 import { sh } from '../../base/shell-word.js'
-import type { Bench } from '../drill.js'
+import type { DrillContext } from '../drill.js'
 
 /** The copies stay on the host, because some of the files contain keys. */
 const backups = '/var/lib/quorate-drill'
@@ -9,49 +9,49 @@ const notesKey = 'hostFiles'
 
 type SavedFile = readonly [node: string, path: string]
 
-const savedFiles = ({ notes }: Bench): readonly SavedFile[] => JSON.parse(notes.get(notesKey) ?? '[]')
+const savedFiles = ({ notes }: DrillContext): readonly SavedFile[] => JSON.parse(notes.get(notesKey) ?? '[]')
 
 /** Saves a file or a directory, or the fact that it does not exist. Call it before the first change. */
-export async function saveFile(bench: Bench, node: string, path: string): Promise<void> {
-  const saved = savedFiles(bench)
+export async function saveFile(context: DrillContext, node: string, path: string): Promise<void> {
+  const saved = savedFiles(context)
   if (saved.some((each) => each[0] === node && each[1] === path)) return
   const copy = `${backups}/${saved.length}`
-  await bench.cluster
+  await context.cluster
     .node(node)
     .shell(sh`mkdir -p -m 700 ${backups}; rm -rf ${copy}; if [ -e ${path} ] || [ -L ${path} ]; then cp -a ${path} ${copy}; fi`)
-  bench.notes.set(notesKey, JSON.stringify([...saved, [node, path]]))
+  context.notes.set(notesKey, JSON.stringify([...saved, [node, path]]))
 }
 
 /** Saves a file and replaces it in one step. A new file gets mode 0600. */
-export async function writeFile(bench: Bench, node: string, path: string, text: string): Promise<void> {
-  await saveFile(bench, node, path)
+export async function writeFile(context: DrillContext, node: string, path: string, text: string): Promise<void> {
+  await saveFile(context, node, path)
   const staged = `${backups}/new`
-  await bench.cluster
+  await context.cluster
     .node(node)
     .shell(sh`umask 077; cat > ${staged}; [ ! -e ${path} ] || chmod --reference=${path} ${staged}; mv -fT ${staged} ${path}`, text)
 }
 
 /** Saves a file and rewrites it. Throws if `change` leaves the text as it is, because the fault would then be missing. */
-export async function editFile(bench: Bench, node: string, path: string, change: (text: string) => string): Promise<void> {
-  const text = await bench.cluster.node(node).shell(sh`cat ${path}`)
+export async function editFile(context: DrillContext, node: string, path: string, change: (text: string) => string): Promise<void> {
+  const text = await context.cluster.node(node).shell(sh`cat ${path}`)
   const changed = change(text)
   if (changed === text)
     throw new QuorateError('DrillUnfit', `the drill cannot change ${path} on ${node}, because the file differs from the original`, {
       remedy: 'Restore the file, or choose another drill.',
     })
-  await writeFile(bench, node, path, changed)
+  await writeFile(context, node, path, changed)
 }
 
 /** Restores all saved files. The caller restarts the services that have read them. */
-export async function restoreFiles(bench: Bench): Promise<void> {
-  for (const [index, [node, path]] of [...savedFiles(bench).entries()].reverse()) {
+export async function restoreFiles(context: DrillContext): Promise<void> {
+  for (const [index, [node, path]] of [...savedFiles(context).entries()].reverse()) {
     const copy = `${backups}/${index}`
-    await bench.cluster.start(node)
-    await bench.cluster
+    await context.cluster.start(node)
+    await context.cluster
       .node(node)
       .shell(
         sh`if [ -d ${copy} ] || [ ! -e ${copy} ]; then rm -rf ${path}; fi; if [ -e ${copy} ] || [ -L ${copy} ]; then mv -fT ${copy} ${path}; fi`,
       )
-    bench.notes.set(notesKey, JSON.stringify(savedFiles(bench).slice(0, index)))
+    context.notes.set(notesKey, JSON.stringify(savedFiles(context).slice(0, index)))
   }
 }

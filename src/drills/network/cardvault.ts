@@ -1,7 +1,7 @@
 import { createRunning } from '../objects.js'
 import { applyCommand, task } from '../task.js'
 import type { Drill } from '../drill.js'
-import { imaginedPeer, peerOf, readPolicies } from './connections.js'
+import { hypotheticalPeer, peerOf, readPolicies } from './connections.js'
 
 const policy = {
   apiVersion: 'networking.k8s.io/v1',
@@ -30,16 +30,19 @@ export const cardvault: Drill = task({
     find: ['kubectl get pods --show-labels -n drill-cardvault'],
     mend: [applyCommand('drill-cardvault', policy)],
   },
-  async inject(bench) {
-    for (const name of ['vault', 'billing', 'banners']) await createRunning(bench, { name, replicas: 1 })
+  async inject(context) {
+    for (const name of ['vault', 'billing', 'banners']) await createRunning(context, { name, replicas: 1 })
   },
-  async evaluate(bench) {
-    const connects = await readPolicies(bench)
-    const [vault, billing, banners] = await Promise.all(['vault', 'billing', 'banners'].map((name) => peerOf(bench, name)))
+  async evaluate(context) {
+    const connects = await readPolicies(context)
+    const [vault, billing, banners] = await Promise.all(['vault', 'billing', 'banners'].map((name) => peerOf(context, name)))
     return {
       goals: [
         [connects(banners, vault, 80) === false, 'the banners pods can connect to the vault'],
-        [connects(imaginedPeer('default', { app: 'billing' }), vault, 80) === false, 'pods in other namespaces can connect to the vault'],
+        [
+          connects(hypotheticalPeer('default', { app: 'billing' }), vault, 80) === false,
+          'pods in other namespaces can connect to the vault',
+        ],
         [connects(billing, vault, 9090) === false, 'the billing pods can connect to other ports of the vault'],
       ],
       rules: [

@@ -1,5 +1,5 @@
 import type { Drill } from '../drill.js'
-import { backendsOf, replicasMissing } from '../judge.js'
+import { backendsOf, replicasMissing } from '../checks.js'
 import { app, create, service } from '../objects.js'
 
 export const cart: Drill = {
@@ -26,11 +26,12 @@ export const cart: Drill = {
     mend: ['kubectl set selector service cart app=cart -n drill-cart'],
   },
   // The second application keeps a selector that matches every pod from counting as a fix.
-  inject: (bench) => create(bench, app({ name: 'cart' }), app({ name: 'banners', replicas: 1 }), service('cart', { app: 'carts' }, 8080)),
-  async faults(bench) {
-    const backends = await backendsOf(bench, 'cart')
+  inject: (context) =>
+    create(context, app({ name: 'cart' }), app({ name: 'banners', replicas: 1 }), service('cart', { app: 'carts' }, 8080)),
+  async faults(context) {
+    const backends = await backendsOf(context, 'cart')
     if (backends.length === 0) return ['connections to Service cart are refused']
     const isStray = backends.some(({ pod }) => !pod.metadata.name?.startsWith('cart'))
-    return isStray ? ['some requests to Service cart reach a different application'] : replicasMissing(bench, 'cart', 2)
+    return isStray ? ['some requests to Service cart reach a different application'] : replicasMissing(context, 'cart', 2)
   },
 }

@@ -1,7 +1,7 @@
 import { createRunning } from '../objects.js'
 import { applyCommand, task } from '../task.js'
 import type { Drill } from '../drill.js'
-import { imaginedPeer, peerOf, readPolicies } from './connections.js'
+import { hypotheticalPeer, peerOf, readPolicies } from './connections.js'
 
 const policy = {
   apiVersion: 'networking.k8s.io/v1',
@@ -37,14 +37,14 @@ export const chatbot: Drill = task({
     find: ['kubectl get pods --show-labels -n drill-chatbot'],
     mend: [applyCommand('drill-chatbot', policy)],
   },
-  async inject(bench) {
-    for (const name of ['chatbot', 'faq', 'customers']) await createRunning(bench, { name, replicas: 1 })
+  async inject(context) {
+    for (const name of ['chatbot', 'faq', 'customers']) await createRunning(context, { name, replicas: 1 })
   },
-  async evaluate(bench) {
-    const connects = await readPolicies(bench)
-    const [bot, faq, customers] = await Promise.all(['chatbot', 'faq', 'customers'].map((name) => peerOf(bench, name)))
-    const dns = imaginedPeer('kube-system', { 'k8s-app': 'kube-dns' })
-    const elsewhere = imaginedPeer('default', { app: 'faq' })
+  async evaluate(context) {
+    const connects = await readPolicies(context)
+    const [bot, faq, customers] = await Promise.all(['chatbot', 'faq', 'customers'].map((name) => peerOf(context, name)))
+    const dns = hypotheticalPeer('kube-system', { 'k8s-app': 'kube-dns' })
+    const elsewhere = hypotheticalPeer('default', { app: 'faq' })
     return {
       goals: [
         [connects(bot, customers, 80) === false, 'the chatbot can connect to the customers pods'],

@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import { type CompiledRule, compilePolicy, type Direction } from '../../network/policy/compile.js'
 import { type PolicyPod, policyPodOf } from '../../network/policy/pod.js'
 import { selects } from '../../network/policy/selection.js'
-import type { Bench } from '../drill.js'
+import type { DrillContext } from '../drill.js'
 import { livePods } from '../lookup.js'
 
 type Protocol = 'TCP' | 'UDP'
@@ -13,18 +13,18 @@ type Protocol = 'TCP' | 'UDP'
 export type Connects = (from: PolicyPod | undefined, to: PolicyPod | undefined, port: number, protocol?: Protocol) => boolean | undefined
 
 /** Returns a running pod of an application in the drill's namespace. */
-export async function peerOf(bench: Bench, name: string): Promise<PolicyPod | undefined> {
-  const pod = (await livePods(bench, name)).find(({ status }) => status?.podIP)
+export async function peerOf(context: DrillContext, name: string): Promise<PolicyPod | undefined> {
+  const pod = (await livePods(context, name)).find(({ status }) => status?.podIP)
   return pod && policyPodOf(pod, pod.spec?.nodeName ?? '')
 }
 
 /** Returns a pod that could exist in another namespace. */
-export function imaginedPeer(namespace: string, labels: Labels): PolicyPod {
+export function hypotheticalPeer(namespace: string, labels: Labels): PolicyPod {
   return { key: `${namespace}/imagined`, namespace, labels, addresses: [{ family: 'IPv4', text: '10.244.200.1' }], ports: [], local: true }
 }
 
 /** Reads the policies of the drill's namespace. */
-export async function readPolicies({ client, namespace }: Bench): Promise<Connects> {
+export async function readPolicies({ client, namespace }: DrillContext): Promise<Connects> {
   const policies = (await client.resource(resources.networkPolicies).list({ namespace })).items.map(compilePolicy)
   const namespaces = (await client.resource(resources.namespaces).list()).items
   const labelsOf = (name: string) => namespaces.find(({ metadata }) => metadata.name === name)?.metadata.labels

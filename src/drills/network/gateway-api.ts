@@ -2,8 +2,8 @@
 import type { KubeObject } from '../../api/object.js'
 import { ignoreNotFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
-import type { Bench } from '../drill.js'
-import { until } from '../judge.js'
+import type { DrillContext } from '../drill.js'
+import { until } from '../checks.js'
 import { lookUpGlobal } from '../lookup.js'
 import { create } from '../objects.js'
 
@@ -29,7 +29,7 @@ export interface HttpRouteSpec {
 export const itemsOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isArray(list) ? list.filter(Boolean) : [])
 
 /** Installs the CRDs that the cluster lacks. */
-export async function installGatewayApi(bench: Bench): Promise<void> {
+export async function installGatewayApi(context: DrillContext): Promise<void> {
   for (const [kind, plural] of Object.entries(plurals)) {
     const name = `${plural}.${gatewayGroup}`
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
@@ -44,23 +44,27 @@ export async function installGatewayApi(bench: Bench): Promise<void> {
         versions: [{ name: 'v1', served: true, storage: true, schema }],
       },
     }
-    const read = () => lookUpGlobal(bench, resources.customResourceDefinitions, name)
-    if (!(await read())) await create(bench, definition)
-    await until(bench, `establish the CRD ${name}`, async () =>
+    const read = () => lookUpGlobal(context, resources.customResourceDefinitions, name)
+    if (!(await read())) await create(context, definition)
+    await until(context, `establish the CRD ${name}`, async () =>
       Boolean((await read())?.status?.conditions?.some(({ type, status }) => type === 'Established' && status === 'True')),
     )
   }
 }
 
 /** Removes the CRDs that `installGatewayApi` created, and leaves a real installation alone. */
-export async function removeGatewayApi(bench: Bench): Promise<void> {
-  const definitions = bench.client.resource(resources.customResourceDefinitions)
+export async function removeGatewayApi(context: DrillContext): Promise<void> {
+  const definitions = context.client.resource(resources.customResourceDefinitions)
   await definitions.deleteCollection({ labelSelector: ownLabel })
-  await until(bench, 'delete the Gateway API CRDs', async () => (await definitions.list({ labelSelector: ownLabel })).items.length === 0)
+  await until(context, 'delete the Gateway API CRDs', async () => (await definitions.list({ labelSelector: ownLabel })).items.length === 0)
 }
 
 /** Returns the spec of a Gateway API object in the drill's namespace. */
-export async function specOf<Spec>({ client, namespace }: Bench, kind: keyof typeof plurals, name: string): Promise<Spec | undefined> {
+export async function specOf<Spec>(
+  { client, namespace }: DrillContext,
+  kind: keyof typeof plurals,
+  name: string,
+): Promise<Spec | undefined> {
   const objects = client.resource<KubeObject & { readonly spec?: Spec }>({ group: gatewayGroup, version: 'v1', resource: plurals[kind] })
   return (await ignoreNotFound(objects.get(namespace, name)))?.spec
 }

@@ -24,9 +24,9 @@ export const magazine: Drill = task({
       `kubectl create ingress magazine --class=shop --rule='magazine.example.com/media*=media:80' --rule='magazine.example.com/*=articles:80' -n drill-magazine`,
     ],
   },
-  inject: (bench) => createBackends(bench, ['articles', 'media']),
-  async evaluate(bench) {
-    const { spec } = (await lookUp(bench, resources.ingresses, 'magazine')) ?? {}
+  inject: (context) => createBackends(context, ['articles', 'media']),
+  async evaluate(context) {
+    const { spec } = (await lookUp(context, resources.ingresses, 'magazine')) ?? {}
     const paths = (spec?.rules ?? []).filter((rule) => rule.host === host).flatMap(({ http }) => http?.paths ?? [])
     const routes = [...paths, ...(spec?.defaultBackend ? [{ path: '/', pathType: 'Prefix', backend: spec.defaultBackend }] : [])].map(
       ({ path = '/', pathType, backend: { service } }) => ({
@@ -38,8 +38,11 @@ export const magazine: Drill = task({
     return {
       goals: [
         [spec?.ingressClassName === 'shop', 'there is no Ingress magazine with the class shop'],
-        [await reaches(bench, routes, ['/media', '/media/cover.jpg'], 'media'), `requests under ${host}/media do not reach Service media`],
-        [await reaches(bench, routes, ['/', '/spring/shoes'], 'articles'), `other requests for ${host} do not reach Service articles`],
+        [
+          await reaches(context, routes, ['/media', '/media/cover.jpg'], 'media'),
+          `requests under ${host}/media do not reach Service media`,
+        ],
+        [await reaches(context, routes, ['/', '/spring/shoes'], 'articles'), `other requests for ${host} do not reach Service articles`],
       ],
       rules: [[!spec?.defaultBackend && (spec?.rules ?? []).every((rule) => rule.host === host), 'the Ingress also serves other hosts']],
     }

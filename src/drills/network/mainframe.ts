@@ -34,9 +34,9 @@ export const mainframe: Drill = task({
     find: [],
     mend: [applyCommand('drill-mainframe', ...objects)],
   },
-  async evaluate(bench) {
-    const { client, namespace } = bench
-    const { spec } = (await lookUp(bench, resources.services, 'accounting')) ?? {}
+  async evaluate(context) {
+    const { client, namespace } = context
+    const { spec } = (await lookUp(context, resources.services, 'accounting')) ?? {}
     const front =
       spec?.clusterIP && spec.clusterIP !== 'None' ? spec.ports?.find(({ port, protocol }) => port === 80 && protocol === 'TCP') : undefined
     const { items } = await client

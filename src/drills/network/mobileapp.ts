@@ -46,27 +46,27 @@ export const mobileapp: Drill = task({
     find: ['kubectl get services -n drill-mobileapp'],
     mend: [applyCommand('drill-mobileapp', gateway, httpRoute)],
   },
-  async inject(bench) {
-    await installGatewayApi(bench)
-    await createBackends(bench, ['api-v1', 'api-v2'])
+  async inject(context) {
+    await installGatewayApi(context)
+    await createBackends(context, ['api-v1', 'api-v2'])
   },
-  async evaluate(bench) {
-    const entry = await specOf<GatewaySpec>(bench, 'Gateway', 'mobile')
-    const route = await specOf<HttpRouteSpec>(bench, 'HTTPRoute', 'mobile')
+  async evaluate(context) {
+    const entry = await specOf<GatewaySpec>(context, 'Gateway', 'mobile')
+    const route = await specOf<HttpRouteSpec>(context, 'HTTPRoute', 'mobile')
     const listener = itemsOf(entry?.listeners).find(
       ({ name, protocol, port, hostname = host }) =>
         name && protocol === 'HTTP' && port === 80 && [host, '*.example.com'].includes(hostname),
     )
     const isAttached = itemsOf(route?.parentRefs).some(
-      ({ name, namespace = bench.namespace, sectionName = listener?.name }) =>
-        listener && name === 'mobile' && namespace === bench.namespace && sectionName === listener.name,
+      ({ name, namespace = context.namespace, sectionName = listener?.name }) =>
+        listener && name === 'mobile' && namespace === context.namespace && sectionName === listener.name,
     )
     const routes = isAttached && itemsOf(route?.hostnames).includes(host) ? routesOf(route) : []
     return {
       goals: [
         [listener && entry?.gatewayClassName === 'shop', 'no Gateway mobile of the class shop listens for HTTP on port 80'],
-        [await reaches(bench, routes, ['/v2', '/v2/cart'], 'api-v2'), `requests under ${host}/v2 do not reach Service api-v2`],
-        [await reaches(bench, routes, ['/', '/cart'], 'api-v1'), `other requests for ${host} do not reach Service api-v1`],
+        [await reaches(context, routes, ['/v2', '/v2/cart'], 'api-v2'), `requests under ${host}/v2 do not reach Service api-v2`],
+        [await reaches(context, routes, ['/', '/cart'], 'api-v1'), `other requests for ${host} do not reach Service api-v1`],
       ],
     }
   },

@@ -1,7 +1,7 @@
 import type { StatefulSet } from '../../api/types/apps-v1.js'
 import { resources } from '../../client/resources.js'
 import { demoImage } from '../../manifests/images.js'
-import { backendsOf } from '../judge.js'
+import { backendsOf } from '../checks.js'
 import { lookUp } from '../lookup.js'
 import { create } from '../objects.js'
 import { applyCommand, task } from '../task.js'
@@ -44,10 +44,10 @@ export const pagecache: Drill = task({
       }),
     ],
   },
-  inject: (bench) => create(bench, members),
-  async evaluate(bench) {
-    const found = await lookUp(bench, resources.services, 'cache-peers')
-    const named = (await backendsOf(bench, 'cache-peers')).filter(({ pod }) => pod.spec?.subdomain === 'cache-peers')
+  inject: (context) => create(context, members),
+  async evaluate(context) {
+    const found = await lookUp(context, resources.services, 'cache-peers')
+    const named = (await backendsOf(context, 'cache-peers')).filter(({ pod }) => pod.spec?.subdomain === 'cache-peers')
     return {
       goals: [
         [named.length >= 2, 'the Service that the StatefulSet names does not lead to both members'],

@@ -1,6 +1,6 @@
 /** The request matching that Ingress and the Gateway API have in common. No controller runs in a practice cluster. */
-import type { Bench } from '../drill.js'
-import { backendsOf } from '../judge.js'
+import type { DrillContext } from '../drill.js'
+import { backendsOf } from '../checks.js'
 import { create, createRunning, service } from '../objects.js'
 
 export interface Route {
@@ -17,14 +17,14 @@ export function backendFor(routes: readonly Route[], path: string): string | und
 }
 
 /** Creates a Deployment and a Service on port 80 for each name. */
-export async function createBackends(bench: Bench, names: readonly string[]): Promise<void> {
+export async function createBackends(context: DrillContext, names: readonly string[]): Promise<void> {
   for (const name of names) {
-    await create(bench, service(name, { app: name }, 80))
-    await createRunning(bench, { name, replicas: 1 })
+    await create(context, service(name, { app: name }, 80))
+    await createRunning(context, { name, replicas: 1 })
   }
 }
 
 /** Returns whether requests for all of the paths reach a pod behind the Service. */
-export async function reaches(bench: Bench, routes: readonly Route[], paths: readonly string[], name: string): Promise<boolean> {
-  return paths.every((path) => backendFor(routes, path) === name) && (await backendsOf(bench, name)).length > 0
+export async function reaches(context: DrillContext, routes: readonly Route[], paths: readonly string[], name: string): Promise<boolean> {
+  return paths.every((path) => backendFor(routes, path) === name) && (await backendsOf(context, name)).length > 0
 }

@@ -1,6 +1,6 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Drill } from '../drill.js'
-import { backendsOf, replicasMissing } from '../judge.js'
+import { backendsOf, replicasMissing } from '../checks.js'
 import { app, create, service } from '../objects.js'
 
 const listens = '8080'
@@ -28,9 +28,9 @@ export const search: Drill = {
     find: ['kubectl logs deployment/search -n drill-search', 'kubectl describe service search -n drill-search'],
     mend: [`kubectl patch service search -n drill-search -p '{"spec":{"ports":[{"port":80,"targetPort":8080}]}}'`],
   },
-  inject: (bench) =>
+  inject: (context) =>
     create(
-      bench,
+      context,
       app({
         name: 'search',
         container: { command, env: [{ name: 'PORT', value: listens }], ports: [{ containerPort: Number(listens) }] },
@@ -38,9 +38,9 @@ export const search: Drill = {
       }),
       service('search', { app: 'search' }, 80),
     ),
-  async faults(bench) {
-    const backends = await backendsOf(bench, 'search')
+  async faults(context) {
+    const backends = await backendsOf(context, 'search')
     const isHeard = backends.length > 0 && backends.every(({ pod, ports }) => ports.includes(portOf(pod)))
-    return isHeard ? replicasMissing(bench, 'search', 2) : ['connections to Service search are refused']
+    return isHeard ? replicasMissing(context, 'search', 2) : ['connections to Service search are refused']
   },
 }

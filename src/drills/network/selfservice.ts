@@ -1,5 +1,5 @@
 import { resources } from '../../client/resources.js'
-import { backendsOf } from '../judge.js'
+import { backendsOf } from '../checks.js'
 import { lookUp, stillRuns } from '../lookup.js'
 import { createRunning } from '../objects.js'
 import { applyCommand, task } from '../task.js'
@@ -24,12 +24,15 @@ export const selfservice: Drill = task({
     find: ['kubectl describe deployment selfservice -n drill-selfservice'],
     mend: [applyCommand('drill-selfservice', { apiVersion: 'v1', kind: 'Service', metadata: { name: 'selfservice' }, spec })],
   },
-  inject: (bench) =>
-    createRunning(bench, { name: 'selfservice', container: { env: [{ name: 'PORT', value: '8080' }], ports: [{ containerPort: 8080 }] } }),
-  async evaluate(bench) {
-    const found = (await lookUp(bench, resources.services, 'selfservice'))?.spec
+  inject: (context) =>
+    createRunning(context, {
+      name: 'selfservice',
+      container: { env: [{ name: 'PORT', value: '8080' }], ports: [{ containerPort: 8080 }] },
+    }),
+  async evaluate(context) {
+    const found = (await lookUp(context, resources.services, 'selfservice'))?.spec
     const ports = (found?.ports ?? []).filter(({ protocol }) => protocol === 'TCP')
-    const backends = await backendsOf(bench, 'selfservice')
+    const backends = await backendsOf(context, 'selfservice')
     const isServed = backends.length > 0 && backends.every((backend) => backend.ports.every((port) => port === 8080))
     const isOnEveryNode = found?.externalTrafficPolicy !== 'Local' && ports.some((port) => port.nodePort === nodePort)
     return {
@@ -37,7 +40,7 @@ export const selfservice: Drill = task({
         [isServed && ports.some(({ port }) => port === 80), 'connections to port 80 of Service selfservice do not reach the application'],
         [isServed && isOnEveryNode, `connections to port ${nodePort} of a node do not reach the application`],
       ],
-      rules: [await stillRuns(bench, 'selfservice', 2)],
+      rules: [await stillRuns(context, 'selfservice', 2)],
     }
   },
 })

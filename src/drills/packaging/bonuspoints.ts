@@ -1,5 +1,5 @@
 import { demoImage } from '../../manifests/images.js'
-import { until } from '../judge.js'
+import { until } from '../checks.js'
 import { isRunning, stillRuns } from '../lookup.js'
 import { app, create } from '../objects.js'
 import { task } from '../task.js'
@@ -27,28 +27,28 @@ export const bonuspoints: Drill = task({
     mend: ['helm upgrade bonuspoints ./chart --reuse-values --set replicas=3 -n drill-bonuspoints'],
   },
   files: chartFiles('1.1.0'),
-  async inject(bench) {
+  async inject(context) {
     const manifest = app({ name, container: { image: demoImage, env: [{ name: 'CURRENCY', value: config.currency }] } })
     const metadata = {
       name,
       labels: { 'app.kubernetes.io/managed-by': 'Helm' },
-      annotations: { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': bench.namespace },
+      annotations: { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': context.namespace },
     }
     const chart = { metadata: { apiVersion: 'v2', name: 'shop-service', version: '1.0.0' } }
-    await create(bench, { ...manifest, metadata }, releaseSecret(bench, { name, version: 1, chart, config }, manifest))
-    await until(bench, 'start two pods', () => isRunning(bench, name, 2))
+    await create(context, { ...manifest, metadata }, releaseSecret(context, { name, version: 1, chart, config }, manifest))
+    await until(context, 'start two pods', () => isRunning(context, name, 2))
   },
-  async evaluate(bench) {
-    const release = await deployedRelease(bench, name)
+  async evaluate(context) {
+    const release = await deployedRelease(context, name)
     const isUpgraded = release !== undefined && release.version > 1 && release.chart.metadata.version === '1.1.0'
     return {
       goals: [
         [isUpgraded, 'the release has not been upgraded to version 1.1.0 of the chart'],
-        [Number(release?.config?.replicas) === 3 && (await isRunning(bench, name, 3)), 'the release does not run 3 replicas'],
+        [Number(release?.config?.replicas) === 3 && (await isRunning(context, name, 3)), 'the release does not run 3 replicas'],
       ],
       rules: [
         [release?.config?.currency === config.currency, 'the release has lost a value that it was installed with'],
-        await stillRuns(bench, name, 2),
+        await stillRuns(context, name, 2),
       ],
     }
   },

@@ -4,7 +4,7 @@ import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import { removeGlobal } from '../lookup.js'
 import { applyCommand, task } from '../task.js'
-import type { Bench, Drill } from '../drill.js'
+import type { DrillContext, Drill } from '../drill.js'
 
 const group = 'shop.example.com'
 const name = `discounts.${group}`
@@ -31,7 +31,7 @@ const definition = {
 }
 
 /** Tries a value in a dry run. Returns undefined if the API does not serve the resource. */
-async function accepts({ client, namespace }: Bench, percent: number): Promise<boolean | undefined> {
+async function accepts({ client, namespace }: DrillContext, percent: number): Promise<boolean | undefined> {
   const object = { ...discount('', percent), metadata: { generateName: 'check-', namespace } }
   try {
     return await ignoreNotFound(
@@ -66,9 +66,9 @@ export const discounts: Drill = task({
       applyCommand('drill-discounts', discount('spring', 20)),
     ],
   },
-  async evaluate(bench) {
-    const [below, lowest, highest, above] = await Promise.all([0, 1, 50, 51].map((percent) => accepts(bench, percent)))
-    const spring = await ignoreNotFound(bench.client.resource<Discount>(resource).get(bench.namespace, 'spring'))
+  async evaluate(context) {
+    const [below, lowest, highest, above] = await Promise.all([0, 1, 50, 51].map((percent) => accepts(context, percent)))
+    const spring = await ignoreNotFound(context.client.resource<Discount>(resource).get(context.namespace, 'spring'))
     return {
       goals: [
         [lowest && highest, 'the API server does not accept valid Discounts in this namespace'],
@@ -77,5 +77,5 @@ export const discounts: Drill = task({
       ],
     }
   },
-  undo: (bench) => removeGlobal(bench, resources.customResourceDefinitions, name),
+  undo: (context) => removeGlobal(context, resources.customResourceDefinitions, name),
 })

@@ -21,13 +21,13 @@ export const giftcards: Drill = task({
     mend: ['helm install giftcards ./chart --set replicas=2 --set currency=EUR -n drill-giftcards'],
   },
   files: chartFiles('1.0.0'),
-  async evaluate(bench) {
-    const release = await deployedRelease(bench, 'giftcards')
-    const isInstalled = release !== undefined && (await isRunning(bench, 'giftcards', 1))
+  async evaluate(context) {
+    const release = await deployedRelease(context, 'giftcards')
+    const isInstalled = release !== undefined && (await isRunning(context, 'giftcards', 1))
     return {
       goals: [
         [isInstalled, 'Helm has no running release named giftcards'],
-        [Number(release?.config?.replicas) === 2 && (await isRunning(bench, 'giftcards', 2)), 'the release does not run 2 replicas'],
+        [Number(release?.config?.replicas) === 2 && (await isRunning(context, 'giftcards', 2)), 'the release does not run 2 replicas'],
         [isInstalled && release.config?.currency === 'EUR', 'the values of the release do not set the currency EUR'],
       ],
     }

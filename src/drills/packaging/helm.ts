@@ -4,7 +4,7 @@ import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import type { Secret } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import { demoImage } from '../../manifests/images.js'
-import type { Bench } from '../drill.js'
+import type { DrillContext } from '../drill.js'
 
 export interface Release {
   readonly name: string
@@ -48,7 +48,7 @@ export function chartFiles(version: string): Readonly<Record<string, string>> {
 }
 
 /** Returns the Secret that `helm install` would have written for this manifest. */
-export function releaseSecret({ namespace, clock }: Bench, release: Release, manifest: object): Secret {
+export function releaseSecret({ namespace, clock }: DrillContext, release: Release, manifest: object): Secret {
   const { name, version } = release
   const now = new Date(clock.now()).toISOString()
   const info = { status: 'deployed', description: 'Install complete', first_deployed: now, last_deployed: now }
@@ -66,7 +66,7 @@ export function releaseSecret({ namespace, clock }: Bench, release: Release, man
 }
 
 /** Returns the deployed revision of a release, or undefined if there is none that Helm could read. */
-export async function deployedRelease({ client, namespace }: Bench, name: string): Promise<Release | undefined> {
+export async function deployedRelease({ client, namespace }: DrillContext, name: string): Promise<Release | undefined> {
   const { items } = await client.resource(resources.secrets).list({ namespace, labelSelector: `owner=helm,status=deployed,name=${name}` })
   // Helm encodes the release in base64, and the Secret does so again.
   const encoded = Buffer.from(items[0]?.data?.release ?? '', 'base64').toString()

@@ -38,15 +38,15 @@ export const preview: Drill = task({
     'base/deployment.yaml': writeYaml(base),
     'base/kustomization.yaml': writeYaml({ resources: ['deployment.yaml'], configMapGenerator: [generator] }),
   },
-  async evaluate(bench) {
-    const deployment = await lookUp(bench, resources.deployments, 'preview-lookbook')
+  async evaluate(context) {
+    const deployment = await lookUp(context, resources.deployments, 'preview-lookbook')
     const source = deployment?.spec?.template.spec?.containers[0]?.envFrom?.[0]?.configMapRef?.name ?? ''
     const isGenerated = /^preview-lookbook-\w{10}$/.test(source)
-    const data = isGenerated ? (await lookUp(bench, resources.configMaps, source))?.data : undefined
+    const data = isGenerated ? (await lookUp(context, resources.configMaps, source))?.data : undefined
     return {
       goals: [
         [isGenerated, 'no Deployment preview-lookbook uses a ConfigMap that Kustomize generated'],
-        [isGenerated && (await isRunning(bench, 'preview-lookbook', 2)), 'the preview does not run 2 replicas'],
+        [isGenerated && (await isRunning(context, 'preview-lookbook', 2)), 'the preview does not run 2 replicas'],
         [data?.SEASON === 'spring' && data.LANGUAGE === 'en', 'the preview does not have SEASON=spring together with the other settings'],
       ],
     }

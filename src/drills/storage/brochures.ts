@@ -27,16 +27,16 @@ export const brochures: Drill = {
       applyCommand('drill-brochures', claim('brochures', name, { accessModes: ['ReadOnlyMany'] })),
     ],
   },
-  async inject(bench) {
-    await createVolume(bench, name, { accessModes: ['ReadOnlyMany'] })
-    await create(bench, claim('brochures', name, { accessModes: ['ReadWriteMany'] }))
+  async inject(context) {
+    await createVolume(context, name, { accessModes: ['ReadOnlyMany'] })
+    await create(context, claim('brochures', name, { accessModes: ['ReadWriteMany'] }))
   },
-  ...graded(async (bench) => {
-    const modes = (await lookUpGlobal(bench, resources.persistentVolumes, name))?.spec?.accessModes
+  ...graded(async (context) => {
+    const modes = (await lookUpGlobal(context, resources.persistentVolumes, name))?.spec?.accessModes
     return {
-      goals: [[(await boundVolume(bench, 'brochures')) === name, `PVC brochures is not bound to ${name}`]],
-      rules: [await sameVolume(bench, name), [modes?.join() === 'ReadOnlyMany', 'the volume was changed']],
+      goals: [[(await boundVolume(context, 'brochures')) === name, `PVC brochures is not bound to ${name}`]],
+      rules: [await sameVolume(context, name), [modes?.join() === 'ReadOnlyMany', 'the volume was changed']],
     }
   }),
-  undo: (bench) => removeGlobal(bench, resources.persistentVolumes, name),
+  undo: (context) => removeGlobal(context, resources.persistentVolumes, name),
 }

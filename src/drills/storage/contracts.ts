@@ -26,20 +26,20 @@ export const contracts: Drill = task({
       'kubectl delete pvc contracts -n drill-contracts',
     ],
   },
-  async inject(bench) {
-    await createVolume(bench, name, { persistentVolumeReclaimPolicy: 'Delete' })
-    await bind(bench, 'contracts', name)
+  async inject(context) {
+    await createVolume(context, name, { persistentVolumeReclaimPolicy: 'Delete' })
+    await bind(context, 'contracts', name)
   },
-  async evaluate(bench) {
-    const isRetained = (await lookUpGlobal(bench, resources.persistentVolumes, name))?.spec?.persistentVolumeReclaimPolicy === 'Retain'
-    const isClaimed = (await lookUp(bench, resources.persistentVolumeClaims, 'contracts')) !== undefined
+  async evaluate(context) {
+    const isRetained = (await lookUpGlobal(context, resources.persistentVolumes, name))?.spec?.persistentVolumeReclaimPolicy === 'Retain'
+    const isClaimed = (await lookUp(context, resources.persistentVolumeClaims, 'contracts')) !== undefined
     return {
       goals: [
         [isRetained, 'the volume is not protected from being reclaimed'],
         [isRetained && !isClaimed, 'the PVC has not been deleted safely'],
       ],
-      rules: [await sameVolume(bench, name)],
+      rules: [await sameVolume(context, name)],
     }
   },
-  undo: (bench) => removeGlobal(bench, resources.persistentVolumes, name),
+  undo: (context) => removeGlobal(context, resources.persistentVolumes, name),
 })

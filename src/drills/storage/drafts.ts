@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import { lookUpGlobal, removeGlobal } from '../lookup.js'
 import { create } from '../objects.js'
 import { task } from '../task.js'
-import type { Bench, Drill } from '../drill.js'
+import type { DrillContext, Drill } from '../drill.js'
 
 const annotation = 'storageclass.kubernetes.io/is-default-class'
 const name = 'shop-durable'
@@ -16,7 +16,7 @@ const durable: StorageClass = {
   provisioner: 'kubernetes.io/host-path',
 }
 
-async function defaultClasses({ client }: Bench): Promise<readonly string[]> {
+async function defaultClasses({ client }: DrillContext): Promise<readonly string[]> {
   const { items } = await client.resource(resources.storageClasses).list()
   return items.flatMap(({ metadata }) => (metadata.annotations?.[annotation] === 'true' ? (metadata.name ?? []) : []))
 }
@@ -35,14 +35,14 @@ export const drafts: Drill = task({
     find: ['kubectl get storageclasses'],
     mend: [sh`kubectl annotate storageclass --all ${annotation}-`, sh`kubectl annotate storageclass ${name} ${annotation}=true`],
   },
-  async inject(bench) {
-    bench.notes.set('defaults', JSON.stringify((await bench.client.resource(resources.storageClasses).list()).items))
-    await create(bench, durable)
+  async inject(context) {
+    context.notes.set('defaults', JSON.stringify((await context.client.resource(resources.storageClasses).list()).items))
+    await create(context, durable)
   },
-  async evaluate(bench) {
-    const defaults = await defaultClasses(bench)
+  async evaluate(context) {
+    const defaults = await defaultClasses(context)
     const kept = await Promise.all(
-      originals(bench).map(({ metadata }) => lookUpGlobal(bench, resources.storageClasses, metadata.name ?? '')),
+      originals(context).map(({ metadata }) => lookUpGlobal(context, resources.storageClasses, metadata.name ?? '')),
     )
     return {
       goals: [
@@ -52,10 +52,10 @@ export const drafts: Drill = task({
       rules: [[kept.every(Boolean), 'a StorageClass was deleted']],
     }
   },
-  async undo(bench) {
-    await removeGlobal(bench, resources.storageClasses, name)
-    const classes = bench.client.resource(resources.storageClasses)
-    for (const { metadata, ...rest } of originals(bench)) {
+  async undo(context) {
+    await removeGlobal(context, resources.storageClasses, name)
+    const classes = context.client.resource(resources.storageClasses)
+    for (const { metadata, ...rest } of originals(context)) {
       const { name = '', labels = {}, annotations = {} } = metadata
       const body = { metadata: { annotations: { [annotation]: annotations[annotation] ?? null } } }
       const patched = await ignoreNotFound(classes.patch('', name, { type: 'merge', body }))
@@ -64,6 +64,6 @@ export const drafts: Drill = task({
   },
 })
 
-function originals({ notes }: Bench): readonly StorageClass[] {
+function originals({ notes }: DrillContext): readonly StorageClass[] {
   return JSON.parse(notes.get('defaults') ?? '[]')
 }

@@ -1,7 +1,7 @@
 import { ignoreNotFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
 import { applyCommand } from '../task.js'
 import { claim } from './volumes.js'
@@ -31,9 +31,9 @@ export const invoices: Drill = {
       'kubectl scale deployment/invoices --replicas=1 -n drill-invoices',
     ],
   },
-  inject: (bench) =>
+  inject: (context) =>
     create(
-      bench,
+      context,
       claim('invoices', className),
       app({
         name: 'invoices',
@@ -42,10 +42,10 @@ export const invoices: Drill = {
         pod: { volumes: [{ name: 'archive', persistentVolumeClaim: { claimName: 'invoices' } }] },
       }),
     ),
-  async faults(bench) {
-    const missing = await replicasMissing(bench, 'invoices', 1)
+  async faults(context) {
+    const missing = await replicasMissing(context, 'invoices', 1)
     if (missing.length > 0) return missing
-    const { spec } = await bench.client.resource(resources.deployments).get(bench.namespace, 'invoices')
+    const { spec } = await context.client.resource(resources.deployments).get(context.namespace, 'invoices')
     const keeps = spec?.template.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
     return keeps ? [] : ['the invoices are not on a persistent volume and would be lost with the pod']
   },

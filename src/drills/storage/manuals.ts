@@ -32,24 +32,24 @@ export const manuals: Drill = task({
       sh`kubectl patch deployment manuals -n drill-manuals -p ${JSON.stringify({ spec: { template: { spec: mounted } } })}`,
     ],
   },
-  inject: (bench) => createRunning(bench, { name: 'manuals', replicas: 1 }),
-  async evaluate(bench) {
-    const { spec } = (await lookUpGlobal(bench, resources.persistentVolumes, name)) ?? {}
+  inject: (context) => createRunning(context, { name: 'manuals', replicas: 1 }),
+  async evaluate(context) {
+    const { spec } = (await lookUpGlobal(context, resources.persistentVolumes, name)) ?? {}
     const isAsRequested =
       spec?.hostPath?.path === `/tmp/${name}` &&
       quantityValue(spec.capacity?.storage) === 2 ** 30 &&
       spec.accessModes?.includes('ReadWriteOnce')
-    const pod = (await lookUp(bench, resources.deployments, 'manuals'))?.spec?.template.spec
+    const pod = (await lookUp(context, resources.deployments, 'manuals'))?.spec?.template.spec
     const source = pod?.volumes?.find(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === 'manuals')
     const isMounted = pod?.containers[0]?.volumeMounts?.some((mount) => mount.name === source?.name && mount.mountPath === '/manuals')
     return {
       goals: [
         [isAsRequested, `no PersistentVolume ${name} has the requested size, access mode and path`],
-        [(await boundVolume(bench, 'manuals')) === name, `PVC manuals is not bound to ${name}`],
-        [isMounted && (await isRunning(bench, 'manuals', 1)), 'no running pod has the PVC at /manuals'],
+        [(await boundVolume(context, 'manuals')) === name, `PVC manuals is not bound to ${name}`],
+        [isMounted && (await isRunning(context, 'manuals', 1)), 'no running pod has the PVC at /manuals'],
       ],
-      rules: [await stillRuns(bench, 'manuals', 1)],
+      rules: [await stillRuns(context, 'manuals', 1)],
     }
   },
-  undo: (bench) => removeGlobal(bench, resources.persistentVolumes, name),
+  undo: (context) => removeGlobal(context, resources.persistentVolumes, name),
 })

@@ -39,14 +39,14 @@ export const orderqueue: Drill = task({
     find: ['kubectl get storageclasses'],
     mend: [applyCommand('drill-orderqueue', statefulSet)],
   },
-  async evaluate(bench) {
-    const found = await Promise.all(['queue-0', 'queue-1'].map((name) => lookUp(bench, resources.pods, name)))
+  async evaluate(context) {
+    const found = await Promise.all(['queue-0', 'queue-1'].map((name) => lookUp(context, resources.pods, name)))
     const pods = found.flatMap((pod) => (pod && isReady(pod) && pod.metadata.ownerReferences?.[0]?.kind === 'StatefulSet' ? [pod] : []))
     const volumes = new Set<string>()
     for (const { spec } of pods) {
       const mount = spec?.containers[0]?.volumeMounts?.find(({ mountPath }) => mountPath === '/data')
       const claimName = spec?.volumes?.find(({ name }) => name === mount?.name)?.persistentVolumeClaim?.claimName
-      const bound = claimName ? await lookUp(bench, resources.persistentVolumeClaims, claimName) : undefined
+      const bound = claimName ? await lookUp(context, resources.persistentVolumeClaims, claimName) : undefined
       if (bound?.spec?.volumeName && quantityValue(bound.status?.capacity?.storage) >= 2 ** 30) volumes.add(bound.spec.volumeName)
     }
     return {

@@ -30,9 +30,9 @@ export const scans: Drill = task({
     find: ['kubectl get storageclasses'],
     mend: [applyCommand('drill-scans', storageClass)],
   },
-  inject: (bench) =>
+  inject: (context) =>
     create(
-      bench,
+      context,
       claim('scans', name),
       app({
         name: 'scans',
@@ -41,16 +41,16 @@ export const scans: Drill = task({
         pod: { volumes: [{ name: 'scans', persistentVolumeClaim: { claimName: 'scans' } }] },
       }),
     ),
-  async evaluate(bench) {
-    const created = await lookUpGlobal(bench, resources.storageClasses, name)
-    const { spec } = (await lookUp(bench, resources.persistentVolumeClaims, 'scans')) ?? {}
-    const isProvisioned = spec?.storageClassName === name && (await boundVolume(bench, 'scans')) !== undefined
+  async evaluate(context) {
+    const created = await lookUpGlobal(context, resources.storageClasses, name)
+    const { spec } = (await lookUp(context, resources.persistentVolumeClaims, 'scans')) ?? {}
+    const isProvisioned = spec?.storageClassName === name && (await boundVolume(context, 'scans')) !== undefined
     return {
       goals: [
         [created?.volumeBindingMode === 'WaitForFirstConsumer', `no StorageClass ${name} waits for the scheduler`],
-        [isProvisioned && (await isRunning(bench, 'scans', 1)), `the pod does not run with a volume of the class ${name}`],
+        [isProvisioned && (await isRunning(context, 'scans', 1)), `the pod does not run with a volume of the class ${name}`],
       ],
     }
   },
-  undo: (bench) => removeGlobal(bench, resources.storageClasses, name),
+  undo: (context) => removeGlobal(context, resources.storageClasses, name),
 })

@@ -35,26 +35,26 @@ export const videos: Drill = task({
       `kubectl patch pvc videos -n drill-videos -p '{"spec":{"resources":{"requests":{"storage":"5Gi"}}}}'`,
     ],
   },
-  async inject(bench) {
-    await create(bench, storageClass)
-    await createVolume(bench, name)
-    await bind(bench, 'videos', name)
+  async inject(context) {
+    await create(context, storageClass)
+    await createVolume(context, name)
+    await bind(context, 'videos', name)
   },
-  async evaluate(bench) {
-    const request = (await lookUp(bench, resources.persistentVolumeClaims, 'videos'))?.spec?.resources?.requests?.storage
+  async evaluate(context) {
+    const request = (await lookUp(context, resources.persistentVolumeClaims, 'videos'))?.spec?.resources?.requests?.storage
     return {
       goals: [
-        [(await lookUpGlobal(bench, resources.storageClasses, name))?.allowVolumeExpansion, 'the volume cannot be expanded'],
+        [(await lookUpGlobal(context, resources.storageClasses, name))?.allowVolumeExpansion, 'the volume cannot be expanded'],
         [quantityValue(request) >= 5 * 2 ** 30, 'PVC videos does not request 5Gi'],
       ],
       rules: [
-        await sameVolume(bench, name),
-        [(await boundVolume(bench, 'videos')) === name, 'PVC videos is no longer bound to its volume'],
+        await sameVolume(context, name),
+        [(await boundVolume(context, 'videos')) === name, 'PVC videos is no longer bound to its volume'],
       ],
     }
   },
-  async undo(bench) {
-    await removeGlobal(bench, resources.persistentVolumes, name)
-    await removeGlobal(bench, resources.storageClasses, name)
+  async undo(context) {
+    await removeGlobal(context, resources.persistentVolumes, name)
+    await removeGlobal(context, resources.storageClasses, name)
   },
 })

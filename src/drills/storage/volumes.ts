@@ -1,8 +1,8 @@
 /** Statically provisioned volumes, which work on every cluster because they need no provisioner. */
 import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeSpec } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
-import type { Bench } from '../drill.js'
-import { until } from '../judge.js'
+import type { DrillContext } from '../drill.js'
+import { until } from '../checks.js'
 import { lookUp, lookUpGlobal } from '../lookup.js'
 import { create } from '../objects.js'
 import type { Requirement } from '../task.js'
@@ -34,28 +34,28 @@ export function claim(name: string, storageClassName: string, spec: PersistentVo
 }
 
 /** Creates a volume, and notes its UID for `sameVolume`. */
-export async function createVolume(bench: Bench, name: string, spec?: PersistentVolumeSpec): Promise<void> {
-  const { metadata } = await bench.client.resource(resources.persistentVolumes).create(volume(name, spec))
-  bench.notes.set(name, metadata.uid ?? '')
+export async function createVolume(context: DrillContext, name: string, spec?: PersistentVolumeSpec): Promise<void> {
+  const { metadata } = await context.client.resource(resources.persistentVolumes).create(volume(name, spec))
+  context.notes.set(name, metadata.uid ?? '')
 }
 
 /** Creates a PersistentVolumeClaim, and waits until it is bound to the volume. */
-export async function bind(bench: Bench, claimName: string, volumeName: string): Promise<void> {
-  await create(bench, claim(claimName, volumeName))
-  await until(bench, 'bind a volume', async () => (await boundVolume(bench, claimName)) === volumeName)
+export async function bind(context: DrillContext, claimName: string, volumeName: string): Promise<void> {
+  await create(context, claim(claimName, volumeName))
+  await until(context, 'bind a volume', async () => (await boundVolume(context, claimName)) === volumeName)
 }
 
 /** Returns the name of the volume that a PersistentVolumeClaim is bound to. */
-export async function boundVolume(bench: Bench, claimName: string): Promise<string | undefined> {
-  const found = await lookUp(bench, resources.persistentVolumeClaims, claimName)
+export async function boundVolume(context: DrillContext, claimName: string): Promise<string | undefined> {
+  const found = await lookUp(context, resources.persistentVolumeClaims, claimName)
   return found?.status?.phase === 'Bound' ? found.spec?.volumeName : undefined
 }
 
 /** Returns the rule that a volume from `createVolume` has been neither deleted nor replaced. */
-export async function sameVolume(bench: Bench, name: string): Promise<Requirement> {
-  const metadata = (await lookUpGlobal(bench, resources.persistentVolumes, name))?.metadata
+export async function sameVolume(context: DrillContext, name: string): Promise<Requirement> {
+  const metadata = (await lookUpGlobal(context, resources.persistentVolumes, name))?.metadata
   return [
-    metadata && metadata.uid === bench.notes.get(name) && !metadata.deletionTimestamp,
+    metadata && metadata.uid === context.notes.get(name) && !metadata.deletionTimestamp,
     `the original PersistentVolume ${name} was deleted`,
   ]
 }

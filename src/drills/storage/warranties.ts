@@ -1,6 +1,6 @@
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import { until } from '../judge.js'
+import { until } from '../checks.js'
 import { lookUpGlobal, removeGlobal } from '../lookup.js'
 import { create } from '../objects.js'
 import { graded } from '../task.js'
@@ -27,19 +27,19 @@ export const warranties: Drill = {
     find: [sh`kubectl get persistentvolume ${name} -o yaml`],
     mend: [`kubectl patch persistentvolume shop-warranties --type=json -p '[{"op":"remove","path":"/spec/claimRef"}]'`],
   },
-  async inject(bench) {
-    const claimRef = { namespace: bench.namespace, name: 'warranties', uid: '5b0c1c6e-7d52-4f0b-9a53-2f6d8e41c7aa' }
-    await createVolume(bench, name, { persistentVolumeReclaimPolicy: 'Retain', claimRef })
+  async inject(context) {
+    const claimRef = { namespace: context.namespace, name: 'warranties', uid: '5b0c1c6e-7d52-4f0b-9a53-2f6d8e41c7aa' }
+    await createVolume(context, name, { persistentVolumeReclaimPolicy: 'Retain', claimRef })
     await until(
-      bench,
+      context,
       'release a volume',
-      async () => (await lookUpGlobal(bench, resources.persistentVolumes, name))?.status?.phase === 'Released',
+      async () => (await lookUpGlobal(context, resources.persistentVolumes, name))?.status?.phase === 'Released',
     )
-    await create(bench, claim('warranties', name))
+    await create(context, claim('warranties', name))
   },
-  ...graded(async (bench) => ({
-    goals: [[(await boundVolume(bench, 'warranties')) === name, `PVC warranties is not bound to ${name}`]],
-    rules: [await sameVolume(bench, name)],
+  ...graded(async (context) => ({
+    goals: [[(await boundVolume(context, 'warranties')) === name, `PVC warranties is not bound to ${name}`]],
+    rules: [await sameVolume(context, name)],
   })),
-  undo: (bench) => removeGlobal(bench, resources.persistentVolumes, name),
+  undo: (context) => removeGlobal(context, resources.persistentVolumes, name),
 }

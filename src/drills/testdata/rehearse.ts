@@ -5,31 +5,31 @@ import { checks } from '../../doctor/checks/checks.js'
 import { type Patient, startPatient } from '../../doctor/testdata/patient.js'
 import { capabilitiesOf } from '../../local/capabilities.js'
 import type { LocalCluster } from '../../local/cluster.js'
-import type { Bench, Drill } from '../drill.js'
+import type { DrillContext, Drill } from '../drill.js'
 import { createNamespace, removeNamespace } from '../namespace.js'
 import { namespaceOf } from '../session.js'
 
 export interface Rehearsal {
   readonly clock: VirtualClock
   readonly kubeconfig: string | undefined
-  bench(drill: Drill): Bench
+  contextOf(drill: Drill): DrillContext
   /** Advances the clock until `work` settles. */
   during<T>(work: Promise<T>): Promise<T>
-  begin(drill: Drill): Promise<Bench>
+  begin(drill: Drill): Promise<DrillContext>
   /** Undoes all changes of the drill. */
-  end(drill: Drill, bench: Bench): Promise<void>
+  end(drill: Drill, context: DrillContext): Promise<void>
   /** The causes that the doctor names for the drill's namespace. */
   causes(drill: Drill): Promise<readonly string[]>
   stop(): Promise<void>
 }
 
-const refuse = () => {
+const unsupported = () => {
   throw new Error('this drill is one of the API alone')
 }
 const apiOnly: Partial<LocalCluster> = {
   capabilities: capabilitiesOf.sim,
   controlPlanes: [], workers: ['node-1', 'node-2'], processes: [],
-  node: refuse, isOn: () => true, kill: refuse, start: refuse, status: refuse,
+  node: unsupported, isOn: () => true, kill: unsupported, start: unsupported, status: unsupported,
 }
 
 /** With `serve`, programs such as kubectl can connect. */
@@ -45,14 +45,14 @@ export async function startRehearsal(options: { readonly serve?: boolean } = {})
     while (!isOver) await clock.advance(100)
     return over
   }
-  const contextOf = (drill: Drill): Bench => {
+  const contextOf = (drill: Drill): DrillContext => {
     const notes = new Map<string, string>()
     const kept = { get: (key: string) => notes.get(key), set: (key: string, value: string) => void notes.set(key, value) }
     return { client, clock, cluster: apiOnly as LocalCluster, namespace: namespaceOf(drill), notes: kept }
   }
   return {
     kubeconfig: patient.served?.kubeconfig,
-    clock, bench: contextOf, during, stop: () => patient.stop(),
+    clock, contextOf, during, stop: () => patient.stop(),
     begin: async (drill) => {
       const its = contextOf(drill)
       await during(createNamespace(its).then(() => drill.inject(its)))
@@ -64,7 +64,7 @@ export async function startRehearsal(options: { readonly serve?: boolean } = {})
 }
 
 /** Returns the cluster-scoped state that a drill must restore. Events are left out, because they expire. */
-export async function outside({ client }: Bench) {
+export async function clusterScopedState({ client }: DrillContext) {
   const kinds = ['nodes', 'namespaces', 'persistentVolumes', 'storageClasses', 'validatingWebhookConfigurations', 'clusterRoles',
     'clusterRoleBindings', 'priorityClasses', 'customResourceDefinitions', 'certificateSigningRequests'] as const
   const lists = await Promise.all(kinds.map((kind) => client.resource(resources[kind]).list()))

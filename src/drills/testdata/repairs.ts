@@ -1,29 +1,29 @@
 /** One possible fix for each drill that needs only the API, and the cause that the doctor must report to show that it can be diagnosed. */
 import type { GroupVersionResource } from '../../api/object.js'
 import { resources } from '../../client/resources.js'
-import type { Bench } from '../drill.js'
+import type { DrillContext } from '../drill.js'
 import { patchNode } from '../nodes.js'
 
 export interface Rehearsed {
-  repair(bench: Bench): Promise<unknown>
+  repair(context: DrillContext): Promise<unknown>
   /** Undefined if the doctor reports nothing, because the objects behave as they are specified. */
   readonly cause: RegExp | undefined
 }
 
-const patch = (of: GroupVersionResource, name: string, body: unknown) => (bench: Bench) =>
-  bench.client.resource(of).patch(bench.namespace, name, { type: 'strategic', body })
+const patch = (of: GroupVersionResource, name: string, body: unknown) => (context: DrillContext) =>
+  context.client.resource(of).patch(context.namespace, name, { type: 'strategic', body })
 const drop =
   (of: GroupVersionResource, name: string) =>
-  ({ client, namespace }: Bench) =>
+  ({ client, namespace }: DrillContext) =>
     client.resource(of).delete(namespace, name)
 const container = (name: string, change: object) =>
   patch(resources.deployments, name, { spec: { template: { spec: { containers: [{ name, ...change }] } } } })
-const everyNode = (change: object) => async (bench: Bench) => {
-  const { items } = await bench.client.resource(resources.nodes).list()
-  await Promise.all(items.map((node) => patchNode(bench, node, change)))
+const everyNode = (change: object) => async (context: DrillContext) => {
+  const { items } = await context.client.resource(resources.nodes).list()
+  await Promise.all(items.map((node) => patchNode(context, node, change)))
 }
 
-const addClass = async ({ client }: Bench) => {
+const addClass = async ({ client }: DrillContext) => {
   const classes = client.resource(resources.storageClasses)
   const { metadata: _, ...like } = await classes.get('', 'standard')
   await classes.create({ ...like, metadata: { name: 'shop-ssd' } })

@@ -30,18 +30,25 @@ export const forecast: Drill = task({
     find: ['kubectl top pods --sort-by=cpu -n drill-forecast'],
     mend: ['kubectl set resources deployment/seasons --limits=cpu=500m -n drill-forecast'],
   },
-  async inject(bench) {
+  async inject(context) {
     for (const { name, request, usage } of workloads)
-      await createRunning(bench, { name, replicas: 1, container: { resources: { requests: { cpu: request } } }, simulate: { cpu: usage } })
+      await createRunning(context, {
+        name,
+        replicas: 1,
+        container: { resources: { requests: { cpu: request } } },
+        simulate: { cpu: usage },
+      })
   },
-  async evaluate(bench) {
+  async evaluate(context) {
     const limitOf = async (name: string) =>
-      (await lookUp(bench, resources.deployments, name))?.spec?.template.spec?.containers[0]?.resources?.limits?.cpu
+      (await lookUp(context, resources.deployments, name))?.spec?.template.spec?.containers[0]?.resources?.limits?.cpu
     return {
-      goals: [[(await limitOf('seasons')) === '500m' && (await isRunning(bench, 'seasons', 1)), 'the busiest pod is not limited to 500m']],
+      goals: [
+        [(await limitOf('seasons')) === '500m' && (await isRunning(context, 'seasons', 1)), 'the busiest pod is not limited to 500m'],
+      ],
       rules: [
         [!(await limitOf('demand')) && !(await limitOf('weather')), 'a Deployment that uses little CPU has a limit'],
-        ...(await Promise.all(workloads.map(({ name }) => stillRuns(bench, name, 1)))),
+        ...(await Promise.all(workloads.map(({ name }) => stillRuns(context, name, 1)))),
       ],
     }
   },

@@ -34,21 +34,21 @@ export const receipts: Drill = task({
     find: ['kubectl logs deployment/receipts --all-containers --prefix -n drill-receipts | grep ERROR'],
     mend: [sh`kubectl create configmap incident --from-literal=order=${order} --from-literal=container=printer -n drill-receipts`],
   },
-  inject: (bench) =>
-    createRunning(bench, {
+  inject: (context) =>
+    createRunning(context, {
       name: 'receipts',
       replicas: 1,
       pod: { containers: [printing('web'), printing('printer')] },
       simulate: { 'web.logs': logs.web.join('\n'), 'printer.logs': logs.printer.join('\n') },
     }),
-  async evaluate(bench) {
-    const data = (await lookUp(bench, resources.configMaps, 'incident'))?.data
+  async evaluate(context) {
+    const data = (await lookUp(context, resources.configMaps, 'incident'))?.data
     return {
       goals: [
         [data?.order?.trim() === order, 'ConfigMap incident does not name the failed order'],
         [data?.container?.trim() === 'printer', 'ConfigMap incident does not name the container that logged the error'],
       ],
-      rules: [await stillRuns(bench, 'receipts', 1)],
+      rules: [await stillRuns(context, 'receipts', 1)],
     }
   },
 })

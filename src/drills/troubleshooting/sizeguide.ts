@@ -1,6 +1,6 @@
 import { resources } from '../../client/resources.js'
 import { demoImage } from '../../manifests/images.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { lookUp } from '../lookup.js'
 import { app, create } from '../objects.js'
 import type { Drill } from '../drill.js'
@@ -30,9 +30,9 @@ export const sizeguide: Drill = {
       `kubectl patch deployment sizeguide -n drill-sizeguide --type=json -p '[{"op":"remove","path":"/spec/template/spec/containers/1"}]'`,
     ],
   },
-  inject: (bench) =>
+  inject: (context) =>
     create(
-      bench,
+      context,
       app({
         name: 'sizeguide',
         pod: {
@@ -44,11 +44,11 @@ export const sizeguide: Drill = {
         simulate: { 'profiler.exit-code': '3', 'profiler.logs': message },
       }),
     ),
-  async faults(bench) {
-    const containers = (await lookUp(bench, resources.deployments, 'sizeguide'))?.spec?.template.spec?.containers ?? []
+  async faults(context) {
+    const containers = (await lookUp(context, resources.deployments, 'sizeguide'))?.spec?.template.spec?.containers ?? []
     if (!containers.some(({ name }) => name === 'sizeguide')) return ['the size guide is no longer deployed']
     // A crashing container is ready for a moment after each restart, so availability alone would pass now and then.
     if (containers.some(({ command }) => command?.includes(script))) return ['a container still exits soon after it starts']
-    return replicasMissing(bench, 'sizeguide', 2)
+    return replicasMissing(context, 'sizeguide', 2)
   },
 }

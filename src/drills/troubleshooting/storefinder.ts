@@ -1,5 +1,5 @@
 import { resources } from '../../client/resources.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { lookUp } from '../lookup.js'
 import { app, create, service } from '../objects.js'
 import type { Drill } from '../drill.js'
@@ -25,19 +25,19 @@ export const storefinder: Drill = {
       `kubectl patch deployment storefinder -n drill-storefinder --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/readinessProbe/httpGet/port","value":80}]'`,
     ],
   },
-  inject: (bench) =>
+  inject: (context) =>
     create(
-      bench,
+      context,
       app({
         name: 'storefinder',
         container: { ports: [{ containerPort: 80 }], readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 2 } },
       }),
       service('storefinder', { app: 'storefinder' }, 80),
     ),
-  async faults(bench) {
-    const missing = await replicasMissing(bench, 'storefinder', 2)
+  async faults(context) {
+    const missing = await replicasMissing(context, 'storefinder', 2)
     if (missing.length > 0) return missing
-    const probe = (await lookUp(bench, resources.deployments, 'storefinder'))?.spec?.template.spec?.containers[0]?.readinessProbe
+    const probe = (await lookUp(context, resources.deployments, 'storefinder'))?.spec?.template.spec?.containers[0]?.readinessProbe
     return probe?.httpGet || probe?.tcpSocket ? [] : ['the pods have no readiness probe that connects to the application']
   },
 }

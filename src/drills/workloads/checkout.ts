@@ -1,7 +1,7 @@
 import type { ResourceQuota } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing, until } from '../judge.js'
+import { replicasMissing, until } from '../checks.js'
 import { app, create } from '../objects.js'
 
 const quotaName = 'team-checkout'
@@ -41,16 +41,16 @@ export const checkout: Drill = {
       'kubectl rollout restart deployment/checkout -n drill-checkout',
     ],
   },
-  async inject(bench) {
-    await create(bench, quota)
+  async inject(context) {
+    await create(context, quota)
     // Admission does not count pods against a quota that has no status yet.
-    await until(bench, 'activate the ResourceQuota', async () => {
-      const { status } = await bench.client.resource(resources.resourceQuotas).get(bench.namespace, quotaName)
+    await until(context, 'activate the ResourceQuota', async () => {
+      const { status } = await context.client.resource(resources.resourceQuotas).get(context.namespace, quotaName)
       return status?.used !== undefined
     })
-    await create(bench, app({ name: leftover, replicas: 4, container }))
-    await until(bench, 'start four pods', async () => (await replicasMissing(bench, leftover, 4)).length === 0)
-    await create(bench, app({ name: 'checkout', container }))
+    await create(context, app({ name: leftover, replicas: 4, container }))
+    await until(context, 'start four pods', async () => (await replicasMissing(context, leftover, 4)).length === 0)
+    await create(context, app({ name: 'checkout', container }))
   },
-  faults: (bench) => replicasMissing(bench, 'checkout', 2),
+  faults: (context) => replicasMissing(context, 'checkout', 2),
 }

@@ -29,8 +29,8 @@ export const clickstream: Drill = task({
       sh`kubectl patch deployment clickstream -n drill-clickstream -p ${JSON.stringify({ spec: { template: { spec: { initContainers: [sidecar] } } } })}`,
     ],
   },
-  inject: (bench) =>
-    createRunning(bench, {
+  inject: (context) =>
+    createRunning(context, {
       name: 'clickstream',
       replicas: 1,
       container: {
@@ -39,9 +39,9 @@ export const clickstream: Drill = task({
       },
       pod: { volumes: [{ name: mount.name, emptyDir: {} }] },
     }),
-  async evaluate(bench) {
-    const pod = (await lookUp(bench, resources.deployments, 'clickstream'))?.spec?.template.spec
-    const containers = (await isRunning(bench, 'clickstream', 1)) ? [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])] : []
+  async evaluate(context) {
+    const pod = (await lookUp(context, resources.deployments, 'clickstream'))?.spec?.template.spec
+    const containers = (await isRunning(context, 'clickstream', 1)) ? [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])] : []
     const shipper = containers.find(({ name }) => name === 'shipper')
     const volume = pod?.containers
       .find(({ name }) => name === 'clickstream')

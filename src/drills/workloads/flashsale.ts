@@ -37,12 +37,12 @@ export const flashsale: Drill = task({
       applyCommand('drill-flashsale', autoscaler),
     ],
   },
-  inject: (bench) => createRunning(bench, { name: 'flashsale' }),
-  async evaluate(bench) {
-    const found = (await lookUp(bench, resources.horizontalPodAutoscalers, 'flashsale'))?.spec
+  inject: (context) => createRunning(context, { name: 'flashsale' }),
+  async evaluate(context) {
+    const found = (await lookUp(context, resources.horizontalPodAutoscalers, 'flashsale'))?.spec
     const { apiVersion, kind, name } = found?.scaleTargetRef ?? {}
     const spec = apiVersion === 'apps/v1' && kind === 'Deployment' && name === 'flashsale' ? found : undefined
-    const containers = (await livePods(bench, 'flashsale')).flatMap((pod) => pod.spec?.containers ?? [])
+    const containers = (await livePods(context, 'flashsale')).flatMap((pod) => pod.spec?.containers ?? [])
     return {
       goals: [
         [spec?.minReplicas === 2 && spec.maxReplicas === 6, 'no autoscaler keeps the Deployment between 2 and 6 replicas'],
@@ -53,7 +53,7 @@ export const flashsale: Drill = task({
         [spec?.behavior?.scaleDown?.stabilizationWindowSeconds === 600, 'the stabilization window for scaling down is not 10 minutes'],
         [containers.every((container) => container.resources?.requests?.cpu), 'the CPU utilization of the pods cannot be computed'],
       ],
-      rules: [await stillRuns(bench, 'flashsale', 2)],
+      rules: [await stillRuns(context, 'flashsale', 2)],
     }
   },
 })

@@ -2,7 +2,7 @@ import { isTolerated, requiredNodeMatcher } from '../../api/selectors/node.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import { isRunning, lookUp, stillRuns } from '../lookup.js'
-import { openNodes, patchNode } from '../nodes.js'
+import { schedulableNodes, patchNode } from '../nodes.js'
 import { createRunning } from '../objects.js'
 import { task } from '../task.js'
 import type { Drill } from '../drill.js'
@@ -28,35 +28,35 @@ export const fraudcheck: Drill = task({
     mend: [sh`kubectl patch deployment fraudcheck -n drill-fraudcheck -p ${JSON.stringify({ spec: { template: { spec: placement } } })}`],
   },
   unfit: ({ workers }) => (workers.length < 2 ? 'it needs at least two workers' : undefined),
-  async inject(bench) {
-    const node = (await openNodes(bench)).at(-1)
+  async inject(context) {
+    const node = (await schedulableNodes(context)).at(-1)
     if (node)
-      await patchNode(bench, node, { metadata: { labels: { [key]: 'fraud' } }, spec: { taints: [...(node.spec?.taints ?? []), taint] } })
-    await createRunning(bench, { name: 'fraudcheck' })
+      await patchNode(context, node, { metadata: { labels: { [key]: 'fraud' } }, spec: { taints: [...(node.spec?.taints ?? []), taint] } })
+    await createRunning(context, { name: 'fraudcheck' })
   },
-  async evaluate(bench) {
-    const { items } = await bench.client.resource(resources.nodes).list()
+  async evaluate(context) {
+    const { items } = await context.client.resource(resources.nodes).list()
     const [reserved, ...others] = items.filter(({ metadata }) => metadata.labels?.[key] === 'fraud')
-    const pod = (await lookUp(bench, resources.deployments, 'fraudcheck'))?.spec?.template.spec
+    const pod = (await lookUp(context, resources.deployments, 'fraudcheck'))?.spec?.template.spec
     const allowed = pod ? items.filter(requiredNodeMatcher(pod)) : []
     const isConfined = allowed.length === 1 && allowed[0] === reserved
     return {
       goals: [
         [isTolerated(pod?.tolerations, taint), 'the scheduler cannot place the pods on the reserved node'],
-        [isConfined && (await isRunning(bench, 'fraudcheck', 2)), 'the pods are not confined to the reserved node'],
+        [isConfined && (await isRunning(context, 'fraudcheck', 2)), 'the pods are not confined to the reserved node'],
       ],
       rules: [
         [others.length === 0 && reserved?.spec?.taints?.some((each) => each.key === key), 'the labels or taints of the nodes were changed'],
-        await stillRuns(bench, 'fraudcheck', 2),
+        await stillRuns(context, 'fraudcheck', 2),
       ],
     }
   },
-  async undo(bench) {
-    const { items } = await bench.client.resource(resources.nodes).list()
+  async undo(context) {
+    const { items } = await context.client.resource(resources.nodes).list()
     for (const node of items) {
       const taints = node.spec?.taints ?? []
       if (node.metadata.labels?.[key] === undefined && taints.every((each) => each.key !== key)) continue
-      await patchNode(bench, node, { metadata: { labels: { [key]: null } }, spec: { taints: taints.filter((each) => each.key !== key) } })
+      await patchNode(context, node, { metadata: { labels: { [key]: null } }, spec: { taints: taints.filter((each) => each.key !== key) } })
     }
   },
 })

@@ -2,7 +2,7 @@ import { resources } from '../../client/resources.js'
 import { isRunning, lookUp } from '../lookup.js'
 import { createRunning } from '../objects.js'
 import { task } from '../task.js'
-import type { Bench, Drill } from '../drill.js'
+import type { DrillContext, Drill } from '../drill.js'
 
 export const mailer: Drill = task({
   id: 'mailer',
@@ -26,8 +26,8 @@ export const mailer: Drill = task({
       'kubectl set env deployment/mailer --from=secret/mailer -n drill-mailer',
     ],
   },
-  inject: (bench) =>
-    createRunning(bench, {
+  inject: (context) =>
+    createRunning(context, {
       name: 'mailer',
       replicas: 1,
       container: {
@@ -37,10 +37,10 @@ export const mailer: Drill = task({
         ],
       },
     }),
-  async evaluate(bench) {
-    const isRolledOut = await isRunning(bench, 'mailer', 1)
-    const host = await valueFrom(bench, 'configMap', 'SMTP_HOST')
-    const password = Buffer.from((await valueFrom(bench, 'secret', 'SMTP_PASSWORD')) ?? '', 'base64').toString()
+  async evaluate(context) {
+    const isRolledOut = await isRunning(context, 'mailer', 1)
+    const host = await valueFrom(context, 'configMap', 'SMTP_HOST')
+    const password = Buffer.from((await valueFrom(context, 'secret', 'SMTP_PASSWORD')) ?? '', 'base64').toString()
     return {
       goals: [
         [isRolledOut && host === 'mail.example.com', 'the pod does not get the original SMTP_HOST from a ConfigMap'],
@@ -51,8 +51,8 @@ export const mailer: Drill = task({
 })
 
 /** Returns the stored value of a variable if the container takes it from this kind of object. As in the kubelet, env overrides envFrom. */
-async function valueFrom(bench: Bench, kind: 'configMap' | 'secret', variable: string): Promise<string | undefined> {
-  const container = (await lookUp(bench, resources.deployments, 'mailer'))?.spec?.template.spec?.containers[0]
+async function valueFrom(context: DrillContext, kind: 'configMap' | 'secret', variable: string): Promise<string | undefined> {
+  const container = (await lookUp(context, resources.deployments, 'mailer'))?.spec?.template.spec?.containers[0]
   const direct = container?.env?.findLast(({ name }) => name === variable)
   const references = direct
     ? [direct.valueFrom?.[`${kind}KeyRef`]]
@@ -61,8 +61,8 @@ async function valueFrom(bench: Bench, kind: 'configMap' | 'secret', variable: s
   for (const reference of references) {
     if (!reference?.name) continue
     const source = await (kind === 'secret'
-      ? lookUp(bench, resources.secrets, reference.name)
-      : lookUp(bench, resources.configMaps, reference.name))
+      ? lookUp(context, resources.secrets, reference.name)
+      : lookUp(context, resources.configMaps, reference.name))
     value = source?.data?.[reference.key] ?? value
   }
   return value

@@ -1,5 +1,5 @@
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
 
 export const newsletter: Drill = {
@@ -21,6 +21,6 @@ export const newsletter: Drill = {
     find: ['kubectl get deployments -n drill-newsletter'],
     mend: ['kubectl scale deployment/newsletter --replicas=1 -n drill-newsletter'],
   },
-  inject: (bench) => create(bench, app({ name: 'newsletter', replicas: 0 })),
-  faults: (bench) => replicasMissing(bench, 'newsletter', 1),
+  inject: (context) => create(context, app({ name: 'newsletter', replicas: 0 })),
+  faults: (context) => replicasMissing(context, 'newsletter', 1),
 }

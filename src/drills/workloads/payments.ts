@@ -1,6 +1,6 @@
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
 
 const settings: ConfigMap = {
@@ -35,14 +35,14 @@ export const payments: Drill = {
     ],
     mend: [`kubectl patch configmap payments -n drill-payments -p '{"data":{"TIMEOUT_SECONDS":"30"}}'`],
   },
-  inject: (bench) =>
+  inject: (context) =>
     create(
-      bench,
+      context,
       settings,
       app({
         name: 'payments',
         container: { env: [variable('PROVIDER', 'PROVIDER'), variable('CURRENCY', 'CURRENCY'), variable('TIMEOUT', 'TIMEOUT_SECONDS')] },
       }),
     ),
-  faults: (bench) => replicasMissing(bench, 'payments', 2),
+  faults: (context) => replicasMissing(context, 'payments', 2),
 }

@@ -1,6 +1,6 @@
 import { sh } from '../../base/shell-word.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { patchNode } from '../nodes.js'
 import { app, create } from '../objects.js'
 import { resources } from '../../client/resources.js'
@@ -26,10 +26,10 @@ export const pictures: Drill = {
     find: ['kubectl events -n drill-pictures --types=Warning', sh`kubectl get nodes -L ${label}`],
     mend: [sh`kubectl label nodes -l '!node-role.kubernetes.io/control-plane' ${label}=fast`],
   },
-  inject: (bench) => create(bench, app({ name: 'pictures', pod: { nodeSelector: { [label]: 'fast' } } })),
-  faults: (bench) => replicasMissing(bench, 'pictures', 2),
-  async undo(bench) {
-    const { items } = await bench.client.resource(resources.nodes).list({ labelSelector: label })
-    await Promise.all(items.map((node) => patchNode(bench, node, { metadata: { labels: { [label]: null } } })))
+  inject: (context) => create(context, app({ name: 'pictures', pod: { nodeSelector: { [label]: 'fast' } } })),
+  faults: (context) => replicasMissing(context, 'pictures', 2),
+  async undo(context) {
+    const { items } = await context.client.resource(resources.nodes).list({ labelSelector: label })
+    await Promise.all(items.map((node) => patchNode(context, node, { metadata: { labels: { [label]: null } } })))
   },
 }

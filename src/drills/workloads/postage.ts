@@ -1,5 +1,5 @@
 import { resources } from '../../client/resources.js'
-import { until } from '../judge.js'
+import { until } from '../checks.js'
 import { isRunning, lookUp } from '../lookup.js'
 import { createRunning } from '../objects.js'
 import { task } from '../task.js'
@@ -31,20 +31,20 @@ export const postage: Drill = task({
     ],
     mend: ['kubectl rollout undo deployment/postage --to-revision=2 -n drill-postage'],
   },
-  async inject(bench) {
-    await createRunning(bench, { name: 'postage', replicas: 1, container: { env: revisions[0] ?? [] } })
+  async inject(context) {
+    await createRunning(context, { name: 'postage', replicas: 1, container: { env: revisions[0] ?? [] } })
     for (const env of revisions.slice(1)) {
       const body = { spec: { template: { spec: { containers: [{ name: 'postage', env }] } } } }
-      await bench.client.resource(resources.deployments).patch(bench.namespace, 'postage', { type: 'strategic', body })
-      await until(bench, 'finish a rollout', () => isRunning(bench, 'postage', 1))
+      await context.client.resource(resources.deployments).patch(context.namespace, 'postage', { type: 'strategic', body })
+      await until(context, 'finish a rollout', () => isRunning(context, 'postage', 1))
     }
   },
-  async evaluate(bench) {
-    const env = (await lookUp(bench, resources.deployments, 'postage'))?.spec?.template.spec?.containers[0]?.env
+  async evaluate(context) {
+    const env = (await lookUp(context, resources.deployments, 'postage'))?.spec?.template.spec?.containers[0]?.env
     const isRestored = revisions[1]?.every((wanted) => env?.some(({ name, value }) => name === wanted.name && value === wanted.value))
     return {
       goals: [
-        [isRestored && (await isRunning(bench, 'postage', 1)), 'the pods do not run the most recent revision with the standard rates'],
+        [isRestored && (await isRunning(context, 'postage', 1)), 'the pods do not run the most recent revision with the standard rates'],
       ],
     }
   },

@@ -1,5 +1,5 @@
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
 
 export const recommendations: Drill = {
@@ -21,7 +21,7 @@ export const recommendations: Drill = {
     find: ['kubectl get pods -n drill-recommendations', 'kubectl events -n drill-recommendations --types=Warning'],
     mend: ['kubectl set resources deployment/recommendations --requests=cpu=500m,memory=256Mi -n drill-recommendations'],
   },
-  inject: (bench) =>
-    create(bench, app({ name: 'recommendations', container: { resources: { requests: { cpu: '500', memory: '256Mi' } } } })),
-  faults: (bench) => replicasMissing(bench, 'recommendations', 2),
+  inject: (context) =>
+    create(context, app({ name: 'recommendations', container: { resources: { requests: { cpu: '500', memory: '256Mi' } } } })),
+  faults: (context) => replicasMissing(context, 'recommendations', 2),
 }

@@ -30,23 +30,23 @@ export const registers: Drill = task({
       `kubectl patch deployment registers -n drill-registers -p '{"spec":{"template":{"spec":{"priorityClassName":"shop-registers"}}}}'`,
     ],
   },
-  async inject(bench) {
-    await create(bench, existing)
-    await createRunning(bench, { name: 'registers' })
+  async inject(context) {
+    await create(context, existing)
+    await createRunning(context, { name: 'registers' })
   },
-  async evaluate(bench) {
-    const created = await lookUpGlobal(bench, resources.priorityClasses, name)
-    const pods = await livePods(bench, 'registers')
+  async evaluate(context) {
+    const created = await lookUpGlobal(context, resources.priorityClasses, name)
+    const pods = await livePods(context, 'registers')
     const wins = (value = 0) => value > (existing.value ?? 0)
     return {
       goals: [
         [wins(created?.value) && created?.preemptionPolicy !== 'Never', `no PriorityClass ${name} can preempt pods of shop-reports`],
         [pods.every(({ spec }) => spec?.priorityClassName === name && wins(spec.priority)), 'the pods do not have the new priority'],
       ],
-      rules: [[!created?.globalDefault, `PriorityClass ${name} is the default for all pods`], await stillRuns(bench, 'registers', 2)],
+      rules: [[!created?.globalDefault, `PriorityClass ${name} is the default for all pods`], await stillRuns(context, 'registers', 2)],
     }
   },
-  async undo(bench) {
-    for (const each of [name, 'shop-reports']) await removeGlobal(bench, resources.priorityClasses, each)
+  async undo(context) {
+    for (const each of [name, 'shop-reports']) await removeGlobal(context, resources.priorityClasses, each)
   },
 })

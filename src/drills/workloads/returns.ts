@@ -2,14 +2,14 @@ import { ignoreNotFound } from '../../api/status.js'
 import type { ValidatingWebhookConfiguration } from '../../api/types/admissionregistration-v1.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
-import type { Bench, Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
+import type { DrillContext, Drill } from '../drill.js'
+import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
 
 const name = 'image-policy.shop.example.com'
 
 /** The webhook matches only the drill's namespace, so that other users of the cluster are not affected. */
-const policy = ({ namespace }: Bench): ValidatingWebhookConfiguration => ({
+const policy = ({ namespace }: DrillContext): ValidatingWebhookConfiguration => ({
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingWebhookConfiguration',
   metadata: { name },
@@ -46,7 +46,7 @@ export const returns: Drill = {
     find: ['kubectl events -n drill-returns --types=Warning', 'kubectl get validatingwebhookconfigurations'],
     mend: [sh`kubectl delete validatingwebhookconfiguration ${name}`, 'kubectl rollout restart deployment/returns -n drill-returns'],
   },
-  inject: (bench) => create(bench, policy(bench), app({ name: 'returns' })),
-  faults: (bench) => replicasMissing(bench, 'returns', 2),
+  inject: (context) => create(context, policy(context), app({ name: 'returns' })),
+  faults: (context) => replicasMissing(context, 'returns', 2),
   undo: async ({ client }) => void (await ignoreNotFound(client.resource(resources.validatingWebhookConfigurations).delete('', name))),
 }

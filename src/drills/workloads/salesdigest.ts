@@ -36,9 +36,9 @@ export const salesdigest: Drill = task({
       'kubectl create job trial --from=cronjob/digest -n drill-salesdigest',
     ],
   },
-  async evaluate(bench) {
-    const { client, namespace, clock } = bench
-    const { spec } = (await lookUp(bench, resources.cronJobs, 'digest')) ?? {}
+  async evaluate(context) {
+    const { client, namespace, clock } = context
+    const { spec } = (await lookUp(context, resources.cronJobs, 'digest')) ?? {}
     const { items } = await client.resource(resources.jobs).list({ namespace })
     const { image, command = [], args = [] } = spec?.jobTemplate.spec?.template.spec?.containers[0] ?? {}
     const isDigest = image === demoImage && /\bdate\b/.test([...command, ...args].join(' '))

@@ -1,6 +1,6 @@
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing, until } from '../judge.js'
+import { replicasMissing, until } from '../checks.js'
 import { app, create } from '../objects.js'
 
 export const shopfront: Drill = {
@@ -22,21 +22,21 @@ export const shopfront: Drill = {
     find: ['kubectl get pods -n drill-shopfront', 'kubectl events -n drill-shopfront --types=Warning'],
     mend: ['kubectl set image deployment/shopfront shopfront=registry.example.com/shop/shopfront:2.4.0 -n drill-shopfront'],
   },
-  async inject(bench) {
-    const { client, namespace } = bench
+  async inject(context) {
+    const { client, namespace } = context
     const deployment = app({ name: 'shopfront' })
-    await create(bench, deployment)
-    await until(bench, 'start two pods', async () => (await replicasMissing(bench, 'shopfront', 2)).length === 0)
+    await create(context, deployment)
+    await until(context, 'start two pods', async () => (await replicasMissing(context, 'shopfront', 2)).length === 0)
     const image = 'registry.example.com/shop/shopfront:2.4.0+1187'
     await client.resource(resources.deployments).patch(namespace, 'shopfront', {
       type: 'strategic',
       body: { spec: { template: { spec: { containers: [{ name: 'shopfront', image }] } } } },
     })
   },
-  async faults(bench) {
-    const missing = await replicasMissing(bench, 'shopfront', 2)
+  async faults(context) {
+    const missing = await replicasMissing(context, 'shopfront', 2)
     if (missing.length > 0) return missing
-    const { spec } = await bench.client.resource(resources.deployments).get(bench.namespace, 'shopfront')
+    const { spec } = await context.client.resource(resources.deployments).get(context.namespace, 'shopfront')
     const isNew = spec?.template.spec?.containers.some(({ image }) => image?.includes('2.4.0'))
     return isNew ? [] : ['customers do not see version 2.4.0']
   },

@@ -1,8 +1,8 @@
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
-import { openNodes, patchNode } from '../nodes.js'
+import { replicasMissing } from '../checks.js'
+import { schedulableNodes, patchNode } from '../nodes.js'
 import { app, create } from '../objects.js'
 
 const taint = { key: 'shop.example.com/reserved', value: 'black-friday', effect: 'NoSchedule' as const }
@@ -26,18 +26,18 @@ export const stock: Drill = {
     find: ['kubectl events -n drill-stock --types=Warning', 'kubectl describe nodes | grep Taints'],
     mend: [sh`kubectl taint nodes -l '!node-role.kubernetes.io/control-plane' ${taint.key}-`],
   },
-  async inject(bench) {
-    const nodes = await openNodes(bench)
-    await Promise.all(nodes.map((node) => patchNode(bench, node, { spec: { taints: [...(node.spec?.taints ?? []), taint] } })))
-    await create(bench, app({ name: 'stock' }))
+  async inject(context) {
+    const nodes = await schedulableNodes(context)
+    await Promise.all(nodes.map((node) => patchNode(context, node, { spec: { taints: [...(node.spec?.taints ?? []), taint] } })))
+    await create(context, app({ name: 'stock' }))
   },
-  faults: (bench) => replicasMissing(bench, 'stock', 2),
-  async undo(bench) {
-    const { items } = await bench.client.resource(resources.nodes).list()
+  faults: (context) => replicasMissing(context, 'stock', 2),
+  async undo(context) {
+    const { items } = await context.client.resource(resources.nodes).list()
     for (const node of items) {
       const taints = node.spec?.taints ?? []
       const others = taints.filter(({ key }) => key !== taint.key)
-      if (others.length < taints.length) await patchNode(bench, node, { spec: { taints: others } })
+      if (others.length < taints.length) await patchNode(context, node, { spec: { taints: others } })
     }
   },
 }

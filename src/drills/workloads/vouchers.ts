@@ -1,6 +1,6 @@
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing, until } from '../judge.js'
+import { replicasMissing, until } from '../checks.js'
 import { app, create } from '../objects.js'
 
 const limit = (value: string) => [{ name: 'VOUCHERS_PER_ORDER', value }]
@@ -28,18 +28,18 @@ export const vouchers: Drill = {
     ],
     mend: ['kubectl rollout resume deployment/vouchers -n drill-vouchers'],
   },
-  async inject(bench) {
-    const { client, namespace } = bench
-    await create(bench, app({ name: 'vouchers', container: { env: limit('100') } }))
-    await until(bench, 'start two pods', async () => (await replicasMissing(bench, 'vouchers', 2)).length === 0)
+  async inject(context) {
+    const { client, namespace } = context
+    await create(context, app({ name: 'vouchers', container: { env: limit('100') } }))
+    await until(context, 'start two pods', async () => (await replicasMissing(context, 'vouchers', 2)).length === 0)
     const containers = [{ name: 'vouchers', env: limit('1') }]
     await client
       .resource(resources.deployments)
       .patch(namespace, 'vouchers', { type: 'strategic', body: { spec: { paused: true, template: { spec: { containers } } } } })
   },
-  async faults(bench) {
-    const { items } = await bench.client.resource(resources.pods).list({ namespace: bench.namespace, labelSelector: 'app=vouchers' })
+  async faults(context) {
+    const { items } = await context.client.resource(resources.pods).list({ namespace: context.namespace, labelSelector: 'app=vouchers' })
     const isOld = items.some(({ spec }) => spec?.containers[0]?.env?.find(({ name }) => name === 'VOUCHERS_PER_ORDER')?.value !== '1')
-    return isOld ? ['some pods still accept more than one voucher'] : replicasMissing(bench, 'vouchers', 2)
+    return isOld ? ['some pods still accept more than one voucher'] : replicasMissing(context, 'vouchers', 2)
   },
 }

@@ -1,7 +1,7 @@
 import { resources } from '../../client/resources.js'
 import type { Drill } from '../drill.js'
-import { replicasMissing } from '../judge.js'
-import { openNodes, patchNode } from '../nodes.js'
+import { replicasMissing } from '../checks.js'
+import { schedulableNodes, patchNode } from '../nodes.js'
 import { app, create } from '../objects.js'
 
 const note = 'cordoned'
@@ -22,17 +22,17 @@ export const wishlist: Drill = {
     find: ['kubectl get nodes'],
     mend: [`kubectl uncordon -l '!node-role.kubernetes.io/control-plane'`],
   },
-  async inject(bench) {
-    const nodes = await openNodes(bench)
-    bench.notes.set(note, nodes.map(({ metadata }) => metadata.name).join())
-    await Promise.all(nodes.map((node) => patchNode(bench, node, { spec: { unschedulable: true } })))
-    await create(bench, app({ name: 'wishlist' }))
+  async inject(context) {
+    const nodes = await schedulableNodes(context)
+    context.notes.set(note, nodes.map(({ metadata }) => metadata.name).join())
+    await Promise.all(nodes.map((node) => patchNode(context, node, { spec: { unschedulable: true } })))
+    await create(context, app({ name: 'wishlist' }))
   },
-  faults: (bench) => replicasMissing(bench, 'wishlist', 2),
-  async undo(bench) {
-    const cordoned = new Set(bench.notes.get(note)?.split(','))
-    const { items } = await bench.client.resource(resources.nodes).list()
+  faults: (context) => replicasMissing(context, 'wishlist', 2),
+  async undo(context) {
+    const cordoned = new Set(context.notes.get(note)?.split(','))
+    const { items } = await context.client.resource(resources.nodes).list()
     const own = items.filter(({ metadata }) => cordoned.has(metadata.name ?? ''))
-    await Promise.all(own.map((node) => patchNode(bench, node, { spec: { unschedulable: null } })))
+    await Promise.all(own.map((node) => patchNode(context, node, { spec: { unschedulable: null } })))
   },
 }

@@ -9,7 +9,7 @@ import { realRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
 import { testApiServer, type TestApiServer } from '../../client/testdata/api-server.js'
-import { createAuthority, type KeyPair } from '../../pki/certificates.js'
+import { createCa, type KeyPair } from '../../pki/certificates.js'
 import { issueForRequest } from '../../pki/signing-requests.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { startKubeletComponent } from '../../components/kubelet/main.js'
@@ -17,11 +17,11 @@ import { bootstrapKubelet } from './bootstrap.js'
 
 let dir: string
 let api: TestApiServer
-let authority: KeyPair
+let clusterCa: KeyPair
 beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), 'quorate-bootstrap-'))
   api = await testApiServer()
-  authority = await createAuthority('kubernetes', { nowMs: Date.now() })
+  clusterCa = await createCa('kubernetes', { nowMs: Date.now() })
 })
 afterEach(async () => {
   await api.stop()
@@ -42,7 +42,7 @@ function deps(): HostedDeps {
 
 function options() {
   const bootstrapKubeconfig = join(dir, 'bootstrap-kubelet.conf')
-  const cluster = { server: 'https://127.0.0.1:6443', 'certificate-authority-data': Buffer.from(authority.cert).toString('base64') }
+  const cluster = { server: 'https://127.0.0.1:6443', 'certificate-authority-data': Buffer.from(clusterCa.cert).toString('base64') }
   const config = {
     clusters: [{ name: 'c', cluster }],
     users: [{ name: 'u', user: {} }],
@@ -70,7 +70,7 @@ async function answer(
 
 function granted({ spec }: CertificateSigningRequest) {
   const pem = Buffer.from(spec.request, 'base64').toString()
-  const certificate = issueForRequest(authority, pem, {
+  const certificate = issueForRequest(clusterCa, pem, {
     usages: spec.usages ?? [],
     notBeforeMs: Date.now() - 1000,
     notAfterMs: Date.now() + 3600_000,

@@ -5,13 +5,13 @@
 import { existsSync } from 'node:fs'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import type { KeyPair } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { requestCertificate } from './request.js'
-import { currentFile, isInForce, lifetimeOf, storedPair, storePair, succeeds } from '../../pki/key-pair-store.js'
+import { currentFile, isValidAt, lifetimeOf, storedPair, storePair, isRenewalOf } from '../../pki/key-pair-store.js'
 
 export interface KubeletBootstrap {
   /** The values of --kubeconfig and --bootstrap-kubeconfig, as paths on the node. */
@@ -29,20 +29,20 @@ export interface KubeletBootstrap {
  * synchronously if the bootstrap kubeconfig is needed but missing.
  */
 export function bootstrapKubelet(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSignal): Promise<void> | undefined {
-  const fault = faultOf(options, deps)
-  if (fault === undefined) return undefined
+  const problem = kubeconfigProblem(options, deps)
+  if (problem === undefined) return undefined
   if (!existsSync(deps.resolvePath(options.bootstrapKubeconfig)))
     throw new QuorateError(
       'NoCredentials',
-      `${fault}, and the kubelet cannot request a certificate because ${options.bootstrapKubeconfig} does not exist`,
+      `${problem}, and the kubelet cannot request a certificate because ${options.bootstrapKubeconfig} does not exist`,
       {
         remedy: 'Join the node again. To get the command, run "quorate token create --print-join-command" on a control plane node.',
       },
     )
-  return ask(options, deps, signal)
+  return requestClientCertificate(options, deps, signal)
 }
 
-async function ask(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSignal): Promise<void> {
+async function requestClientCertificate(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSignal): Promise<void> {
   const { logger, clock } = deps
   for (let failures = 0; ; failures++) {
     const client = connectKubeconfig(options.bootstrapKubeconfig, deps, { userAgent: 'kubelet' })
@@ -63,15 +63,15 @@ async function ask(options: KubeletBootstrap, deps: HostedDeps, signal: AbortSig
 }
 
 /** Returns why the kubeconfig is unusable, or undefined if it has a valid certificate or uses other credentials. */
-function faultOf({ kubeconfig, certDir }: KubeletBootstrap, { clock, resolvePath }: HostedDeps): string | undefined {
+function kubeconfigProblem({ kubeconfig, certDir }: KubeletBootstrap, { clock, resolvePath }: HostedDeps): string | undefined {
   const file = resolvePath(kubeconfig)
   if (!existsSync(file)) return `${kubeconfig} does not exist`
   try {
     const { cert, ca } = readKubeconfig(file, resolvePath)
-    if (cert === undefined || isInForce(cert, clock.now())) return undefined
+    if (cert === undefined || isValidAt(cert, clock.now())) return undefined
     // The certificate directory may hold a rotated certificate.
     const renewed = storedPair(resolvePath(certDir), 'kubelet-client')?.cert
-    if (renewed !== undefined && succeeds(renewed, cert, ca) && isInForce(renewed, clock.now())) return undefined
+    if (renewed !== undefined && isRenewalOf(renewed, cert, ca) && isValidAt(renewed, clock.now())) return undefined
     return `the client certificate in ${kubeconfig} expired on ${new Date(lifetimeOf(cert).toMs).toUTCString()}`
   } catch (error) {
     return messageOf(error)
@@ -106,5 +106,5 @@ function writeCredentials(
     contexts: [{ name: 'default-context', context: { cluster: 'default-cluster', user: 'default-auth', namespace: 'default' } }],
     'current-context': 'default-context',
   })
-  writeFileWhole(resolvePath(kubeconfig), text, { durable: true })
+  writeFileAtomically(resolvePath(kubeconfig), text, { durable: true })
 }

@@ -12,26 +12,26 @@ import { ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
-import { createAuthority, createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { issueForRequest } from '../../pki/signing-requests.js'
 import { currentPair } from '../../client/kubeconfig/client-pair.js'
-import { certificateFault } from './rejections.js'
+import { certificateProblem } from './rejections.js'
 import { requestCertificate } from './request.js'
 import { CertificateRotation, renewalMs } from './rotation.js'
 import { storedPair } from '../../pki/key-pair-store.js'
 
 let dir: string
 let clock: VirtualClock
-let authority: KeyPair
+let clusterCa: KeyPair
 beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), 'quorate-rotation-'))
   clock = new VirtualClock()
-  authority = await createAuthority('kubernetes', { nowMs: clock.now() })
+  clusterCa = await createCa('kubernetes', { nowMs: clock.now() })
 })
 afterEach(() => rmSync(dir, { recursive: true }))
 
 const nodeSubject = { commonName: 'system:node:worker-1', organizations: ['system:nodes'] }
-const leaf = (days: number, subject: object = nodeSubject, by = authority) =>
+const leaf = (days: number, subject: object = nodeSubject, by = clusterCa) =>
   createLeaf(by, { ...nodeSubject, ...subject, usages: ['client'], days, nowMs: clock.now() })
 
 describe('rotation', () => {
@@ -54,7 +54,7 @@ describe('rotation', () => {
     for (const { metadata, spec, status } of (await requests().list()).items) {
       if (status?.certificate) continue
       const times = { notBeforeMs: clock.now(), notAfterMs: clock.now() + days * dayMs }
-      const certificate = issueForRequest(authority, Buffer.from(spec.request, 'base64').toString(), {
+      const certificate = issueForRequest(clusterCa, Buffer.from(spec.request, 'base64').toString(), {
         usages: spec.usages ?? [],
         ...times,
       })
@@ -150,14 +150,14 @@ describe('rotation', () => {
 it('a client reloads a rotated pair, and keeps the one that expires later', async () => {
   const [first, second, short] = [await leaf(10), await leaf(20), await leaf(5)]
   const store = join(dir, 'kubelet-client-current.pem')
-  const pair = currentPair({ pair: first, files: [], store, ca: authority.cert }, { clock, logger: silentLogger })
+  const pair = currentPair({ pair: first, files: [], store, ca: clusterCa.cert }, { clock, logger: silentLogger })
   expect(pair()).toBe(first)
   writeFileSync(store, second.cert + second.key)
   expect(pair()).toBe(first)
   await clock.advance(10_000)
   expect(pair()).toEqual(second)
   expect(pair()).toBe(pair())
-  const other = await createAuthority('kubernetes', { nowMs: clock.now() })
+  const other = await createCa('kubernetes', { nowMs: clock.now() })
   const leftBehind = await leaf(30, {}, other)
   writeFileSync(store, leftBehind.cert + leftBehind.key)
   await clock.advance(10_000)
@@ -168,14 +168,14 @@ it('a client reloads a rotated pair, and keeps the one that expires later', asyn
 })
 
 it('explains why the cluster would reject a certificate', async () => {
-  const fault = (cert: string, nodeName = 'worker-1') => certificateFault({ cert, ca: authority.cert, nodeName, nowMs: clock.now() })
+  const fault = (cert: string, nodeName = 'worker-1') => certificateProblem({ cert, ca: clusterCa.cert, nodeName, nowMs: clock.now() })
   const good = await leaf(10)
   expect(fault(good.cert)).toBeUndefined()
   expect(fault(good.cert, 'worker-2')).toMatch(
     /has the subject "O=system:nodes, CN=system:node:worker-1", but this node needs CN=system:node:worker-2/,
   )
   expect(fault((await leaf(10, { organizations: ['dev'] })).cert)).toContain('needs CN=system:node:worker-1 and O=system:nodes')
-  const other = await createAuthority('another', { nowMs: clock.now() })
+  const other = await createCa('another', { nowMs: clock.now() })
   expect(fault((await leaf(10, {}, other)).cert)).toContain('is not signed by the CA in its kubeconfig: its issuer is "CN=another"')
   await clock.advance(11 * dayMs)
   expect(fault(good.cert)).toContain('is valid only from')

@@ -7,7 +7,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { type KubeconfigClientOptions, kubeconfigTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { currentPair } from '../../client/kubeconfig/client-pair.js'
-import { certificateFault, explainRefusals } from './rejections.js'
+import { certificateProblem, explainRejections } from './rejections.js'
 import { currentFile } from '../../pki/key-pair-store.js'
 
 export interface KubeletUser {
@@ -60,10 +60,10 @@ function open(
   if (!cert || !key) return { transport: kubeconfigTransport(kubeconfig, deps, { observe }), pair: undefined }
   const store = currentFile(resolvePath(certDir), 'kubelet-client')
   const pair = currentPair({ pair: { cert, key }, files: [], store, ca }, deps)
-  const findProblem = () => certificateFault({ cert: pair()?.cert ?? cert, ca, nodeName, nowMs: clock.now() })
+  const findProblem = () => certificateProblem({ cert: pair()?.cert ?? cert, ca, nodeName, nowMs: clock.now() })
   const transport = kubeconfigTransport(kubeconfig, deps, {
     renewedPair: store,
-    observe: (wire, host) => observe(explainRefusals(wire, { clock, logger, findProblem }), host),
+    observe: (wire, host) => observe(explainRejections(wire, { clock, logger, findProblem }), host),
   })
   return { transport, pair: pair() }
 }

@@ -6,7 +6,7 @@ import type { KeyPair } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
 import { CertificateRotation } from './rotation.js'
-import { isInForce, storedPair } from '../../pki/key-pair-store.js'
+import { isValidAt, storedPair } from '../../pki/key-pair-store.js'
 
 export interface KubeletCertificatesOptions {
   readonly deps: HostedDeps
@@ -37,7 +37,7 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
   const { clock, random, logger } = deps
   const common = { clock, random, logger, client, certDir }
   const stored = configuration.serverTLSBootstrap ? storedPair(certDir, 'kubelet-server') : undefined
-  const serving = stored && isInForce(stored.cert, clock.now()) ? stored : undefined
+  const serving = stored && isValidAt(stored.cert, clock.now()) ? stored : undefined
   let server: TlsServer | undefined
   let own: CertificateRotation | undefined
   let stopped = false

@@ -5,7 +5,7 @@ import { readCertificateNames } from '../../pki/certificate-names.js'
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { Transport, TransportRequest } from '../../client/client.js'
-import { isInForce, isSignedBy } from '../../pki/key-pair-store.js'
+import { isValidAt, isSignedBy } from '../../pki/key-pair-store.js'
 
 export interface CertificateCheck {
   readonly cert: string
@@ -16,9 +16,9 @@ export interface CertificateCheck {
 }
 
 /** Returns the certificate's problem, or undefined if the local checks find none. */
-export function certificateFault({ cert, ca, nodeName, nowMs }: CertificateCheck): string | undefined {
+export function certificateProblem({ cert, ca, nodeName, nowMs }: CertificateCheck): string | undefined {
   const own = new X509Certificate(cert)
-  if (!isInForce(cert, nowMs))
+  if (!isValidAt(cert, nowMs))
     return `the kubelet's client certificate is valid only from ${own.validFrom} to ${own.validTo}, and the current time is ${new Date(nowMs).toUTCString()}`
   if (ca !== undefined && !isSignedBy(cert, ca))
     return `the kubelet's client certificate is not signed by the CA in its kubeconfig: its issuer is "${oneLine(own.issuer)}"`
@@ -39,14 +39,14 @@ const remedy =
   "Delete the kubelet's kubeconfig and join the node again, or install a certificate that the cluster CA has signed for this node."
 
 /** Wraps a transport to log the certificate's problem after a 401 or 403. */
-export function explainRefusals(
+export function explainRejections(
   transport: Transport,
   { clock, logger, findProblem }: { readonly clock: Clock; readonly logger: Logger; findProblem(): string | undefined },
 ): Transport {
-  let saidAtMs = Number.NEGATIVE_INFINITY
+  let loggedAtMs = Number.NEGATIVE_INFINITY
   const explain = (status: number) => {
-    if ((status !== 401 && status !== 403) || clock.monotonic() - saidAtMs < repeatMs) return
-    saidAtMs = clock.monotonic()
+    if ((status !== 401 && status !== 403) || clock.monotonic() - loggedAtMs < repeatMs) return
+    loggedAtMs = clock.monotonic()
     const reason = findProblem()
     if (reason) logger.error('The API server rejects this kubelet because its client certificate is invalid', { reason, remedy })
   }

@@ -8,7 +8,7 @@ import { type Client, ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { createRequest, type KeyPair } from '../../pki/certificates.js'
 
-export interface CertificateWish {
+export interface CertificateTemplate {
   readonly nodeName: string
   readonly signerName: 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving'
   readonly dnsNames?: readonly string[]
@@ -22,7 +22,12 @@ const pauseMsMax = 500
 const grantTimeoutMs = 15 * 60_000
 
 /** Throws QuorateError RequestDenied, or RequestNotGranted if the CSR is not signed in time. */
-export async function requestCertificate(client: Client, template: CertificateWish, clock: Clock, signal: AbortSignal): Promise<KeyPair> {
+export async function requestCertificate(
+  client: Client,
+  template: CertificateTemplate,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<KeyPair> {
   const { nodeName, signerName, dnsNames = [], ipAddresses = [] } = template
   const names = { commonName: `${nodeUserPrefix}${nodeName}`, organizations: ['system:nodes'], dnsNames, ipAddresses }
   const { request, key } = await createRequest(names)
@@ -41,11 +46,11 @@ export async function requestCertificate(client: Client, template: CertificateWi
       throw error
     })
     if (status?.certificate) return { cert: Buffer.from(status.certificate, 'base64').toString(), key }
-    const refusal = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed')
-    if (refusal)
+    const denial = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed')
+    if (denial)
       throw new QuorateError(
         'RequestDenied',
-        `the CertificateSigningRequest ${metadata.name ?? ''} ${refusal.type === 'Denied' ? 'was denied' : 'failed'}: ${refusal.message ?? refusal.reason ?? ''}`,
+        `the CertificateSigningRequest ${metadata.name ?? ''} ${denial.type === 'Denied' ? 'was denied' : 'failed'}: ${denial.message ?? denial.reason ?? ''}`,
         {
           remedy: sh`Run "kubectl describe csr ${metadata.name}" for details.`,
         },

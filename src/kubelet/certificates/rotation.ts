@@ -8,8 +8,8 @@ import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
 import type { Client } from '../../client/client.js'
 import type { KeyPair } from '../../pki/certificates.js'
-import { type CertificateWish, requestCertificate } from './request.js'
-import { isInForce, type Lifetime, lifetimeOf, type StoreName, storePair } from '../../pki/key-pair-store.js'
+import { type CertificateTemplate, requestCertificate } from './request.js'
+import { isValidAt, type Lifetime, lifetimeOf, type StoreName, storePair } from '../../pki/key-pair-store.js'
 
 export interface RotationOptions {
   readonly clock: Clock
@@ -21,13 +21,13 @@ export interface RotationOptions {
   /** The current pair. If it is undefined, a certificate is requested immediately. */
   readonly pair: KeyPair | undefined
   /** Called for each CSR, because the node's addresses can change. */
-  template(): CertificateWish
+  template(): CertificateTemplate
   renewed?(pair: KeyPair): void
 }
 
 const retryMs = { first: 2_000, last: 128_000 }
 /** Caps the timer, because the host can be suspended and its clock can be changed. */
-const lookMs = 3_600_000
+const timerMsMax = 3_600_000
 
 /** Returns the rotation deadline. `share` is jitter from 0 to 1. */
 export function renewalMs({ fromMs, toMs }: Lifetime, share: number): number {
@@ -56,7 +56,7 @@ export class CertificateRotation {
 
   start(): void {
     const { clock } = this.#options
-    this.#cancel = clock.timer(Math.min(Math.max(0, this.#dueMs - clock.now()), lookMs), () => {
+    this.#cancel = clock.timer(Math.min(Math.max(0, this.#dueMs - clock.now()), timerMsMax), () => {
       if (clock.now() < this.#dueMs) this.start()
       else void this.#renew()
     })
@@ -69,7 +69,7 @@ export class CertificateRotation {
 
   #dueOf(cert: string | undefined): number {
     const { clock, random } = this.#options
-    if (cert === undefined || !isInForce(cert, clock.now())) return clock.now()
+    if (cert === undefined || !isValidAt(cert, clock.now())) return clock.now()
     return renewalMs(lifetimeOf(cert), random.next())
   }
 

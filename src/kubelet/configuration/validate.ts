@@ -1,13 +1,13 @@
 import { isQuantity } from '../../api/quantity.js'
 import { parseDurationMs } from '../../base/duration.js'
-import { allowlistFault } from '../runtimes/cri/pull-records/verification.js'
+import { allowlistPatternError } from '../runtimes/cri/pull-records/verification.js'
 import type { KubeletConfiguration } from './kubelet-fields.js'
 
 /** Validates a KubeletConfiguration with the messages of pkg/kubelet/apis/config/validation. */
-export function configurationFaults(config: KubeletConfiguration): string[] {
-  const faults: string[] = []
+export function validateKubeletConfiguration(config: KubeletConfiguration): string[] {
+  const errors: string[] = []
   const expect = (holds: boolean, message: string) => {
-    if (!holds) faults.push(`invalid configuration: ${message}`)
+    if (!holds) errors.push(`invalid configuration: ${message}`)
   }
   const port = (value: number, name: string) =>
     expect(value >= 0 && value <= 65_535, `${name} ${value} must be between 0 and 65535, inclusive`)
@@ -56,8 +56,8 @@ export function configurationFaults(config: KubeletConfiguration): string[] {
     'can\'t set `preloadedImagesVerificationAllowlist` if `imagePullCredentialsVertificationPolicy` is not "NeverVerifyAllowlistedImages"',
   )
   for (const pattern of config.preloadedImagesVerificationAllowlist) {
-    const fault = allowlistFault(pattern)
-    expect(fault === undefined, `invalid image pattern in \`preloadedImagesVerificationAllowlist\`: ${fault}`)
+    const problem = allowlistPatternError(pattern)
+    expect(problem === undefined, `invalid image pattern in \`preloadedImagesVerificationAllowlist\`: ${problem}`)
   }
   for (const [signal] of Object.entries(config.evictionSoft))
     expect(
@@ -72,7 +72,7 @@ export function configurationFaults(config: KubeletConfiguration): string[] {
       expect(reservable.has(resource), `cannot reserve "${resource}" resource`)
       expect(isQuantity(value) && !value.startsWith('-'), `${field}[${resource}] "${value}" must be a non-negative quantity`)
     }
-  return faults
+  return errors
 }
 
 const reservable = new Set(['cpu', 'memory', 'ephemeral-storage', 'pid'])

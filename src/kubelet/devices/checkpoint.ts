@@ -15,20 +15,20 @@ export interface DeviceCheckpoint {
 }
 
 /** The NUMA node ID for a device without topology information. */
-const anywhere = '-1'
+const noNumaNode = '-1'
 
 export function checkpointText({ entries, registered }: DeviceCheckpoint): string {
   const podDeviceEntries = entries.map(({ uid, container, resource, ids, response }) => ({
     PodUID: uid,
     ContainerName: container,
     ResourceName: resource,
-    DeviceIDs: { [anywhere]: ids },
+    DeviceIDs: { [noNumaNode]: ids },
     AllocResp: btoa(String.fromCharCode(...response)),
   }))
   return JSON.stringify({ Data: { PodDeviceEntries: podDeviceEntries, RegisteredDevices: Object.fromEntries(registered) } })
 }
 
-interface Written {
+interface CheckpointFile {
   readonly Data?: {
     readonly PodDeviceEntries?: readonly {
       readonly PodUID: string
@@ -43,7 +43,7 @@ interface Written {
 
 /** Throws SyntaxError or TypeError if the checkpoint is malformed. */
 export function readCheckpoint(text: string): DeviceCheckpoint {
-  const { Data: { PodDeviceEntries = [], RegisteredDevices = {} } = {} } = JSON.parse(text) as Written
+  const { Data: { PodDeviceEntries = [], RegisteredDevices = {} } = {} } = JSON.parse(text) as CheckpointFile
   const entries = (PodDeviceEntries ?? []).map(({ PodUID, ContainerName, ResourceName, DeviceIDs, AllocResp }) => ({
     uid: PodUID,
     container: ContainerName,

@@ -5,7 +5,7 @@ import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { shareOf } from '../pods/node-usage.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 import { RuntimeError } from '../runtime.js'
 import { checkpointText, type DeviceEntry, readCheckpoint } from './checkpoint.js'
 import type { Plugin, PluginHandler } from '../machine/plugin-watcher.js'
@@ -43,7 +43,7 @@ export interface ExtendedResources {
 
 export const apiVersion = 'v1beta1'
 /** How long a resource stays in the capacity after its plugin disconnects (upstream's endpointStopGracePeriod). */
-const goneMs = 300_000
+const stopGracePeriodMs = 300_000
 /** Matches an extended resource name, whose domain must be outside kubernetes.io. */
 const resourceName = /^(?!([a-z0-9.-]+\.)?kubernetes\.io\/)[a-z0-9]([a-z0-9.-]*[a-z0-9])?\/[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/
 
@@ -117,7 +117,7 @@ export class DeviceManager implements PluginHandler {
     plugin.close()
     resource.plugin = undefined
     resource.devices = resource.devices.map(({ id }) => ({ id, healthy: false }))
-    resource.cancelRemoval = clock.timer(goneMs, () => {
+    resource.cancelRemoval = clock.timer(stopGracePeriodMs, () => {
       // Report zero devices. Node status is patched, so an omitted resource would keep its old value.
       resource.devices = []
       this.#changed()
@@ -164,7 +164,7 @@ export class DeviceManager implements PluginHandler {
   }
 
   /** Reserves the pod's devices, or returns the reason to reject the pod. A pod keeps its existing allocation. */
-  admit(pod: Pod): Verdict | undefined {
+  admit(pod: Pod): PodFailure | undefined {
     const uid = pod.metadata.uid ?? ''
     const wanted = new Map(shareOf(pod).requests.filter(([name, amount]) => amount > 0 && this.#resources.has(name)))
     if (wanted.size === 0) return undefined

@@ -33,10 +33,10 @@ export class DevicePlugin {
 
   /** Combines the plugin's registered options with those from GetDevicePluginOptions. */
   async open(registered: PluginOptions): Promise<void> {
-    const said = await this.#call('GetDevicePluginOptions', nothing).then(readOptions, () => registered)
+    const reported = await this.#call('GetDevicePluginOptions', nothing).then(readOptions, () => registered)
     this.#options = {
-      preStartRequired: said.preStartRequired || registered.preStartRequired,
-      preferredAllocationAvailable: said.preferredAllocationAvailable || registered.preferredAllocationAvailable,
+      preStartRequired: reported.preStartRequired || registered.preStartRequired,
+      preferredAllocationAvailable: reported.preferredAllocationAvailable || registered.preferredAllocationAvailable,
     }
   }
 

@@ -27,13 +27,13 @@ export interface PodDevicesOptions {
   allocatable(): readonly ResourceDevices[]
 }
 
-type Answer = (request: Uint8Array) => Uint8Array
+type MethodHandler = (request: Uint8Array) => Uint8Array
 
 /** Returns the handlers by gRPC method path. Get throws if the pod is not on the node. */
-export function podDevicesMethods(options: PodDevicesOptions): ReadonlyMap<string, Answer> {
+export function podDevicesMethods(options: PodDevicesOptions): ReadonlyMap<string, MethodHandler> {
   const { active, find, allocatable } = options
-  const list: Answer = () => written((writer) => active().forEach((pod) => writePod(writer, pod, options)))
-  return new Map<string, Answer>([
+  const list: MethodHandler = () => written((writer) => active().forEach((pod) => writePod(writer, pod, options)))
+  return new Map<string, MethodHandler>([
     ['/v1.PodResourcesLister/List', list],
     // The v1alpha1 messages are a subset of the v1 messages.
     ['/v1alpha1.PodResourcesLister/List', list],

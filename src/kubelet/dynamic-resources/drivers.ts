@@ -47,7 +47,7 @@ const unprepareResponse = sparseMessage({ claims: messageMap(1, unpreparedClaim)
 const services = ['v1.DRAPlugin', 'v1beta1.DRAPlugin']
 const callMs = 45_000
 /** How long a driver may be unavailable before its ResourceSlices are deleted. */
-const patienceMs = 30_000
+const wipingDelayMs = 30_000
 const retryMs = { first: 1_000, last: 300_000 }
 
 export interface DriverCaller extends GrpcCaller, HealthCaller {
@@ -180,7 +180,7 @@ export class DraDrivers implements PluginHandler {
     if (this.#ofName(name).some(({ connected }) => connected)) {
       this.#wipes.get(name)?.()
       this.#wipes.delete(name)
-    } else if (!this.#wipes.has(name)) this.#wipe(name, patienceMs, retryMs.first)
+    } else if (!this.#wipes.has(name)) this.#wipe(name, wipingDelayMs, retryMs.first)
   }
 
   #wipe(driver: string, afterMs: number, againMs: number): void {

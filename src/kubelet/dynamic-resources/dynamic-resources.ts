@@ -14,7 +14,7 @@ import { RuntimeError } from '../runtime.js'
 import type { ClaimedDevices } from '../devices/pod-devices.js'
 import type { ClaimReference, DraDriver, Prepared, PreparedDevice } from './drivers.js'
 import type { DeviceHealth } from './device-health.js'
-import { claimRefusal, claimsOf, type PodClaim, requestsOf } from './pod-claims.js'
+import { claimUseError, claimsOf, type PodClaim, requestsOf } from './pod-claims.js'
 import { claimsText, type PreparedClaim, readClaims } from './prepared-claims.js'
 
 export interface DynamicResourcesOptions {
@@ -102,8 +102,8 @@ export class DynamicResources {
         const claim = await api.get(namespace, name).catch((error: unknown) => {
           throw new Error(`fetch ResourceClaim ${name}: ${messageOf(error)}`, { cause: error })
         })
-        const refusal = claimRefusal(pod, wanted, claim)
-        if (refusal) throw new Error(refusal)
+        const problem = claimUseError(pod, wanted, claim)
+        if (problem) throw new Error(problem)
         const results = claim.status?.allocation?.devices?.results ?? []
         const drivers = new Map(results.map(({ driver }) => [driver, []]))
         return { uid: claim.metadata.uid ?? '', name, namespace, pods: new Set<string>(), drivers, isPrepared: false }
@@ -132,10 +132,10 @@ export class DynamicResources {
 
   #devicesFor({ metadata }: Pod, { name }: PodClaim, requests: readonly string[]): ClaimedDevices['devices'] {
     const known = this.#claims.get(keyOf({ namespace: metadata.namespace ?? '', name }))
-    const isAsked = ({ requestNames = [] }: PreparedDevice) =>
+    const isRequested = ({ requestNames = [] }: PreparedDevice) =>
       requestNames.length === 0 || requests.some((request) => request === '' || requestNames.includes(request))
     return [...(known?.drivers ?? [])].flatMap(([driver, all]) =>
-      all.filter(isAsked).map(({ poolName = '', deviceName = '', cdiDeviceIds = [] }) => {
+      all.filter(isRequested).map(({ poolName = '', deviceName = '', cdiDeviceIds = [] }) => {
         return { driver, pool: poolName, device: deviceName, cdi: cdiDeviceIds }
       }),
     )

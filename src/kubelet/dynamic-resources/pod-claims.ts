@@ -33,7 +33,7 @@ export function requestsOf(pod: Pod, container: AnyContainer, { entry }: PodClai
 }
 
 /** Returns why the pod may not use the claim, or undefined if it may. */
-export function claimRefusal({ metadata }: Pod, { name, isMade }: PodClaim, claim: ResourceClaim): string | undefined {
+export function claimUseError({ metadata }: Pod, { name, isMade }: PodClaim, claim: ResourceClaim): string | undefined {
   const { uid } = metadata
   const owner = claim.metadata.ownerReferences?.find(({ controller }) => controller)
   if (isMade && owner?.uid !== uid)

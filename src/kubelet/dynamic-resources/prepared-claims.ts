@@ -12,7 +12,7 @@ export interface PreparedClaim extends ClaimReference {
 const kind = 'DRACheckpoint'
 const apiVersion = 'checkpoint.dra.kubelet.k8s.io/v1'
 
-interface WrittenDevice {
+interface CheckpointDevice {
   readonly PoolName: string
   readonly DeviceName: string
   readonly ShareID: string | null
@@ -20,14 +20,14 @@ interface WrittenDevice {
   readonly CDIDeviceIDs: readonly string[] | null
 }
 
-interface Written {
+interface CheckpointData {
   readonly ClaimInfoStateList?:
     | readonly {
         readonly ClaimUID: string
         readonly ClaimName: string
         readonly Namespace: string
         readonly PodUIDs: Readonly<Record<string, object>> | null
-        readonly DriverState: Readonly<Record<string, { readonly Devices: readonly WrittenDevice[] | null }>> | null
+        readonly DriverState: Readonly<Record<string, { readonly Devices: readonly CheckpointDevice[] | null }>> | null
       }[]
     | null
 }
@@ -46,7 +46,7 @@ export function claimsText(claims: Iterable<PreparedClaim>, checksum: Checksum):
   return JSON.stringify({ Data: data, Checksum: checksum(data) })
 }
 
-function written({ poolName = '', deviceName = '', shareId, requestNames, cdiDeviceIds }: PreparedDevice): WrittenDevice {
+function written({ poolName = '', deviceName = '', shareId, requestNames, cdiDeviceIds }: PreparedDevice): CheckpointDevice {
   return {
     PoolName: poolName,
     DeviceName: deviceName,
@@ -60,17 +60,19 @@ function written({ poolName = '', deviceName = '', shareId, requestNames, cdiDev
 export function readClaims(text: string, checksum: Checksum): PreparedClaim[] {
   const { Data, Checksum } = JSON.parse(text) as { readonly Data: string; readonly Checksum: number }
   if (checksum(Data) !== Checksum) throw new Error('checkpoint is corrupted')
-  return ((JSON.parse(Data) as Written).ClaimInfoStateList ?? []).map(({ ClaimUID, ClaimName, Namespace, PodUIDs, DriverState }) => ({
-    uid: ClaimUID,
-    name: ClaimName,
-    namespace: Namespace,
-    isPrepared: false,
-    pods: new Set(Object.keys(PodUIDs ?? {})),
-    drivers: new Map(Object.entries(DriverState ?? {}).map(([driver, { Devices }]) => [driver, (Devices ?? []).map(read)])),
-  }))
+  return ((JSON.parse(Data) as CheckpointData).ClaimInfoStateList ?? []).map(
+    ({ ClaimUID, ClaimName, Namespace, PodUIDs, DriverState }) => ({
+      uid: ClaimUID,
+      name: ClaimName,
+      namespace: Namespace,
+      isPrepared: false,
+      pods: new Set(Object.keys(PodUIDs ?? {})),
+      drivers: new Map(Object.entries(DriverState ?? {}).map(([driver, { Devices }]) => [driver, (Devices ?? []).map(read)])),
+    }),
+  )
 }
 
-function read({ PoolName, DeviceName, ShareID, RequestNames, CDIDeviceIDs }: WrittenDevice): PreparedDevice {
+function read({ PoolName, DeviceName, ShareID, RequestNames, CDIDeviceIDs }: CheckpointDevice): PreparedDevice {
   return {
     poolName: PoolName,
     deviceName: DeviceName,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ConfigMap, Container, Pod, Secret, Service } from '../../api/types/core-v1.js'
-import { environmentFileValue, environmentOf, type EnvironmentSources } from './environment.js'
+import { environmentFileValue, makeEnvironmentVariables, type EnvironmentSources } from './environment.js'
 import { expand } from './expansion.js'
 import { fieldValue } from './field-ref.js'
 import { resourceFieldValue } from './resource-field-ref.js'
@@ -35,7 +35,9 @@ const sources: EnvironmentSources = {
   file: () => Promise.resolve(undefined),
 }
 const values = async (more: Partial<Container>, over: Partial<EnvironmentSources> = {}) =>
-  Object.fromEntries((await environmentOf(pod, container(more), { ...sources, ...over })).map(({ name, value }) => [name, value]))
+  Object.fromEntries(
+    (await makeEnvironmentVariables(pod, container(more), { ...sources, ...over })).map(({ name, value }) => [name, value]),
+  )
 
 describe('$(VAR)', () => {
   const known = (name: string) => ({ A: 'x', B: '$(A)' })[name]

@@ -23,7 +23,11 @@ export interface EnvironmentSources extends FieldContext {
 
 const decoder = new TextDecoder()
 
-export async function environmentOf(pod: Pod, container: AnyContainer, sources: EnvironmentSources): Promise<EnvironmentVariable[]> {
+export async function makeEnvironmentVariables(
+  pod: Pod,
+  container: AnyContainer,
+  sources: EnvironmentSources,
+): Promise<EnvironmentVariable[]> {
   const { env = [], envFrom = [] } = container
   const services = serviceVariables(sources.services)
   const own = new Map<string, string>()

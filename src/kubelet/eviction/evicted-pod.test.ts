@@ -78,7 +78,7 @@ const create = (name: string, spec: Partial<Pod['spec']> = {}) =>
       ...spec,
     },
   })
-const told = async (reason: string) => {
+const eventMessages = async (reason: string) => {
   const { items } = await api.client.resource<Event>(resources.events).list({})
   return items.filter((event) => event.reason === reason).map(({ involvedObject, message }) => `${involvedObject.name}: ${message}`)
 }
@@ -133,7 +133,7 @@ test('a critical pod preempts as few pods as necessary on a full node', async ()
   const { items } = await pods().list({ namespace: 'default' })
   const states = Object.fromEntries(items.map(({ metadata, status }) => [metadata.name, status?.reason ?? status?.phase]))
   expect(states).toEqual({ small: 'Running', large: 'Preempting', ordinary: 'OutOfcpu', critical: 'Running' })
-  expect(await told('Preempting')).toEqual(['large: Preempted in order to admit critical pod'])
+  expect(await eventMessages('Preempting')).toEqual(['large: Preempted in order to admit critical pod'])
 })
 
 test('a node records events when it is cordoned and uncordoned', async () => {
@@ -143,8 +143,8 @@ test('a node records events when it is cordoned and uncordoned', async () => {
   }
   await cordon(true)
   await cordon(false)
-  expect(await told('NodeNotSchedulable')).toEqual(['n1: Node n1 status is now: NodeNotSchedulable'])
-  expect(await told('NodeSchedulable')).toEqual(['n1: Node n1 status is now: NodeSchedulable'])
+  expect(await eventMessages('NodeNotSchedulable')).toEqual(['n1: Node n1 status is now: NodeNotSchedulable'])
+  expect(await eventMessages('NodeSchedulable')).toEqual(['n1: Node n1 status is now: NodeSchedulable'])
 })
 
 test('a node records an event after a reboot', async () => {
@@ -155,5 +155,5 @@ test('a node records an event after a reboot', async () => {
     await clock.advance(10)
     await turns()
   }
-  expect(await told('Rebooted')).toEqual(['n1: Node n1 has been rebooted, boot id: third'])
+  expect(await eventMessages('Rebooted')).toEqual(['n1: Node n1 has been rebooted, boot id: third'])
 })

@@ -1,9 +1,9 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import { isCritical } from '../pods/critical.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 import { qosClassOf } from '../../api/pods/qos.js'
 import { isTolerated } from '../../api/selectors/node.js'
-import { localStorageFault, type StorageLimit } from './local-storage.js'
+import { localStorageViolation, type StorageLimit } from './local-storage.js'
 import { evictionMessage } from './messages.js'
 import { type Candidate, type PodUse, ranked } from './ranking.js'
 import { isMet, type Observations, type Pressure, pressureOf, resourceOf, type Signal, type Threshold } from './signals.js'
@@ -81,8 +81,8 @@ export class EvictionManager {
   /** Returns all pods that exceed a local storage limit, or else the top-ranked pod if a threshold is met. */
   evictions(pods: readonly Candidate[], observations: Observations): Eviction[] {
     const overLimit = pods.flatMap(({ pod, use }) => {
-      const fault = use && !isCritical(pod) ? localStorageFault(pod, use) : undefined
-      return fault ? [{ pod, ...fault, graceSeconds: hardGraceSeconds }] : []
+      const violation = use && !isCritical(pod) ? localStorageViolation(pod, use) : undefined
+      return violation ? [{ pod, ...violation, graceSeconds: hardGraceSeconds }] : []
     })
     if (overLimit.length > 0) return overLimit
     const threshold = this.#due.find((candidate) => isMet(candidate, observations, true))
@@ -95,7 +95,7 @@ export class EvictionManager {
   }
 
   /** Returns the reason to reject a noncritical pod. Memory pressure rejects BestEffort pods, and other pressure rejects all. */
-  refusal(pod: Pod): Verdict | undefined {
+  rejection(pod: Pod): PodFailure | undefined {
     if (this.#pressures.size === 0 || isCritical(pod)) return undefined
     if (this.#pressures.size === 1 && this.#pressures.has('MemoryPressure')) {
       if (qosClassOf(pod) !== 'BestEffort') return undefined

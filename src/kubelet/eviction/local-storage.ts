@@ -8,7 +8,7 @@ import type { PodUse } from './ranking.js'
 export type StorageLimit = 'emptydirfs.limit' | 'ephemeralpodfs.limit' | 'ephemeralcontainerfs.limit'
 
 /** Returns the local storage limit that the pod exceeds, if any (KEP-361). */
-export function localStorageFault(pod: Pod, use: PodUse): { readonly signal: StorageLimit; readonly message: string } | undefined {
+export function localStorageViolation(pod: Pod, use: PodUse): { readonly signal: StorageLimit; readonly message: string } | undefined {
   for (const { name, emptyDir } of pod.spec?.volumes ?? []) {
     const limit = emptyDir?.medium ? undefined : emptyDir?.sizeLimit
     const used = use.volumes.find((volume) => volume.name === name)?.bytes ?? 0

@@ -3,7 +3,7 @@ import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { healthyStates, type NodeState } from '../nodes/node-object.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 import type { EvictionManager } from './eviction-manager.js'
 import type { Candidate } from './ranking.js'
 import { type Observations, type Pressure, pressureOf, type Signal } from './signals.js'
@@ -27,7 +27,7 @@ export interface NodePressureOptions {
 
 export interface PressureHost {
   readonly nodeName: string
-  evict(uid: string, podFailure: Verdict): void
+  evict(uid: string, podFailure: PodFailure): void
   /** Returns whether the pod still has running containers or volumes. */
   isActive(uid: string): boolean
   /** Called when the conditions change. */
@@ -87,13 +87,13 @@ export class NodePressure {
     })
   }
 
-  refusal(pod: Pod): Verdict | undefined {
-    return this.#options.manager.refusal(pod)
+  rejection(pod: Pod): PodFailure | undefined {
+    return this.#options.manager.rejection(pod)
   }
 
   start(host: PressureHost): void {
     this.#host = host
-    this.#plan(0)
+    this.#schedule(0)
   }
 
   stop(): void {
@@ -101,14 +101,14 @@ export class NodePressure {
     this.#cancel()
   }
 
-  #plan(ms: number): void {
+  #schedule(ms: number): void {
     if (this.#stopped) return
     this.#cancel = this.#options.clock.timer(ms, () => {
-      if (this.#stillWaits()) return this.#plan(cleanupPollMs)
+      if (this.#stillWaits()) return this.#schedule(cleanupPollMs)
       this.#waitingFor = undefined
       void this.synchronize()
         .catch((error: unknown) => this.#options.logger.warn('Failed to check the node for resource pressure', { error: messageOf(error) }))
-        .finally(() => this.#plan(this.#waitingFor ? cleanupPollMs : intervalMs))
+        .finally(() => this.#schedule(this.#waitingFor ? cleanupPollMs : intervalMs))
     })
   }
 
@@ -119,7 +119,7 @@ export class NodePressure {
     if (!host) return
     let observations = await observe()
     const { pressures, reclaim: short } = manager.observe(observations, clock.now())
-    this.#show(pressures, host)
+    this.#updateConditions(pressures, host)
     if (short) {
       logger.warn('The node is low on a resource', { signal: short.signal })
       host.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${short.resource}`)
@@ -144,7 +144,7 @@ export class NodePressure {
     return waiting !== undefined && this.#host?.isActive(waiting.uid) === true && this.#options.clock.now() < waiting.untilMs
   }
 
-  #show(pressures: ReadonlySet<Pressure>, host: PressureHost): void {
+  #updateConditions(pressures: ReadonlySet<Pressure>, host: PressureHost): void {
     const before = this.#shown
     this.#shown = new Set(pressures)
     let changed = false

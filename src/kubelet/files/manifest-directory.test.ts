@@ -56,11 +56,11 @@ test('reports and skips an invalid file, and loads it once it is fixed', async (
   write('b.yaml', 'apiVersion: v1\nkind: Pod\n  metadata: {')
   await clock.advance(20_000)
   expect(names).toEqual(['a-cp-1'])
-  expect([...manifests.faults.keys()]).toEqual(['b.yaml'])
+  expect([...manifests.errors.keys()]).toEqual(['b.yaml'])
   write('b.yaml', manifest('b'))
   await clock.advance(20_000)
   expect(names).toEqual(['a-cp-1', 'b-cp-1'])
-  expect(manifests.faults.size).toBe(0)
+  expect(manifests.errors.size).toBe(0)
 })
 
 test('detects a change through the file watcher before the next scan', async () => {

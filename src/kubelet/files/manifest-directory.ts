@@ -30,11 +30,11 @@ export class ManifestDirectory {
   readonly #options: ManifestDirectoryOptions
   readonly #files = new Map<string, { readonly text: string; readonly pod: Pod | undefined }>()
   /** The error for each invalid file, by file name. */
-  readonly faults = new Map<string, string>()
+  readonly errors = new Map<string, string>()
   #watcher: FSWatcher | undefined
   #settle: Cancel | undefined
   #rescan: Cancel | undefined
-  #told = false
+  #hasNotified = false
 
   constructor(options: ManifestDirectoryOptions) {
     this.#options = options
@@ -42,7 +42,7 @@ export class ManifestDirectory {
 
   start(): void {
     this.#scan()
-    this.#plan()
+    this.#scheduleRescan()
   }
 
   stop(): void {
@@ -51,11 +51,11 @@ export class ManifestDirectory {
     this.#rescan?.()
   }
 
-  #plan(): void {
+  #scheduleRescan(): void {
     this.#watch()
     this.#rescan = this.#options.clock.timer(this.#options.rescanMs ?? 20_000, () => {
       this.#scan()
-      this.#plan()
+      this.#scheduleRescan()
     })
   }
 
@@ -81,7 +81,7 @@ export class ManifestDirectory {
   }
 
   #scan(): void {
-    let changed = !this.#told
+    let changed = !this.#hasNotified
     const seen = new Set<string>()
     for (const name of this.#names()) {
       seen.add(name)
@@ -90,11 +90,11 @@ export class ManifestDirectory {
     for (const name of this.#files.keys()) {
       if (seen.has(name)) continue
       this.#files.delete(name)
-      this.faults.delete(name)
+      this.errors.delete(name)
       changed = true
     }
     if (!changed) return
-    this.#told = true
+    this.#hasNotified = true
     this.#options.onPods([...this.#files.values()].flatMap(({ pod }) => (pod ? [pod] : [])))
   }
 
@@ -126,12 +126,12 @@ export class ManifestDirectory {
       const warn = (problem: string) => logger.warn('Ignoring part of a manifest', { problem })
       const pod = staticPodOf(text, { nodeName, file, seenAtMs: clock.now(), warn })
       this.#files.set(name, { text, pod })
-      this.faults.delete(name)
+      this.errors.delete(name)
     } catch (error) {
       this.#files.set(name, { text, pod: undefined })
-      if (this.faults.get(name) !== messageOf(error))
+      if (this.errors.get(name) !== messageOf(error))
         logger.error('Could not process manifest file', { path: file, error: messageOf(error) })
-      this.faults.set(name, messageOf(error))
+      this.errors.set(name, messageOf(error))
     }
     return true
   }

@@ -27,7 +27,7 @@ function scan(content?: string | Buffer) {
   const manifests = new ManifestDirectory({ directory, clock: new VirtualClock(), nodeName: 'cp-1', logger, onPods })
   manifests.start()
   manifests.stop()
-  return { pod, warnings, error: manifests.faults.get('web.yaml') }
+  return { pod, warnings, error: manifests.errors.get('web.yaml') }
 }
 
 const manifest = 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nspec:\n  containers:\n  - name: c\n    image: nginx\n'

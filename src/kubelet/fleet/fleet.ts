@@ -7,7 +7,7 @@ import type { Client } from '../../client/client.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
 import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
-import { NodeKeeper } from '../nodes/node-keeper.js'
+import { NodeStatusManager } from '../nodes/node-status-manager.js'
 import { NodeRecord } from '../nodes/node-record.js'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { References } from '../volumes/references.js'
@@ -41,7 +41,7 @@ export interface Fleet {
   readonly ready: Promise<void>
   readonly runtime: SimRuntime
   readonly workers: PodWorkers
-  readonly keeper: NodeKeeper
+  readonly keeper: NodeStatusManager
   /** Replaces the configured nodes. Omitted nodes are no longer simulated, but their Node objects remain. */
   setNodes(nodes: readonly FleetNode[]): void
   stop(): Promise<void>
@@ -61,7 +61,7 @@ class RunningFleet implements Fleet {
   readonly ready: Promise<void>
   readonly runtime: SimRuntime
   readonly workers: PodWorkers
-  readonly keeper: NodeKeeper
+  readonly keeper: NodeStatusManager
   readonly #options: FleetOptions
   readonly #identity: FleetIdentity
   readonly #ending = new AbortController()
@@ -85,7 +85,7 @@ class RunningFleet implements Fleet {
     this.#writes = new WriteQueue({ clock, logger, inFlightMax: podWritesMax })
     this.#leaseWrites = new WriteQueue({ clock, logger, inFlightMax: leaseWritesMax })
     const { signal } = this.#ending
-    const informers = informerFactory({ client, clock, logger, random, signal, transform: withoutHistory })
+    const informers = informerFactory({ client, clock, logger, random, signal, transform: dropManagedFields })
     const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet' })
     this.workers = new PodWorkers({
       clock,
@@ -102,7 +102,7 @@ class RunningFleet implements Fleet {
         if (restored?.metadata.uid === uid) this.#podSeen(restored)
       },
     })
-    this.keeper = new NodeKeeper({
+    this.keeper = new NodeStatusManager({
       clock: options.heartbeatClock ?? clock,
       logger,
       random,
@@ -130,7 +130,7 @@ class RunningFleet implements Fleet {
     this.#pods.addHandler({
       onAdd: (pod) => this.#podSeen(pod),
       onUpdate: (pod) => this.#podSeen(pod),
-      onDelete: (pod) => this.workers.vanished(pod.metadata.uid ?? ''),
+      onDelete: (pod) => this.workers.deleted(pod.metadata.uid ?? ''),
       onRelist: () => this.workers.relisted(this.#pods.lister),
     })
     informers.start()
@@ -197,7 +197,7 @@ class RunningFleet implements Fleet {
 
   #nodeGone(node: Node): void {
     const name = node.metadata.name ?? ''
-    if (this.keeper.get(name)?.registers) this.keeper.vanished(name)
+    if (this.keeper.get(name)?.registers) this.keeper.deleted(name)
     else this.#drop(name)
   }
 
@@ -221,7 +221,7 @@ class RunningFleet implements Fleet {
 }
 
 /** Drops managedFields, which take about half of an object's memory and which a kubelet does not need. */
-function withoutHistory({ metadata }: KubeObject): void {
+function dropManagedFields({ metadata }: KubeObject): void {
   metadata.managedFields = undefined
 }
 

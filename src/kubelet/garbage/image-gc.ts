@@ -33,7 +33,7 @@ export interface ImageCollectorOptions {
   readonly onWarning?: (reason: string, message: string) => void
 }
 
-interface Seen {
+interface ImageRecord {
   readonly firstMs: number
   lastUsedMs: number
   sizeBytes: number
@@ -45,7 +45,7 @@ const periodMs = 300_000
 
 export class ImageCollector {
   readonly #options: ImageCollectorOptions
-  readonly #seen = new Map<string, Seen>()
+  readonly #seen = new Map<string, ImageRecord>()
   readonly #startedMs: number
   #cancel: Cancel = () => undefined
   #stopped = false
@@ -57,14 +57,14 @@ export class ImageCollector {
 
   start(): void {
     // Images that predate the kubelet count as infinitely old.
-    this.#detect(0).catch((error: unknown) => this.#fault(messageOf(error)))
+    this.#detect(0).catch((error: unknown) => this.#reportFailure(messageOf(error)))
     this.#plan()
   }
 
   #plan(): void {
     this.#cancel = this.#options.clock.timer(periodMs, () => {
       void this.collect()
-        .catch((error: unknown) => this.#fault(messageOf(error)))
+        .catch((error: unknown) => this.#reportFailure(messageOf(error)))
         .finally(() => {
           if (!this.#stopped) this.#plan()
         })
@@ -82,7 +82,7 @@ export class ImageCollector {
     const used = await this.#detect(nowMs)
     // Usage from before a restart is unknown, so ages count from the kubelet's start.
     if (maxAgeMs > 0 && nowMs - this.#startedMs > maxAgeMs)
-      for (const [id, seen] of this.#free(used, nowMs)) if (nowMs - seen.lastUsedMs > maxAgeMs) await this.#remove(id)
+      for (const [id, seen] of this.#imagesInEvictionOrder(used, nowMs)) if (nowMs - seen.lastUsedMs > maxAgeMs) await this.#remove(id)
     const disk = await store.fileSystem()
     if (!disk || disk.capacityBytes === 0) return
     const percent = 100 - Math.floor((disk.availableBytes * 100) / disk.capacityBytes)
@@ -90,7 +90,7 @@ export class ImageCollector {
     const wanted = Math.floor((disk.capacityBytes * (100 - lowPercent)) / 100) - disk.availableBytes
     const freed = await this.#freeBytes(wanted, used, nowMs)
     if (freed < wanted)
-      this.#fault(
+      this.#reportFailure(
         `Failed to garbage collect required amount of images. Attempted to free ${wanted} bytes, but only found ${freed} bytes eligible to free.`,
       )
   }
@@ -99,7 +99,7 @@ export class ImageCollector {
   async removeUnused(): Promise<void> {
     const nowMs = this.#options.clock.now()
     const used = await this.#detect(nowMs)
-    for (const [id] of this.#free(used, nowMs)) await this.#remove(id)
+    for (const [id] of this.#imagesInEvictionOrder(used, nowMs)) await this.#remove(id)
   }
 
   async #detect(nowMs: number): Promise<ReadonlySet<string>> {
@@ -117,7 +117,7 @@ export class ImageCollector {
   }
 
   /** Returns the images that may be removed, least recently used first. */
-  #free(used: ReadonlySet<string>, nowMs: number): [string, Seen][] {
+  #imagesInEvictionOrder(used: ReadonlySet<string>, nowMs: number): [string, ImageRecord][] {
     return [...this.#seen]
       .filter(([id, seen]) => !used.has(id) && !seen.pinned && nowMs - seen.firstMs >= this.#options.minAgeMs)
       .sort(([, a], [, b]) => a.lastUsedMs - b.lastUsedMs || a.firstMs - b.firstMs)
@@ -125,7 +125,7 @@ export class ImageCollector {
 
   async #freeBytes(wanted: number, used: ReadonlySet<string>, nowMs: number): Promise<number> {
     let freed = 0
-    for (const [id, { sizeBytes }] of this.#free(used, nowMs)) {
+    for (const [id, { sizeBytes }] of this.#imagesInEvictionOrder(used, nowMs)) {
       if (freed >= wanted) break
       if (await this.#remove(id)) freed += sizeBytes
     }
@@ -143,7 +143,7 @@ export class ImageCollector {
     }
   }
 
-  #fault(message: string): void {
+  #reportFailure(message: string): void {
     this.#options.logger.warn('Image garbage collection failed', { error: message })
     this.#options.onWarning?.('FreeDiskSpaceFailed', message)
   }

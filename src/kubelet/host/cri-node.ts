@@ -40,7 +40,7 @@ export interface CriNodeOptions extends OtherRuntimeOptions {
   readonly components: ComponentOptions
 }
 
-const patienceMs = 60_000
+const connectTimeoutMs = 60_000
 const retryMs = 1_000
 /** How long a graceful shutdown waits for containers that are starting. An image pull can take much longer. */
 const settleMs = 5_000
@@ -217,8 +217,8 @@ function socketOf(endpoint: string): string {
 }
 
 async function connected(cri: CriClient, endpoint: string, { clock, logger }: HostedDeps) {
-  const endMs = clock.monotonic() + patienceMs
-  for (let told = false; ; told = true) {
+  const endMs = clock.monotonic() + connectTimeoutMs
+  for (let hasLogged = false; ; hasLogged = true) {
     try {
       return { ...(await cri.version()), reported: await reportedDriver(cri) }
     } catch (error) {
@@ -227,7 +227,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
         cri.close()
         throw new QuorateError('RuntimeUnavailable', message, { cause: error })
       }
-      if (!told) logger.warn('Waiting for the container runtime to respond', { error: message })
+      if (!hasLogged) logger.warn('Waiting for the container runtime to respond', { error: message })
       await clock.sleep(retryMs)
     }
   }
@@ -235,9 +235,9 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
 
 /** Returns a false Ready condition if there are errors. As upstream, several errors are listed in brackets. */
 function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
-  const faults = [...runtime, ...(network === undefined ? [] : [network])]
-  if (faults.length === 0) return undefined
-  const message = faults.length === 1 ? (faults[0] as string) : `[${faults.join(', ')}]`
+  const errors = [...runtime, ...(network === undefined ? [] : [network])]
+  if (errors.length === 0) return undefined
+  const message = errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`
   return { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message }
 }
 

@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { messageOf } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { GrpcClient } from '../../base/node/grpc/client.js'
 import { DeviceManager } from '../devices/device-manager.js'
 import { DevicePlugin } from '../devices/plugin.js'
@@ -33,7 +33,7 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
     onChange,
     connect: (endpoint) => new DevicePlugin(new GrpcClient({ clock, socketPath: resolve(directory, endpoint) })),
     load: () => textOf(file),
-    save: (text) => writeFileWhole(file, text),
+    save: (text) => writeFileAtomically(file, text),
   })
   const servers: GrpcServer[] = []
   return {

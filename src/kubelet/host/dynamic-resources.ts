@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { QuorateError, messageOf } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import type { Client } from '../../client/client.js'
 import { DraDrivers, type DriverCaller } from '../dynamic-resources/drivers.js'
 import { DynamicResources } from '../dynamic-resources/dynamic-resources.js'
@@ -32,7 +32,7 @@ export function openDynamicResources({ rootDir, ...place }: DynamicResourcesPlac
       logger,
       drivers,
       load: () => textOf(file),
-      save: (text) => writeFileWhole(file, text),
+      save: (text) => writeFileAtomically(file, text),
       checksum: (text) => crc32(text),
     })
     return { drivers, claims }

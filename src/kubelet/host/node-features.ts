@@ -31,10 +31,10 @@ import type { NodeMetrics } from '../metrics/node-metrics.js'
 import { VolumeMetrics } from '../metrics/volume-metrics.js'
 import { nodeResources, type NodeResources } from '../nodes/allocatable.js'
 import type { NodeState } from '../nodes/node-object.js'
-import { appArmorRefusal, groupsRefusal } from '../pods/admission.js'
+import { appArmorFailure, supplementalGroupsFailure } from '../pods/admission.js'
 import { isActive, isTerminalPhase } from '../pods/containers.js'
-import type { Verdict } from '../pods/status.js'
-import { sysctlRefusal } from '../pods/sysctls.js'
+import type { PodFailure } from '../pods/status.js'
+import { sysctlFailure } from '../pods/sysctls.js'
 import type { Runtime } from '../runtime.js'
 import { CsiNode } from '../volumes/csi/csi-node.js'
 import { CsiDrivers } from '../volumes/csi/registration.js'
@@ -42,7 +42,7 @@ import { followKernelLog, type OomVictim } from '../machine/kernel-log.js'
 import { Logind } from '../machine/logind.js'
 import { ShutdownManager } from '../shutdown/shutdown-manager.js'
 import type { KubeletServerOptions } from '../server/kubelet-server.js'
-import type { NodeVolumes } from '../volumes/node-volumes.js'
+import type { VolumeManager } from '../volumes/volume-manager.js'
 import { type ImageFiles, imageVolume } from '../volumes/image/image.js'
 import { systemMounter } from '../volumes/mounter.js'
 import { openPodResources } from '../volumes/open.js'
@@ -77,7 +77,7 @@ export interface NodeFeaturesOptions {
 }
 
 export interface NodeFeatures {
-  readonly volumes: NodeVolumes
+  readonly volumes: VolumeManager
   readonly csiNode: CsiNode
   readonly machine: LinuxMachine
   readonly uses: PodUses
@@ -92,7 +92,7 @@ export interface NodeFeatures {
   /** Records a Warning event for a pod. */
   warn(pod: Pod, reason: string, message: string): void
   /** Returns the reason to reject a pod at admission, if any. */
-  admissionCheck(pod: Pod): Verdict | undefined
+  admissionCheck(pod: Pod): PodFailure | undefined
   /** Returns the parent cgroup of a pod's sandbox. */
   cgroupParent(pod: Pod): string
   /** Creates or updates the pod's cgroup. The runtime calls it before it creates the sandbox. */
@@ -175,7 +175,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     changed: (plugin, operation, change) => counted.volumeChanged(plugin, operation, change),
     onWarning: warn,
   })
-  await volumes.recognise()
+  await volumes.reconstruct()
   const pressure = new NodePressure({
     clock,
     logger,
@@ -234,11 +234,11 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     devices: plugins.manager,
     claims: dynamic.claims,
     admissionCheck: (pod) =>
-      shutdown.refusal() ??
-      sysctlRefusal(pod, configuration.allowedUnsafeSysctls) ??
-      appArmorRefusal(pod, hasAppArmor) ??
-      groupsRefusal(pod, options.abilities()) ??
-      pressure.refusal(pod) ??
+      shutdown.rejection() ??
+      sysctlFailure(pod, configuration.allowedUnsafeSysctls) ??
+      appArmorFailure(pod, hasAppArmor) ??
+      supplementalGroupsFailure(pod, options.abilities()) ??
+      pressure.rejection(pod) ??
       plugins.manager.admit(pod),
     cgroupParent: (pod) => cgroups.parent(pod),
     async prepare(pod) {
@@ -274,7 +274,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       const { workers, keeper, nodeEvent } = started
       const runs = (uid: string) => of.pod(uid)?.containers.some(isActive) ?? false
       const host = {
-        evict: (uid: string, podFailure: Verdict) => workers.evict(uid, podFailure),
+        evict: (uid: string, podFailure: PodFailure) => workers.evict(uid, podFailure),
         changed: () => keeper.stateChanged(options.nodeName),
       }
       pressure.start({
@@ -290,7 +290,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
         event: (message) => nodeEvent('Normal', 'Shutdown', message),
       })
       images?.start()
-      stopKernelLog = tellOfMemory(deps, ({ process: name, pid }) => {
+      stopKernelLog = watchSystemOom(deps, ({ process: name, pid }) => {
         nodeEvent('Warning', 'SystemOOM', `System OOM encountered, victim process: ${name}, pid: ${pid}`)
       })
       // Upstream's kubelet starts on cgroup v1 only if failCgroupV1 is false.
@@ -330,7 +330,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   }
 }
 
-function tellOfMemory({ clock, logger }: HostedDeps, victim: (victim: OomVictim) => void): () => void {
+function watchSystemOom({ clock, logger }: HostedDeps, victim: (victim: OomVictim) => void): () => void {
   try {
     return followKernelLog(clock, victim)
   } catch (error) {

@@ -19,7 +19,7 @@ export class Logind implements ShutdownNotice {
   #monitor: ChildProcess | undefined
 
   /** Raises logind's maximum delay to `seconds` if necessary, takes the lock and starts listening. */
-  async open(seconds: number, heard: (isEnding: boolean) => void): Promise<void> {
+  async open(seconds: number, onShutdown: (isEnding: boolean) => void): Promise<void> {
     if ((await this.#delaySeconds()) < seconds) {
       await mkdir(dirname(configuration), { recursive: true })
       await writeFile(configuration, `# Kubelet logind override\n[Login]\nInhibitDelayMaxSec=${seconds}\n`)
@@ -34,8 +34,8 @@ export class Logind implements ShutdownNotice {
     this.#monitor = monitor
     monitor.on('error', () => undefined)
     createInterface({ input: monitor.stdout }).on('line', (line) => {
-      const isEnding = endingOf(line)
-      if (isEnding !== undefined) heard(isEnding)
+      const isEnding = parseShutdownSignal(line)
+      if (isEnding !== undefined) onShutdown(isEnding)
     })
   }
 
@@ -66,7 +66,7 @@ export class Logind implements ShutdownNotice {
 }
 
 /** Parses a line of `busctl monitor`. Returns true if a shutdown begins, false if it is canceled, and undefined otherwise. */
-export function endingOf(line: string): boolean | undefined {
+export function parseShutdownSignal(line: string): boolean | undefined {
   try {
     const { member, payload } = JSON.parse(line) as { member?: string; payload?: { data?: readonly unknown[] } }
     return member === 'PrepareForShutdown' ? payload?.data?.[0] === true : undefined

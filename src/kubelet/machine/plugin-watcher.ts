@@ -125,11 +125,11 @@ export class PluginWatcher {
   async #register(path: string, inode: number): Promise<void> {
     const { connect, resolve, logger, handlers } = this.#options
     const registrar = connect(path)
-    const ask = (method: string, request: Uint8Array) => registrar.call(`/pluginregistration.Registration/${method}`, request, callMs)
+    const invoke = (method: string, request: Uint8Array) => registrar.call(`/pluginregistration.Registration/${method}`, request, callMs)
     const notifyStatus = (error = '') =>
-      ask('NotifyRegistrationStatus', registrationStatus.encode({ pluginRegistered: error === '', error }))
+      invoke('NotifyRegistrationStatus', registrationStatus.encode({ pluginRegistered: error === '', error }))
     try {
-      const { type = '', name = '', endpoint = path, supportedVersions = [] } = pluginInfo.decode(await ask('GetInfo', new Uint8Array()))
+      const { type = '', name = '', endpoint = path, supportedVersions = [] } = pluginInfo.decode(await invoke('GetInfo', new Uint8Array()))
       try {
         const handler = handlers[type]
         if (!handler) throw new Error(`handler not found corresponding to type "${type}"`)

@@ -7,9 +7,9 @@ const target: ProbeTarget = { kind: 'Readiness', probe: {}, podIp: '', timeoutMs
 
 test('counts results by pod, does not time failures, and drops the series of removed pods', () => {
   const probes = new ProbeMetrics()
-  probes.answered(probed('a'), target, 'successful', 0.1)
-  probes.answered(probed('a'), target, 'failed', 1)
-  probes.answered(probed('b'), target, 'unknown', 0.2)
+  probes.recordResult(probed('a'), target, 'successful', 0.1)
+  probes.recordResult(probed('a'), target, 'failed', 1)
+  probes.recordResult(probed('b'), target, 'unknown', 0.2)
   const labels = (name: string) => `container="main",pod="${name}",namespace="default"`
   const text = probes.text()
   expect(text).toContain(`prober_probe_total{probe_type="Readiness",result="successful",${labels('a')},pod_uid="uid-a"} 1\n`)

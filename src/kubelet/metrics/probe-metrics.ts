@@ -19,7 +19,7 @@ export class ProbeMetrics {
     )
   }
 
-  answered({ uid, pod }: Pick<PodRecord, 'uid' | 'pod'>, { kind, container }: ProbeTarget, result: ProbeResult, seconds: number): void {
+  recordResult({ uid, pod }: Pick<PodRecord, 'uid' | 'pod'>, { kind, container }: ProbeTarget, result: ProbeResult, seconds: number): void {
     const { namespace = '', name = '' } = pod.metadata
     this.#total.inc([kind, result, container.name, name, namespace, uid])
     // The duration of a failed probe is usually just its timeout.

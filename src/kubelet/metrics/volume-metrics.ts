@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.js'
 import type { Metrics } from '../../base/metrics.js'
 import type { FileSystemStats } from '../server/stats-summary.js'
-import type { PodVolume } from '../volumes/node-volumes.js'
+import type { PodVolume } from '../volumes/volume-manager.js'
 import { claimOf } from '../volumes/pod-volumes.js'
 
 /**
@@ -21,11 +21,11 @@ interface Claim {
 }
 
 /** This is long enough for a slow disk, and shorter than Prometheus's scrape timeout. */
-const patienceMs = 2_000
+const measureTimeoutMs = 2_000
 
 export class VolumeMetrics {
   readonly #options: VolumeMetricsOptions
-  readonly #asked = new Set<string>()
+  readonly #pendingPaths = new Set<string>()
   #sizes: readonly (readonly [labels: readonly string[], size: FileSystemStats])[] = []
 
   constructor(metrics: Metrics, options: VolumeMetricsOptions) {
@@ -67,7 +67,7 @@ export class VolumeMetrics {
       }),
     )
     await new Promise<void>((resolve) => {
-      const cancel = clock.timer(patienceMs, resolve)
+      const cancel = clock.timer(measureTimeoutMs, resolve)
       void all.then(() => {
         cancel()
         resolve()
@@ -77,12 +77,12 @@ export class VolumeMetrics {
   }
 
   async #sizeOf(path: string): Promise<FileSystemStats | undefined> {
-    if (this.#asked.has(path)) return undefined
-    this.#asked.add(path)
+    if (this.#pendingPaths.has(path)) return undefined
+    this.#pendingPaths.add(path)
     try {
       return await this.#options.fileSystem(path)
     } finally {
-      this.#asked.delete(path)
+      this.#pendingPaths.delete(path)
     }
   }
 

@@ -128,7 +128,7 @@ function nodeConditions(states: readonly NodeState[], old: readonly NodeConditio
 }
 
 /** Returns whether the Node's conditions match the kubelet's. */
-export function saysWhatIs(node: Node, { conditions }: NodeDescription): boolean {
+export function conditionsMatch(node: Node, { conditions }: NodeDescription): boolean {
   return (conditions?.() ?? healthyStates).every(({ type, status }) =>
     node.status?.conditions?.some((condition) => condition.type === type && condition.status === status),
   )

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Node, Pod } from '../../api/types/core-v1.js'
-import { appArmorRefusal, groupsRefusal, refusalOf } from './admission.js'
+import { appArmorFailure, supplementalGroupsFailure, admissionFailure } from './admission.js'
 import { NodeUsage, shareOf } from './node-usage.js'
-import { sysctlRefusal } from './sysctls.js'
+import { sysctlFailure } from './sysctls.js'
 
 const node: Node = {
   metadata: { name: 'n', labels: { zone: 'a', cores: '8' } },
@@ -13,21 +13,21 @@ const podOf = (spec: Partial<Pod['spec']> = {}): Pod => ({
   metadata: { name: 'p', uid: 'u' },
   spec: { containers: [{ name: 'a', image: 'a' }], tolerations: [{ operator: 'Exists' }], ...spec },
 })
-const refusal = (pod: Pod, usage = new NodeUsage(), isStatic = false) =>
-  refusalOf({ pod, node, usage, share: shareOf(pod), isStatic })?.reason
+const rejectionReason = (pod: Pod, usage = new NodeUsage(), isStatic = false) =>
+  admissionFailure({ pod, node, usage, share: shareOf(pod), isStatic })?.reason
 const asking = (requests: Record<string, string>) => podOf({ containers: [{ name: 'a', image: 'a', resources: { requests } }] })
 
 test('requests must fit the node, and unknown resources are ignored', () => {
   const usage = new NodeUsage()
   usage.add('first', shareOf(asking({ cpu: '600m' })))
-  expect(refusal(asking({ cpu: '400m' }), usage)).toBeUndefined()
-  expect(refusal(asking({ cpu: '401m' }), usage)).toBe('OutOfcpu')
-  expect(refusal(asking({ memory: '2Gi' }), usage)).toBe('OutOfmemory')
-  expect(refusal(asking({ 'example.com/gpu': '1' }), usage)).toBeUndefined()
+  expect(rejectionReason(asking({ cpu: '400m' }), usage)).toBeUndefined()
+  expect(rejectionReason(asking({ cpu: '401m' }), usage)).toBe('OutOfcpu')
+  expect(rejectionReason(asking({ memory: '2Gi' }), usage)).toBe('OutOfmemory')
+  expect(rejectionReason(asking({ 'example.com/gpu': '1' }), usage)).toBeUndefined()
   usage.delete('first')
-  expect(refusal(asking({ cpu: '1' }), usage)).toBeUndefined()
+  expect(rejectionReason(asking({ cpu: '1' }), usage)).toBeUndefined()
   for (const uid of ['1', '2', '3']) usage.add(uid, shareOf(podOf()))
-  expect(refusal(podOf(), usage)).toBe('OutOfpods')
+  expect(rejectionReason(podOf(), usage)).toBe('OutOfpods')
 })
 
 test('extended resources from a ResourceClaim do not count against the node (KEP-5004)', () => {
@@ -36,12 +36,13 @@ test('extended resources from a ResourceClaim do not count against the node (KEP
   const wanting = asking({ [gpu]: '1' })
   const requestMappings = [{ containerName: 'a', resourceName: gpu, requestName: 'r' }]
   const having = { ...wanting, status: { extendedResourceClaimStatus: { resourceClaimName: 'c', requestMappings } } }
-  const reasonFor = (pod: Pod) => refusalOf({ pod, node: without, usage: new NodeUsage(), share: shareOf(pod), isStatic: false })?.reason
+  const reasonFor = (pod: Pod) =>
+    admissionFailure({ pod, node: without, usage: new NodeUsage(), share: shareOf(pod), isStatic: false })?.reason
   expect([reasonFor(wanting), reasonFor(having)]).toEqual([`OutOf${gpu}`, undefined])
 })
 
 test('a pod whose selector or affinity does not match is rejected with NodeAffinity', () => {
-  expect(refusal(podOf({ nodeSelector: { zone: 'b' } }))).toBe('NodeAffinity')
+  expect(rejectionReason(podOf({ nodeSelector: { zone: 'b' } }))).toBe('NodeAffinity')
   const requires = (operator: 'Gt' | 'NotIn' | 'Exists', key: string, values: string[]) =>
     podOf({
       affinity: {
@@ -50,10 +51,10 @@ test('a pod whose selector or affinity does not match is rejected with NodeAffin
         },
       },
     })
-  expect(refusal(requires('Gt', 'cores', ['4']))).toBeUndefined()
-  expect(refusal(requires('Gt', 'cores', ['8']))).toBe('NodeAffinity')
-  expect(refusal(requires('NotIn', 'missing', ['x']))).toBeUndefined()
-  expect(refusal(requires('Exists', 'missing', []))).toBe('NodeAffinity')
+  expect(rejectionReason(requires('Gt', 'cores', ['4']))).toBeUndefined()
+  expect(rejectionReason(requires('Gt', 'cores', ['8']))).toBe('NodeAffinity')
+  expect(rejectionReason(requires('NotIn', 'missing', ['x']))).toBeUndefined()
+  expect(rejectionReason(requires('Exists', 'missing', []))).toBe('NodeAffinity')
 })
 
 test('host ports are exclusive, and 0.0.0.0 conflicts with every address', () => {
@@ -61,28 +62,28 @@ test('host ports are exclusive, and 0.0.0.0 conflicts with every address', () =>
     podOf({ containers: [{ name: 'a', image: 'a', ports: [{ containerPort: 80, hostPort, ...(hostIP ? { hostIP } : {}) }] }] })
   const usage = new NodeUsage()
   usage.add('first', shareOf(on(80, '127.0.0.1')))
-  expect(refusal(on(80), usage)).toBe('NodePorts')
-  expect(refusal(on(80, '127.0.0.2'), usage)).toBeUndefined()
-  expect(refusal(on(81), usage)).toBeUndefined()
+  expect(rejectionReason(on(80), usage)).toBe('NodePorts')
+  expect(rejectionReason(on(80, '127.0.0.2'), usage)).toBeUndefined()
+  expect(rejectionReason(on(81), usage)).toBeUndefined()
 })
 
 test('an untolerated NoExecute taint rejects all but static pods', () => {
-  expect(refusal(podOf({ tolerations: [] }))).toBe('TaintToleration')
-  expect(refusal(podOf({ tolerations: [] }), new NodeUsage(), true)).toBeUndefined()
+  expect(rejectionReason(podOf({ tolerations: [] }))).toBe('TaintToleration')
+  expect(rejectionReason(podOf({ tolerations: [] }), new NodeUsage(), true)).toBeUndefined()
 })
 
 test('supplementalGroupsPolicy Strict requires runtime support (KEP-3619)', () => {
   const strict = podOf({ securityContext: { supplementalGroupsPolicy: 'Strict' } })
-  expect(groupsRefusal(strict, {})?.reason).toBe('SupplementalGroupsPolicyNotSupported')
-  expect(groupsRefusal(strict, { features: { supplementalGroupsPolicy: true } })).toBeUndefined()
-  expect(groupsRefusal(podOf(), {})).toBeUndefined()
+  expect(supplementalGroupsFailure(strict, {})?.reason).toBe('SupplementalGroupsPolicyNotSupported')
+  expect(supplementalGroupsFailure(strict, { features: { supplementalGroupsPolicy: true } })).toBeUndefined()
+  expect(supplementalGroupsFailure(podOf(), {})).toBeUndefined()
 })
 
 test('an AppArmor profile is rejected on a node without AppArmor', () => {
   const confined = podOf({ securityContext: { appArmorProfile: { type: 'RuntimeDefault' } } })
-  expect(appArmorRefusal(confined, true)).toBeUndefined()
-  expect(appArmorRefusal(podOf({ securityContext: { appArmorProfile: { type: 'Unconfined' } } }), false)).toBeUndefined()
-  expect(appArmorRefusal(confined, false)?.message).toBe('Cannot enforce AppArmor: AppArmor is not enabled on the host')
+  expect(appArmorFailure(confined, true)).toBeUndefined()
+  expect(appArmorFailure(podOf({ securityContext: { appArmorProfile: { type: 'Unconfined' } } }), false)).toBeUndefined()
+  expect(appArmorFailure(confined, false)?.message).toBe('Cannot enforce AppArmor: AppArmor is not enabled on the host')
 })
 
 test.each([
@@ -94,5 +95,5 @@ test.each([
   ['net.ipv4.tcp_syncookies', { hostNetwork: true }, '"net.ipv4.tcp_syncookies" not allowed with host Net enabled'],
 ])('a sysctl must be allowed and must not affect a host namespace: %s %o', (name, spec, fault) => {
   const pod = podOf({ ...spec, securityContext: { sysctls: [{ name, value: '1' }] } })
-  expect(sysctlRefusal(pod, ['kernel.msg*'])?.message).toBe(fault && `forbidden sysctl: ${fault}`)
+  expect(sysctlFailure(pod, ['kernel.msg*'])?.message).toBe(fault && `forbidden sysctl: ${fault}`)
 })

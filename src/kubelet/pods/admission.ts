@@ -3,7 +3,7 @@ import { amountOf } from '../../api/resource-usage/amount.js'
 import { requiredNodeMatcher, untoleratedTaint } from '../../api/selectors/node.js'
 import type { Node, NodeStatus, Pod } from '../../api/types/core-v1.js'
 import { type NodeUsage, type PodShare, unitsOf } from './node-usage.js'
-import type { Verdict } from './status.js'
+import type { PodFailure } from './status.js'
 
 export interface Admission {
   readonly pod: Pod
@@ -22,7 +22,7 @@ export interface Admission {
  * Returns the reason to reject a pod, or undefined to admit it, like lifecycle.predicateAdmitHandler. It repeats the scheduler's checks,
  * because the pod may have bypassed the scheduler or the node may have changed.
  */
-export function refusalOf(admission: Admission): Verdict | undefined {
+export function admissionFailure(admission: Admission): PodFailure | undefined {
   const { pod, node, usage, share, isStatic } = admission
   if (pod.spec?.os?.name && pod.spec.os.name !== (node.status?.nodeInfo?.operatingSystem ?? 'linux'))
     return {
@@ -38,13 +38,13 @@ export function refusalOf(admission: Admission): Verdict | undefined {
 }
 
 /** A runtime without support for the Strict policy (KEP-3619) would silently add the image's groups. */
-export function groupsRefusal({ spec }: Pod, { features }: Pick<NodeStatus, 'features'>): Verdict | undefined {
+export function supplementalGroupsFailure({ spec }: Pod, { features }: Pick<NodeStatus, 'features'>): PodFailure | undefined {
   if (spec?.securityContext?.supplementalGroupsPolicy !== 'Strict' || features?.supplementalGroupsPolicy) return undefined
   return { reason: 'SupplementalGroupsPolicyNotSupported', message: 'SupplementalGroupsPolicy=Strict is not supported in this node' }
 }
 
 /** Rejects a pod that would otherwise run without its AppArmor profile. */
-export function appArmorRefusal({ spec }: Pod, hasAppArmor: boolean): Verdict | undefined {
+export function appArmorFailure({ spec }: Pod, hasAppArmor: boolean): PodFailure | undefined {
   const profiles = [spec, ...allContainers(spec)].map((each) => each?.securityContext?.appArmorProfile?.type ?? 'Unconfined')
   if (hasAppArmor || profiles.every((type) => type === 'Unconfined')) return undefined
   return { reason: 'AppArmor', message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host' }
@@ -57,11 +57,11 @@ const predicates = {
   TaintToleration: "node(s) had taints that the pod didn't tolerate",
 }
 
-function predicateFailed(name: keyof typeof predicates): Verdict {
+function predicateFailed(name: keyof typeof predicates): PodFailure {
   return { reason: name, message: `Predicate ${name} failed: ${predicates[name]}` }
 }
 
-function lackingResource(admission: Admission): Verdict | undefined {
+function lackingResource(admission: Admission): PodFailure | undefined {
   const [first] = shortageOf(admission)
   if (!first) return undefined
   const [name] = first

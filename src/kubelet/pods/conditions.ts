@@ -3,7 +3,7 @@ import type { ContainerStatus, Pod, PodCondition } from '../../api/types/core-v1
 import { isSidecar, isTerminalPhase } from './containers.js'
 
 /** The conditions that stay in the status whether they are true or false. */
-const standing = [
+const permanentConditions = [
   'PodReadyToStartContainers',
   'Initialized',
   'Ready',
@@ -12,9 +12,9 @@ const standing = [
   'AllContainersRestarting',
 ] as const
 /** The conditions that are present only while they are true. */
-export const passingConditions = ['PodResizePending', 'PodResizeInProgress'] as const
+export const transientConditions = ['PodResizePending', 'PodResizeInProgress'] as const
 /** The conditions that a kubelet owns. Others (readiness gates, DisruptionTarget) belong to their writers and are left alone. */
-export const kubeletConditions = [...standing, ...passingConditions] as const
+export const kubeletConditions = [...permanentConditions, ...transientConditions] as const
 
 export interface ConditionInput {
   readonly pod: Pod
@@ -27,25 +27,26 @@ export interface ConditionInput {
   readonly at: string
 }
 
-type Verdict = { readonly status: 'True' | 'False'; readonly reason?: string; readonly message?: string }
+type ConditionState = { readonly status: 'True' | 'False'; readonly reason?: string; readonly message?: string }
 
 /** The kubelet's conditions, keeping lastTransitionTime where the status did not change. */
 export function conditionsOf(input: ConditionInput, old: readonly PodCondition[]): PodCondition[] {
-  const containersReady = containersReadyVerdict(input)
-  const verdicts: Record<(typeof standing)[number], Verdict> = {
+  const containersReady = containersReadyCondition(input)
+  const states: Record<(typeof permanentConditions)[number], ConditionState> = {
     PodReadyToStartContainers: { status: input.hasSandbox && !isTerminalPhase(input.phase) ? 'True' : 'False' },
-    Initialized: initializedVerdict(input, old),
-    Ready: readyVerdict(input, containersReady, old),
+    Initialized: initializedCondition(input, old),
+    Ready: readyCondition(input, containersReady, old),
     ContainersReady: containersReady,
     PodScheduled: { status: 'True' },
-    AllContainersRestarting: restartingVerdict(input),
+    AllContainersRestarting: restartingCondition(input),
   }
   const generation = input.pod.metadata.generation
   const { spec } = input.pod
-  const said = spec && mayRestartAll(spec) ? standing : standing.filter((type) => type !== 'AllContainersRestarting')
-  return said.map((type) => {
+  const reported =
+    spec && mayRestartAll(spec) ? permanentConditions : permanentConditions.filter((type) => type !== 'AllContainersRestarting')
+  return reported.map((type) => {
     const before = old.find((condition) => condition.type === type)
-    const { status, reason, message } = verdicts[type]
+    const { status, reason, message } = states[type]
     return {
       type,
       ...(generation ? { observedGeneration: generation } : {}),
@@ -57,7 +58,7 @@ export function conditionsOf(input: ConditionInput, old: readonly PodCondition[]
   })
 }
 
-function initializedVerdict({ pod, phase, init }: ConditionInput, old: readonly PodCondition[]): Verdict {
+function initializedCondition({ pod, phase, init }: ConditionInput, old: readonly PodCondition[]): ConditionState {
   if (phase === 'Succeeded') return { status: 'True', reason: 'PodCompleted' }
   const waiting = (pod.spec?.initContainers ?? [])
     .filter((container) => {
@@ -73,14 +74,14 @@ function initializedVerdict({ pod, phase, init }: ConditionInput, old: readonly 
 }
 
 /** Returns the AllContainersRestarting condition (KEP-5532). */
-function restartingVerdict({ phase, restartsAll }: ConditionInput): Verdict {
+function restartingCondition({ phase, restartsAll }: ConditionInput): ConditionState {
   if (phase === 'Succeeded') return { status: 'False', reason: 'PodCompleted' }
   if (phase === 'Failed') return { status: 'False', reason: 'PodFailed' }
   if (!restartsAll) return { status: 'False' }
   return { status: 'True', reason: 'RestartAllContainersStarted', message: 'container exited with restart policy rule' }
 }
 
-function containersReadyVerdict({ pod, phase, init, containers }: ConditionInput): Verdict {
+function containersReadyCondition({ pod, phase, init, containers }: ConditionInput): ConditionState {
   if (phase === 'Succeeded') return { status: 'False', reason: 'PodCompleted' }
   if (phase === 'Failed') return { status: 'False', reason: 'PodFailed' }
   const sidecars = (pod.spec?.initContainers ?? []).filter(isSidecar)
@@ -92,7 +93,7 @@ function containersReadyVerdict({ pod, phase, init, containers }: ConditionInput
 }
 
 /** A pod is Ready if ContainersReady and all readiness gates are true (KEP-580). */
-function readyVerdict({ pod }: ConditionInput, containersReady: Verdict, old: readonly PodCondition[]): Verdict {
+function readyCondition({ pod }: ConditionInput, containersReady: ConditionState, old: readonly PodCondition[]): ConditionState {
   if (containersReady.status === 'False') return containersReady
   const unmet: string[] = []
   for (const { conditionType } of pod.spec?.readinessGates ?? []) {

@@ -9,6 +9,6 @@ export function isCritical(pod: Pod): boolean {
 }
 
 /** Returns whether `critical` may preempt `other`. */
-export function yieldsTo(other: Pod, critical: Pod): boolean {
+export function isPreemptable(other: Pod, critical: Pod): boolean {
   return !isCritical(other) || (critical.spec?.priority ?? 0) > (other.spec?.priority ?? 0)
 }

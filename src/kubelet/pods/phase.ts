@@ -8,7 +8,7 @@ type Exit = Pick<ContainerStateTerminated, 'exitCode' | 'reason'>
 type Statuses = Pick<PodStatus, 'initContainerStatuses' | 'containerStatuses'>
 
 /** Computes the pod's phase from its container states. If `ending` is true, the pod is terminating and every exit is final. */
-export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): NonNullable<PodStatus['phase']> {
+export function getPhase(pod: Pod, statuses: Statuses, ending: boolean): NonNullable<PodStatus['phase']> {
   const byName = (list: readonly ContainerStatus[] | undefined, container: Container) =>
     list?.find((status) => status.name === container.name)
   const ends = (container: Container, { exitCode, reason }: Exit, init: boolean) =>

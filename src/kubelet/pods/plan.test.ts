@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
-import { type PodView, planRun, planStop } from './plan.js'
+import { type PodView, computePodActions, planStop } from './plan.js'
 import { RestartBackoff } from './restart-backoff.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
@@ -29,11 +29,11 @@ function viewOf(pod: Pod, states: RuntimeContainer[], more: Partial<PodView> = {
   return { pod, runtime, probes, backoff: new RestartBackoff(), restartsBefore: () => 0, nowMs, ...more }
 }
 
-const starts = (view: PodView) => planRun(view).start.map(({ container: { name }, attempt }) => `${name}#${attempt}`)
+const starts = (view: PodView) => computePodActions(view).start.map(({ container: { name }, attempt }) => `${name}#${attempt}`)
 
 describe('a pod that is meant to run', () => {
   test('first gets its sandbox', () => {
-    expect(planRun({ ...viewOf(podOf([container('a')]), []), runtime: undefined })).toMatchObject({ sandbox: true, start: [] })
+    expect(computePodActions({ ...viewOf(podOf([container('a')]), []), runtime: undefined })).toMatchObject({ sandbox: true, start: [] })
   })
 
   test('starts init containers one after another, then all main containers', () => {
@@ -56,7 +56,7 @@ describe('a pod that is meant to run', () => {
     const backoff = new RestartBackoff()
     expect(starts(viewOf(pod, [exited('a', 0)], { backoff }))).toEqual(['a#1'])
     backoff.restarted('a', nowMs, nowMs)
-    const again = planRun(viewOf(pod, [exited('a', 1, 1)], { backoff }))
+    const again = computePodActions(viewOf(pod, [exited('a', 1, 1)], { backoff }))
     expect(again.start).toEqual([])
     expect(again.backingOff).toEqual([{ container: 'a', delayMs: 10_000, untilMs: nowMs + 10_000 }])
     expect(starts(viewOf(pod, [exited('a', 1, 1)], { backoff, nowMs: nowMs + 10_000 }))).toEqual(['a#2'])
@@ -78,7 +78,7 @@ describe('a pod that is meant to run', () => {
   test('stops a container that failed a probe, and names the probe', () => {
     const stops = (started: boolean) => {
       const probes = { started: () => started, ready: () => false, alive: () => false }
-      return planRun(viewOf(podOf([container('a')]), [state('a', {})], { probes })).stop
+      return computePodActions(viewOf(podOf([container('a')]), [state('a', {})], { probes })).stop
     }
     expect(stops(true)).toMatchObject([{ container: { name: 'a' }, why: 'liveness' }])
     expect(stops(false)).toMatchObject([{ container: { name: 'a' }, why: 'startup' }])
@@ -86,7 +86,9 @@ describe('a pod that is meant to run', () => {
 
   test('stops its sidecars when its app containers have finished', () => {
     const pod = podOf([container('a')], [sidecar('s')], 'Never')
-    expect(planRun(viewOf(pod, [state('s', {}), exited('a', 0)])).stop).toMatchObject([{ container: { name: 's' }, why: 'pod-ends' }])
+    expect(computePodActions(viewOf(pod, [state('s', {}), exited('a', 0)])).stop).toMatchObject([
+      { container: { name: 's' }, why: 'pod-ends' },
+    ])
   })
 })
 

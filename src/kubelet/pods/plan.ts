@@ -24,7 +24,7 @@ export interface ProbeResults {
   alive(container: RuntimeContainer): boolean
 }
 
-export interface PodPlan {
+export interface PodActions {
   readonly sandbox: boolean
   readonly start: readonly ContainerStart[]
   readonly stop: readonly ContainerStop[]
@@ -54,7 +54,7 @@ interface Draft {
 }
 
 /** Returns the next actions for a pod that should be running. */
-export function planRun(view: PodView): PodPlan {
+export function computePodActions(view: PodView): PodActions {
   if (!view.runtime) return { sandbox: true, start: [], stop: [], backingOff: [] }
   // Containers that outlive their sandbox have lost its shared namespaces.
   if (view.runtime.sandboxLost && view.runtime.containers.some(isActive)) return planStop(view)
@@ -73,7 +73,7 @@ export function planRun(view: PodView): PodPlan {
 }
 
 /** Stops all containers, then removes them. The triggering containers go last, because their exits mark the restart as pending. */
-function planRestartOfAll({ pod, runtime }: PodView, sources: readonly Container[]): PodPlan {
+function planRestartOfAll({ pod, runtime }: PodView, sources: readonly Container[]): PodActions {
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])]
   const running = all.filter(({ name }) => isActive(currentAttempt(runtime, name)))
   const stop = running.map((container) => ({ container, why: 'all-restart' as const }))
@@ -83,7 +83,7 @@ function planRestartOfAll({ pod, runtime }: PodView, sources: readonly Container
 }
 
 /** Plans a termination, which stops app containers first and then sidecars in reverse order (KEP-753). */
-export function planStop(view: Pick<PodView, 'pod' | 'runtime'>): PodPlan {
+export function planStop(view: Pick<PodView, 'pod' | 'runtime'>): PodActions {
   const { pod, runtime } = view
   const running = (container: Container) => isActive(currentAttempt(runtime, container.name))
   const inits = pod.spec?.initContainers ?? []

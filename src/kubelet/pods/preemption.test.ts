@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { shareOf } from './node-usage.js'
-import { preempted } from './preemption.js'
+import { podsToPreempt } from './preemption.js'
 
 const occupant = (uid: string, requests: Record<string, string>, isGuaranteed = false) => {
   const resources = isGuaranteed ? { requests, limits: requests } : { requests }
@@ -14,7 +14,7 @@ const crowd = [
   occupant('large', { cpu: '900m', memory: '1Mi' }),
   occupant('promised', { cpu: '1', memory: '1Mi' }, true),
 ]
-const leaving = (shortage: Record<string, number>) => preempted(crowd, new Map(Object.entries(shortage)))?.map(({ uid }) => uid)
+const leaving = (shortage: Record<string, number>) => podsToPreempt(crowd, new Map(Object.entries(shortage)))?.map(({ uid }) => uid)
 
 test.each([
   ['the smallest that is enough goes', { cpu: 400 }, ['middle']],

@@ -6,7 +6,7 @@ import { qosClassOf } from '../../api/pods/qos.js'
  * Chooses the pods to preempt for a critical pod, like pkg/kubelet/preemption. It prefers lower QoS classes, fewer pods and smaller
  * requests.
  */
-export interface Occupant {
+export interface PreemptionCandidate {
   readonly uid: string
   readonly pod: Pod
   readonly share: PodShare
@@ -16,7 +16,7 @@ export interface Occupant {
 export type Shortage = ReadonlyMap<string, number>
 
 /** Returns the victims, or undefined if preempting every candidate would not be enough. */
-export function preempted(occupants: readonly Occupant[], shortage: Shortage): readonly Occupant[] | undefined {
+export function podsToPreempt(occupants: readonly PreemptionCandidate[], shortage: Shortage): readonly PreemptionCandidate[] | undefined {
   if (less(shortage, occupants).size > 0) return undefined
   const of = (qos: string) => occupants.filter(({ pod }) => qosClassOf(pod) === qos)
   const [bestEffort, burstable, guaranteed] = [of('BestEffort'), of('Burstable'), of('Guaranteed')]
@@ -26,7 +26,7 @@ export function preempted(occupants: readonly Occupant[], shortage: Shortage): r
   return [...fewest(bestEffort, less(shortage, [...middle, ...best])), ...middle, ...best]
 }
 
-function less(shortage: Shortage, gone: readonly Occupant[]): Shortage {
+function less(shortage: Shortage, gone: readonly PreemptionCandidate[]): Shortage {
   const left = [...shortage].map(([name, amount]) => [name, gone.reduce((sum, { share }) => sum - given(share, name), amount)] as const)
   return new Map(left.filter(([, amount]) => amount > 0))
 }
@@ -36,11 +36,11 @@ function given({ requests }: PodShare, resource: string): number {
 }
 
 /** Greedily picks the pod that comes closest to covering the remaining shortage. */
-function fewest(occupants: readonly Occupant[], shortage: Shortage): Occupant[] {
-  const chosen: Occupant[] = []
+function fewest(occupants: readonly PreemptionCandidate[], shortage: Shortage): PreemptionCandidate[] {
+  const chosen: PreemptionCandidate[] = []
   let [left, missing] = [[...occupants], shortage]
   while (missing.size > 0 && left.length > 0) {
-    const [nearest] = left.toSorted((a, b) => distance(a, missing) - distance(b, missing) || bySize(a, b)) as [Occupant]
+    const [nearest] = left.toSorted((a, b) => distance(a, missing) - distance(b, missing) || bySize(a, b)) as [PreemptionCandidate]
     chosen.push(nearest)
     left = left.filter((occupant) => occupant !== nearest)
     missing = less(missing, [nearest])
@@ -49,10 +49,10 @@ function fewest(occupants: readonly Occupant[], shortage: Shortage): Occupant[] 
 }
 
 /** Sums the squared fractions that would still be missing, so that units do not matter. */
-function distance({ share }: Occupant, shortage: Shortage): number {
+function distance({ share }: PreemptionCandidate, shortage: Shortage): number {
   return [...shortage].reduce((sum, [name, amount]) => sum + (Math.max(amount - given(share, name), 0) / amount) ** 2, 0)
 }
 
-function bySize({ share: a }: Occupant, { share: b }: Occupant): number {
+function bySize({ share: a }: PreemptionCandidate, { share: b }: PreemptionCandidate): number {
   return given(a, 'memory') - given(b, 'memory') || given(a, 'cpu') - given(b, 'cpu')
 }

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../api/object.js'
 import type { PodCondition, PodStatus } from '../../api/types/core-v1.js'
-import { passingConditions } from './conditions.js'
+import { transientConditions } from './conditions.js'
 import { jsonEqual } from './equal.js'
 
 /**
@@ -36,7 +36,7 @@ function changedConditions(old: readonly PodCondition[], wanted: readonly PodCon
       ...(before?.message && !condition.message ? { message: null } : {}),
     })
   }
-  for (const type of passingConditions)
+  for (const type of transientConditions)
     if (old.some((condition) => condition.type === type) && !wanted.some((condition) => condition.type === type))
       changed.push({ type, $patch: 'delete' })
   return changed

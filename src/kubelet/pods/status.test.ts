@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { Container, Pod, PodStatus } from '../../api/types/core-v1.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 import { jsonEqual } from './equal.js'
-import { statusOf, type StatusInput } from './status.js'
+import { generatePodStatus, type StatusInput } from './status.js'
 import { statusPatch } from './status-patch.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
@@ -26,7 +26,7 @@ const exited = (name: string, exitCode: number) => state(name, { state: 'exited'
 
 function statusWith(pod: Pod, states: RuntimeContainer[] | undefined, more: Partial<StatusInput> = {}): PodStatus {
   const runtime: RuntimePod | undefined = states && { uid: 'u', namespace: 'n', name: 'p', ips: ['10.0.0.1'], containers: states }
-  return statusOf({
+  return generatePodStatus({
     pod,
     old: {},
     runtime,

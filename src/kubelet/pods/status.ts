@@ -3,7 +3,7 @@ import { mayRestartAll, restartsAll as restartsAllAfter } from '../../api/pods/r
 import { formatAmount } from '../../api/resource-usage/amount.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Container, ContainerState, ContainerStatus, Pod, PodCondition, PodStatus, ResourceStatus } from '../../api/types/core-v1.js'
-import { wholePod } from '../resize/given.js'
+import { wholePod } from '../resize/allocation.js'
 import { type Resize, resizeConditions } from '../resize/resize.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 import { conditionsOf } from './conditions.js'
@@ -17,7 +17,7 @@ import {
   restartSources,
   restartsAfter,
 } from './containers.js'
-import { phaseOf, restartingAll } from './phase.js'
+import { getPhase, restartingAll } from './phase.js'
 import type { ProbeResults } from './plan.js'
 import { qosClassOf } from '../../api/pods/qos.js'
 import { wasReached } from './reached.js'
@@ -29,7 +29,7 @@ export interface Waiting {
 }
 
 /** Why the kubelet itself failed a pod ("OutOfcpu", "DeadlineExceeded"). */
-export interface Verdict {
+export interface PodFailure {
   readonly reason: string
   readonly message: string
   /** Overrides the pod's termination grace period. */
@@ -46,7 +46,7 @@ export interface StatusInput {
   readonly probes: ProbeResults
   readonly waiting: ReadonlyMap<string, Waiting>
   /** Set if the kubelet rejected or failed the pod. */
-  readonly podFailure: Verdict | undefined
+  readonly podFailure: PodFailure | undefined
   /** Set during a resize, when `pod` has the allocated resources. */
   readonly resize?: Resize | undefined
   /** True if the pod is terminating, so no container will start. */
@@ -58,7 +58,7 @@ export interface StatusInput {
 }
 
 /** Computes the fields of a pod's status that the kubelet owns. */
-export function statusOf(input: StatusInput): PodStatus {
+export function generatePodStatus(input: StatusInput): PodStatus {
   const { pod, old, runtime, podFailure } = input
   const at = timestamp(input.nowMs)
   if (podFailure && !runtime && !old.containerStatuses) return rejected(pod, podFailure, old.startTime ?? at)
@@ -68,7 +68,7 @@ export function statusOf(input: StatusInput): PodStatus {
   const ephemeral = ephemeralContainers(pod).map((container) => ephemeralStatusOf(input, container))
   const restartsAll = !input.ending && restartSources(pod, runtime).length > 0
   // Container exits during RestartAllContainers do not affect the phase.
-  const own = () => phaseOf(pod, { initContainerStatuses: init, containerStatuses: containers }, input.ending)
+  const own = () => getPhase(pod, { initContainerStatuses: init, containerStatuses: containers }, input.ending)
   const phase = podFailure ? 'Failed' : restartsAll ? (old.phase ?? 'Running') : own()
   const settled = settlePhase(phase, old.phase, runtime)
   const ips = runtime && runtime.ips.length > 0 ? runtime.ips : (old.podIPs ?? []).map(({ ip }) => ip)
@@ -95,7 +95,7 @@ export function statusOf(input: StatusInput): PodStatus {
 }
 
 /** Returns the status of a rejected pod. It has no container statuses, so clients show the pod's reason. */
-function rejected(pod: Pod, { reason, message }: Verdict, startTime: string): PodStatus {
+function rejected(pod: Pod, { reason, message }: PodFailure, startTime: string): PodStatus {
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase: 'Failed',

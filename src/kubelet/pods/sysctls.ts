@@ -1,5 +1,5 @@
 import type { Pod } from '../../api/types/core-v1.js'
-import type { Verdict } from './status.js'
+import type { PodFailure } from './status.js'
 
 /** A pod may set upstream's safe sysctls (for kernel 4.15 and later) and those in allowedUnsafeSysctls, whose patterns can end in `*`. */
 const safe = [
@@ -20,16 +20,16 @@ const safe = [
 ]
 const ofIpc = /^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/
 
-export function sysctlRefusal({ spec }: Pod, allowedUnsafe: readonly string[]): Verdict | undefined {
+export function sysctlFailure({ spec }: Pod, allowedUnsafe: readonly string[]): PodFailure | undefined {
   const allowed = [...safe, ...allowedUnsafe.map(sysctlName)]
   for (const { name } of spec?.securityContext?.sysctls ?? []) {
-    const fault = faultOf(sysctlName(name), allowed, spec)
-    if (fault) return { reason: 'SysctlForbidden', message: `forbidden sysctl: ${fault}` }
+    const problem = sysctlProblem(sysctlName(name), allowed, spec)
+    if (problem) return { reason: 'SysctlForbidden', message: `forbidden sysctl: ${problem}` }
   }
   return undefined
 }
 
-function faultOf(name: string, allowed: readonly string[], { hostNetwork, hostIPC }: NonNullable<Pod['spec']> = { containers: [] }) {
+function sysctlProblem(name: string, allowed: readonly string[], { hostNetwork, hostIPC }: NonNullable<Pod['spec']> = { containers: [] }) {
   const isAllowed = allowed.some((pattern) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern))
   if (!isAllowed) return `"${name}" not allowlisted`
   if (ofIpc.test(name) && hostIPC) return `"${name}" not allowed with host IPC enabled`

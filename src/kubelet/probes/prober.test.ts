@@ -3,7 +3,7 @@ import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
-import { NoVerdict, Prober } from './prober.js'
+import { ProbeUnavailableError, Prober } from './prober.js'
 
 const probe = { httpGet: { port: 80 }, periodSeconds: 1, failureThreshold: 3, successThreshold: 1 }
 const container: Container = {
@@ -39,7 +39,11 @@ function setUp() {
     clock,
     random: seededRandom(1),
     probe: () =>
-      world.unasked ? Promise.reject(new NoVerdict('no runtime')) : world.down ? Promise.reject(new Error('refused')) : Promise.resolve(),
+      world.unasked
+        ? Promise.reject(new ProbeUnavailableError('no runtime'))
+        : world.down
+          ? Promise.reject(new Error('refused'))
+          : Promise.resolve(),
     onChange: () => void world.changes++,
     recordEvent: (_, __, ___, message) => void world.failures.push(message),
   })
@@ -66,17 +70,17 @@ test('a container is not ready after failureThreshold failures, and ready again 
 
 test('a warning from a successful probe is reported', async () => {
   const clock = new VirtualClock()
-  const told: string[] = []
+  const recorded: string[] = []
   const prober = new Prober({
     clock,
     random: seededRandom(1),
     onChange: () => undefined,
     probe: async () => 'Probe terminated redirects',
-    recordEvent: (_, container, reason, message) => void told.push(`${container} ${reason}: ${message}`),
+    recordEvent: (_, container, reason, message) => void recorded.push(`${container} ${reason}: ${message}`),
   })
   prober.observe({ ...pod, spec: { containers: [{ name: 'main', readinessProbe: probe }] } }, runtimePod(running('1')))
   await clock.advance(1_000)
-  expect(told).toEqual(['main ProbeWarning: Readiness probe warning: Probe terminated redirects'])
+  expect(recorded).toEqual(['main ProbeWarning: Readiness probe warning: Probe terminated redirects'])
 })
 
 test('a container is probed more often until it first becomes ready', async () => {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
 import type { Container, ContainerStatus, Pod, Probe } from '../../api/types/core-v1.js'
-import { Agenda } from '../agenda.js'
+import { TimerQueue } from '../timer-queue.js'
 import type { ProbeResults } from '../pods/plan.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 
@@ -22,7 +22,7 @@ export interface ProberOptions {
   /** Records upstream's event for a failure or a warning. */
   recordEvent(uid: string, container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void
   /** Called after every probe, for metrics. */
-  answered?(target: ProbeTarget, result: ProbeResult, seconds: number): void
+  onResult?(target: ProbeTarget, result: ProbeResult, seconds: number): void
 }
 
 export type ProbeResult = 'successful' | 'failed' | 'unknown'
@@ -39,7 +39,7 @@ export interface ProbeTarget {
 
 type Kind = ProbeTarget['kind']
 
-interface Watched {
+interface ProbeWorker {
   readonly uid: string
   readonly kind: Kind
   readonly container: Container
@@ -63,21 +63,21 @@ const firstSoonMs = 250
 const soonGrowth = 1.5
 
 /** The kubelet could not run the probe, so the previous result still applies. */
-export class NoVerdict extends Error {
+export class ProbeUnavailableError extends Error {
   override readonly name = 'NoVerdict'
 }
 
 export class Prober implements ProbeResults {
   readonly #options: ProberOptions
-  readonly #agenda: Agenda<Watched>
+  readonly #timers: TimerQueue<ProbeWorker>
   /** The probe workers by container ID. */
-  readonly #watched = new Map<string, Watched[]>()
+  readonly #workers = new Map<string, ProbeWorker[]>()
   /** The IDs of the probed containers, by pod UID. */
   readonly #pods = new Map<string, Set<string>>()
 
   constructor(options: ProberOptions) {
     this.#options = options
-    this.#agenda = new Agenda(options.clock, (watched) => void this.#ask(watched))
+    this.#timers = new TimerQueue(options.clock, (worker) => void this.#doProbe(worker))
   }
 
   started(container: RuntimeContainer): boolean {
@@ -94,11 +94,11 @@ export class Prober implements ProbeResults {
 
   /** Returns whether the container's startup probe has reached its failure threshold. */
   #gaveUp({ id }: RuntimeContainer): boolean {
-    return this.#watched.get(id)?.some(({ kind, gaveUp }) => kind === 'Startup' && gaveUp) ?? false
+    return this.#workers.get(id)?.some(({ kind, gaveUp }) => kind === 'Startup' && gaveUp) ?? false
   }
 
   #is(kind: Kind, { id }: RuntimeContainer): boolean {
-    return this.#watched.get(id)?.find((watched) => watched.kind === kind)?.good ?? true
+    return this.#workers.get(id)?.find((worker) => worker.kind === kind)?.good ?? true
   }
 
   /** Starts probing the pod's running containers, and stops probing the others. */
@@ -111,7 +111,7 @@ export class Prober implements ProbeResults {
       const container = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])].find(({ name }) => name === state.name)
       if (!container?.readinessProbe && !container?.livenessProbe && !container?.startupProbe) continue
       running.add(state.id)
-      if (!this.#watched.has(state.id)) this.#begin(pod, { uid, container, podIp: runtime?.ips[0] ?? '' }, state)
+      if (!this.#workers.has(state.id)) this.#begin(pod, { uid, container, podIp: runtime?.ips[0] ?? '' }, state)
     }
     for (const id of this.#pods.get(uid) ?? []) if (!running.has(id)) this.#end(id)
     if (running.size > 0) this.#pods.set(uid, running)
@@ -119,101 +119,101 @@ export class Prober implements ProbeResults {
   }
 
   stop(): void {
-    this.#agenda.stop()
+    this.#timers.stop()
   }
 
-  #begin(pod: Pod, target: Pick<Watched, 'uid' | 'container' | 'podIp'>, state: RuntimeContainer): void {
+  #begin(pod: Pod, target: Pick<ProbeWorker, 'uid' | 'container' | 'podIp'>, state: RuntimeContainer): void {
     const { container } = target
     const { id } = state
-    const told = state.started !== undefined
+    const reportsStartup = state.started !== undefined
     const before = statusBefore(pod, id)
-    const unasked = { successes: 0, failures: 0, busy: false, gaveUp: false, soonMs: firstSoonMs }
-    const of = (kind: Kind, probe: Probe | undefined, good: boolean): Watched[] =>
-      probe ? [{ ...target, ...unasked, kind, id, probe, isComponent: told, good }] : []
-    const startup = told ? [] : of('Startup', container.startupProbe, before?.started ?? false)
-    const readiness = of('Readiness', container.readinessProbe, told || (before?.ready ?? false))
+    const initialState = { successes: 0, failures: 0, busy: false, gaveUp: false, soonMs: firstSoonMs }
+    const of = (kind: Kind, probe: Probe | undefined, good: boolean): ProbeWorker[] =>
+      probe ? [{ ...target, ...initialState, kind, id, probe, isComponent: reportsStartup, good }] : []
+    const startup = reportsStartup ? [] : of('Startup', container.startupProbe, before?.started ?? false)
+    const readiness = of('Readiness', container.readinessProbe, reportsStartup || (before?.ready ?? false))
     const all = [...startup, ...readiness, ...of('Liveness', container.livenessProbe, true)]
-    this.#watched.set(id, all)
+    this.#workers.set(id, all)
     const waits = startup.some(({ good }) => !good)
-    for (const watched of all) {
-      if (watched.kind === 'Startup' ? watched.good : waits) continue
-      this.#schedule(watched, state.startedAtMs, told)
+    for (const worker of all) {
+      if (worker.kind === 'Startup' ? worker.good : waits) continue
+      this.#schedule(worker, state.startedAtMs, reportsStartup)
     }
   }
 
-  #schedule(watched: Watched, startedAtMs: number | undefined, spread: boolean): void {
+  #schedule(worker: ProbeWorker, startedAtMs: number | undefined, spread: boolean): void {
     const { clock, random } = this.#options
     const nowMs = clock.now()
-    const firstMs = (startedAtMs ?? nowMs) + (watched.probe.initialDelaySeconds ?? 0) * 1000
+    const firstMs = (startedAtMs ?? nowMs) + (worker.probe.initialDelaySeconds ?? 0) * 1000
     // Spread over a period, so that the probes of a node that has just come up do not all fall together.
-    const late = spread || nowMs - firstMs > periodMs(watched)
-    this.#agenda.set(watched, Math.max(firstMs, nowMs) + (late ? random.next() * periodMs(watched) : 0))
+    const late = spread || nowMs - firstMs > periodMs(worker)
+    this.#timers.set(worker, Math.max(firstMs, nowMs) + (late ? random.next() * periodMs(worker) : 0))
   }
 
   #end(id: string): void {
-    for (const watched of this.#watched.get(id) ?? []) this.#agenda.delete(watched)
-    this.#watched.delete(id)
+    for (const worker of this.#workers.get(id) ?? []) this.#timers.delete(worker)
+    this.#workers.delete(id)
   }
 
-  async #ask(watched: Watched): Promise<void> {
+  async #doProbe(worker: ProbeWorker): Promise<void> {
     const { clock, probe } = this.#options
-    this.#agenda.set(watched, clock.now() + (watched.isComponent ? clock.roughly(periodMs(watched)) : periodMs(watched)))
+    this.#timers.set(worker, clock.now() + (worker.isComponent ? clock.roughly(periodMs(worker)) : periodMs(worker)))
     // Skip this period if the previous probe is still running.
-    if (watched.busy) return
-    watched.busy = true
-    const { kind, container, podIp, uid } = watched
-    const target = { kind, uid, container, podIp, probe: watched.probe, timeoutMs: (watched.probe.timeoutSeconds ?? 1) * 1000 }
+    if (worker.busy) return
+    worker.busy = true
+    const { kind, container, podIp, uid } = worker
+    const target = { kind, uid, container, podIp, probe: worker.probe, timeoutMs: (worker.probe.timeoutSeconds ?? 1) * 1000 }
     const sinceMs = clock.monotonic()
     const outcome = await probe(target).then(
       (warning) => ({ warning, failure: undefined }),
       (error: unknown) => ({ warning: undefined, failure: error instanceof Error ? error : new Error(String(error)) }),
     )
-    watched.busy = false
-    if (!this.#watched.get(watched.id)?.includes(watched)) return
+    worker.busy = false
+    if (!this.#workers.get(worker.id)?.includes(worker)) return
     const { failure, warning } = outcome
-    const result = failure ? (failure instanceof NoVerdict ? 'unknown' : 'failed') : 'successful'
-    this.#options.answered?.(target, result, (clock.monotonic() - sinceMs) / 1000)
-    if (failure instanceof NoVerdict)
+    const result = failure ? (failure instanceof ProbeUnavailableError ? 'unknown' : 'failed') : 'successful'
+    this.#options.onResult?.(target, result, (clock.monotonic() - sinceMs) / 1000)
+    if (failure instanceof ProbeUnavailableError)
       this.#options.recordEvent(uid, container.name, 'Unhealthy', `${kind} probe errored and resulted in unknown state: ${failure.message}`)
     else {
       if (warning) this.#options.recordEvent(uid, container.name, 'ProbeWarning', `${kind} probe warning: ${warning}`)
-      this.#answered(watched, failure?.message)
+      this.#applyResult(worker, failure?.message)
     }
   }
 
   /** Stops a finished startup probe, and starts the other probes if it succeeded. */
-  #startupOver(startup: Watched): void {
-    this.#agenda.delete(startup)
+  #startupOver(startup: ProbeWorker): void {
+    this.#timers.delete(startup)
     if (!startup.good) return
-    for (const watched of this.#watched.get(startup.id) ?? []) if (watched.kind !== 'Startup') this.#schedule(watched, undefined, false)
+    for (const worker of this.#workers.get(startup.id) ?? []) if (worker.kind !== 'Startup') this.#schedule(worker, undefined, false)
   }
 
   /** Schedules an early retry. Kubernetes allows extra readiness probes while a container is not ready. */
-  #askSoon(watched: Watched): void {
-    if (watched.kind !== 'Readiness' || watched.good || watched.soonMs >= periodMs(watched)) return
-    this.#agenda.setEarlier(watched, this.#options.clock.now() + watched.soonMs)
-    watched.soonMs *= soonGrowth
+  #retrySoon(worker: ProbeWorker): void {
+    if (worker.kind !== 'Readiness' || worker.good || worker.soonMs >= periodMs(worker)) return
+    this.#timers.setEarlier(worker, this.#options.clock.now() + worker.soonMs)
+    worker.soonMs *= soonGrowth
   }
 
-  #answered(watched: Watched, failure: string | undefined): void {
-    const { successThreshold = 1, failureThreshold = 3 } = watched.probe
-    if (failure !== undefined) this.#askSoon(watched)
+  #applyResult(worker: ProbeWorker, failure: string | undefined): void {
+    const { successThreshold = 1, failureThreshold = 3 } = worker.probe
+    if (failure !== undefined) this.#retrySoon(worker)
     if (failure === undefined) {
-      watched.failures = 0
-      watched.successes++
-      if (watched.good || watched.successes < successThreshold) return
+      worker.failures = 0
+      worker.successes++
+      if (worker.good || worker.successes < successThreshold) return
     } else {
-      watched.successes = 0
-      watched.failures++
-      this.#options.recordEvent(watched.uid, watched.container.name, 'Unhealthy', `${watched.kind} probe failed: ${failure}`)
-      if (watched.failures < failureThreshold) return
-      if (watched.kind === 'Startup') watched.gaveUp = true
-      else if (!watched.good) return
+      worker.successes = 0
+      worker.failures++
+      this.#options.recordEvent(worker.uid, worker.container.name, 'Unhealthy', `${worker.kind} probe failed: ${failure}`)
+      if (worker.failures < failureThreshold) return
+      if (worker.kind === 'Startup') worker.gaveUp = true
+      else if (!worker.good) return
     }
-    watched.good = failure === undefined
-    if (watched.good) watched.soonMs = Number.POSITIVE_INFINITY
-    if (watched.kind === 'Startup') this.#startupOver(watched)
-    this.#options.onChange(watched.uid)
+    worker.good = failure === undefined
+    if (worker.good) worker.soonMs = Number.POSITIVE_INFINITY
+    if (worker.kind === 'Startup') this.#startupOver(worker)
+    this.#options.onChange(worker.uid)
   }
 }
 
@@ -222,6 +222,6 @@ function statusBefore({ status }: Pod, id: string): ContainerStatus | undefined 
   return [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].find(({ containerID }) => containerID === id)
 }
 
-function periodMs({ probe }: Watched): number {
+function periodMs({ probe }: ProbeWorker): number {
   return (probe.periodSeconds ?? 10) * 1000
 }

@@ -7,8 +7,8 @@ import { qosClassOf } from '../../api/pods/qos.js'
 import type { Runtime } from '../runtime.js'
 import type { PodEvents } from '../worker/pod-events.js'
 import type { PodHost, PodRecord } from '../worker/pod-record.js'
-import { changedResources, givenBy, givenByStatus, isSame, resizableContainers, wholePod } from './given.js'
-import { resizeRefusal } from './refusal.js'
+import { changedResources, allocationInSpec, allocationInStatus, isSame, resizableContainers, wholePod } from './allocation.js'
+import { checkResizeFit } from './fit.js'
 import { allocatedPod, isOver, newResize, type Resize, resizeMessage } from './resize.js'
 
 /**
@@ -40,13 +40,13 @@ export class PodResizes {
   noticed(record: PodRecord, next: Pod): void {
     const { pod, admitted, isStatic } = record
     if (record.resize || !admitted || isStatic || pod.metadata.generation === next.metadata.generation) return
-    const given = givenBy(pod)
-    if (!isSame(givenBy(next), given)) record.resize = newResize(given)
+    const given = allocationInSpec(pod)
+    if (!isSame(allocationInSpec(next), given)) record.resize = newResize(given)
   }
 
   /** Resumes a resize from before a kubelet restart. */
   adopted(record: PodRecord): void {
-    const given = record.isStatic || isTerminalPhase(record.pod.status?.phase) ? undefined : givenByStatus(record.pod)
+    const given = record.isStatic || isTerminalPhase(record.pod.status?.phase) ? undefined : allocationInStatus(record.pod)
     if (given) record.resize = newResize(given)
   }
 
@@ -78,7 +78,7 @@ export class PodResizes {
 
   #allocate(record: PodRecord, resize: Resize): void {
     const { pod, host, uid } = record
-    const wanted = givenBy(pod)
+    const wanted = allocationInSpec(pod)
     const generation = pod.metadata.generation ?? 0
     this.#waiting.delete(record)
     if (isSame(wanted, resize.allocated)) {
@@ -86,12 +86,12 @@ export class PodResizes {
       return
     }
     const [share, before] = [shareOf(pod), shareOf(allocatedPod(pod, resize))]
-    const refusal = host.node && resizeRefusal({ wanted: share, allocated: before, node: host.node, usage: host.usage })
-    if (refusal) {
-      const isNews = resize.pending?.message !== refusal.message || resize.pending.generation !== generation
-      resize.pending = { ...refusal, generation }
-      if (refusal.reason === 'Deferred') this.#waiting.add(record)
-      if (isNews) this.#recordEvent(record, `Resize${refusal.reason}`, refusal.reason, generation, refusal.message)
+    const blocker = host.node && checkResizeFit({ wanted: share, allocated: before, node: host.node, usage: host.usage })
+    if (blocker) {
+      const isNews = resize.pending?.message !== blocker.message || resize.pending.generation !== generation
+      resize.pending = { ...blocker, generation }
+      if (blocker.reason === 'Deferred') this.#waiting.add(record)
+      if (isNews) this.#recordEvent(record, `Resize${blocker.reason}`, blocker.reason, generation, blocker.message)
       return
     }
     Object.assign(resize, { allocated: wanted, pending: undefined, progress: { generation }, retryAtMs: 0 })

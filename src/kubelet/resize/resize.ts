@@ -1,23 +1,23 @@
 import type { Pod, PodCondition, ResourceRequirements } from '../../api/types/core-v1.js'
-import type { passingConditions } from '../pods/conditions.js'
-import { type Given, givenBy, isSame, resizableContainers, withGiven } from './given.js'
+import type { transientConditions } from '../pods/conditions.js'
+import { type Allocation, allocationInSpec, isSame, resizableContainers, withAllocation } from './allocation.js'
 
 /** The allocated and actual resources of a pod during a resize (KEP-1287). It exists from the spec change until the resize is complete. */
 export interface Resize {
-  allocated: Given
+  allocated: Allocation
   readonly actual: Map<string, ResourceRequirements>
   /** The reason that the resize has not been allocated. */
-  pending: Refusal | undefined
+  pending: PendingResize | undefined
   /** The pod generation that was allocated, and the error of the last attempt to apply it. */
   progress: { readonly generation: number; readonly error?: string } | undefined
   retryAtMs: number
   /** The containers that restart for the resize regardless of their restart policy, each with the attempt to stop. */
   readonly restarting: Map<string, number>
   /** The cached result of `allocatedPod`. */
-  shown: { readonly of: Pod; readonly given: Given; readonly pod: Pod } | undefined
+  shown: { readonly of: Pod; readonly given: Allocation; readonly pod: Pod } | undefined
 }
 
-export interface Refusal {
+export interface PendingResize {
   /** A Deferred resize may fit later. An Infeasible one never fits on this node. */
   readonly reason: 'Deferred' | 'Infeasible'
   readonly message: string
@@ -40,17 +40,17 @@ export function newResize(given: ReadonlyMap<string, ResourceRequirements>): Res
 export function allocatedPod(pod: Pod, resize: Resize | undefined): Pod {
   if (!resize) return pod
   if (resize.shown?.of !== pod || resize.shown.given !== resize.allocated)
-    resize.shown = { of: pod, given: resize.allocated, pod: withGiven(pod, resize.allocated, resize.restarting) }
+    resize.shown = { of: pod, given: resize.allocated, pod: withAllocation(pod, resize.allocated, resize.restarting) }
   return resize.shown.pod
 }
 
 export function isOver(pod: Pod, { allocated, actual }: Resize): boolean {
-  return isSame(allocated, actual) && isSame(givenBy(pod), allocated)
+  return isSame(allocated, actual) && isSame(allocationInSpec(pod), allocated)
 }
 
 /** Returns PodResizePending and PodResizeInProgress, each only while it is true. */
 export function resizeConditions({ pending, progress }: Resize, old: readonly PodCondition[], at: string): PodCondition[] {
-  const condition = (type: (typeof passingConditions)[number], generation: number, reason?: string, message?: string): PodCondition => ({
+  const condition = (type: (typeof transientConditions)[number], generation: number, reason?: string, message?: string): PodCondition => ({
     type,
     status: 'True',
     lastTransitionTime: old.find((before) => before.type === type)?.lastTransitionTime ?? at,

@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.js'
 import { quantityValue } from '../../api/quantity.js'
 import type { ContainerUsage } from '../machine/container-usage.js'
 import { cadvisorPage } from '../metrics/cadvisor/page.js'
-import { toldUsage } from '../metrics/cadvisor/told-usage.js'
+import { runtimeUsage } from '../metrics/cadvisor/runtime-usage.js'
 import type { NodeRecord } from '../nodes/node-record.js'
 import type { Runtime, Streams } from '../runtime.js'
 import type { PodRecord } from '../worker/pod-record.js'
@@ -17,7 +17,7 @@ import { acceptChannels } from './channel-socket.js'
 import { isTrue, serveContainerLogs } from './container-logs.js'
 import { replyJson, replyText, type ServerReply, type ServerRequest } from './request.js'
 import { type NodeStats, resourceMetrics, statsSummary, type VolumeStats } from './stats-summary.js'
-import { bringsSpdy, type CommandStreams, serveCommand, servePorts, serveSpdyTunnel } from './streams.js'
+import { usesSpdy, type CommandStreams, serveCommand, servePorts, serveSpdyTunnel } from './streams.js'
 import { serveSystemLogs } from './system-logs.js'
 
 export interface KubeletServerOptions {
@@ -135,7 +135,7 @@ export class KubeletServer {
     for (const { uid, pod } of this.#recordsOf(request)) {
       const running = runtime.pod(uid)
       const ofGroups = (await measured?.usage.ofPod(pod, running)) ?? []
-      groups.push(...ofGroups, ...toldUsage(pod, running, runtime.stats(uid), ofGroups))
+      groups.push(...ofGroups, ...runtimeUsage(pod, running, runtime.stats(uid), ofGroups))
       // Yield between pods, so that other requests are not blocked.
       if (measured) await setImmediate()
     }
@@ -162,7 +162,9 @@ export class KubeletServer {
     const socket = await acceptChannels(reply)
     if (!socket) return
     const command = query.getAll('command')
-    await serveCommand(socket, (streams) => this.#options.runtime.exec(record.uid, container, { ...asked(streams, query), command }))
+    await serveCommand(socket, (streams) =>
+      this.#options.runtime.exec(record.uid, container, { ...requestedStreams(streams, query), command }),
+    )
   }
 
   async #attach(record: PodRecord, container: string, request: ServerRequest, reply: ServerReply): Promise<void> {
@@ -171,14 +173,14 @@ export class KubeletServer {
     // kubectl names its subcommand in this header (KEP-859).
     const awaitsExit = request.headerValues('kubectl-command').some((command) => command.endsWith(' run'))
     await serveCommand(socket, (streams) =>
-      this.#options.runtime.attach(record.uid, container, { ...asked(streams, request.query), awaitsExit }),
+      this.#options.runtime.attach(record.uid, container, { ...requestedStreams(streams, request.query), awaitsExit }),
     )
   }
 
   async #portForward(record: PodRecord, request: ServerRequest, reply: ServerReply): Promise<void> {
     const { query } = request
     const { runtime } = this.#options
-    if (bringsSpdy(request)) {
+    if (usesSpdy(request)) {
       if (!runtime.portForwardStreams) return replyText(reply, 400, `${runtime.noPortForward ?? onlyChannels}\n`)
       return serveSpdyTunnel(reply, async (connection) => runtime.portForwardStreams?.(record.uid, connection))
     }
@@ -230,7 +232,7 @@ const onlyChannels =
   'this node does not support port forwarding over SPDY. Use a WebSocket client (v4.channel.k8s.io) that lists the ports in the query string.'
 
 /** Returns the streams that the query requests. Standard input is included only if the client will send it. */
-function asked({ stdin, ...streams }: CommandStreams, query: URLSearchParams): Streams & { readonly tty: boolean } {
+function requestedStreams({ stdin, ...streams }: CommandStreams, query: URLSearchParams): Streams & { readonly tty: boolean } {
   const wanted = isTrue(query.get('input')) || isTrue(query.get('stdin'))
   return { ...streams, ...(wanted ? { stdin } : {}), tty: isTrue(query.get('tty')) }
 }

@@ -9,7 +9,7 @@ const channel = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 25
 const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io'
 
 /** Returns whether the client uses SPDY, either directly or tunneled through a WebSocket as kubectl does. */
-export function bringsSpdy(request: ServerRequest): boolean {
+export function usesSpdy(request: ServerRequest): boolean {
   const upgrade = request.headerValues('upgrade').join(',').toLowerCase()
   if (upgrade === 'spdy/3.1') return true
   return upgrade === 'websocket' && request.headerValues('sec-websocket-protocol').join(',').includes(tunnelProtocol)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Pod } from '../../api/types/core-v1.js'
-import { shutdownGroups, shutdownSeconds, shutdownVerdict } from './graceful-shutdown.js'
+import { shutdownGroups, shutdownSeconds, shutdownFailure } from './graceful-shutdown.js'
 
 const pod = (name: string, priority?: number): Pod => ({
   metadata: { name },
@@ -31,7 +31,7 @@ test('pods are grouped by priority, and those below the lowest group join it (KE
 })
 
 test('a pod that needs less time than its group gets no more', () => {
-  expect(shutdownVerdict({ metadata: {}, spec: { containers: [], terminationGracePeriodSeconds: 5 } }, 20)).toMatchObject({
+  expect(shutdownFailure({ metadata: {}, spec: { containers: [], terminationGracePeriodSeconds: 5 } }, 20)).toMatchObject({
     graceSeconds: 5,
   })
 })

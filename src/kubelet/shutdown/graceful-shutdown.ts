@@ -1,6 +1,6 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { NodeState } from '../nodes/node-object.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 
 /**
  * Plans a graceful node shutdown (KEP-2000, KEP-2712). Pods terminate in groups from the lowest priority up, each with its own grace
@@ -51,7 +51,7 @@ export function shutdownSeconds(periods: ShutdownPeriods): number {
 }
 
 /** Returns the failure for a pod that a shutdown terminates. The pod's own grace period applies if it is shorter. */
-export function shutdownVerdict(pod: Pod, graceSeconds: number): Verdict {
+export function shutdownFailure(pod: Pod, graceSeconds: number): PodFailure {
   const message = 'Pod was terminated in response to imminent node shutdown.'
   return {
     reason: 'Terminated',
@@ -61,6 +61,6 @@ export function shutdownVerdict(pod: Pod, graceSeconds: number): Verdict {
   }
 }
 
-export const shutdownRefusal: Verdict = { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' }
+export const shutdownRejection: PodFailure = { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' }
 
 export const shuttingDown: NodeState = { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message: 'node is shutting down' }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Pod } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { endingOf } from '../machine/logind.js'
+import { parseShutdownSignal } from '../machine/logind.js'
 import { ShutdownManager } from './shutdown-manager.js'
 
 function setUp() {
@@ -37,9 +37,9 @@ function setUp() {
 
 test('pods terminate group by group, and the inhibitor lock is released after the last (KEP-2000)', async () => {
   const { clock, told, running, manager, hear } = setUp()
-  expect(manager.refusal()).toBeUndefined()
+  expect(manager.rejection()).toBeUndefined()
   hear(true)
-  expect(manager.refusal()?.reason).toBe('NodeShutdown')
+  expect(manager.rejection()?.reason).toBe('NodeShutdown')
   await clock.advance(1_000)
   expect(told).toEqual(['delay 30', 'node is shutting down', 'end app in 20'])
   running.delete('app')
@@ -57,14 +57,17 @@ test('a canceled shutdown admits pods again and retakes the inhibitor lock', asy
   hear(true)
   hear(false)
   await clock.advance(1_000)
-  expect(manager.refusal()).toBeUndefined()
+  expect(manager.rejection()).toBeUndefined()
   expect(told).toContain('well')
   expect(told.at(-1)).toBe('hold')
 })
 
 test("logind's signals are parsed from busctl output", () => {
   const line = (member: string, data: unknown[]) => JSON.stringify({ type: 'signal', member, payload: { type: 'b', data } })
-  expect(endingOf(line('PrepareForShutdown', [true]))).toBe(true)
-  expect(endingOf(line('PrepareForShutdown', [false]))).toBe(false)
-  expect([endingOf(line('PrepareForSleep', [true])), endingOf('Monitoring bus message stream.')]).toEqual([undefined, undefined])
+  expect(parseShutdownSignal(line('PrepareForShutdown', [true]))).toBe(true)
+  expect(parseShutdownSignal(line('PrepareForShutdown', [false]))).toBe(false)
+  expect([parseShutdownSignal(line('PrepareForSleep', [true])), parseShutdownSignal('Monitoring bus message stream.')]).toEqual([
+    undefined,
+    undefined,
+  ])
 })

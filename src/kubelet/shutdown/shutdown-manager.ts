@@ -3,19 +3,19 @@ import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import type { NodeState } from '../nodes/node-object.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 import {
   shutdownGroups,
   type ShutdownPeriods,
-  shutdownRefusal,
+  shutdownRejection,
   shutdownSeconds,
-  shutdownVerdict,
+  shutdownFailure,
   shuttingDown,
 } from './graceful-shutdown.js'
 
 /** Delays a host shutdown and terminates its pods group by group, lowest priority first (KEP-2000). */
 export interface ShutdownNotice {
-  open(seconds: number, heard: (isEnding: boolean) => void): Promise<void>
+  open(seconds: number, onShutdown: (isEnding: boolean) => void): Promise<void>
   hold(): void
   release(): void
   close(): void
@@ -23,7 +23,7 @@ export interface ShutdownNotice {
 
 export interface ShutdownHost {
   pods(): readonly Pod[]
-  evict(uid: string, podFailure: Verdict): void
+  evict(uid: string, podFailure: PodFailure): void
   isActive(uid: string): boolean
   /** Called when the Ready condition changes. */
   changed(): void
@@ -68,8 +68,8 @@ export class ShutdownManager {
     return this.#isEnding ? shuttingDown : undefined
   }
 
-  refusal(): Verdict | undefined {
-    return this.#isEnding ? shutdownRefusal : undefined
+  rejection(): PodFailure | undefined {
+    return this.#isEnding ? shutdownRejection : undefined
   }
 
   stop(): void {
@@ -83,7 +83,7 @@ export class ShutdownManager {
     for (const { pods, graceSeconds } of shutdownGroups(host.pods(), periods)) {
       if (!this.#isEnding) return
       const uids = pods.map(({ metadata }) => metadata.uid ?? '')
-      for (const pod of pods) host.evict(pod.metadata.uid ?? '', shutdownVerdict(pod, graceSeconds))
+      for (const pod of pods) host.evict(pod.metadata.uid ?? '', shutdownFailure(pod, graceSeconds))
       const untilMs = clock.monotonic() + graceSeconds * 1_000
       while (this.#isEnding && clock.monotonic() < untilMs && uids.some((uid) => host.isActive(uid))) await clock.sleep(pollMs)
     }

@@ -44,7 +44,7 @@ export class StaticPods {
         this.#options.logger.error('Two manifests define the same static pod, running only the first', { pod: name })
       else this.#wanted.set(name, pod)
     }
-    for (const [name, uid] of [...this.#active]) if (this.#wanted.get(name)?.metadata.uid !== uid) this.#options.workers.vanished(uid)
+    for (const [name, uid] of [...this.#active]) if (this.#wanted.get(name)?.metadata.uid !== uid) this.#options.workers.deleted(uid)
     for (const name of this.#wanted.keys()) this.#begin(name)
     this.syncMirrors()
   }

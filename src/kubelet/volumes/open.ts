@@ -8,7 +8,7 @@ import { resources } from '../../client/resources.js'
 import { type CsiVolumeOptions, csiVolume } from './csi/csi.js'
 import type { NodeFacts } from './downward-api/downward-api.js'
 import { type Mounter, systemMounter } from './mounter.js'
-import { NodeVolumes, type NodeVolumesOptions } from './node-volumes.js'
+import { VolumeManager, type VolumeManagerOptions } from './volume-manager.js'
 import { ObjectWatch } from './objects/object-watch.js'
 import { TokenManager } from './tokens/token-manager.js'
 import { builtInTypes } from './types.js'
@@ -33,11 +33,11 @@ export interface PodResourcesOptions {
   readonly csi?: Pick<CsiVolumeOptions, 'nodeName' | 'drivers' | 'isReported' | 'hasSeLinux'>
   readonly onInUse?: () => void
   readonly onWarning?: (pod: Pod, reason: string, message: string) => void
-  readonly changed?: NodeVolumesOptions['changed']
+  readonly changed?: VolumeManagerOptions['changed']
 }
 
 /** Creates a Linux node's volume manager and starts its watches. */
-export function openPodResources(options: PodResourcesOptions): NodeVolumes {
+export function openPodResources(options: PodResourcesOptions): VolumeManager {
   const { client, clock, random, logger, node, rootDir, resolve = (path) => path } = options
   const mounter =
     options.mounter === 'none' ? undefined : (options.mounter ?? (process.getuid?.() === 0 ? systemMounter(options.rootDir) : undefined))
@@ -50,7 +50,7 @@ export function openPodResources(options: PodResourcesOptions): NodeVolumes {
   const withMounter = mounter ? { mounter } : {}
   const csi = options.csi ? [csiVolume({ client, tokens, rootDir, onWarning: options.onWarning, ...options.csi })] : []
   const { recursiveReadOnly, onWarning, onInUse, changed } = options
-  const volumes: NodeVolumes = new NodeVolumes({
+  const volumes: VolumeManager = new VolumeManager({
     client,
     clock,
     logger,

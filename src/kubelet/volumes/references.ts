@@ -38,7 +38,7 @@ export class References {
   readonly #options: ReferencesOptions
   /** The keys of existing objects, by "KIND/NAMESPACE/NAME". */
   readonly #known = new Map<string, { readonly keys: readonly string[]; readonly untilMs: number }>()
-  readonly #asked = new Map<string, Promise<readonly string[] | undefined>>()
+  readonly #requests = new Map<string, Promise<readonly string[] | undefined>>()
 
   constructor(client: Client, clock: Clock, options: ReferencesOptions = {}) {
     this.#client = client
@@ -86,15 +86,15 @@ export class References {
     const known = this.#known.get(key)
     // A key that was missing may have been added since.
     if (known && known.untilMs > this.#clock.now() && keys.every((each) => known.keys.includes(each))) return Promise.resolve(known.keys)
-    let asked = this.#asked.get(key)
-    if (!asked) {
-      asked = this.#ask(kind, namespace, name, key).finally(() => this.#asked.delete(key))
-      this.#asked.set(key, asked)
+    let request = this.#requests.get(key)
+    if (!request) {
+      request = this.#fetchKeys(kind, namespace, name, key).finally(() => this.#requests.delete(key))
+      this.#requests.set(key, request)
     }
-    return asked
+    return request
   }
 
-  async #ask(kind: Kind, namespace: string, name: string, key: string): Promise<readonly string[] | undefined> {
+  async #fetchKeys(kind: Kind, namespace: string, name: string, key: string): Promise<readonly string[] | undefined> {
     const of = kind === 'secret' ? resources.secrets : resources.configMaps
     const object = await ignoreNotFound(this.#client.resource<ConfigMap & Pick<Secret, 'data'>>(of).get(namespace, name))
     if (!object) return undefined

@@ -1,33 +1,35 @@
 import type { Pod } from '../../api/types/core-v1.js'
-import { type Admission, refusalOf, shortageOf } from '../pods/admission.js'
-import { isCritical, yieldsTo } from '../pods/critical.js'
+import { type Admission, admissionFailure, shortageOf } from '../pods/admission.js'
+import { isCritical, isPreemptable } from '../pods/critical.js'
 import { shareOf } from '../pods/node-usage.js'
-import { preempted } from '../pods/preemption.js'
-import type { Verdict } from '../pods/status.js'
+import { podsToPreempt } from '../pods/preemption.js'
+import type { PodFailure } from '../pods/status.js'
 import type { PodRecord } from './pod-record.js'
 
 /** The failure of a pod that was preempted for a critical pod. */
-export const preemption: Verdict = {
+export const preemption: PodFailure = {
   reason: 'Preempting',
   message: 'Preempted in order to admit critical pod',
   disruption: 'Pod was preempted by Kubelet to accommodate a critical pod.',
 }
 
 /** Admits or rejects a pod. If a critical pod lacks resources, it returns the pods to preempt. */
-export function admissionOf(
+export function admitPod(
   admission: Admission,
   host: PodRecord['host'],
   records: Iterable<PodRecord>,
-): { readonly podFailure?: Verdict | undefined; readonly leaving?: readonly string[] } {
+): { readonly podFailure?: PodFailure | undefined; readonly leaving?: readonly string[] } {
   const { pod, isStatic } = admission
-  const podFailure = refusalOf(admission)
+  const podFailure = admissionFailure(admission)
   if (!podFailure || !(isStatic || isCritical(pod))) return { podFailure }
   const shortage = shortageOf(admission)
   if (shortage.size === 0) return { podFailure }
-  const other = refusalOf({ ...admission, isGivenRoom: true })
+  const other = admissionFailure({ ...admission, isGivenRoom: true })
   if (other) return { podFailure: other }
-  const occupants = [...records].filter((record) => record.host === host && record.admitted && !record.podFailure && mayGo(record, pod))
-  const leaving = preempted(
+  const occupants = [...records].filter(
+    (record) => record.host === host && record.admitted && !record.podFailure && canPreempt(record, pod),
+  )
+  const leaving = podsToPreempt(
     occupants.map((record) => ({ uid: record.uid, pod: record.pod, share: shareOf(record.pod) })),
     shortage,
   )
@@ -37,6 +39,6 @@ export function admissionOf(
   return { podFailure: { reason: 'UnexpectedAdmissionError', message } }
 }
 
-function mayGo({ isStatic, pod }: PodRecord, critical: Pod): boolean {
-  return !isStatic && yieldsTo(pod, critical)
+function canPreempt({ isStatic, pod }: PodRecord, critical: Pod): boolean {
+  return !isStatic && isPreemptable(pod, critical)
 }

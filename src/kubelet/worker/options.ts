@@ -5,7 +5,7 @@ import type { ResourceClient } from '../../client/client.js'
 import type { EventRecorder } from '../../client/event-recorder.js'
 import type { TokenBucketOptions } from '../../client/token-bucket.js'
 import type { ProbeResults } from '../pods/plan.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 import type { Runtime, RuntimePod } from '../runtime.js'
 import type { References } from '../volumes/references.js'
 import type { WriteQueue } from '../write-queue.js'
@@ -34,7 +34,7 @@ export interface PodWorkersOptions {
   /** The maximum restart backoff. Defaults to five minutes. */
   readonly restartMsMax?: number | undefined
   /** Returns the reason to reject a pod, such as node pressure or shutdown. It runs after the other admission checks pass. */
-  readonly admissionCheck?: (pod: Pod) => Verdict | undefined
+  readonly admissionCheck?: (pod: Pod) => PodFailure | undefined
   readonly claims?: PodClaims
   /** Returns the health of a container's devices. Call `wakeAll` when it changes. */
   readonly devices?: (pod: Pod, container: Container) => readonly ResourceStatus[]

@@ -1,7 +1,7 @@
 import type { Node, Pod, PodStatus } from '../../api/types/core-v1.js'
 import type { NodeUsage } from '../pods/node-usage.js'
 import type { RestartBackoff } from '../pods/restart-backoff.js'
-import type { Verdict } from '../pods/status.js'
+import type { PodFailure } from '../pods/status.js'
 import type { Resize } from '../resize/resize.js'
 
 /** The node state that pod workers need. A kubelet has one, and a fleet can have thousands. */
@@ -48,7 +48,7 @@ export interface PodRecord {
   status: PodStatus | undefined
   backoff: RestartBackoff | undefined
   startFailures: Map<string, StartFailure> | undefined
-  podFailure: Verdict | undefined
+  podFailure: PodFailure | undefined
   /** Set while the containers' resources differ from the spec. */
   resize: Resize | undefined
   admitted: boolean
@@ -113,18 +113,18 @@ export function isNewer(a: Pod, b: Pod): boolean {
 }
 
 /** Drops the computed status once the API object has it, to save memory. */
-export function settled(record: PodRecord): void {
+export function dropComputedStatus(record: PodRecord): void {
   record.unwrittenSinceMs = undefined
   record.status = undefined
 }
 
 /** Records a failed operation for backoff. */
-export function fail(record: PodRecord, key: string, failure: StartFailure): void {
+export function recordStartFailure(record: PodRecord, key: string, failure: StartFailure): void {
   record.startFailures ??= new Map()
   record.startFailures.set(key, failure)
 }
 
 /** Schedules a sync no later than `atMs`. */
-export function wanted(record: PodRecord, atMs: number): void {
+export function scheduleSync(record: PodRecord, atMs: number): void {
   record.dueMs = Math.min(record.dueMs, atMs)
 }

@@ -4,20 +4,28 @@ import { keyOf } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { Lister } from '../../client/informer.js'
-import { Agenda } from '../agenda.js'
+import { TimerQueue } from '../timer-queue.js'
 import { currentAttempt, isActive, isTerminalPhase } from '../pods/containers.js'
 import { shareOf } from '../pods/node-usage.js'
-import { type ContainerStart, type ContainerStop, type PodPlan, type PodView, type ProbeResults, planRun, planStop } from '../pods/plan.js'
+import {
+  type ContainerStart,
+  type ContainerStop,
+  type PodActions,
+  type PodView,
+  type ProbeResults,
+  computePodActions,
+  planStop,
+} from '../pods/plan.js'
 import { RestartBackoff } from '../pods/restart-backoff.js'
 import { withApiSource } from '../pods/source.js'
-import { statusOf, type Verdict, type Waiting } from '../pods/status.js'
+import { generatePodStatus, type PodFailure, type Waiting } from '../pods/status.js'
 import { PodResizes } from '../resize/pod-resizes.js'
 import { allocatedPod } from '../resize/resize.js'
 import { RuntimeError } from '../runtime.js'
 import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
 import { attachLimitExceeded } from '../volumes/pod-resources.js'
 import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
-import { admissionOf, preemption } from './admission.js'
+import { admitPod, preemption } from './admission.js'
 import { keepWaiting, knownStatus, restartsBefore, setApiPod } from './api-pod.js'
 import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
 import { resetBackoffs, showReplacedAsWaiting, withImageRestarts } from './image-change.js'
@@ -25,7 +33,7 @@ import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
 import {
   claimsKey,
-  fail,
+  recordStartFailure,
   isNewer,
   mountKey,
   networkKey,
@@ -35,13 +43,13 @@ import {
   resizeKey,
   restartKey,
   sandboxKey,
-  wanted,
+  scheduleSync,
 } from './pod-record.js'
-import { PodReporter } from './pod-reporter.js'
-import { hasImage, imageCame, mountRetry, noFailures, sandboxFailure, startFailed, waitingOf } from './start-failures.js'
+import { StatusManager } from './status-manager.js'
+import { hasImage, imageAppeared, mountRetry, noFailures, sandboxFailure, startFailed, waitingOf } from './start-failures.js'
 
 /** Without a prober, the runtime supplies the probe results. */
-const runtimeSays: ProbeResults = {
+const runtimeProbeResults: ProbeResults = {
   started: (container) => container.started ?? container.state === 'running',
   ready: (container) => container.ready ?? container.state === 'running',
   alive: () => true,
@@ -62,11 +70,11 @@ export class PodWorkers {
   readonly #options: PodWorkersOptions
   readonly #events: PodEvents
   readonly #probes: ProbeResults
-  readonly #reporter: PodReporter
+  readonly #statusManager: StatusManager
   readonly #records = new Map<string, PodRecord>()
   /** The UID of the latest pod for each "namespace/name". */
   readonly #names = new Map<string, string>()
-  readonly #agenda: Agenda<string>
+  readonly #timers: TimerQueue<string>
   readonly #resizes: PodResizes
   readonly #dirty = new Set<string>()
   readonly #unsubscribe: () => void
@@ -76,9 +84,13 @@ export class PodWorkers {
   constructor(options: PodWorkersOptions) {
     this.#options = options
     this.#events = new PodEvents(options.recorder, options.clock, options.eventAllowance)
-    this.#probes = options.probes ?? runtimeSays
-    this.#reporter = new PodReporter({ ...options, onWritten: (record, pod) => this.#update(record, pod), wake: (uid) => this.wake(uid) })
-    this.#agenda = new Agenda(options.clock, (uid) => this.wake(uid))
+    this.#probes = options.probes ?? runtimeProbeResults
+    this.#statusManager = new StatusManager({
+      ...options,
+      onWritten: (record, pod) => this.#update(record, pod),
+      wake: (uid) => this.wake(uid),
+    })
+    this.#timers = new TimerQueue(options.clock, (uid) => this.wake(uid))
     this.#unsubscribe = options.runtime.events((uid) => this.wake(uid))
     this.#resizes = new PodResizes({
       clock: options.clock,
@@ -147,7 +159,7 @@ export class PodWorkers {
   }
 
   /** Handles the removal of a pod from the API, or of its manifest. */
-  vanished(uid: string): void {
+  deleted(uid: string): void {
     const record = this.#records.get(uid)
     if (!record) return
     record.gone = true
@@ -184,7 +196,7 @@ export class PodWorkers {
   }
 
   /** Terminates a pod and immediately reports the reason in its status. The API object is not deleted. */
-  evict(uid: string, podFailure: Verdict): void {
+  evict(uid: string, podFailure: PodFailure): void {
     const record = this.#records.get(uid)
     if (!record || record.podFailure) return
     record.podFailure = podFailure
@@ -208,7 +220,7 @@ export class PodWorkers {
   stop(): void {
     this.#stopped = true
     this.#unsubscribe()
-    this.#agenda.stop()
+    this.#timers.stop()
     this.#dirty.clear()
   }
 
@@ -221,16 +233,16 @@ export class PodWorkers {
       if (!record || this.#stopped) continue
       const sinceMs = this.#options.clock.monotonic()
       try {
-        this.#sync(record)
+        this.#syncPod(record)
         this.#options.observer?.synced(record, sinceMs)
       } catch (error) {
         this.#options.logger.error('Failed to sync a pod', { pod: podText(record.pod), error: messageOf(error) })
-        this.#agenda.set(uid, this.#options.clock.now() + sandboxRetryMs)
+        this.#timers.set(uid, this.#options.clock.now() + sandboxRetryMs)
       }
     }
   }
 
-  #sync(record: PodRecord): void {
+  #syncPod(record: PodRecord): void {
     const { runtime, clock } = this.#options
     const nowMs = clock.now()
     record.dueMs = Number.POSITIVE_INFINITY
@@ -248,8 +260,8 @@ export class PodWorkers {
     if (ending && record.busy?.size) runtime.cancelStarts?.(record.uid)
     if (ending) this.#stopContainers(record, planStop({ pod: record.pod, runtime: runtime.pod(record.uid) }).stop)
     else {
-      wanted(record, this.#resizes.step(record, nowMs))
-      waiting = this.#carryOut(record, planRun(this.#view(record, nowMs)), nowMs)
+      scheduleSync(record, this.#resizes.step(record, nowMs))
+      waiting = this.#applyActions(record, computePodActions(this.#view(record, nowMs)), nowMs)
     }
 
     const runs = runtime.pod(record.uid)?.containers.some(isActive) ?? false
@@ -258,18 +270,18 @@ export class PodWorkers {
       if (idle) void this.#forget(record)
       return
     }
-    if (!(ended && !runtime.pod(record.uid))) this.#compute(record, waiting, ending, nowMs)
+    if (!(ended && !runtime.pod(record.uid))) this.#generateStatus(record, waiting, ending, nowMs)
     const { claims } = this.#options
     if (!runs && (ending || isTerminalPhase(record.status?.phase)) && claims?.holds(record.uid)) {
-      if (idle) this.#must(record, claimsKey, 'FailedUnprepareDynamicResources', () => claims.unprepare(record.uid))
+      if (idle) this.#retryUntilDone(record, claimsKey, 'FailedUnprepareDynamicResources', () => claims.unprepare(record.uid))
       // Do not report the termination until the claims are unprepared.
       record.status = undefined
-      if (Number.isFinite(record.dueMs)) this.#agenda.set(record.uid, record.dueMs)
+      if (Number.isFinite(record.dueMs)) this.#timers.set(record.uid, record.dueMs)
       return
     }
     if (idle && isTerminalPhase((record.status ?? record.apiPod?.status)?.phase)) this.#release(record)
-    this.#reporter.report(record, idle && ending, nowMs)
-    if (Number.isFinite(record.dueMs)) this.#agenda.set(record.uid, record.dueMs)
+    this.#statusManager.report(record, idle && ending, nowMs)
+    if (Number.isFinite(record.dueMs)) this.#timers.set(record.uid, record.dueMs)
   }
 
   #view(record: PodRecord, nowMs: number): PodView {
@@ -305,7 +317,7 @@ export class PodWorkers {
     const pod = allocatedPod(record.pod, record.resize)
     const share = shareOf(pod)
     const runs = this.#options.runtime.pod(uid)?.containers.some(isActive) ?? false
-    const admission = node && admissionOf({ pod, share, node, usage, isStatic, runs }, host, this.#records.values())
+    const admission = node && admitPod({ pod, share, node, usage, isStatic, runs }, host, this.#records.values())
     const podFailure = admission?.podFailure ?? this.#options.admissionCheck?.(pod)
     if (podFailure) {
       record.podFailure = { ...podFailure, message: `Pod was rejected: ${podFailure.message}` }
@@ -322,25 +334,25 @@ export class PodWorkers {
     const startTime = (record.status ?? record.apiPod?.status)?.startTime
     if (seconds === undefined || record.podFailure) return
     const atMs = (startTime ? Date.parse(startTime) : nowMs) + seconds * 1000
-    if (atMs > nowMs) return wanted(record, atMs)
+    if (atMs > nowMs) return scheduleSync(record, atMs)
     const message = 'Pod was active on the node longer than the specified deadline'
     record.podFailure = { reason: 'DeadlineExceeded', message }
     this.#events.recordEvent(record, 'DeadlineExceeded', message)
   }
 
-  #carryOut(record: PodRecord, plan: PodPlan, nowMs: number): ReadonlyMap<string, Waiting> {
+  #applyActions(record: PodRecord, plan: PodActions, nowMs: number): ReadonlyMap<string, Waiting> {
     this.#stopContainers(record, plan.stop)
     const { forget } = plan
     // Wait for pending starts, because those containers would miss the restart.
     if (forget && !record.busy?.size)
-      this.#must(record, restartKey, 'RemoveContainerError', async () => {
+      this.#retryUntilDone(record, restartKey, 'RemoveContainerError', async () => {
         await this.#options.runtime.forgetContainers(record.uid, forget)
         record.stopping = undefined
       })
     if (plan.sandbox) this.#runSandbox(record, nowMs)
     const waiting = new Map<string, Waiting>()
     for (const { container, delayMs, untilMs } of plan.backingOff) {
-      wanted(record, untilMs)
+      scheduleSync(record, untilMs)
       const message = `back-off ${goDuration(Math.round(delayMs / 1000) * 1000)} restarting failed container=${container} pod=${podText(record.pod)}`
       waiting.set(container, { reason: 'CrashLoopBackOff', message })
       if (
@@ -359,10 +371,10 @@ export class PodWorkers {
     for (const start of plan.start) {
       const { name, image } = start.container
       const failure = record.startFailures?.get(name)
-      if (failure && failure.retryAtMs > nowMs && !imageCame(failure, start.container, () => this.#options.runtime.images())) {
+      if (failure && failure.retryAtMs > nowMs && !imageAppeared(failure, start.container, () => this.#options.runtime.images())) {
         const { state, atMs } = waitingOf(failure, start.container, nowMs)
         waiting.set(name, state)
-        wanted(record, atMs)
+        scheduleSync(record, atMs)
         if (state.reason === 'ImagePullBackOff' && !failure.eventsRecorded) {
           failure.eventsRecorded = true
           this.#events.recordContainerEvent(name, record, 'BackOff', `Back-off pulling image "${image}"`, false)
@@ -376,14 +388,14 @@ export class PodWorkers {
   }
 
   /** Runs an operation that blocks the pod's progress, and retries it until it succeeds. */
-  #must(record: PodRecord, key: string, reason: string, run: () => Promise<void>): void {
+  #retryUntilDone(record: PodRecord, key: string, reason: string, run: () => Promise<void>): void {
     const { clock, logger } = this.#options
     const failure = record.startFailures?.get(key)
-    if (failure && failure.retryAtMs > clock.now()) return wanted(record, failure.retryAtMs)
+    if (failure && failure.retryAtMs > clock.now()) return scheduleSync(record, failure.retryAtMs)
     const failed = (error: unknown) => {
       const message = messageOf(error)
       logger.warn('A pod cleanup step failed, will retry', { pod: podText(record.pod), reason, error: message })
-      fail(record, key, startFailed(failure, { reason, message }, clock.now()))
+      recordStartFailure(record, key, startFailed(failure, { reason, message }, clock.now()))
     }
     this.#operate(record, key, run, failed, () => void record.startFailures?.delete(key))
   }
@@ -397,27 +409,27 @@ export class PodWorkers {
     if (!pod.spec?.hostNetwork && !this.#networkReady(record, nowMs)) return
     if (!record.mounted && !this.#mount(record, nowMs)) return
     const failure = record.startFailures?.get(sandboxKey)
-    if (failure && failure.retryAtMs > nowMs) return wanted(record, failure.retryAtMs)
+    if (failure && failure.retryAtMs > nowMs) return scheduleSync(record, failure.retryAtMs)
     const run = () => this.#options.runtime.runPod(pod, this.#sandboxOf(record))
     this.#operate(record, sandboxKey, run, (error) => {
       if (error instanceof RuntimeError && error.reason === attachLimitExceeded)
         return this.evict(record.uid, { reason: error.reason, message: `Pod was rejected: ${error.message}` })
       const { reason, message, retry, needsEvent } = sandboxFailure(error)
-      fail(record, sandboxKey, startFailed(failure, { reason, message }, this.#options.clock.now(), retry))
+      recordStartFailure(record, sandboxKey, startFailed(failure, { reason, message }, this.#options.clock.now(), retry))
       if (needsEvent) this.#events.recordEvent(record, reason, message)
     })
   }
 
   #networkReady(record: PodRecord, nowMs: number): boolean {
     if (!record.host.networkReady) return false
-    const fault = this.#options.runtime.health?.().network
-    if (fault === undefined) return true
+    const problem = this.#options.runtime.health?.().network
+    if (problem === undefined) return true
     const failure = record.startFailures?.get(networkKey)
     if (!failure || failure.retryAtMs <= nowMs) {
-      fail(record, networkKey, startFailed(failure, { reason: 'NetworkNotReady', message: fault }, nowMs))
-      this.#events.recordEvent(record, 'NetworkNotReady', `network is not ready: ${fault}`)
+      recordStartFailure(record, networkKey, startFailed(failure, { reason: 'NetworkNotReady', message: problem }, nowMs))
+      this.#events.recordEvent(record, 'NetworkNotReady', `network is not ready: ${problem}`)
     }
-    wanted(record, record.startFailures?.get(networkKey)?.retryAtMs ?? nowMs)
+    scheduleSync(record, record.startFailures?.get(networkKey)?.retryAtMs ?? nowMs)
     return false
   }
 
@@ -428,12 +440,12 @@ export class PodWorkers {
     if (!references?.covers(pod) || !host.checksReferences || volumeNeeds(pod).length === 0) return true
     const failure = record.startFailures?.get(mountKey)
     if (failure && failure.retryAtMs > nowMs) {
-      wanted(record, failure.retryAtMs)
+      scheduleSync(record, failure.retryAtMs)
       return false
     }
     const failed = (error: unknown) => {
       const message = messageOf(error)
-      fail(record, mountKey, startFailed(failure, { reason: 'FailedMount', message }, clock.now(), mountRetry))
+      recordStartFailure(record, mountKey, startFailed(failure, { reason: 'FailedMount', message }, clock.now(), mountRetry))
       this.#events.recordEvent(record, 'FailedMount', withSimulationAdvice(error))
     }
     this.#operate(
@@ -463,7 +475,7 @@ export class PodWorkers {
       const reason = error instanceof RuntimeError ? error.reason : 'CreateContainerError'
       const before = record.startFailures?.get(name)
       const hadImage = reason === 'ErrImagePull' && hasImage(runtime.images(), container.image ?? '')
-      fail(record, name, startFailed(before, { reason, message: messageOf(error), hadImage }, clock.now()))
+      recordStartFailure(record, name, startFailed(before, { reason, message: messageOf(error), hadImage }, clock.now()))
       const recordEvent = (message: string) => this.#events.recordContainerEvent(name, record, 'Failed', message)
       if (reason === 'ErrImagePull') recordEvent(`Failed to pull image "${container.image}": ${messageOf(error)}`)
       // A hook's output may contain secrets, so it appears only in the container status.
@@ -517,18 +529,18 @@ export class PodWorkers {
     if (record.busy?.has(name) && currentAttempt(this.#options.runtime.pod(record.uid), name)?.state === 'created') return
     if (why === 'image-changed') (record.replaced ??= new Map()).set(name, currentAttempt(this.#options.runtime.pod(record.uid), name)?.id)
     const graceMs = graceMsOf(record, container, why)
-    const asked = record.stopping?.get(name)
-    if (asked !== undefined && asked <= graceMs) return
+    const previousGraceMs = record.stopping?.get(name)
+    if (previousGraceMs !== undefined && previousGraceMs <= graceMs) return
     ;(record.stopping ??= new Map()).set(name, graceMs)
-    if (asked === undefined) this.#events.recordContainerEvent(name, record, 'Killing', stopMessages[why](name))
+    if (previousGraceMs === undefined) this.#events.recordContainerEvent(name, record, 'Killing', stopMessages[why](name))
     this.#options.runtime.stopContainer(record.uid, name, graceMs)
   }
 
-  #compute(record: PodRecord, waiting: ReadonlyMap<string, Waiting>, ending: boolean, nowMs: number): void {
+  #generateStatus(record: PodRecord, waiting: ReadonlyMap<string, Waiting>, ending: boolean, nowMs: number): void {
     const { devices, observer } = this.#options
     const old = knownStatus(record)
     const runtime = this.#options.runtime.pod(record.uid)
-    const computed = statusOf({
+    const computed = generatePodStatus({
       pod: withImageRestarts(allocatedPod(record.pod, record.resize), record.replaced, runtime),
       resize: record.resize,
       old,
@@ -549,14 +561,14 @@ export class PodWorkers {
   #release(record: PodRecord): void {
     if (record.sandboxEnded) return
     record.sandboxEnded = true
-    this.#giveBack(record)
+    this.#freeResources(record)
     void this.#options.runtime.endPod(record.uid).catch((error: unknown) => {
       this.#options.logger.warn('Failed to stop a pod sandbox', { pod: podText(record.pod), error: messageOf(error) })
     })
   }
 
   /** Frees the pod's requests, which may unblock deferred resizes. */
-  #giveBack({ host, uid }: PodRecord): void {
+  #freeResources({ host, uid }: PodRecord): void {
     host.usage.delete(uid)
     this.#resizes.freed(host)
   }
@@ -564,10 +576,10 @@ export class PodWorkers {
   async #forget(record: PodRecord): Promise<void> {
     this.#records.delete(record.uid)
     if (this.#names.get(keyOf(record.pod)) === record.uid) this.#names.delete(keyOf(record.pod))
-    this.#agenda.delete(record.uid)
+    this.#timers.delete(record.uid)
     this.#options.writes.drop(record.uid)
     this.#resizes.forget(record)
-    this.#giveBack(record)
+    this.#freeResources(record)
     await this.#options.runtime.removePod(record.uid).catch((error: unknown) => {
       this.#options.logger.warn('Failed to remove a pod from the runtime', { pod: podText(record.pod), error: messageOf(error) })
     })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { StartFailure } from './pod-record.js'
 import { RuntimeError } from '../runtime.js'
-import { imageCame, sandboxFailure, startFailed } from './start-failures.js'
+import { imageAppeared, sandboxFailure, startFailed } from './start-failures.js'
 
 const waits = (reason: string) => {
   let failure: StartFailure | undefined
@@ -20,7 +20,7 @@ test('image pulls back off exponentially, and other failures are retried every t
 test('an imported image ends the backoff, unless the pull policy is Always', () => {
   const failure = (more: object = {}) => startFailed(undefined, { reason: 'ErrImagePull', message: '', ...more }, 0)
   const came = (image: string, imagePullPolicy: 'Always' | 'IfNotPresent' = 'IfNotPresent', more: object = {}) =>
-    imageCame(failure(more), { name: 'c', image, imagePullPolicy }, () => [
+    imageAppeared(failure(more), { name: 'c', image, imagePullPolicy }, () => [
       { names: ['docker.io/library/app:latest', 'reg:5000/b:1'], sizeBytes: 1 },
     ])
   expect([came('app'), came('docker.io/library/app:latest'), came('reg:5000/b:1')]).toEqual([true, true, true])

@@ -47,7 +47,7 @@ export function hasImage(images: readonly RuntimeImage[], image: string): boolea
 }
 
 /** Returns whether an image has appeared since its pull failed, for example through `ctr images import`. That ends the backoff. */
-export function imageCame(
+export function imageAppeared(
   failure: StartFailure,
   { image = '', imagePullPolicy }: Container,
   images: () => readonly RuntimeImage[],

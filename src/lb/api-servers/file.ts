@@ -1,6 +1,6 @@
 /** Saves the last known API servers, so that a restarted node finds the cluster even if the server that it joined through is down. */
 import { messageOf } from '../../base/errors.js'
-import { readIfPresent, writeFileWhole } from '../../base/node/files.js'
+import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import type { Logger } from '../../base/logger.js'
 import { isRecord } from '../../base/record.js'
 import type { Backend } from '../balancer.js'
@@ -17,7 +17,7 @@ export function readServers(file: string, logger: Logger): Backend[] {
 }
 
 export function writeServers(file: string, servers: readonly Backend[]): void {
-  writeFileWhole(file, `${JSON.stringify(servers)}\n`, { durable: true })
+  writeFileAtomically(file, `${JSON.stringify(servers)}\n`, { durable: true })
 }
 
 function isBackend(value: unknown): value is Backend {

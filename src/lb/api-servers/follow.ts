@@ -47,19 +47,19 @@ async function watchOnce({ connect, signal, onServers }: FollowOptions): Promise
     const slices = client.resource<EndpointSlice>(resources.endpointSlices)
     const { items, resourceVersion } = await slices.list({ ...selection, signal })
     const known = new Map(items.map((slice) => [slice.metadata.name, slice]))
-    let told = ''
-    const tell = () => {
+    let lastReported = ''
+    const reportServers = () => {
       const servers = serversOf(known.values())
       const text = JSON.stringify(servers)
-      if (servers.length === 0 || text === told) return
-      told = text
+      if (servers.length === 0 || text === lastReported) return
+      lastReported = text
       onServers(servers)
     }
-    tell()
+    reportServers()
     for await (const { type, object } of slices.watch({ ...selection, resourceVersion, timeoutSeconds: watchSeconds, signal })) {
       if (type === 'DELETED') known.delete(object.metadata.name)
       else known.set(object.metadata.name, object)
-      tell()
+      reportServers()
     }
   } finally {
     await client.close()

@@ -28,7 +28,7 @@ export interface Link {
 }
 
 /** An announcement contacts several neighbors, because one that is already cached causes no ARP request. */
-const questions = 3
+const arpTargetCount = 3
 const discardPort = 9
 
 /** Returns the interface whose subnet contains the address. Throws QuorateError LinkUnknown if there is none. */
@@ -56,7 +56,7 @@ export function linkAddress(address: string, { device, subnet }: Link, run: RunP
       const found = await run('ip', ['-j', 'address', 'show', 'dev', device, 'to', whole])
       if (found.includes(`"${address}"`)) await run('ip', ['address', 'del', whole, 'dev', device])
     },
-    announce: () => askNeighbours(address, subnet),
+    announce: () => triggerArpRequests(address, subnet),
   }
 }
 
@@ -64,7 +64,7 @@ export function linkAddress(address: string, { device, subnet }: Link, run: RunP
  * Announces the address by sending packets from it to random neighbors. The resulting ARP requests make every receiver update its entry for
  * the sender (RFC 826). This needs neither raw sockets nor an additional tool.
  */
-async function askNeighbours(address: string, subnet: Cidr): Promise<void> {
+async function triggerArpRequests(address: string, subnet: Cidr): Promise<void> {
   const socket = createSocket('udp4')
   try {
     await new Promise<void>((resolve, reject) => {
@@ -72,14 +72,14 @@ async function askNeighbours(address: string, subnet: Cidr): Promise<void> {
       socket.bind({ address, port: 0 }, resolve)
     })
     const send = (to: string) => new Promise<void>((resolve) => socket.send(new Uint8Array(1), discardPort, to, () => resolve()))
-    await Promise.all(Array.from({ length: questions }, () => send(anyOf(subnet))))
+    await Promise.all(Array.from({ length: arpTargetCount }, () => send(randomHostIn(subnet))))
   } finally {
     socket.close()
   }
 }
 
 /** Returns a random address in the subnet, excluding the network and broadcast addresses. */
-function anyOf({ first, last }: Cidr): string {
+function randomHostIn({ first, last }: Cidr): string {
   const [draw = 0] = globalThis.crypto.getRandomValues(new Uint32Array(1))
   const hosts = last - first - 1n
   return formatIp({ family: 'IPv4', value: first + 1n + (hosts > 0n ? BigInt(draw) % hosts : 0n) })

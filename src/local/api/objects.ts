@@ -23,7 +23,7 @@ export async function createObjects(
   objects: readonly KubeObject[],
   signal: AbortSignal,
 ): Promise<void> {
-  await Promise.all(objects.map((object) => insist(context, signal, () => createOnce(client, object))))
+  await Promise.all(objects.map((object) => retryUntilAborted(context, signal, () => createOnce(client, object))))
 }
 
 const plurals: Readonly<Record<string, GroupVersionResource>> = {
@@ -53,7 +53,7 @@ async function createOnce(client: Client, object: KubeObject): Promise<void> {
 }
 
 /** Retries `act` until it succeeds, the signal is aborted, or the server rejects the request as invalid. */
-export async function insist<T>({ clock }: LocalContext, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
+export async function retryUntilAborted<T>({ clock }: LocalContext, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await act()

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { realClock } from '../../base/real-clock.js'
 import type { LocalContext } from '../context.js'
 import { clusterPaths } from '../home/paths.js'
@@ -29,7 +29,7 @@ test('entries are updated in the file that has them, and current-context in the 
   writeFileSync(first, 'current-context: prod\n')
   writeFileSync(second, entries(1))
   const paths = clusterPaths(home, 'dev')
-  writeFileWhole(paths.kubeconfig, `${entries(2)}current-context: quorate-dev\n`)
+  writeFileAtomically(paths.kubeconfig, `${entries(2)}current-context: quorate-dev\n`)
   const clock = realClock()
   const context = { home, clock, platform: thisPlatform(), kubeconfigVariable: [missing, first, second].join(delimiter) } as LocalContext
 

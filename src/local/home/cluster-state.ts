@@ -1,7 +1,7 @@
 /** Reads and writes cluster.json, which describes a cluster's nodes and settings. The records of running processes are in run/. */
 import { readdirSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { readIfPresent, writeFileWhole } from '../../base/node/files.js'
+import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
 import type { ClusterSettings, WithSettings } from '../config/layout/settings.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
@@ -83,7 +83,7 @@ export function reservedBlocks(home: string): number[] {
 }
 
 export function writeState<State extends CommonState>(paths: ClusterPaths, state: State): void {
-  writeFileWhole(paths.state, `${JSON.stringify(state, null, 2)}\n`, { durable: true })
+  writeFileAtomically(paths.state, `${JSON.stringify(state, null, 2)}\n`, { durable: true })
 }
 
 /** Returns the names of all clusters in a home directory. */

@@ -58,7 +58,7 @@ async function serveLines(socket: Socket, handle: ControlHandler): Promise<void>
 }
 
 /** Sends a request and returns the response. Throws QuorateError Unreachable if nothing listens, or the error that the node returned. */
-export async function askControl<T>(address: string, request: ControlRequest, timeoutMs: number): Promise<T> {
+export async function sendControlRequest<T>(address: string, request: ControlRequest, timeoutMs: number): Promise<T> {
   const socket = connect(address)
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`timed out after ${timeoutMs} ms`)))
   try {

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { shellWord } from '../../base/shell-word.js'
 import { QuorateError } from '../../base/errors.js'
-import { writeFileWhole } from '../../base/node/files.js'
+import { writeFileAtomically } from '../../base/node/files.js'
 import type { LocalContext } from '../context.js'
 import { fingerprint } from '../../base/fingerprint.js'
 
@@ -25,7 +25,7 @@ export function writeEnvtestAssets({ home, platform, launcher }: LocalContext, a
   // Suites with different flags can run at the same time.
   const dir = join(home, apiServerFlags.length === 0 ? 'envtest' : `envtest-${fingerprint(apiServerFlags.join(' ')).slice(0, 8)}`)
   const write = (name: string, ...command: readonly string[]) =>
-    writeFileWhole(join(dir, name), `#!/bin/sh\nexec ${command.map(shellWord).join(' ')} "$@"\n`, { mode: 0o700 })
+    writeFileAtomically(join(dir, name), `#!/bin/sh\nexec ${command.map(shellWord).join(' ')} "$@"\n`, { mode: 0o700 })
   write('kube-apiserver', launcher.node, launcher.entry, 'kube-apiserver', ...apiServerFlags)
   write('etcd', launcher.node, launcher.entry, 'etcd')
   const kubectl = platform.findProgram('kubectl')

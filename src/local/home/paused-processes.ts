@@ -2,7 +2,7 @@
  * Suspends a process of a cluster and its descendants with SIGSTOP. A file in run/ lists them, one run record a line, so that a later
  * command finds them even if the first process has died, and never signals another process that has reused a PID.
  */
-import { readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
+import { readIfPresent, remove, writeFileAtomically } from '../../base/node/files.js'
 import type { ClusterPaths } from './paths.js'
 import type { Platform } from './platform.js'
 import { childrenOf, listProcesses } from './process-tree.js'
@@ -34,7 +34,7 @@ export class PausedProcesses {
         if (start !== undefined) records.push({ pid, start })
       }
       // The file is written first, so that an interrupted command leaves nothing that `resume` cannot find.
-      writeFileWhole(this.#paths.paused(name), records.map((record) => `${JSON.stringify(record)}\n`).join(''))
+      writeFileAtomically(this.#paths.paused(name), records.map((record) => `${JSON.stringify(record)}\n`).join(''))
       for (const pid of generation) this.#platform.suspend(pid)
     }
   }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import {
-  allotBlock,
+  allocateBlock,
   type BlockSearch,
   blockSize,
   claimFreeBlock,
@@ -13,7 +13,7 @@ import { controlPlanesMax } from '../config/quorum.js'
 
 const free = async () => true
 const allot = async (search: Omit<BlockSearch, 'claim'>) =>
-  (await allotBlock({ ...search, claim: async (block) => ({ block, release: async () => undefined }) })).block
+  (await allocateBlock({ ...search, claim: async (block) => ({ block, release: async () => undefined }) })).block
 
 describe('the ports of a cluster', () => {
   it('are distinct and inside its block', () => {

@@ -39,7 +39,7 @@ export function claimBlock(block: number): Promise<BlockClaim | undefined> {
 
 /** Claims a free block for the cluster in a directory. Clusters of the same name in different homes start their search at different blocks. */
 export function claimFreeBlock(clusterDir: string, taken: readonly number[]): Promise<BlockClaim> {
-  return allotBlock({ seed: seedOf(clusterDir), taken, claim: claimBlock, isFree: isPortFree })
+  return allocateBlock({ seed: seedOf(clusterDir), taken, claim: claimBlock, isFree: isPortFree })
 }
 
 export interface BlockSearch {
@@ -52,7 +52,7 @@ export interface BlockSearch {
 }
 
 /** Claims the first block that belongs to no other cluster and has no port in use. */
-export async function allotBlock({ seed, taken, claim, isFree }: BlockSearch): Promise<BlockClaim> {
+export async function allocateBlock({ seed, taken, claim, isFree }: BlockSearch): Promise<BlockClaim> {
   const used = new Set(taken)
   for (let step = 0; step < blockCount; step++) {
     const block = firstBlock + ((seed + step) % blockCount) * blockSize
@@ -160,6 +160,6 @@ export function becomesFree<T>(attempt: () => Promise<T>, clock: Clock): Promise
   return poll({ clock, timeoutMs: freeWithinMs, intervalMs: freePollMs }, attempt, Boolean)
 }
 
-export function busy(port: number, use: string, remedy: string): QuorateError {
+export function portInUse(port: number, use: string, remedy: string): QuorateError {
   return new QuorateError('PortBusy', `port ${port} is needed for ${use}, but is already in use`, { remedy })
 }

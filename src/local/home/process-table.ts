@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { fstatSync } from 'node:fs'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
-import { makeDirectory, readIfPresent, remove, writeFileWhole } from '../../base/node/files.js'
+import { makeDirectory, readIfPresent, remove, writeFileAtomically } from '../../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../../base/node/process-log.js'
 import { pollUntil } from '../../base/poll.js'
 import { exitCause, problemLines, readLogEnd } from '../logs/log-excerpt.js'
@@ -94,7 +94,7 @@ export class ProcessTable {
     const start = pid === undefined ? undefined : this.#platform.startOf(pid)
     if (pid === undefined || start === undefined)
       throw new QuorateError('StartFailed', withCause(`process ${name} (${command}) exited immediately after it started`, logged()))
-    writeFileWhole(record, `${JSON.stringify({ pid, start } satisfies RunRecord)}\n`)
+    writeFileAtomically(record, `${JSON.stringify({ pid, start } satisfies RunRecord)}\n`)
     return { name, pid, ended, problems: () => problemLines(logged()) }
   }
 

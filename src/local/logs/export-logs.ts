@@ -1,12 +1,12 @@
 /** Copies the logs of a cluster's processes, nodes and pods to a directory. It reads only files, so it works while the cluster is down. */
 import { chmodSync, copyFileSync, existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { makeDirectory, writeFileWhole } from '../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../base/node/files.js'
 import type { LocalCluster } from '../cluster.js'
 
 export async function exportLogs(cluster: LocalCluster, directory: string): Promise<void> {
   const status = await cluster.status()
-  writeFileWhole(join(directory, 'status.json'), `${JSON.stringify(status, null, 2)}\n`)
+  writeFileAtomically(join(directory, 'status.json'), `${JSON.stringify(status, null, 2)}\n`)
   copyLogs(cluster.paths.run, join(directory, 'processes'))
   for (const node of cluster.nodes) {
     copyLogs(node.podLogs(), join(directory, node.name, 'pods'))
@@ -14,7 +14,7 @@ export async function exportLogs(cluster: LocalCluster, directory: string): Prom
     const journal: string[] = []
     const { signal } = new AbortController()
     await cluster.logs({ target: node.name, follow: false, tail: undefined, signal, write: (text) => journal.push(text) })
-    writeFileWhole(join(directory, node.name, 'journal.log'), journal.join(''))
+    writeFileAtomically(join(directory, node.name, 'journal.log'), journal.join(''))
   }
 }
 

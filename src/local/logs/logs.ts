@@ -67,7 +67,7 @@ export function fileSource(file: string): LogSource {
 
 /** The log of a pod whose directory in `pods` starts with `prefix`. Without `container`, any of its containers qualifies. */
 export function podSource(pods: string, prefix: string, container?: string): LogSource {
-  return { file: () => newestLog(pods, prefix, container), plain: withoutCriHead }
+  return { file: () => newestLog(pods, prefix, container), plain: withoutCriPrefix }
 }
 
 /** Returns the newest log file of the matching pods. Each change to a manifest creates a new pod. */
@@ -93,6 +93,6 @@ function modifiedMs(file: string): number | undefined {
 }
 
 /** Removes the CRI prefix, such as "2026-11-25T02:00:00.000000000Z stderr F ", from a log line. */
-export function withoutCriHead(line: string): string {
+export function withoutCriPrefix(line: string): string {
   return /^\S+ (?:stdout|stderr) [FP] (.*)$/s.exec(line)?.[1] ?? line
 }

@@ -9,7 +9,7 @@ import { resources } from '../../client/resources.js'
 import { connectAsAdmin } from '../api/api-access.js'
 import { openCluster } from '../clusters.js'
 import type { LocalContext } from '../context.js'
-import { askControl } from '../home/control.js'
+import { sendControlRequest } from '../home/control.js'
 import { clusterPaths, servicesSocket } from '../home/paths.js'
 import type { ForwardStatus } from './forwarder.js'
 
@@ -43,7 +43,7 @@ export async function serviceUrls(context: LocalContext, cluster: string, servic
     })
   const socket = platform.socketAddress(clusterPaths(home, cluster).socket(servicesSocket))
   const ownForwards = async (): Promise<ForwardStatus[]> => {
-    const all = await askControl<ForwardStatus[]>(socket, { op: 'forwards' }, timeoutMs).catch((cause: unknown) => {
+    const all = await sendControlRequest<ForwardStatus[]>(socket, { op: 'forwards' }, timeoutMs).catch((cause: unknown) => {
       throw new QuorateError(
         'NotRunning',
         `cannot reach Service ${service.name}: ${forwarder}, which forwards its ports, is not responding`,

@@ -27,7 +27,7 @@ export interface MemberHealth {
   readonly index?: number
 }
 
-interface StatusAnswer {
+interface StatusResponse {
   readonly header?: { readonly member_id?: string }
   readonly version?: string
   readonly dbSize?: string
@@ -44,7 +44,7 @@ export async function memberHealth({ name, clientPort, pki, agent }: MemberAcces
 /** `response` is the body from /v3/maintenance/status, or undefined if the request failed. */
 export function healthOfStatus(name: string, endpoint: string, response: string | undefined): MemberHealth {
   try {
-    const { header, leader = '0', version, dbSize, raftTerm, raftIndex } = JSON.parse(response ?? '{}') as StatusAnswer
+    const { header, leader = '0', version, dbSize, raftTerm, raftIndex } = JSON.parse(response ?? '{}') as StatusResponse
     return {
       name,
       endpoint,

@@ -51,7 +51,7 @@ const timeoutMs = 2_000
 /** Runs all probes concurrently, and combines their results with the API's. */
 export async function survey(
   probes: ClusterProbes,
-  fromApi: Promise<Seen | undefined> | undefined,
+  fromApi: Promise<ApiObjects | undefined> | undefined,
   entry: ToleranceInput['entry'],
 ): Promise<Omit<ClusterStatus, 'name' | 'state' | 'server' | 'context'>> {
   const controlPlanes = probes.nodes.filter(({ role }) => role === 'control-plane').map(({ name }) => name)
@@ -92,13 +92,13 @@ function withNodeObjects(nodes: readonly NodeStatus[], objects: readonly Node[])
   })
 }
 
-export interface Seen {
+export interface ApiObjects {
   readonly nodes: readonly Node[]
   readonly leases: readonly Lease[]
 }
 
 /** Returns undefined if the API does not respond in time. Closes the client. */
-export async function queryApi(client: Client): Promise<Seen | undefined> {
+export async function queryApi(client: Client): Promise<ApiObjects | undefined> {
   const signal = AbortSignal.timeout(timeoutMs)
   // The signal alone does not end the TLS handshake with a paused API server.
   signal.addEventListener('abort', () => void client.close())

@@ -29,18 +29,18 @@ export class PolicyFeed {
     this.#policies = options.informer<NetworkPolicy>(resources.networkPolicies, ({ metadata }) => delete metadata.managedFields)
     follow(
       this.#pods,
-      (pod) => this.#tell((target) => this.#setPod(target, pod)),
-      (pod) => this.#tell((target) => target.deletePod(keyOf(pod))),
+      (pod) => this.#notify((target) => this.#setPod(target, pod)),
+      (pod) => this.#notify((target) => target.deletePod(keyOf(pod))),
     )
     follow(
       this.#namespaces,
-      (one) => this.#tell((target) => setNamespace(target, one)),
-      ({ metadata: { name = '' } }) => this.#tell((target) => target.setNamespace(name, undefined)),
+      (one) => this.#notify((target) => setNamespace(target, one)),
+      ({ metadata: { name = '' } }) => this.#notify((target) => target.setNamespace(name, undefined)),
     )
     follow(
       this.#policies,
-      (policy) => this.#tell((target) => target.setPolicy(policy)),
-      (policy) => this.#tell((target) => target.deletePolicy(keyOf(policy))),
+      (policy) => this.#notify((target) => target.setPolicy(policy)),
+      (policy) => this.#notify((target) => target.deletePolicy(keyOf(policy))),
     )
   }
 
@@ -59,7 +59,7 @@ export class PolicyFeed {
     for (const pod of this.#pods.lister.list()) this.#setPod(target, pod)
   }
 
-  #tell(change: (target: Policies) => void): void {
+  #notify(change: (target: Policies) => void): void {
     if (!this.#target) return
     change(this.#target)
     this.#options.changed()

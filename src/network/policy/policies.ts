@@ -10,7 +10,7 @@ import type { Labels } from '../../api/selectors/label.js'
 import type { NetworkPolicy } from '../../api/types/networking-v1.js'
 import type { Rule } from '../ruleset/rule.js'
 import type { Ruleset } from '../ruleset/ruleset.js'
-import { Choices } from './choices.js'
+import { SelectionIndex } from './selection-index.js'
 import { compilePolicy, type CompiledPolicy, type Direction } from './compile.js'
 import type { PolicyPod } from './pod.js'
 import { type PolicyRules, policyRules } from './policy-rules.js'
@@ -72,7 +72,7 @@ export interface PoliciesOptions {
 
 export class Policies {
   readonly #options: PoliciesOptions
-  readonly #choices: Choices
+  readonly #selections: SelectionIndex
   readonly #policies = new Map<string, Policy>()
   /** The keys of the policies, by the key of the selection that they isolate. */
   readonly #bySubject = new Map<string, Set<string>>()
@@ -91,7 +91,7 @@ export class Policies {
   constructor(options: PoliciesOptions) {
     this.#options = options
     const { ruleset, families } = options
-    this.#choices = new Choices({
+    this.#selections = new SelectionIndex({
       ...options,
       changed: ({ selection, members }, key) => this.#chosen(selection.key, key, members.has(key)),
     })
@@ -105,17 +105,17 @@ export class Policies {
   }
 
   setPod(pod: PolicyPod): void {
-    this.#choices.setPod(pod)
+    this.#selections.setPod(pod)
     if (pod.local || this.#local.has(pod.key)) this.#unsettledPods.add(pod.key)
   }
 
   deletePod(key: string): void {
-    this.#choices.deletePod(key)
+    this.#selections.deletePod(key)
     if (this.#local.has(key)) this.#unsettledPods.add(key)
   }
 
   setNamespace(name: string, labels: Labels | undefined): void {
-    this.#choices.setNamespace(name, labels)
+    this.#selections.setNamespace(name, labels)
   }
 
   setPolicy(object: NetworkPolicy): void {
@@ -124,7 +124,7 @@ export class Policies {
     const old = this.#policies.get(key)
     // Acquire the new sets before releasing the old ones, so that shared sets are kept.
     const policy: Policy = { compiled, rules: old?.rules && this.#rulesOf(compiled), groups: old?.groups ?? new Set() }
-    const choice = this.#choices.acquire(subject)
+    const choice = this.#selections.acquire(subject)
     if (old) this.#forget(old)
     this.#policies.set(key, policy)
     let same = this.#bySubject.get(subject.key)
@@ -160,7 +160,7 @@ export class Policies {
   }
 
   counts(): { readonly policies: number; readonly pods: number; readonly isolatedPods: number } {
-    return { policies: this.#policies.size, pods: this.#choices.podCount, isolatedPods: this.#isolatedCount() }
+    return { policies: this.#policies.size, pods: this.#selections.podCount, isolatedPods: this.#isolatedCount() }
   }
 
   #isolatedCount(): number {
@@ -170,7 +170,7 @@ export class Policies {
   }
 
   #rulesOf(compiled: CompiledPolicy): PolicyRules {
-    return policyRules(compiled, this.#choices, this.#options.families)
+    return policyRules(compiled, this.#selections, this.#options.families)
   }
 
   /** Detaches a policy from its pods, and releases its selection and sets. */
@@ -178,10 +178,10 @@ export class Policies {
     const same = this.#bySubject.get(subject.key)
     same?.delete(key)
     if (same?.size === 0) this.#bySubject.delete(subject.key)
-    const choice = this.#choices.acquire(subject)
+    const choice = this.#selections.acquire(subject)
     for (const pod of choice.members.keys()) this.#leave(pod, key)
-    this.#choices.release(subject)
-    this.#choices.release(subject)
+    this.#selections.release(subject)
+    this.#selections.release(subject)
     rules?.release()
   }
 
@@ -212,16 +212,16 @@ export class Policies {
   }
 
   #isolate(key: string): void {
-    const pod = this.#choices.pod(key)
+    const pod = this.#selections.pod(key)
     const old = this.#local.get(key)
     // The new groups are entered before the old ones are left: a policy that is in both keeps its sets.
     const [ingress, egress] = directions.map((direction) => (pod?.local ? this.#enter(key, direction) : undefined))
     const addresses = (pod?.local ? pod.addresses : []).filter(({ family }) => this.#options.families.includes(family))
     if (pod?.local) this.#local.set(key, { addresses, ingress, egress })
     else this.#local.delete(key)
-    const isOnItsWay = pod?.addresses.length === 0
-    this.#expect('ingress', key, isOnItsWay && ingress !== undefined)
-    this.#expect('egress', key, isOnItsWay && egress !== undefined)
+    const isWaitingForIp = pod?.addresses.length === 0
+    this.#expect('ingress', key, isWaitingForIp && ingress !== undefined)
+    this.#expect('egress', key, isWaitingForIp && egress !== undefined)
     for (const { family, text } of addresses) {
       this.#owners.set(text, key)
       this.#options.ruleset.add(knownSet(family), text)

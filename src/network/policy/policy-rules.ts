@@ -1,7 +1,7 @@
 /** Builds the rules of one policy, and acquires the sets that they use. */
 import type { IpFamily } from '../../api/ip.js'
 import type { Rule } from '../ruleset/rule.js'
-import type { Choices } from './choices.js'
+import type { SelectionIndex } from './selection-index.js'
 import type { CompiledPolicy, CompiledRule, Direction, NamedPort } from './compile.js'
 import { allPods, type Selection } from './selection.js'
 
@@ -14,7 +14,7 @@ export interface PolicyRules {
 type PeerPart = Pick<Rule, 'family' | 'peer'> & { readonly choice?: Selection }
 
 /** Returns the allow rules. Each returns from the pod's chain, which ends with a drop. */
-export function policyRules(policy: CompiledPolicy, choices: Choices, families: readonly IpFamily[]): PolicyRules {
+export function policyRules(policy: CompiledPolicy, choices: SelectionIndex, families: readonly IpFamily[]): PolicyRules {
   const acquired: (readonly [Selection, NamedPort?])[] = []
   const setsOf = (selection: Selection, port?: NamedPort) => {
     acquired.push([selection, port])

@@ -28,10 +28,10 @@ export interface RouteKeeperOptions {
 
 export class RouteKeeper {
   readonly #options: RouteKeeperOptions
-  #faults = ''
-  #isSaid = false
+  #loggedProblems = ''
+  #isConditionSet = false
   /** Counts resets, so that a Node that is recreated during the status patch is patched again. */
-  #nodesGone = 0
+  #resets = 0
   #areSettingsMade = false
   tunnels = 0
 
@@ -60,33 +60,33 @@ export class RouteKeeper {
     if (await applyRoutes(host, plan, overlay))
       logger.info('Updated the routes', { routes: plan.routes.length, tunnels: plan.tunnels.length })
     this.tunnels = plan.tunnels.length
-    this.#tellFaults(plan)
+    this.#logProblems(plan)
     const mtu = network.mtu || podMtu(uplink.mtu, plan, network, main.family)
     const text = conflist({ bridge: network.bridge, podCidrs: local.podCidrs, mtu, leases: network.leases })
     if (await confDir.write(text))
       logger.info('Wrote the CNI configuration', { mtu, ranges: local.podCidrs.map((cidr) => cidr.text).join(',') })
-    if (this.#isSaid) return
-    const gone = this.#nodesGone
+    if (this.#isConditionSet) return
+    const gone = this.#resets
     await setNetworkAvailable(client, clock, network.nodeName)
-    this.#isSaid = gone === this.#nodesGone
+    this.#isConditionSet = gone === this.#resets
   }
 
   /** Makes the next sync set the NetworkUnavailable condition again. */
-  unsaid(): void {
-    this.#isSaid = false
-    this.#nodesGone++
+  resetCondition(): void {
+    this.#isConditionSet = false
+    this.#resets++
   }
 
   async remove(): Promise<void> {
     await removeRoutes(this.#options)
     this.tunnels = 0
-    this.unsaid()
+    this.resetCondition()
   }
 
-  #tellFaults({ faults }: RoutePlan): void {
+  #logProblems({ faults }: RoutePlan): void {
     const text = faults.join('; ')
-    if (text === this.#faults) return
-    this.#faults = text
+    if (text === this.#loggedProblems) return
+    this.#loggedProblems = text
     for (const fault of faults) this.#options.logger.warn('Cannot route to the pods of a node', { fault })
   }
 }

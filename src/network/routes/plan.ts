@@ -78,7 +78,7 @@ class Plan {
   readonly #routes: Route[] = []
   readonly #neighbors: { address: string; mac: string }[] = []
   readonly #tunnels: { mac: string; to: string }[] = []
-  readonly #faults: string[] = []
+  readonly #problems: string[] = []
 
   constructor(local: NetworkNode, reach: ReadonlyMap<string, Reach>, options: RoutePlanOptions) {
     this.#local = local
@@ -87,16 +87,16 @@ class Plan {
   }
 
   add(node: NetworkNode): void {
-    let isTunnelled = false
+    let isTunneled = false
     for (const cidr of node.podCidrs) {
       // Skip an IP family that this node's pods do not have.
       if (!this.#local.podCidrs.some(({ family }) => family === cidr.family)) continue
       if (this.#direct(node, cidr)) continue
       const to = this.#tunnelEnd(node)
-      if (!to) this.#faults.push(`pod CIDR ${cidr.text} of node ${node.name} is unreachable: ${this.#whyNot(node)}`)
+      if (!to) this.#problems.push(`pod CIDR ${cidr.text} of node ${node.name} is unreachable: ${this.#unreachableReason(node)}`)
       else {
-        if (!isTunnelled) this.#tunnels.push({ mac: macOf(node), to })
-        isTunnelled = true
+        if (!isTunneled) this.#tunnels.push({ mac: macOf(node), to })
+        isTunneled = true
         const via = formatIp(cidr.first)
         this.#neighbors.push({ address: via, mac: macOf(node) })
         const device = vxlanName(this.#options.vxlan.id)
@@ -108,7 +108,7 @@ class Plan {
   finished(): RoutePlan {
     const { backend, vxlan } = this.#options
     const [main] = this.#local.addresses
-    const base = { routes: this.#routes, neighbors: this.#neighbors, tunnels: this.#tunnels, faults: this.#faults }
+    const base = { routes: this.#routes, neighbors: this.#neighbors, tunnels: this.#tunnels, faults: this.#problems }
     // A node that reaches all others directly still needs the device, because the return path may cross a router.
     if (backend === 'host-gw' || !main || this.#local.podCidrs.length === 0) return base
     const addresses = this.#local.podCidrs.map(({ family, first }) => `${formatIp(first)}/${family === 'IPv4' ? 32 : 128}`)
@@ -132,7 +132,7 @@ class Plan {
     return to && this.#reach.has(to) ? to : undefined
   }
 
-  #whyNot({ addresses }: NetworkNode): string {
+  #unreachableReason({ addresses }: NetworkNode): string {
     if (addresses.length === 0) return 'the node has no InternalIP'
     if (this.#options.backend === 'host-gw')
       return `${addresses[0]?.text} is not on the same link as this node, which the host-gw backend requires`

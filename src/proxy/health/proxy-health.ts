@@ -8,7 +8,7 @@ import type { Clock } from '../../base/clock.js'
 
 const toBeDeletedTaint = 'ToBeDeletedByClusterAutoscaler'
 
-export interface HealthAnswer {
+export interface HealthResponse {
   readonly status: 200 | 503
   readonly text: string
 }
@@ -44,15 +44,15 @@ export class ProxyHealth {
     return [...this.#oldestPendingMs.values()].every((sinceMs) => this.#clock.now() - sinceMs < this.#timeoutMs)
   }
 
-  healthz(): HealthAnswer {
+  healthz(): HealthResponse {
     return this.#answer(this.isHealthy && this.#nodeEligible, `, "nodeEligible": ${this.#nodeEligible}`)
   }
 
-  livez(): HealthAnswer {
+  livez(): HealthResponse {
     return this.#answer(this.isHealthy, '')
   }
 
-  #answer(healthy: boolean, more: string): HealthAnswer {
+  #answer(healthy: boolean, more: string): HealthResponse {
     const nowMs = this.#clock.now()
     // As upstream, a healthy proxy reports the current time as its last update.
     const [updated, current] = [healthy ? nowMs : this.#lastUpdatedMs, nowMs].map((ms) => JSON.stringify(goTime(ms)))

@@ -20,24 +20,25 @@ export interface EndpointSets {
   readonly hasAny: boolean
 }
 
-const lastChoice = ({ serving, terminating }: Endpoint) => serving && terminating
+const isServingTerminating = ({ serving, terminating }: Endpoint) => serving && terminating
 
 export function categorizeEndpoints(endpoints: readonly Endpoint[], port: ServicePort, node: NodeTopology): EndpointSets {
   const ready = endpoints.filter((endpoint) => endpoint.ready)
-  const usable = ready.length > 0 ? ready : endpoints.filter(lastChoice)
+  const usable = ready.length > 0 ? ready : endpoints.filter(isServingTerminating)
   const usesCluster = !port.internalLocal || port.external
   const usesLocal = port.internalLocal || port.externalLocal
   const readyHere = usesLocal ? ready.filter(({ isLocal }) => isLocal) : []
-  const local = readyHere.length > 0 || !usesLocal ? readyHere : endpoints.filter((endpoint) => endpoint.isLocal && lastChoice(endpoint))
+  const local =
+    readyHere.length > 0 || !usesLocal ? readyHere : endpoints.filter((endpoint) => endpoint.isLocal && isServingTerminating(endpoint))
   // Topology hints do not apply to terminating endpoints, which are the last resort.
-  const cluster = !usesCluster ? [] : ready.length > 0 ? nearest(ready, node) : usable
+  const cluster = !usesCluster ? [] : ready.length > 0 ? filterByHints(ready, node) : usable
   return { cluster, local, hasAny: usable.length > 0 }
 }
 
 /**
  * Uses hints only if every endpoint has one and at least one matches this node or zone. Otherwise, some clients would have no endpoints.
  */
-function nearest(ready: readonly Endpoint[], { name, zone }: NodeTopology): readonly Endpoint[] {
+function filterByHints(ready: readonly Endpoint[], { name, zone }: NodeTopology): readonly Endpoint[] {
   for (const [hintsOf, place] of [[(e: Endpoint) => e.nodeHints, name] as const, [(e: Endpoint) => e.zoneHints, zone] as const]) {
     if (!ready.every((endpoint) => hintsOf(endpoint).length > 0)) continue
     const near = ready.filter((endpoint) => hintsOf(endpoint).includes(place))

@@ -46,7 +46,7 @@ export interface ProxiedService {
   readonly localEndpoints: number
 }
 
-export const nothing: ProxiedService = { ports: [], frontends: [], localIps: [], localEndpoints: 0 }
+export const unproxiedService: ProxiedService = { ports: [], frontends: [], localIps: [], localEndpoints: 0 }
 
 export function proxiedService(
   service: Service | undefined,
@@ -55,7 +55,7 @@ export function proxiedService(
   node: NodeTopology,
 ): ProxiedService {
   const ports = service ? servicePorts(service, family) : []
-  if (ports.length === 0) return nothing
+  if (ports.length === 0) return unproxiedService
   const byPort = endpointsByPort(slices, family, node.name)
   const localIps = new Set<string>()
   const healthy = new Set<string>()
@@ -75,7 +75,7 @@ export function proxiedService(
 function addFrontends(into: Frontend[], port: ServicePort, sets: EndpointSets): void {
   const { cluster, local, hasAny } = sets
   const inside = port.internalLocal ? local : cluster
-  const refusal = (takers: readonly Endpoint[]) => {
+  const noEndpointVerdict = (takers: readonly Endpoint[]) => {
     if (takers.length > 0) return {}
     // If another node has an endpoint, drop the packet so that the client retries.
     return { refuse: hasAny ? ('drop' as const) : ('reject' as const) }
@@ -86,10 +86,10 @@ function addFrontends(into: Frontend[], port: ServicePort, sets: EndpointSets): 
     destination: `${ip} . ${port.port}`,
     port,
   })
-  into.push({ ...at(port.clusterIp), isClusterIp: true, masquerade: false, endpoints: inside, ...refusal(inside) })
+  into.push({ ...at(port.clusterIp), isClusterIp: true, masquerade: false, endpoints: inside, ...noEndpointVerdict(inside) })
   const outer = port.externalLocal
-    ? { isClusterIp: false, masquerade: false, endpoints: cluster, outside: local, ...refusal(local) }
-    : { isClusterIp: false, masquerade: true, endpoints: cluster, ...refusal(cluster) }
+    ? { isClusterIp: false, masquerade: false, endpoints: cluster, outside: local, ...noEndpointVerdict(local) }
+    : { isClusterIp: false, masquerade: true, endpoints: cluster, ...noEndpointVerdict(cluster) }
   for (const ip of port.externalIps) into.push({ ...at(ip), ...outer })
   const ranges = port.sourceRanges.length > 0 ? { sourceRanges: port.sourceRanges } : {}
   for (const ip of port.loadBalancerIps) if (!port.externalIps.includes(ip)) into.push({ ...at(ip), ...outer, ...ranges })

@@ -78,7 +78,7 @@ export function elementsOf(frontend: Frontend, { inside, outside }: Slots): Fron
 }
 
 /** Returns the rules of a chain that picks a random endpoint. Its name is MAP-PROTOCOL-COUNT, followed by -masq if it masquerades. */
-export function diceRules(chain: string, ip: 'ip' | 'ip6'): string[] {
+export function pickerRules(chain: string, ip: 'ip' | 'ip6'): string[] {
   const [, map = '', protocol = '', count = '', masquerades] = /^(.*-(tcp|udp|sctp))-(\d+)(-masq)?$/.exec(chain) ?? []
   const destination = map.includes('nodeport') ? `${protocol} dport` : `${ip} daddr . ${protocol} dport`
   return [...(masquerades ? ['jump mark-for-masquerade'] : []), `dnat ${ip} to ${destination} . numgen random mod ${count} map @${map}`]

@@ -5,22 +5,22 @@
  * Two Services can claim the same address and port, because the API does not check external IPs. `winner` picks the same one on every node.
  */
 import { contains, parseCidr, parseIp } from '../../api/ip.js'
-import { type Frontend, nothing, type ProxiedService } from '../model/frontend.js'
+import { type Frontend, unproxiedService, type ProxiedService } from '../model/frontend.js'
 import { baseTable, type Dialect, dialectOf, tableName, type TableOptions } from './base.js'
-import { diceRules, elementsOf, type FrontendElements, type Slots } from './elements.js'
+import { pickerRules, elementsOf, type FrontendElements, type Slots } from './elements.js'
 import { slotsOf } from './endpoint-slots.js'
-import type { RememberedClients } from './remembered-clients.js'
+import type { AffinityEntries } from './affinity-entries.js'
 import { serviceChains } from './service-chains.js'
 
-interface Shown {
+interface WrittenFrontend {
   readonly frontend: Frontend
   readonly slots: Slots
 }
 
-interface Place {
+interface Destination {
   /** The frontends that claim this destination, keyed by Service. */
   readonly claims: Map<string, Frontend>
-  shown: Shown | undefined
+  shown: WrittenFrontend | undefined
 }
 
 export interface RulesetOptions extends TableOptions {
@@ -39,7 +39,7 @@ export class Ruleset {
   readonly #dialect: Dialect
   readonly #services = new Map<string, ProxiedService>()
   /** Keyed by the frontend's kind and key. */
-  readonly #places = new Map<string, Place>()
+  readonly #destinations = new Map<string, Destination>()
   readonly #dirty = new Set<string>()
   readonly #pickerChains = new Set<string>()
   readonly #chains = new Map<string, readonly string[]>()
@@ -47,7 +47,7 @@ export class Ruleset {
   readonly #changedChains = new Map<string, readonly string[] | undefined>()
   /** The reference count of each set element. */
   readonly #members = new Map<string, number>()
-  readonly #shownMembers = new Set<string>()
+  readonly #writtenMembers = new Set<string>()
   readonly #dirtyMembers = new Set<string>()
 
   constructor(options: RulesetOptions) {
@@ -62,11 +62,11 @@ export class Ruleset {
 
   /** Sets the desired state of a Service, and returns its previous state. */
   put(key: string, service: ProxiedService): ProxiedService {
-    const old = this.#services.get(key) ?? nothing
+    const old = this.#services.get(key) ?? unproxiedService
     if (service.ports.length > 0) this.#services.set(key, service)
     else this.#services.delete(key)
-    for (const frontend of old.frontends) this.#place(frontend).claims.delete(key)
-    for (const frontend of service.frontends) this.#place(frontend).claims.set(key, frontend)
+    for (const frontend of old.frontends) this.#destinationOf(frontend).claims.delete(key)
+    for (const frontend of service.frontends) this.#destinationOf(frontend).claims.set(key, frontend)
     for (const member of membersOf(old)) this.#count(member, -1)
     for (const member of membersOf(service)) this.#count(member, 1)
     this.#putChains(old, service)
@@ -77,17 +77,17 @@ export class Ruleset {
   transaction(): string {
     const tx = new Transaction(`${this.#dialect.ip} ${tableName}`)
     this.#writeChains(tx)
-    for (const id of this.#dirty) this.#writePlace(tx, id)
+    for (const id of this.#dirty) this.#writeDestination(tx, id)
     this.#dirty.clear()
     this.#writeMembers(tx)
     return tx.text()
   }
 
   /** Yields the commands that replace the whole table, in pieces. `remembered` holds the affinity entries of the old table. */
-  *replacement(remembered: RememberedClients = []): Iterable<string> {
+  *replacement(remembered: AffinityEntries = []): Iterable<string> {
     yield baseTable(this.#options)
     this.#pickerChains.clear()
-    this.#shownMembers.clear()
+    this.#writtenMembers.clear()
     this.#dirty.clear()
     const tx = new Transaction(`${this.#dialect.ip} ${tableName}`)
     // The new table needs every chain, including those that were written before.
@@ -99,22 +99,22 @@ export class Ruleset {
     let size = 0
     for (const member of this.#members.keys()) {
       tx.addElement(member)
-      this.#shownMembers.add(member)
+      this.#writtenMembers.add(member)
       if (++size % membersPerPiece === 0) yield tx.take()
     }
     this.#dirtyMembers.clear()
-    for (const [id, place] of this.#places) {
+    for (const [id, place] of this.#destinations) {
       place.shown = undefined
-      this.#writePlace(tx, id)
+      this.#writeDestination(tx, id)
       if (++size % frontendsPerPiece === 0) yield tx.take()
     }
     yield tx.take()
   }
 
-  #place(frontend: Frontend): Place {
+  #destinationOf(frontend: Frontend): Destination {
     const id = `${frontend.kind} ${frontend.key}`
-    let place = this.#places.get(id)
-    if (!place) this.#places.set(id, (place = { claims: new Map(), shown: undefined }))
+    let place = this.#destinations.get(id)
+    if (!place) this.#destinations.set(id, (place = { claims: new Map(), shown: undefined }))
     this.#dirty.add(id)
     return place
   }
@@ -152,8 +152,8 @@ export class Ruleset {
     this.#changedChains.clear()
   }
 
-  #writePlace(tx: Transaction, id: string): void {
-    const place = this.#places.get(id) as Place
+  #writeDestination(tx: Transaction, id: string): void {
+    const place = this.#destinations.get(id) as Destination
     const before = place.shown ? elementsOf(place.shown.frontend, place.shown.slots) : undefined
     const frontend = winner(place.claims)
     let after: FrontendElements | undefined
@@ -161,9 +161,9 @@ export class Ruleset {
       const slots = slotsFor(frontend, place.shown?.slots ?? noSlots)
       after = elementsOf(frontend, slots)
       place.shown = { frontend, slots }
-      for (const chain of after.pickerChains) this.#needDice(tx, chain)
+      for (const chain of after.pickerChains) this.#ensurePickerChain(tx, chain)
     } else {
-      this.#places.delete(id)
+      this.#destinations.delete(id)
     }
     for (const element of before?.elements.keys() ?? []) {
       const value = after?.elements.get(element)
@@ -173,22 +173,22 @@ export class Ruleset {
   }
 
   /** Creates a picker chain on first use. These chains are never deleted, because there are only a few for each distinct endpoint count. */
-  #needDice(tx: Transaction, chain: string): void {
+  #ensurePickerChain(tx: Transaction, chain: string): void {
     if (this.#pickerChains.has(chain)) return
     this.#pickerChains.add(chain)
-    tx.put(chain, diceRules(chain, this.#dialect.ip), false)
+    tx.put(chain, pickerRules(chain, this.#dialect.ip), false)
   }
 
   #writeMembers(tx: Transaction): void {
     for (const member of this.#dirtyMembers) {
       const wanted = this.#members.has(member)
-      if (wanted === this.#shownMembers.has(member)) continue
+      if (wanted === this.#writtenMembers.has(member)) continue
       if (wanted) {
         tx.addElement(member)
-        this.#shownMembers.add(member)
+        this.#writtenMembers.add(member)
       } else {
         tx.deleteElement(member)
-        this.#shownMembers.delete(member)
+        this.#writtenMembers.delete(member)
       }
     }
     this.#dirtyMembers.clear()
@@ -238,8 +238,8 @@ class Transaction {
     this.#table = table
   }
 
-  put(name: string, rules: readonly string[], isThere: boolean): void {
-    this.#declare.push(`${isThere ? 'flush' : 'add'} chain ${this.#table} ${name}`)
+  put(name: string, rules: readonly string[], exists: boolean): void {
+    this.#declare.push(`${exists ? 'flush' : 'add'} chain ${this.#table} ${name}`)
     for (const rule of rules) this.#rules.push(`add rule ${this.#table} ${name} ${rule}`)
   }
 

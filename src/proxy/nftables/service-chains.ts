@@ -52,14 +52,14 @@ export function serviceChains(
   const chosen = new Map([...cluster, ...local].map((endpoint) => [endpoint.address, endpoint]))
   for (const endpoint of chosen.values()) chains.set(named('endpoint', port, endpoint.address), endpointRules(port, endpoint, dialect))
   for (const [scope, endpoints] of [['service', cluster] as const, ['local', local] as const])
-    if (endpoints.length > 0) chains.set(affinityChain(port, scope), choice(port, endpoints, dialect))
+    if (endpoints.length > 0) chains.set(affinityChain(port, scope), selectionRules(port, endpoints, dialect))
   if (cluster.length > 0 && port.external)
     chains.set(affinityChain(port, 'external'), ['jump mark-for-masquerade', `goto ${affinityChain(port, 'service')}`])
   return chains
 }
 
 /** Returns the key in the `affinity` set: the client's address and a 64-bit hash that identifies the Service port and endpoint. */
-function memory(port: ServicePort, { address }: Endpoint, { ip }: Dialect): string {
+function affinityKey(port: ServicePort, { address }: Endpoint, { ip }: Dialect): string {
   const id = fingerprint(`${servicePortName(port)}/${port.protocol} ${address}`)
   // A key cannot contain a literal, so a counter with a single value serves as a constant.
   const constant = (hex: string) => `numgen inc mod 1 offset ${Number.parseInt(hex, 16)}`
@@ -70,15 +70,15 @@ function endpointRules(port: ServicePort, endpoint: Endpoint, dialect: Dialect):
   const { ip, port: number } = endpoint
   const to = dialect.ip === 'ip' ? `${ip}:${number}` : `[${ip}]:${number}`
   return [
-    `update @affinity { ${memory(port, endpoint, dialect)} timeout ${port.affinitySeconds}s }`,
+    `update @affinity { ${affinityKey(port, endpoint, dialect)} timeout ${port.affinitySeconds}s }`,
     `meta l4proto ${port.protocol} dnat ${dialect.ip} to ${to}`,
   ]
 }
 
 /** Returns rules that select the client's previous endpoint, or otherwise a random one with equal probability. */
-function choice(port: ServicePort, endpoints: readonly Endpoint[], dialect: Dialect): string[] {
+function selectionRules(port: ServicePort, endpoints: readonly Endpoint[], dialect: Dialect): string[] {
   const go = (endpoint: Endpoint) => `goto ${named('endpoint', port, endpoint.address)}`
-  const known = endpoints.map((endpoint) => `${memory(port, endpoint, dialect)} @affinity ${go(endpoint)}`)
+  const known = endpoints.map((endpoint) => `${affinityKey(port, endpoint, dialect)} @affinity ${go(endpoint)}`)
   const any = endpoints.map((endpoint, at) => {
     const left = endpoints.length - at
     return left === 1 ? go(endpoint) : `numgen random mod ${left} 0 ${go(endpoint)}`

@@ -8,7 +8,7 @@ import { PodIndex } from './pod-index.js'
 import { PodInfo } from './pod-info.js'
 import type { NamespaceLabels } from './pod-term.js'
 
-interface Held {
+interface CachedPod {
   readonly info: PodInfo
   readonly slot: number
   /** The expiration time of an assumed pod, or Infinity while its binding is in flight. Undefined for a confirmed pod. */
@@ -21,7 +21,7 @@ const assumedMsMax = 15 * 60_000
 export class Cache {
   readonly nodes = new NodeTable()
   readonly index: PodIndex
-  readonly #pods = new Map<string, Held>()
+  readonly #pods = new Map<string, CachedPod>()
   readonly #assumed = new Set<string>()
 
   constructor(labelsOf: NamespaceLabels) {
@@ -58,19 +58,19 @@ export class Cache {
   }
 
   /** Counts the pod as running on `node` before it is bound. */
-  assume(info: PodInfo, node: string): void {
+  assumePod(info: PodInfo, node: string): void {
     this.#hold(info, node, Infinity)
   }
 
   /** Records that the binding succeeded, which starts the assumed pod's expiration. */
-  bound(key: string, nowMs: number): void {
+  finishBinding(key: string, nowMs: number): void {
     const held = this.#pods.get(key)
     if (held?.assumedUntilMs === undefined) return
     this.#pods.set(key, { ...held, assumedUntilMs: nowMs + assumedMsMax })
   }
 
   /** Removes an assumed pod after a failed binding. A pod that the watch has confirmed stays. */
-  forget(key: string): void {
+  forgetPod(key: string): void {
     const held = this.#pods.get(key)
     if (held?.assumedUntilMs !== undefined) this.#drop(held)
   }
@@ -109,7 +109,7 @@ export class Cache {
     if (assumedUntilMs !== undefined) this.#assumed.add(info.key)
   }
 
-  #drop({ info, slot }: Held): void {
+  #drop({ info, slot }: CachedPod): void {
     this.nodes.displace(slot, info)
     this.index.remove(slot, info)
     this.#pods.delete(info.key)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { PodInfo } from '../cache/pod-info.js'
 import { TestCluster } from '../testdata/cluster.js'
 import { node, pod } from '../testdata/scheduler.js'
-import { nodesToFind } from './cycle.js'
+import { numFeasibleNodesToFind } from './cycle.js'
 import type { Plugin } from './plugin.js'
 import { Profile } from './profile.js'
 import { failed } from './status.js'
@@ -24,9 +24,9 @@ describe('a scheduling cycle', () => {
   })
 
   it('evaluates a smaller share of larger clusters, but at least 5 percent and 100 nodes', () => {
-    expect([50, 100, 1_000, 5_000, 10_000].map((count) => nodesToFind(count, 0))).toEqual([50, 100, 420, 500, 500])
-    expect(nodesToFind(1_000, 20)).toBe(200)
-    expect(nodesToFind(1_000, 100)).toBe(1_000)
+    expect([50, 100, 1_000, 5_000, 10_000].map((count) => numFeasibleNodesToFind(count, 0))).toEqual([50, 100, 420, 500, 500])
+    expect(numFeasibleNodesToFind(1_000, 20)).toBe(200)
+    expect(numFeasibleNodesToFind(1_000, 100)).toBe(1_000)
   })
 
   it('interleaves the nodes of different zones', () => {
@@ -44,7 +44,10 @@ describe('a scheduling cycle', () => {
     }
     const points = { preEnqueue: [], score: [], reserve: [], preBind: [], postFilter: [], preemption: undefined }
     const profile = new Profile({ schedulerName: 's', filter: [broken], ...points })
-    expect(cycle.run(new PodInfo(pod('p')), profile)).toEqual({ kind: 'error', message: 'running "Broken" filter plugin: no answer' })
+    expect(cycle.schedulePod(new PodInfo(pod('p')), profile)).toEqual({
+      kind: 'error',
+      message: 'running "Broken" filter plugin: no answer',
+    })
   })
 
   it('reserves the resources of a nominated pod except against pods of higher priority', () => {

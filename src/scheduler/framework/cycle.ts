@@ -46,7 +46,7 @@ export class Cycle {
     this.#random = random
   }
 
-  run(pod: PodInfo, profile: Profile): CycleResult {
+  schedulePod(pod: PodInfo, profile: Profile): CycleResult {
     const { order } = this.#snapshot.nodes
     const prepared = profile.prepare(pod, this.#snapshot)
     if ('rejected' in prepared) return this.#rejected(prepared.rejected)
@@ -54,12 +54,14 @@ export class Cycle {
     this.#clear(order.length)
     const { statuses } = this.#found
     const set = this.#found
-    const evaluated = this.#nominatedFits(pod, filters, set) ? 1 : this.#find({ pod, profile, filters, only, set })
+    const evaluated = this.#evaluateNominatedNode(pod, filters, set)
+      ? 1
+      : this.#findNodesThatPassFilters({ pod, profile, filters, only, set })
     const error = set.error ?? this.#part.error
     if (error) return { kind: 'error', message: `running "${error.plugin}" filter plugin: ${error.reasons.join(', ')}` }
     if (set.count === 0) return { kind: 'none', failure: { nodeCount: order.length, statuses, filters, rejectedBy: pluginsOf(statuses) } }
     const slots = set.list.subarray(0, set.count)
-    return { kind: 'fits', slot: this.#best(pod, profile, slots), evaluated, feasible: set.count }
+    return { kind: 'fits', slot: this.#selectHost(pod, profile, slots), evaluated, feasible: set.count }
   }
 
   #clear(nodeCount: number): void {
@@ -85,7 +87,7 @@ export class Cycle {
   }
 
   /** The node that preemption cleared for the pod is tried before all others. */
-  #nominatedFits(pod: PodInfo, filters: readonly Filter[], set: NodeSet): boolean {
+  #evaluateNominatedNode(pod: PodInfo, filters: readonly Filter[], set: NodeSet): boolean {
     const name = this.#nominator.nodeOf(pod.key) ?? pod.nominatedNodeName
     const slot = name === '' ? undefined : this.#snapshot.nodes.slotOf(name)
     if (slot === undefined || !this.#snapshot.nodes.nodes[slot]) return false
@@ -96,25 +98,31 @@ export class Cycle {
   }
 
   /** Fills `set` with feasible nodes, and returns the number of nodes evaluated. */
-  #find(of: { pod: PodInfo; profile: Profile; filters: readonly Filter[]; only: readonly OnlyNodes[]; set: NodeSet }): number {
+  #findNodesThatPassFilters(of: {
+    pod: PodInfo
+    profile: Profile
+    filters: readonly Filter[]
+    only: readonly OnlyNodes[]
+    set: NodeSet
+  }): number {
     const { pod, profile, filters, only, set } = of
     const { order } = this.#snapshot.nodes
-    const enough = only.length > 0 ? order.length : nodesToFind(order.length, profile.options.percentageOfNodesToScore ?? 0)
+    const enough = only.length > 0 ? order.length : numFeasibleNodesToFind(order.length, profile.options.percentageOfNodesToScore ?? 0)
     const start = order.length === 0 ? 0 : this.#start % order.length
     const part = this.#part
-    let looked = 0
+    let processed = 0
     set.count = 0
-    while (looked < order.length && set.count < enough) {
-      const take = Math.min(order.length - looked, Math.max(partMin, enough - set.count))
+    while (processed < order.length && set.count < enough) {
+      const take = Math.min(order.length - processed, Math.max(partMin, enough - set.count))
       part.count = 0
-      for (let i = 0; i < take; i++) part.add(order[(start + looked + i) % order.length] as number)
-      looked += take
+      for (let i = 0; i < take; i++) part.add(order[(start + processed + i) % order.length] as number)
+      processed += take
       for (const { plugin, slots } of only) part.keep((slot) => (slots.has(slot) ? undefined : excluded(plugin)))
       this.filter(pod, filters, part)
       for (let i = 0; i < part.count && set.count < enough; i++) set.add(part.list[i] as number)
     }
-    this.#start = (start + looked) % Math.max(1, order.length)
-    return looked
+    this.#start = (start + processed) % Math.max(1, order.length)
+    return processed
   }
 
   /**
@@ -154,7 +162,7 @@ export class Cycle {
   }
 
   /** Returns the node with the highest score, and breaks ties at random. */
-  #best(pod: PodInfo, profile: Profile, slots: Int32Array): number {
+  #selectHost(pod: PodInfo, profile: Profile, slots: Int32Array): number {
     if (slots.length === 1) return slots[0] as number
     if (this.#total.length < slots.length) {
       this.#total = new Float64Array(slots.length)
@@ -180,7 +188,7 @@ export class Cycle {
  * Returns how many feasible nodes to find. As upstream, the default share falls from 50% to 5% as the cluster grows, with a minimum of 100
  * nodes.
  */
-export function nodesToFind(nodeCount: number, percentage: number): number {
+export function numFeasibleNodesToFind(nodeCount: number, percentage: number): number {
   if (nodeCount < nodesMin || percentage >= 100) return nodeCount
   const share = percentage > 0 ? percentage : Math.max(5, 50 - Math.floor(nodeCount / 125))
   return Math.max(nodesMin, Math.floor((nodeCount * share) / 100))

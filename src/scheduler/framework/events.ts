@@ -46,7 +46,7 @@ export type ClusterEvent =
 export type Hint = (pod: PodInfo, event: ClusterEvent) => boolean
 
 /** Returns whether the event changed a pod's labels. */
-export function isRelabelled(event: ClusterEvent): boolean {
+export function isRelabeled(event: ClusterEvent): boolean {
   return (event.kind === 'AssignedPodUpdate' || event.kind === 'PodUpdate') && !sameJson(event.pod.labels, event.old.labels)
 }
 
@@ -56,11 +56,11 @@ export function isMoreTolerant(event: ClusterEvent): boolean {
 }
 
 /** Builds a queueing hint for node events. `old` is set only for an update. */
-export function aboutNode(hint: (pod: PodInfo, node: Node, old: Node | undefined) => boolean): Hint {
+export function nodeHint(hint: (pod: PodInfo, node: Node, old: Node | undefined) => boolean): Hint {
   return (pod, event) => 'node' in event && hint(pod, event.node, 'old' in event ? event.old : undefined)
 }
 
 /** Builds a queueing hint for events of a WatchedKind. `T` must be the kind that the hint is registered for. */
-export function aboutObject<T extends KubeObject>(hint: (pod: PodInfo, object: T, before: T | undefined) => boolean): Hint {
+export function objectHint<T extends KubeObject>(hint: (pod: PodInfo, object: T, before: T | undefined) => boolean): Hint {
   return (pod, event) => 'object' in event && hint(pod, event.object as T, event.before as T | undefined)
 }

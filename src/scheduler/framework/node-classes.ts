@@ -1,6 +1,6 @@
 import type { Node, NodeSelector, PodSpec } from '../../api/types/core-v1.js'
 import type { NodeTable } from '../cache/node-table.js'
-import { NodeMemo, Recent } from './node-memo.js'
+import { NodeMemo, LruMap } from './node-memo.js'
 import { requiredNodes } from './node-selector.js'
 
 /** The maximum number of pod classes with cached results. */
@@ -10,7 +10,7 @@ export type NodeTest = (slot: number) => boolean
 
 /** Groups pods into classes by nodeSelector and required node affinity. Pods in a class share the cached result for each node. */
 export class NodeClasses {
-  readonly #classes = new Recent<{ readonly matches: (node: Node) => boolean; readonly memo: NodeMemo }>(classesMax)
+  readonly #classes = new LruMap<{ readonly matches: (node: Node) => boolean; readonly memo: NodeMemo }>(classesMax)
 
   /** Returns the node test for a pod, or undefined if every node matches. */
   of(spec: PodSpec | undefined, nodes: NodeTable): NodeTest | undefined {

@@ -28,7 +28,7 @@ export class NodeMemo {
 }
 
 /** A bounded map that evicts the least recently used entry. */
-export class Recent<V> {
+export class LruMap<V> {
   readonly #entries = new Map<string, V>()
   readonly #max: number
 

@@ -16,13 +16,13 @@ export function until(isDone: () => boolean, { clock, signal, timeoutMs, listene
     let cancel: Cancel = () => undefined
     const finish = (error?: Error) => {
       cancel()
-      listeners.delete(look)
+      listeners.delete(check)
       signal.removeEventListener('abort', onAbort)
       if (error) reject(error)
       else resolve()
     }
     const onAbort = () => finish(new Error('the scheduler was stopped'))
-    const look = () => {
+    const check = () => {
       try {
         if (isDone()) finish()
       } catch (error) {
@@ -31,7 +31,7 @@ export function until(isDone: () => boolean, { clock, signal, timeoutMs, listene
     }
     cancel = clock.timer(timeoutMs, () => finish(timedOut()))
     signal.addEventListener('abort', onAbort, { once: true })
-    listeners.add(look)
-    look()
+    listeners.add(check)
+    check()
   })
 }

@@ -70,10 +70,10 @@ describe('the scheduling queue', () => {
     add('p')
     reject('Fit')
     nowMs += 5 * 60_000
-    queue.flushOld()
+    queue.flushUnschedulablePods()
     expect(pop()).toBeUndefined()
     nowMs++
-    queue.flushOld()
+    queue.flushUnschedulablePods()
     expect(pop()).toBe('p')
   })
 

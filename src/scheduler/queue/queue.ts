@@ -39,7 +39,7 @@ export class SchedulingQueue {
   readonly #options: QueueOptions
   readonly #pods = new Map<string, QueuedPod>()
   /** The unschedulable and gated pods, by the plugins that rejected them. */
-  readonly #kept = new Map<string, Set<QueuedPod>>()
+  readonly #rejected = new Map<string, Set<QueuedPod>>()
   readonly #active = new Heap<Entry>((a, b) => byPriority(a, b))
   readonly #backoff = new Heap<Entry>((a, b) => a.pod.backoffUntilMs - b.pod.backoffUntilMs || byPriority(a, b))
   readonly #errors = new Heap<Entry>((a, b) => a.pod.backoffUntilMs - b.pod.backoffUntilMs || byPriority(a, b))
@@ -126,7 +126,7 @@ export class SchedulingQueue {
   /** Requeues the pods that the event may make schedulable. `concerns` limits the pods to check. */
   event(event: ClusterEvent, concerns: (pod: PodInfo) => boolean = () => true): void {
     const woken = new Set<QueuedPod>()
-    for (const [plugin, pods] of this.#kept) {
+    for (const [plugin, pods] of this.#rejected) {
       for (const pod of pods) {
         if (woken.has(pod) || !concerns(pod.info)) continue
         if (plugin === '') woken.add(pod)
@@ -146,10 +146,10 @@ export class SchedulingQueue {
   }
 
   /** Requeues pods that have been unschedulable for too long, in case a queueing hint missed an event. */
-  flushOld(): void {
+  flushUnschedulablePods(): void {
     const before = this.#options.now() - (this.#options.unschedulableMsMax ?? 5 * 60_000)
     const old = new Set<QueuedPod>()
-    for (const pods of this.#kept.values())
+    for (const pods of this.#rejected.values())
       for (const pod of pods) if (pod.place === 'unschedulable' && pod.timestampMs < before) old.add(pod)
     for (const pod of old) this.#wakeUp(pod, 'UnschedulableTimeout')
   }
@@ -232,8 +232,8 @@ export class SchedulingQueue {
   #keep(pod: QueuedPod, by: ReadonlySet<string>): void {
     pod.rejectedBy = by
     for (const plugin of keysOf(by)) {
-      let pods = this.#kept.get(plugin)
-      if (!pods) this.#kept.set(plugin, (pods = new Set()))
+      let pods = this.#rejected.get(plugin)
+      if (!pods) this.#rejected.set(plugin, (pods = new Set()))
       pods.add(pod)
     }
   }
@@ -247,9 +247,9 @@ export class SchedulingQueue {
   #leave(pod: QueuedPod): void {
     if (pod.place === 'unschedulable' || pod.place === 'gated') {
       for (const plugin of keysOf(pod.rejectedBy)) {
-        const pods = this.#kept.get(plugin)
+        const pods = this.#rejected.get(plugin)
         pods?.delete(pod)
-        if (pods?.size === 0) this.#kept.delete(plugin)
+        if (pods?.size === 0) this.#rejected.delete(plugin)
       }
     }
     if (pod.place !== 'gone') this.#counts[pod.place]--

@@ -38,7 +38,7 @@ export class TestCluster {
   }
 
   result(of: Pod): CycleResult {
-    return this.cycle.run(new PodInfo(of), this.profile)
+    return this.cycle.schedulePod(new PodInfo(of), this.profile)
   }
 
   /** Returns the chosen node, or the failure message. */

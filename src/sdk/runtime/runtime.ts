@@ -17,7 +17,7 @@ import { createStorageClass, podCidrs } from '../../components/in-process/contro
 import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes.js'
 import { selectControllers } from '../../controllers/names.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
-import { createAuthority, createSigningKey, type KeyPair } from '../../pki/certificates.js'
+import { createCa, createSigningKey, type KeyPair } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
 import { type ClusterOptions, validateNodeObjects } from '../options.js'
 import { routeSimulatedPods } from '../simulated-addresses.js'
@@ -39,7 +39,7 @@ interface Keys {
 }
 
 export async function startRuntime(options: RuntimeOptions): Promise<Runtime> {
-  const [ca, signing] = await Promise.all([createAuthority('kubernetes', validAtAnyTime), createSigningKey()])
+  const [ca, signing] = await Promise.all([createCa('kubernetes', validAtAnyTime), createSigningKey()])
   const runtime = new Runtime(options, { ca, signing })
   try {
     await runtime.start()

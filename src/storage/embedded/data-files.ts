@@ -37,7 +37,7 @@ export function damageError(problem: string, remedy: string): QuorateError {
 }
 
 /** Runs `read`, and converts its parser and I/O errors to errors that name the file. */
-export function naming<T>(file: string, remedy: string, read: () => T, code = 'StoreUnusable'): T {
+export function withFileErrors<T>(file: string, remedy: string, read: () => T, code = 'StoreUnusable'): T {
   try {
     return read()
   } catch (error) {

@@ -9,7 +9,7 @@ import {
   lmdbLockSuffix,
   logAdvice,
   logNames,
-  naming,
+  withFileErrors,
   restoreAdvice,
   stagedSuffix,
   withSource,
@@ -46,9 +46,9 @@ export function inspectDirectory(dir: string): Inspection | undefined {
   }
   const inspections: Inspection[] = []
   let failure: unknown
-  for (const commit of naming(dataFile, restoreAdvice(dir), () => withSource(dataFile, readCommits))) {
+  for (const commit of withFileErrors(dataFile, restoreAdvice(dir), () => withSource(dataFile, readCommits))) {
     try {
-      const data = naming(dataFile, restoreAdvice(dir), () => withSource(dataFile, (source) => readDataFile(source, commit)))
+      const data = withFileErrors(dataFile, restoreAdvice(dir), () => withSource(dataFile, (source) => readDataFile(source, commit)))
       inspections.push({ commit, data, ...(data.version === 1 ? inspectLogV1(dir, data) : inspectLog(dir, data)) })
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error
@@ -65,7 +65,7 @@ function rejectNewerLog(file: string): void {
   try {
     readHeader(file)
   } catch (error) {
-    if (error instanceof NewerFormatError) naming(file, '', () => readHeader(file))
+    if (error instanceof NewerFormatError) withFileErrors(file, '', () => readHeader(file))
   }
 }
 
@@ -84,8 +84,8 @@ function inspectLog(dir: string, { state: { storeId, applied } }: DataContents):
   let mark = 0
   const contents = logFiles.map((file, index) => {
     if (!existsSync(file)) throw missingLog(dir, file)
-    const bytes = naming(file, remedy, () => readFileSync(file))
-    const header = naming(file, remedy, () => decodeLogHeader(bytes))
+    const bytes = withFileErrors(file, remedy, () => readFileSync(file))
+    const header = withFileErrors(file, remedy, () => decodeLogHeader(bytes))
     if (header.storeId !== storeId || header.index !== index)
       throw damageError(`the write-ahead log ${file} does not belong to ${join(dir, dataName)}: one of them was replaced`, remedy)
     mark = Math.max(mark, header.mark)
@@ -106,7 +106,9 @@ function belongsTo(file: string, storeId: string): boolean {
 function inspectLogV1(dir: string, { state: { applied }, records, leases }: DataContents): LogInspection {
   const logFiles = logNames.map((name) => join(dir, name))
   // Format 1 creates each file when it first needs it.
-  const files = logFiles.map((file) => (existsSync(file) ? naming(file, logAdvice(dir), () => readFileSync(file)) : Buffer.alloc(0)))
+  const files = logFiles.map((file) =>
+    existsSync(file) ? withFileErrors(file, logAdvice(dir), () => readFileSync(file)) : Buffer.alloc(0),
+  )
   if (files.some((bytes) => bytes.toString('latin1', 0, logMagic.length) === logMagic))
     throw damageError(`${join(dir, dataName)} has format 1 and is older than the write-ahead log next to it`, logAdvice(dir))
   // The entry that the data file ends with stays in the log until a later one overwrites it.
@@ -158,7 +160,7 @@ function changesOf({ entries, torn, lost }: Replay, { dir, logFiles, applied, de
   }
   const changes = new Changes()
   for (const { sequence, body, file } of entries) {
-    naming(logFiles[file] as string, remedy, () => {
+    withFileErrors(logFiles[file] as string, remedy, () => {
       const batch = decode(body)
       changes.add(sequence, batch)
       for (const [revision] of batch.head.records) {

@@ -29,7 +29,7 @@ export class LoggedBackend implements Backend {
   readonly #onDamage: (error: Error) => void
   #waiting = new Changes()
   /** The changes that are being applied to the database. */
-  #leaving: Changes | undefined
+  #applying: Changes | undefined
   /** Work on the database file, one task at a time. Never rejects. */
   #tasks: Promise<unknown> = Promise.resolve()
   #isApplyQueued = false
@@ -78,7 +78,7 @@ export class LoggedBackend implements Backend {
   }
 
   read(revision: number, key: string): PutEvent | undefined {
-    const bytes = this.#leaving?.records.get(revision) ?? this.#waiting.records.get(revision) ?? this.#table.read(revision)
+    const bytes = this.#applying?.records.get(revision) ?? this.#waiting.records.get(revision) ?? this.#table.read(revision)
     const [event] = bytes ? this.#decode(bytes, revision, (each) => each === key) : []
     return event?.type === 'put' ? event : undefined
   }
@@ -98,7 +98,7 @@ export class LoggedBackend implements Backend {
   }
 
   sizeBytes(): number {
-    return this.#table.sizeBytes + (this.#leaving?.sizeBytes ?? 0) + this.#waiting.sizeBytes
+    return this.#table.sizeBytes + (this.#applying?.sizeBytes ?? 0) + this.#waiting.sizeBytes
   }
 
   async snapshot(): Promise<Snapshot> {
@@ -126,7 +126,7 @@ export class LoggedBackend implements Backend {
 
   /** The database can return records that are not durable there yet, so records that are still in memory are read only from memory. */
   *#records(from: number, to: number): Iterable<[revision: number, bytes: Buffer]> {
-    const recent = [this.#leaving?.records, this.#waiting.records].filter((each) => each !== undefined && each.size > 0)
+    const recent = [this.#applying?.records, this.#waiting.records].filter((each) => each !== undefined && each.size > 0)
     const [oldest = Number.POSITIVE_INFINITY] = recent[0]?.keys() ?? []
     yield* this.#table.range(from, Math.min(to, oldest - 1))
     for (const records of recent) for (const record of records ?? []) if (record[0] >= from && record[0] <= to) yield record
@@ -179,12 +179,12 @@ export class LoggedBackend implements Backend {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
     if (this.#waiting.sequence === 0 || this.#failure !== undefined) return
-    const leaving = this.#waiting
-    this.#leaving = leaving
+    const applying = this.#waiting
+    this.#applying = applying
     this.#waiting = new Changes()
     await this.#log.checkpoint()
-    await this.#table.apply(leaving)
-    this.#leaving = undefined
-    this.#log.release(leaving.sequence)
+    await this.#table.apply(applying)
+    this.#applying = undefined
+    this.#log.release(applying.sequence)
   }
 }

@@ -6,7 +6,7 @@ import type { Database, open as openLmdb, RootDatabase } from 'lmdb'
 import { syncDirectory } from '../../base/node/files.js'
 import type { Snapshot } from '../engine/backend.js'
 import type { Changes } from './changes.js'
-import { lmdbLockSuffix, naming, restoreAdvice, stagedSuffix, withSource } from './data-files.js'
+import { lmdbLockSuffix, withFileErrors, restoreAdvice, stagedSuffix, withSource } from './data-files.js'
 import {
   appliedKey,
   type DataContents,
@@ -110,7 +110,7 @@ export class RecordTable {
     const copy = this.file + stagedSuffix
     await this.#copyTo(copy)
     try {
-      naming(copy, restoreAdvice(dirname(copy)), () =>
+      withFileErrors(copy, restoreAdvice(dirname(copy)), () =>
         withSource(copy, (source) => readCommits(source).map((commit) => readDataFile(source, commit))),
       )
       await this.#prime(copy)

@@ -5,7 +5,7 @@ import { syncDirectory } from '../../base/node/files.js'
 import { assertDigest, hasDigest } from '../etcd/snapshot/digest.js'
 import { restoredRevision } from '../etcd/snapshot/restored-revision.js'
 import { Changes } from './changes.js'
-import { dataName, logNames, naming, withSource } from './data-files.js'
+import { dataName, logNames, withFileErrors, withSource } from './data-files.js'
 import { type DataContents, readDataFile } from './format/data-file.js'
 import { type Commit, isLmdbFile, readCommits } from './format/lmdb-file.js'
 import { inspectDirectory } from './inspect.js'
@@ -30,7 +30,7 @@ export interface Restored {
 
 /** Reports whether a file is a data file or a snapshot of the embedded store, as opposed to one of etcd. */
 export function isEmbeddedFile(file: string): boolean {
-  return naming(file, '', () => withSource(file, isLmdbFile), 'SnapshotUnusable')
+  return withFileErrors(file, '', () => withSource(file, isLmdbFile), 'SnapshotUnusable')
 }
 
 /** Reports whether a file exists and is a complete snapshot. */
@@ -47,7 +47,7 @@ export function verifySnapshot(file: string, { checkDigest = true }: { checkDige
       const data = readDataFile(source, commit)
       return { file, commit, revision: revisionOf(data), totalKeys: data.records.reduce((sum, { events }) => sum + events.length, 0) }
     })
-  return naming(file, 'Use another snapshot.', read, 'SnapshotUnusable')
+  return withFileErrors(file, 'Use another snapshot.', read, 'SnapshotUnusable')
 }
 
 /** Replaces the contents of a data directory that no process has open. The replaced files are kept in a subdirectory. */

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Clock } from '../../base/clock.js'
 import { logNames } from './data-files.js'
-import { entriesAt, fillMark, markAt, markBytes, sealEntry, tagOf } from './format/log-file.js'
+import { entriesAt, fillMark, markAt, markBytes, frameEntry, tagOf } from './format/log-file.js'
 
 /**
  * A lone write is synchronous while the average sync takes at most `quickSyncMs`, because the thread pool would double its cost. On a
@@ -100,7 +100,7 @@ export class WriteAheadLog {
   append(entry: Buffer, lone: boolean): Promise<void> | undefined {
     const file = this.#current
     if (!file.isAllocated) allocate(file, this.#fileBytes)
-    sealEntry(entry, this.#tag, ++this.#sequence)
+    frameEntry(entry, this.#tag, ++this.#sequence)
     const { at, descriptor } = file
     file.at += entry.length
     file.last = this.#sequence

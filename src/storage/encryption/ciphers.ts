@@ -24,15 +24,15 @@ export function aesGcm(key: Uint8Array): Cipher {
     encrypt(plain, path) {
       const nonce = randomBytes(gcmNonceBytes)
       const cipher = createCipheriv(algorithm, key, nonce).setAAD(Buffer.from(path))
-      const sealed = cipher.update(plain)
-      return Buffer.concat([nonce, sealed, cipher.final(), cipher.getAuthTag()])
+      const ciphertext = cipher.update(plain)
+      return Buffer.concat([nonce, ciphertext, cipher.final(), cipher.getAuthTag()])
     },
-    decrypt(sealed, path) {
-      const end = sealed.length - gcmTagBytes
+    decrypt(ciphertext, path) {
+      const end = ciphertext.length - gcmTagBytes
       if (end < gcmNonceBytes) throw new Error(tooShort)
-      const decipher = createDecipheriv(algorithm, key, sealed.subarray(0, gcmNonceBytes), { authTagLength: gcmTagBytes })
-      decipher.setAAD(Buffer.from(path)).setAuthTag(sealed.subarray(end))
-      const plain = decipher.update(sealed.subarray(gcmNonceBytes, end))
+      const decipher = createDecipheriv(algorithm, key, ciphertext.subarray(0, gcmNonceBytes), { authTagLength: gcmTagBytes })
+      decipher.setAAD(Buffer.from(path)).setAuthTag(ciphertext.subarray(end))
+      const plain = decipher.update(ciphertext.subarray(gcmNonceBytes, end))
       return { value: Buffer.concat([plain, decipher.final()]), isStale: false }
     },
   }
@@ -43,14 +43,14 @@ export function aesCbc(key: Uint8Array): Cipher {
   const algorithm = `aes-${key.length * 8}-cbc`
   return {
     encrypt(plain) {
-      const vector = randomBytes(cbcBlockBytes)
-      const cipher = createCipheriv(algorithm, key, vector)
-      return Buffer.concat([vector, cipher.update(plain), cipher.final()])
+      const iv = randomBytes(cbcBlockBytes)
+      const cipher = createCipheriv(algorithm, key, iv)
+      return Buffer.concat([iv, cipher.update(plain), cipher.final()])
     },
-    decrypt(sealed) {
-      if (sealed.length < 2 * cbcBlockBytes) throw new Error(tooShort)
-      const decipher = createDecipheriv(algorithm, key, sealed.subarray(0, cbcBlockBytes))
-      return { value: Buffer.concat([decipher.update(sealed.subarray(cbcBlockBytes)), decipher.final()]), isStale: false }
+    decrypt(ciphertext) {
+      if (ciphertext.length < 2 * cbcBlockBytes) throw new Error(tooShort)
+      const decipher = createDecipheriv(algorithm, key, ciphertext.subarray(0, cbcBlockBytes))
+      return { value: Buffer.concat([decipher.update(ciphertext.subarray(cbcBlockBytes)), decipher.final()]), isStale: false }
     },
   }
 }
@@ -62,10 +62,10 @@ export function secretbox(key: Uint8Array): Cipher {
       const nonce = randomBytes(secretboxNonceBytes)
       return Buffer.concat([nonce, xsalsa20poly1305(key, nonce).encrypt(plain)])
     },
-    decrypt(sealed) {
-      if (sealed.length < secretboxNonceBytes) throw new Error(tooShort)
-      const box = xsalsa20poly1305(key, sealed.subarray(0, secretboxNonceBytes))
-      return { value: box.decrypt(sealed.subarray(secretboxNonceBytes)), isStale: false }
+    decrypt(ciphertext) {
+      if (ciphertext.length < secretboxNonceBytes) throw new Error(tooShort)
+      const box = xsalsa20poly1305(key, ciphertext.subarray(0, secretboxNonceBytes))
+      return { value: box.decrypt(ciphertext.subarray(secretboxNonceBytes)), isStale: false }
     },
   }
 }
@@ -80,9 +80,9 @@ export function aesGcmOfSeed(seed: Uint8Array): Cipher {
       const info = randomBytes(seedInfoBytes)
       return Buffer.concat([info, cipherOf(info).encrypt(plain, path)])
     },
-    decrypt(sealed, path) {
-      if (sealed.length < seedInfoBytes) throw new Error(tooShort)
-      return cipherOf(sealed.subarray(0, seedInfoBytes)).decrypt(sealed.subarray(seedInfoBytes), path)
+    decrypt(ciphertext, path) {
+      if (ciphertext.length < seedInfoBytes) throw new Error(tooShort)
+      return cipherOf(ciphertext.subarray(0, seedInfoBytes)).decrypt(ciphertext.subarray(seedInfoBytes), path)
     },
   }
 }

@@ -10,25 +10,26 @@ export interface EncryptionOptions {
 
 /** Wraps a store to encrypt values on write and decrypt them on read. A value that no provider can decrypt causes UnreadableValueError. */
 export function encryptedStore(store: Store, { transformerOf, pathOf }: EncryptionOptions): Store {
-  const opened = <E extends Entry>(transformer: Transformer, entry: E): E | Promise<E> => {
+  const decryptEntry = <E extends Entry>(transformer: Transformer, entry: E): E | Promise<E> => {
     const { key, value } = entry
-    const refuse = (cause: unknown) => new UnreadableValueError(entry, cause instanceof Error ? cause.message : String(cause), { cause })
-    const shown = (found: Decrypted): E => ({ ...entry, value: found.value })
+    const unreadable = (cause: unknown) =>
+      new UnreadableValueError(entry, cause instanceof Error ? cause.message : String(cause), { cause })
+    const withValue = (found: Decrypted): E => ({ ...entry, value: found.value })
     try {
       const found = transformer.decrypt(value, pathOf(key))
-      if (!(found instanceof Promise)) return shown(found)
-      return found.then(shown, (error: unknown) => {
-        throw refuse(error)
+      if (!(found instanceof Promise)) return withValue(found)
+      return found.then(withValue, (error: unknown) => {
+        throw unreadable(error)
       })
     } catch (error) {
-      throw refuse(error)
+      throw unreadable(error)
     }
   }
-  const openedEntry = (transformer: Transformer, entry: Entry | undefined) => entry && opened(transformer, entry)
+  const decryptIfPresent = (transformer: Transformer, entry: Entry | undefined) => entry && decryptEntry(transformer, entry)
   async function* watch(prefix: string, options: { from: number; signal: AbortSignal }): AsyncGenerator<Batch> {
     for await (const batch of store.watch(prefix, options)) {
       const transformer = transformerOf(prefix)
-      const open = (event: StoreEvent) => (event.type === 'put' && transformer ? opened(transformer, event) : event)
+      const open = (event: StoreEvent) => (event.type === 'put' && transformer ? decryptEntry(transformer, event) : event)
       yield batch.events.length === 0 ? batch : { revision: batch.revision, events: await settled(batch.events.map(open)) }
     }
   }
@@ -36,20 +37,20 @@ export function encryptedStore(store: Store, { transformerOf, pathOf }: Encrypti
     async get(key, options) {
       const transformer = transformerOf(key)
       const entry = await store.get(key, options)
-      return transformer ? openedEntry(transformer, entry) : entry
+      return transformer ? decryptIfPresent(transformer, entry) : entry
     },
     async range(prefix, options) {
       const transformer = transformerOf(prefix)
       const found = await store.range(prefix, options)
       if (!transformer) return found
-      return { ...found, entries: await settled(found.entries.map((entry) => opened(transformer, entry))) }
+      return { ...found, entries: await settled(found.entries.map((entry) => decryptEntry(transformer, entry))) }
     },
     async commit(change) {
       const transformer = transformerOf(change.key)
       if (!transformer) return store.commit(change)
       const value = change.value && transformer.encrypt(change.value, pathOf(change.key))
       const result = await store.commit({ ...change, ...(value ? { value } : {}) })
-      return result.ok ? result : { ...result, current: await openedEntry(transformer, result.current) }
+      return result.ok ? result : { ...result, current: await decryptIfPresent(transformer, result.current) }
     },
     async isStale(key) {
       const entry = await store.get(key)

@@ -4,7 +4,7 @@ import { ProtoReader, ProtoWriter, wire } from '../../base/protowire.js'
 export type Annotations = readonly (readonly [string, Uint8Array])[]
 
 /** A seed or key that the plugin has encrypted. */
-export interface SealedSeed {
+export interface EncryptedSeed {
   readonly keyId: string
   readonly ciphertext: Uint8Array
   readonly annotations: Annotations
@@ -61,14 +61,14 @@ export function readFields(bytes: Uint8Array, mapField = 0): ReadFields {
 
 const seedType = 1
 
-export function writeEncryptedObject({ keyId, ciphertext, annotations, isSeed }: SealedSeed, data: Uint8Array): Uint8Array {
+export function writeEncryptedObject({ keyId, ciphertext, annotations, isSeed }: EncryptedSeed, data: Uint8Array): Uint8Array {
   const body = writeFields({ 1: data, 2: keyId, 3: ciphertext }, { field: 4, entries: annotations })
   // Append field 5, encryptedDEKSourceType, as a varint.
   return isSeed ? Buffer.concat([body, Uint8Array.of(5 * 8, seedType)]) : body
 }
 
 /** Throws if the bytes are not a valid EncryptedObject. */
-export function readEncryptedObject(bytes: Uint8Array): { readonly seed: SealedSeed; readonly data: Uint8Array } {
+export function readEncryptedObject(bytes: Uint8Array): { readonly seed: EncryptedSeed; readonly data: Uint8Array } {
   const { values, numbers, annotations } = readFields(bytes, 4)
   const [data, ciphertext] = [values.get(1), values.get(3)]
   const keyId = new TextDecoder().decode(values.get(2))

@@ -8,7 +8,7 @@ import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { GrpcClient } from '../../base/node/grpc/client.js'
 import { aesGcm, aesGcmOfSeed } from './ciphers.js'
-import { readEncryptedObject, readFields, type SealedSeed, writeEncryptedObject, writeFields } from './kms-messages.js'
+import { readEncryptedObject, readFields, type EncryptedSeed, writeEncryptedObject, writeFields } from './kms-messages.js'
 import type { Decrypted, Transformer } from './transformer.js'
 
 export interface KmsOptions {
@@ -29,7 +29,7 @@ const seedBytes = 32
 const knownSeedsMax = 1_000
 const keyIdBytesMax = 1024
 
-interface WriteKey extends SealedSeed {
+interface WriteKey extends EncryptedSeed {
   readonly cipher: Pick<Transformer, 'encrypt'>
 }
 
@@ -38,7 +38,7 @@ export class KmsProvider implements Transformer {
   readonly #options: KmsOptions
   readonly #seeds = new LRUCache<string, Pick<Transformer, 'decrypt'>>({ max: knownSeedsMax })
   /** The Decrypt calls in flight. They are shared, because a list can have thousands of values with the same seed. */
-  readonly #opening = new Map<string, Promise<Pick<Transformer, 'decrypt'>>>()
+  readonly #decrypting = new Map<string, Promise<Pick<Transformer, 'decrypt'>>>()
   #writeKey: WriteKey | undefined
   #answeredMs = 0
   #failure: string | undefined = 'the plugin has not responded yet'
@@ -84,12 +84,12 @@ export class KmsProvider implements Transformer {
     const key = cacheKey(seed)
     const known = this.#seeds.get(key)
     if (known) return open(known)
-    let opening = this.#opening.get(key)
-    if (!opening) this.#opening.set(key, (opening = this.#openSeed(seed).finally(() => this.#opening.delete(key))))
+    let opening = this.#decrypting.get(key)
+    if (!opening) this.#decrypting.set(key, (opening = this.#decryptSeed(seed).finally(() => this.#decrypting.delete(key))))
     return opening.then(open)
   }
 
-  async #openSeed(seed: SealedSeed): Promise<Pick<Transformer, 'decrypt'>> {
+  async #decryptSeed(seed: EncryptedSeed): Promise<Pick<Transformer, 'decrypt'>> {
     this.#options.onCacheMiss()
     const request = writeFields({ 1: seed.ciphertext, 2: randomUUID(), 3: seed.keyId }, { field: 4, entries: seed.annotations })
     const { values } = readFields(await this.#call('Decrypt', request))
@@ -98,7 +98,7 @@ export class KmsProvider implements Transformer {
     return this.#remember(seed, secret)
   }
 
-  #remember(seed: SealedSeed, secret: Uint8Array): Pick<Transformer, 'decrypt' | 'encrypt'> {
+  #remember(seed: EncryptedSeed, secret: Uint8Array): Pick<Transformer, 'decrypt' | 'encrypt'> {
     const cipher = seed.isSeed ? aesGcmOfSeed(secret) : aesGcm(secret)
     this.#seeds.set(cacheKey(seed), cipher)
     return cipher
@@ -138,6 +138,6 @@ export class KmsProvider implements Transformer {
   }
 }
 
-function cacheKey({ keyId, ciphertext, isSeed }: SealedSeed): string {
+function cacheKey({ keyId, ciphertext, isSeed }: EncryptedSeed): string {
   return `${isSeed ? 's' : 'k'}${keyId}\0${Buffer.from(ciphertext).toString('base64')}`
 }

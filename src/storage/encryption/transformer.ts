@@ -6,7 +6,7 @@ export interface Transformer {
   readonly prefix: string
   encrypt(plain: Uint8Array, path: string): Uint8Array
   /** Takes a value without its prefix. `isStale` means that the value should be rewritten. Returns a promise only if it calls a plugin. */
-  decrypt(sealed: Uint8Array, path: string): Decrypted | Promise<Decrypted>
+  decrypt(ciphertext: Uint8Array, path: string): Decrypted | Promise<Decrypted>
 }
 
 export interface Decrypted {

@@ -141,16 +141,16 @@ export class Engine implements Store {
     const entries: Entry[] = []
     let count = 0
     // Past the limit, only the count matters. For the latest revision, the index can count whole blocks.
-    const countAtOnce = at === this.#revision
+    const canCountBlocks = at === this.#revision
     this.#index.scan(range, at, (item, revision) => {
       count++
       if (entries.length < limit) {
         entries.push(this.#entry(item.key, revision, options))
         return true
       }
-      return !countAtOnce
+      return !canCountBlocks
     })
-    if (countAtOnce && entries.length === limit) count = this.#index.count(range)
+    if (canCountBlocks && entries.length === limit) count = this.#index.count(range)
     return { entries, revision: at, more: count > entries.length, count }
   }
 
@@ -168,20 +168,20 @@ export class Engine implements Store {
     const before = exists ? item.revision : 0
     if (!expected) {
       await this.#settled()
-      return { ok: false, current: before ? this.#entryIfKept(key, before) : undefined, revision: this.#durable }
+      return { ok: false, current: before ? this.#entryIfStored(key, before) : undefined, revision: this.#durable }
     }
     if (change.value && this.isOverQuota) throw new NoSpaceError(this.quotaBytes)
     if (change.value && change.lease !== undefined && !this.#leases.has(change.lease)) throw new Error('requested lease not found')
     const operation: Operation =
       change.value === undefined ? { type: 'delete', key } : { type: 'put', key, value: change.value, lease: change.lease }
-    const event = this.#enter([operation])[0] as StoreEvent
+    const event = this.#applyOperations([operation])[0] as StoreEvent
     await this.#flushed()
     if (event.type === 'delete') return { ok: true, revision: event.revision, createRevision: 0, version: 0 }
     return { ok: true, revision: event.revision, createRevision: event.createRevision, version: event.version }
   }
 
   /** Applies the operations at one new, pending revision. */
-  #enter(operations: readonly Operation[]): readonly StoreEvent[] {
+  #applyOperations(operations: readonly Operation[]): readonly StoreEvent[] {
     const revision = ++this.#revision
     const events = operations.map((operation) => this.#eventOf(operation, revision))
     this.#index.apply(revision, events)
@@ -380,7 +380,7 @@ export class Engine implements Store {
     const keys = this.#leases.end(id)
     this.#pending.leases.set(id, undefined)
     const operations = keys.filter((key) => this.peek(key) !== undefined).map((key) => ({ type: 'delete' as const, key }))
-    if (operations.length > 0) this.#enter(operations)
+    if (operations.length > 0) this.#applyOperations(operations)
     await this.#flushed()
   }
 
@@ -417,7 +417,7 @@ export class Engine implements Store {
     const { records, leases, waiting } = this.#pending
     this.#pending = { records: [], leases: new Map(), waiting: [] }
     const done = (error?: unknown) => {
-      if (error === undefined) this.#show(records)
+      if (error === undefined) this.#publish(records)
       for (const each of waiting) {
         if (error === undefined) each.resolve()
         else each.reject(this.#failure as Error)
@@ -430,7 +430,7 @@ export class Engine implements Store {
     )
   }
 
-  #show(records: readonly RevisionRecord[]): void {
+  #publish(records: readonly RevisionRecord[]): void {
     const last = records[records.length - 1]
     if (!last) return
     this.#durable = last.revision
@@ -465,13 +465,13 @@ export class Engine implements Store {
   }
 
   #entry(key: string, revision: number, form: { keysOnly?: boolean; byteKeys?: boolean } = {}): Entry {
-    const entry = this.#entryIfKept(key, revision, form)
+    const entry = this.#entryIfStored(key, revision, form)
     assert(entry, 'a record in the index must be pending or stored in the backend')
     return entry
   }
 
   /** Returns undefined if a concurrent compaction has removed the record. */
-  #entryIfKept(key: string, revision: number, form: { keysOnly?: boolean; byteKeys?: boolean } = {}): Entry | undefined {
+  #entryIfStored(key: string, revision: number, form: { keysOnly?: boolean; byteKeys?: boolean } = {}): Entry | undefined {
     const pending = this.#unsettled.size > 0 ? this.#unsettled.get(revision)?.events.find((each) => each.key === key) : undefined
     const event = pending?.type === 'put' ? pending : this.#backend.read(revision, key)
     if (!event) return undefined

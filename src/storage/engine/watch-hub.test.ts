@@ -17,8 +17,8 @@ it('notifies each subscription of exactly the keys in its range, whenever it was
           continue
         }
         hub.publish([{ revision: 1, events: [{ type: 'delete', key: step, revision: 1 }] }])
-        const told = [...ranges.keys()].map((subscription) => subscription.take().length === 1)
-        expect(told).toEqual([...ranges.values()].map((each) => inRange(each, step)))
+        const reported = [...ranges.keys()].map((subscription) => subscription.take().length === 1)
+        expect(reported).toEqual([...ranges.values()].map((each) => inRange(each, step)))
       }
     }),
   )

@@ -32,7 +32,7 @@ export class WatchHub {
   readonly #history: History
   readonly #groups = new Map<string, Group>()
   /** Caches the candidate groups for each key prefix up to the last slash. Typically, one or two of hundreds of groups match. */
-  readonly #ofFolders = new Map<string, readonly Group[]>()
+  readonly #groupsByFolder = new Map<string, readonly Group[]>()
 
   constructor(history: History) {
     this.#history = history
@@ -42,7 +42,7 @@ export class WatchHub {
   publish(records: readonly RevisionRecord[]): void {
     if (this.#groups.size === 0) return
     const concerned = new Set<Group>()
-    for (const { events } of records) for (const { key } of events) for (const group of this.#near(key)) concerned.add(group)
+    for (const { events } of records) for (const { key } of events) for (const group of this.#candidateGroups(key)) concerned.add(group)
     for (const { selection, subscriptions } of concerned) {
       let batches: Batch[] | undefined
       for (const record of records) {
@@ -53,13 +53,13 @@ export class WatchHub {
     }
   }
 
-  #near(key: string): readonly Group[] {
+  #candidateGroups(key: string): readonly Group[] {
     const folder = key.slice(0, key.lastIndexOf('/') + 1)
-    let groups = this.#ofFolders.get(folder)
+    let groups = this.#groupsByFolder.get(folder)
     if (!groups) {
-      if (this.#ofFolders.size >= foldersMax) this.#ofFolders.clear()
+      if (this.#groupsByFolder.size >= foldersMax) this.#groupsByFolder.clear()
       groups = [...this.#groups.values()].filter(({ selection }) => inRange(selection, folder) || selection.start.startsWith(folder))
-      this.#ofFolders.set(folder, groups)
+      this.#groupsByFolder.set(folder, groups)
     }
     return groups
   }
@@ -76,7 +76,7 @@ export class WatchHub {
     const name = JSON.stringify([selection.start, selection.end, selection.byteKeys])
     const group = this.#groups.get(name) ?? { selection, subscriptions: new Set() }
     this.#groups.set(name, group)
-    this.#ofFolders.clear()
+    this.#groupsByFolder.clear()
     const { subscriptions } = group
     const subscription = new Subscription(selection, from, this.#history, () => {
       subscriptions.delete(subscription)

@@ -5,11 +5,11 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import * as rpc from '../etcd/rpc.js'
 import { grpcCode, RpcFault } from '../../base/node/grpc/status.js'
-import { faultOf, faults } from './faults.js'
+import { toEtcdError, etcdErrors } from './errors.js'
 import type { KvService } from './kv.js'
 import { requestBytesMax } from './member.js'
 
-type Members = Record<string, unknown>
+type Fields = Record<string, unknown>
 /** A message of any type. The gateway infers the type of each field from its default value. */
 interface AnyMessage {
   encode(value: object): Uint8Array
@@ -39,11 +39,11 @@ export function jsonGateway(kv: KvService, next: RequestListener): RequestListen
     const route = path.startsWith(root) ? routes.get(path.slice(root.length)) : undefined
     if (!route) return next(request, response)
     const answered =
-      request.method === 'POST' ? answerOf(route, request) : Promise.reject(new RpcFault(grpcCode.unimplemented, 'Method Not Allowed'))
+      request.method === 'POST' ? serveRoute(route, request) : Promise.reject(new RpcFault(grpcCode.unimplemented, 'Method Not Allowed'))
     answered.then(
       (value) => send(response, 200, value),
       (error: unknown) => {
-        const { code, message } = faultOf(error)
+        const { code, message } = toEtcdError(error)
         send(response, statuses[code] ?? 500, { code, message })
       },
     )
@@ -66,11 +66,11 @@ function send(response: ServerResponse, status: number, value: unknown): void {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(value))
 }
 
-async function answerOf({ request, response, serve }: Route, message: IncomingMessage): Promise<unknown> {
+async function serveRoute({ request, response, serve }: Route, message: IncomingMessage): Promise<unknown> {
   const text = await bodyOf(message)
-  const defaults = request.decode(new Uint8Array(0)) as Members
-  const bytes = request.encode(membersOf(text === '' ? {} : parse(text), defaults))
-  return shown(response.decode(await serve(Buffer.from(bytes))))
+  const defaults = request.decode(new Uint8Array(0)) as Fields
+  const bytes = request.encode(parseFields(text === '' ? {} : parse(text), defaults))
+  return toJsonValue(response.decode(await serve(Buffer.from(bytes))))
 }
 
 async function bodyOf(message: IncomingMessage): Promise<string> {
@@ -78,7 +78,7 @@ async function bodyOf(message: IncomingMessage): Promise<string> {
   let length = 0
   for await (const chunk of message as AsyncIterable<Buffer>) {
     length += chunk.length
-    if (length > bodyBytesMax) throw faults.requestTooLarge()
+    if (length > bodyBytesMax) throw etcdErrors.requestTooLarge()
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()
@@ -96,8 +96,8 @@ function parse(text: string): object {
 }
 
 /** Parses the fields of a request, in either spelling (rangeEnd or range_end). Unknown fields are ignored. */
-function membersOf(given: object, defaults: Members): Members {
-  const found: Members = {}
+function parseFields(given: object, defaults: Fields): Fields {
+  const found: Fields = {}
   for (const [name, value] of Object.entries(given)) {
     const member = name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase())
     if (value !== null && Object.hasOwn(defaults, member)) found[member] = read(member, value, defaults[member])
@@ -117,14 +117,14 @@ function read(name: string, value: unknown, standard: unknown): unknown {
 }
 
 /** Converts a response field to JSON. Returns undefined for a default value. */
-function shown(value: unknown): unknown {
+function toJsonValue(value: unknown): unknown {
   if (value instanceof Uint8Array) return value.length === 0 ? undefined : Buffer.from(value).toString('base64')
   if (typeof value === 'number') return value === 0 ? undefined : String(value)
-  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(shown)
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(toJsonValue)
   if (typeof value !== 'object' || value === null) return value === false || value === '0' ? undefined : value
   const named = Object.entries(value).map(([name, member]) => [
     name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
-    shown(member),
+    toJsonValue(member),
   ])
-  return Object.fromEntries(named) as Members
+  return Object.fromEntries(named) as Fields
 }

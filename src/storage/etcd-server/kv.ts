@@ -4,7 +4,7 @@ import { byteString, inRange, type KeyRange } from '../engine/key-bytes.js'
 import type { Decoded, Encodable } from '../../base/proto-messages.js'
 import * as rpc from '../etcd/rpc.js'
 import type { Entry, LeaseId } from '../store.js'
-import { faultOf, faults } from './faults.js'
+import { toEtcdError, etcdErrors } from './errors.js'
 import { headerOf, type Member, requestBytesMax } from './member.js'
 import { keyValueOf, rangeOf } from './ranges.js'
 
@@ -34,13 +34,13 @@ export class KvService {
     try {
       return rpc.rangeResponse.encode({ ...this.#read(request), header: headerOf(this.#member) })
     } catch (error) {
-      throw faultOf(error)
+      throw toEtcdError(error)
     }
   }
 
   async put(bytes: Buffer): Promise<Uint8Array> {
     const request = rpc.putRequest.decode(bytes)
-    this.#checkRoom(bytes)
+    this.#checkSizeAndQuota(bytes)
     const [response, revision] = await this.#write([{ put: request }])
     return rpc.putResponse.encode({ ...response?.put, header: headerOf(this.#member, revision) })
   }
@@ -54,7 +54,7 @@ export class KvService {
   async txn(bytes: Buffer): Promise<Uint8Array> {
     const request = rpc.txnRequest.decode(bytes)
     checkTransaction(request, 0)
-    if (changes(request)) this.#checkRoom(bytes)
+    if (changes(request)) this.#checkSizeAndQuota(bytes)
     try {
       return await this.#engine.atomically((transaction) => {
         const plan = this.#plan(request, transaction)
@@ -64,7 +64,7 @@ export class KvService {
         return rpc.txnResponse.encode({ header: headerOf(this.#member, revision), succeeded: plan.succeeded, responses })
       })
     } catch (error) {
-      throw faultOf(error)
+      throw toEtcdError(error)
     }
   }
 
@@ -73,7 +73,7 @@ export class KvService {
     try {
       await this.#engine.compact(revision)
     } catch (error) {
-      throw faultOf(error)
+      throw toEtcdError(error)
     }
     return rpc.compactionResponse.encode({ header: headerOf(this.#member) })
   }
@@ -89,22 +89,22 @@ export class KvService {
         return [response, transaction.revision]
       })
     } catch (error) {
-      throw faultOf(error)
+      throw toEtcdError(error)
     }
   }
 
-  #checkRoom(request: Buffer): void {
-    if (request.length > requestBytesMax) throw faults.requestTooLarge()
-    if (this.#engine.isOverQuota) throw faults.noSpace()
+  #checkSizeAndQuota(request: Buffer): void {
+    if (request.length > requestBytesMax) throw etcdErrors.requestTooLarge()
+    if (this.#engine.isOverQuota) throw etcdErrors.noSpace()
   }
 
   /** Reads a range of the durable state. */
   #read(request: RangeRequest): Encodable<typeof rpc.rangeResponse> {
-    if (request.key.length === 0) throw faults.emptyKey()
+    if (request.key.length === 0) throw etcdErrors.emptyKey()
     const range = rangeOf(request.key, request.rangeEnd)
     const at = request.revision > 0 ? request.revision : undefined
     // The engine can stop at the limit only if the result needs no sorting or filtering.
-    const plain = !isSifted(request)
+    const plain = !needsFilterOrSort(request)
     const found = this.#engine.readRange(range, {
       ...(at === undefined ? {} : { at }),
       ...(request.countOnly ? { limit: 0 } : plain && request.limit > 0 ? { limit: request.limit } : {}),
@@ -113,7 +113,7 @@ export class KvService {
     })
     if (request.countOnly) return { count: found.count }
     if (plain) return { kvs: found.entries.map(keyValueOf), more: found.more, count: found.count }
-    return sift(request, found.entries)
+    return filterAndSort(request, found.entries)
   }
 
   /** Evaluates all comparisons, including those of nested transactions, before any operation runs, as etcd does. */
@@ -133,11 +133,11 @@ export class KvService {
     for (const step of plan.steps) {
       if (step.nested) this.#checkPuts(step.nested, transaction)
       const put = step.operation?.put
-      if (put && put.lease !== '0' && !this.#engine.leases.has(put.lease)) throw faults.leaseNotFound()
-      if (put && (put.ignoreValue || put.ignoreLease) && !transaction.get(byteString(put.key))) throw faults.keyNotFound()
+      if (put && put.lease !== '0' && !this.#engine.leases.has(put.lease)) throw etcdErrors.leaseNotFound()
+      if (put && (put.ignoreValue || put.ignoreLease) && !transaction.get(byteString(put.key))) throw etcdErrors.keyNotFound()
       const revision = step.operation?.range?.revision ?? 0
-      if (revision > transaction.revision) throw faults.futureRevision()
-      if (revision > 0 && revision < this.#engine.compactedRevision) throw faults.compacted()
+      if (revision > transaction.revision) throw etcdErrors.futureRevision()
+      if (revision > 0 && revision < this.#engine.compactedRevision) throw etcdErrors.compacted()
     }
   }
 
@@ -155,7 +155,7 @@ export class KvService {
         return { deleteRange: { ...runDelete(deleteRange, transaction), header: headerOf(this.#member, transaction.revision) } }
       if (!range) return {}
       if (range.revision > 0 && range.revision <= this.#engine.durableRevision) return { range: { ...this.#read(range), header } }
-      return { range: { ...sift(range, transaction.range(rangeOf(range.key, range.rangeEnd))), header } }
+      return { range: { ...filterAndSort(range, transaction.range(rangeOf(range.key, range.rangeEnd))), header } }
     })
   }
 }
@@ -186,14 +186,14 @@ function runDelete({ key, rangeEnd, prevKv }: DeleteRangeRequest, transaction: T
 }
 
 /** Returns whether the request filters by revision or needs an order other than ascending keys. */
-function isSifted(request: RangeRequest): boolean {
+function needsFilterOrSort(request: RangeRequest): boolean {
   const byKey = request.sortTarget === rpc.sortTarget.key && request.sortOrder !== rpc.sortOrder.descend
   const bounds = request.minModRevision + request.maxModRevision + request.minCreateRevision + request.maxCreateRevision
   return !byKey || bounds > 0
 }
 
 /** Filters, sorts and limits the entries, in the same order as etcd. `count` is the number of entries before filtering. */
-function sift(request: RangeRequest, entries: readonly Entry[]): Encodable<typeof rpc.rangeResponse> {
+function filterAndSort(request: RangeRequest, entries: readonly Entry[]): Encodable<typeof rpc.rangeResponse> {
   if (request.countOnly) return { count: entries.length }
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision, limit } = request
   let kept = entries.filter(
@@ -280,42 +280,42 @@ interface Touched {
 
 /** Runs etcd's static checks. It rejects too many operations, an empty key, and a key that one branch writes twice. */
 function checkTransaction(request: TxnRequest, depth: number): Touched[] {
-  if (depth > nestingMax) throw faults.tooManyOperations()
-  if (Math.max(request.compare.length, request.success.length, request.failure.length) > operationsMax) throw faults.tooManyOperations()
-  for (const { key } of request.compare) if (key.length === 0) throw faults.emptyKey()
-  return [checkPath(request.success, depth), checkPath(request.failure, depth)]
+  if (depth > nestingMax) throw etcdErrors.tooManyOperations()
+  if (Math.max(request.compare.length, request.success.length, request.failure.length) > operationsMax) throw etcdErrors.tooManyOperations()
+  for (const { key } of request.compare) if (key.length === 0) throw etcdErrors.emptyKey()
+  return [checkBranch(request.success, depth), checkBranch(request.failure, depth)]
 }
 
-function checkPath(operations: readonly RequestOp[], depth: number): Touched {
+function checkBranch(operations: readonly RequestOp[], depth: number): Touched {
   const own: Touched = { puts: new Set(), deletes: [] }
   const nested: Touched[] = []
   for (const { range, put, deleteRange, txn } of operations) {
-    if (range && range.key.length === 0) throw faults.emptyKey()
+    if (range && range.key.length === 0) throw etcdErrors.emptyKey()
     if (put) {
       checkPut(put)
       const key = byteString(put.key)
-      if (own.puts.has(key)) throw faults.duplicateKey()
+      if (own.puts.has(key)) throw etcdErrors.duplicateKey()
       own.puts.add(key)
     }
     if (deleteRange) {
-      if (deleteRange.key.length === 0) throw faults.emptyKey()
+      if (deleteRange.key.length === 0) throw etcdErrors.emptyKey()
       own.deletes.push(rangeOf(deleteRange.key, deleteRange.rangeEnd))
     }
     if (txn) nested.push(...checkTransaction(rpc.txnRequest.decode(txn), depth + 1))
   }
   for (const each of nested) {
-    for (const key of each.puts) if (own.puts.has(key) || own.deletes.some((range) => inRange(range, key))) throw faults.duplicateKey()
+    for (const key of each.puts) if (own.puts.has(key) || own.deletes.some((range) => inRange(range, key))) throw etcdErrors.duplicateKey()
   }
   for (const each of nested) {
     for (const key of each.puts) own.puts.add(key)
     own.deletes.push(...each.deletes)
   }
-  for (const key of own.puts) if (own.deletes.some((range) => inRange(range, key))) throw faults.duplicateKey()
+  for (const key of own.puts) if (own.deletes.some((range) => inRange(range, key))) throw etcdErrors.duplicateKey()
   return own
 }
 
 function checkPut({ key, value, lease, ignoreValue, ignoreLease }: PutRequest): void {
-  if (key.length === 0) throw faults.emptyKey()
-  if (ignoreValue && value.length > 0) throw faults.valueProvided()
-  if (ignoreLease && lease !== '0') throw faults.leaseProvided()
+  if (key.length === 0) throw etcdErrors.emptyKey()
+  if (ignoreValue && value.length > 0) throw etcdErrors.valueProvided()
+  if (ignoreLease && lease !== '0') throw etcdErrors.leaseProvided()
 }

@@ -1,6 +1,6 @@
 /** etcd's Lease service. */
 import * as rpc from '../etcd/rpc.js'
-import { faults } from './faults.js'
+import { etcdErrors } from './errors.js'
 import type { Call, CallHandlers } from '../../base/node/grpc/server.js'
 import { headerOf, type Member } from './member.js'
 import { keyOf } from './ranges.js'
@@ -20,8 +20,8 @@ export class LeaseService {
   async grant(bytes: Buffer): Promise<Uint8Array> {
     const { ttl: wanted, id: asked } = rpc.leaseGrantRequest.decode(bytes)
     const { engine } = this.#member
-    if (wanted > ttlMax) throw faults.leaseTtlTooLarge()
-    if (asked !== '0' && engine.leases.has(asked)) throw faults.leaseExists()
+    if (wanted > ttlMax) throw etcdErrors.leaseTtlTooLarge()
+    if (asked !== '0' && engine.leases.has(asked)) throw etcdErrors.leaseExists()
     const ttl = Math.max(wanted, ttlMin)
     const id = asked === '0' ? await engine.grantLease(ttl) : await engine.grantLease(ttl, asked)
     return rpc.leaseGrantResponse.encode({ header: headerOf(this.#member), id, ttl })
@@ -30,7 +30,7 @@ export class LeaseService {
   async revoke(bytes: Buffer): Promise<Uint8Array> {
     const { id } = rpc.leaseRevokeRequest.decode(bytes)
     const { engine } = this.#member
-    if (!engine.leases.has(id)) throw faults.leaseNotFound()
+    if (!engine.leases.has(id)) throw etcdErrors.leaseNotFound()
     await engine.revokeLease(id)
     return rpc.leaseRevokeResponse.encode({ header: headerOf(this.#member) })
   }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import * as rpc from '../etcd/rpc.js'
 import type { Entry } from '../store.js'
-import { faultOf, faults } from './faults.js'
+import { toEtcdError, etcdErrors } from './errors.js'
 import { apiVersion, headerOf, type Member, raftTerm } from './member.js'
 import { keyOf } from './ranges.js'
 
@@ -65,14 +65,14 @@ export class MaintenanceService {
       const compactRevision = engine.compactedRevision
       return rpc.hashKvResponse.encode({ header: headerOf(this.#member), hash: hashOf(entries), compactRevision })
     } catch (error) {
-      throw faultOf(error)
+      throw toEtcdError(error)
     }
   }
 
   /** Streams the database file and then its SHA-256, as etcdctl expects. embedded/restore.ts reads this format. */
   async *snapshot(): AsyncGenerator<Uint8Array> {
     const snapshot = await this.#member.engine.snapshot()
-    if (!snapshot) throw faults.unsupported('taking a snapshot of an in-memory store')
+    if (!snapshot) throw etcdErrors.unsupported('taking a snapshot of an in-memory store')
     const sum = createHash('sha256')
     const header = headerOf(this.#member)
     let remainingBytes = snapshot.sizeBytes

@@ -11,7 +11,7 @@ import type { Clock } from '../../base/clock.js'
 import type { Engine } from '../engine/engine.js'
 import { methods as paths } from '../etcd/rpc.js'
 import { acceptUpgrade } from '../framed/upgrade.js'
-import { faultOf, faults } from './faults.js'
+import { toEtcdError, etcdErrors } from './errors.js'
 import type { GrpcServer, ListenAddress } from '../../base/node/grpc/listen.js'
 import { type Method, serveGrpc } from '../../base/node/grpc/server.js'
 import { jsonGateway } from './json-gateway.js'
@@ -46,7 +46,7 @@ export function serveEtcd({ engine, clock, address, name = 'default', advertiseU
   const unary = (serve: (bytes: Buffer) => Promise<Uint8Array>): Method => ({
     unary: (bytes) =>
       serve(bytes).catch((error: unknown) => {
-        throw faultOf(error)
+        throw toEtcdError(error)
       }),
   })
   const methods = new Map<string, Method>([
@@ -72,7 +72,7 @@ export function serveEtcd({ engine, clock, address, name = 'default', advertiseU
   for (const method of authMethods)
     methods.set(
       `/etcdserverpb.Auth/${method}`,
-      unary(() => Promise.reject(faults.authNotEnabled())),
+      unary(() => Promise.reject(etcdErrors.authNotEnabled())),
     )
   const upgrade = (message: IncomingMessage, socket: Socket) => acceptUpgrade(engine, message, socket)
   return serveGrpc(methods, address, { request: jsonGateway(kv, memberPages(engine)), upgrade })

@@ -35,12 +35,12 @@ const attemptMs = 2_500
 const totalMs = 8_000
 const pauseMs = 100
 /** A call that takes longer triggers a TCP probe of the member's host. The probe allows for one retransmission, which takes a second. */
-const doubtMs = 1_000
-const silenceMs = 1_200
+const probeAfterMs = 1_000
+const probeTimeoutMs = 1_200
 const logEveryMs = 10_000
 
 /** The key that etcd's own health check reads. */
-const proofRequest = rangeRequest.encode({ key: Buffer.from('health'), countOnly: true })
+const healthRequest = rangeRequest.encode({ key: Buffer.from('health'), countOnly: true })
 
 /** Makes a member without a leader fail the request immediately (etcd's WithRequireLeader). */
 const requireLeader = { hasleader: 'true' }
@@ -54,11 +54,11 @@ export class Endpoints {
   readonly #channels: readonly Channel[]
   readonly #loggedAtMs = new Map<Channel, number>()
   #current = 0
-  readonly #doubted = new Set<Channel>()
-  #proof: Promise<void> | undefined
+  readonly #probing = new Set<Channel>()
+  #leaderCheck: Promise<void> | undefined
   /** False while the leader check is running. A running check moves to the next member automatically. */
-  #isProven = false
-  #heardAtMs = 0
+  #isLeaderConfirmed = false
+  #lastResponseAtMs = 0
 
   constructor({ endpoints, tls, clock, logger }: EndpointsOptions) {
     this.#clock = clock
@@ -67,12 +67,12 @@ export class Endpoints {
   }
 
   /** The monotonic time of the last response from any member. */
-  get heardAtMs(): number {
-    return this.#heardAtMs
+  get lastResponseAtMs(): number {
+    return this.#lastResponseAtMs
   }
 
-  heard(): void {
-    this.#heardAtMs = this.#clock.monotonic()
+  recordResponse(): void {
+    this.#lastResponseAtMs = this.#clock.monotonic()
   }
 
   /** Throws the member's RpcError if the request is at fault, and otherwise the error of the last attempt. */
@@ -82,19 +82,19 @@ export class Endpoints {
     let last: RpcError | undefined
     for (let attempt = 1; ; attempt++) {
       // A member that still follows a dead leader silently drops a write, which then cannot be retried safely.
-      if (!options.repeatable) await this.#proven()
+      if (!options.repeatable) await this.#confirmLeader()
       const channel = this.#channel()
       const leftMs = limitMs - (this.#clock.monotonic() - startedAtMs)
       const fullMs = options.timeoutMs ?? attemptMs
-      const cancelDoubt = this.#clock.timer(doubtMs, () => void this.#leaveIfGone(channel))
+      const cancelProbe = this.#clock.timer(probeAfterMs, () => void this.#failOverIfUnreachable(channel))
       try {
         const attempt = { metadata: requireLeader, signal: options.signal }
         const answer = await channel.unary(path, request, Math.min(fullMs, Math.max(leftMs, 1)), attempt)
-        this.heard()
+        this.recordResponse()
         return answer
       } catch (error) {
-        if (!(error instanceof RpcError) || !isMemberTrouble(error)) throw error
-        this.#leave(channel, error)
+        if (!(error instanceof RpcError) || !isMemberFailure(error)) throw error
+        this.#failOver(channel, error)
         const happened = error.sent && !notProposed.test(error.message)
         if (happened && !options.repeatable) throw error
         options.signal?.throwIfAborted()
@@ -102,7 +102,7 @@ export class Endpoints {
         if (this.#clock.monotonic() - startedAtMs >= limitMs) throw leftMs < fullMs && last ? last : error
         last = error
       } finally {
-        cancelDoubt()
+        cancelProbe()
       }
       // Pause after trying every member once.
       if (attempt % this.#channels.length === 0) await this.#clock.sleep(pauseMs, options.signal)
@@ -115,16 +115,16 @@ export class Endpoints {
     try {
       return await channel.stream(path, metadata, {
         message: (bytes) => {
-          this.heard()
+          this.recordResponse()
           handlers.message(bytes)
         },
         end: (error) => {
-          if (error && isMemberTrouble(error)) this.#leave(channel, error)
+          if (error && isMemberFailure(error)) this.#failOver(channel, error)
           handlers.end(error)
         },
       })
     } catch (error) {
-      this.#leave(channel, error)
+      this.#failOver(channel, error)
       throw error
     }
   }
@@ -134,48 +134,48 @@ export class Endpoints {
   }
 
   /** Resolves once the current member has served a linearizable read, which proves that it can reach a leader. */
-  #proven(): Promise<void> {
-    if (!this.#proof) {
-      const proof = this.call(methods.range, proofRequest, { repeatable: true }).then(
+  #confirmLeader(): Promise<void> {
+    if (!this.#leaderCheck) {
+      const proof = this.call(methods.range, healthRequest, { repeatable: true }).then(
         () => {
-          this.#isProven = true
+          this.#isLeaderConfirmed = true
         },
         (error: unknown) => {
-          if (this.#proof === proof) this.#proof = undefined
+          if (this.#leaderCheck === proof) this.#leaderCheck = undefined
           // The writes that waited for this check were never sent.
           throw error instanceof RpcError ? new RpcError(error.code, error.message, false) : error
         },
       )
-      this.#proof = proof
+      this.#leaderCheck = proof
     }
-    return this.#proof
+    return this.#leaderCheck
   }
 
   /** Fails over if the member's host is unreachable, so that calls in flight do not have to time out. */
-  async #leaveIfGone(channel: Channel): Promise<void> {
-    if (this.#doubted.has(channel)) return
-    this.#doubted.add(channel)
+  async #failOverIfUnreachable(channel: Channel): Promise<void> {
+    if (this.#probing.has(channel)) return
+    this.#probing.add(channel)
     const { hostname, port, protocol } = new URL(channel.url)
     const address = { host: withoutBrackets(hostname), port: Number(port) || (protocol === 'https:' ? 443 : 80) }
-    const isThere = await answersTcp(address, silenceMs, this.#clock)
-    this.#doubted.delete(channel)
-    if (!isThere) this.#leave(channel, new RpcError(grpcCode.unavailable, 'the member host is unreachable', true))
+    const isReachable = await answersTcp(address, probeTimeoutMs, this.#clock)
+    this.#probing.delete(channel)
+    if (!isReachable) this.#failOver(channel, new RpcError(grpcCode.unavailable, 'the member host is unreachable', true))
   }
 
   #channel(): Channel {
     return this.#channels[this.#current] as Channel
   }
 
-  #leave(channel: Channel, error: unknown): void {
+  #failOver(channel: Channel, error: unknown): void {
     if (this.#channel() === channel) {
       this.#current = (this.#current + 1) % this.#channels.length
-      if (this.#isProven) this.#proof = undefined
-      this.#isProven = false
+      if (this.#isLeaderConfirmed) this.#leaderCheck = undefined
+      this.#isLeaderConfirmed = false
       const nowMs = this.#clock.monotonic()
       // Limit the log rate. During an outage, each member is tried many times a second.
-      const isNews = nowMs - (this.#loggedAtMs.get(channel) ?? Number.NEGATIVE_INFINITY) >= logEveryMs
-      if (isNews) this.#loggedAtMs.set(channel, nowMs)
-      if (isNews)
+      const shouldLog = nowMs - (this.#loggedAtMs.get(channel) ?? Number.NEGATIVE_INFINITY) >= logEveryMs
+      if (shouldLog) this.#loggedAtMs.set(channel, nowMs)
+      if (shouldLog)
         this.#logger.warn('The etcd member failed to respond', {
           endpoint: channel.url,
           error: messageOf(error),
@@ -188,7 +188,7 @@ export class Endpoints {
 }
 
 /** Returns whether the member caused the error, so that the request may succeed on another member. */
-function isMemberTrouble({ code: status, message }: RpcError): boolean {
+function isMemberFailure({ code: status, message }: RpcError): boolean {
   if (status === grpcCode.unavailable || status === grpcCode.deadlineExceeded || status === grpcCode.internal) return true
   if (status === grpcCode.unknown) return /server (is )?stopp|shutting down|raft: stopped|proposal dropped/.test(message)
   return status === grpcCode.cancelled && /server|closed|connection/.test(message)

@@ -286,11 +286,17 @@ class EtcdStore implements Store {
         cause: error,
       })
     }
-    const refused = /no leader|proposal dropped|too many requests|database space exceeded/.test(message)
-    const isStores = [grpcCode.unavailable, grpcCode.deadlineExceeded, grpcCode.resourceExhausted, grpcCode.internal, grpcCode.cancelled]
-    if (isStores.some((each) => each === error.code))
+    const wasRejected = /no leader|proposal dropped|too many requests|database space exceeded/.test(message)
+    const unavailableCodes = [
+      grpcCode.unavailable,
+      grpcCode.deadlineExceeded,
+      grpcCode.resourceExhausted,
+      grpcCode.internal,
+      grpcCode.cancelled,
+    ]
+    if (unavailableCodes.some((each) => each === error.code))
       return new StoreUnavailableError(`etcd is unavailable: ${message}`, {
-        unknownOutcome: !repeatable && error.sent && !refused,
+        unknownOutcome: !repeatable && error.sent && !wasRejected,
         cause: error,
       })
     return new QuorateError('StoreRefused', message, { cause: error })

@@ -94,7 +94,7 @@ export class Lane {
     else this.#subscribers.set(prefix, new Set([subscriber]))
     for (const { batch } of this.#ring) {
       if (subscriber.behind) return
-      const own = batch.revision >= next ? below(prefix, batch) : undefined
+      const own = batch.revision >= next ? filterByPrefix(prefix, batch) : undefined
       if (own) subscriber.offer(own)
     }
     // Report the position now, because there may be no later progress request.
@@ -122,11 +122,11 @@ export class Lane {
       this.#wanted = Math.max(this.#wanted, revision)
       return false
     }
-    this.#tellProgress()
+    this.#notifyProgress()
     return true
   }
 
-  #tellProgress(): void {
+  #notifyProgress(): void {
     const batch: Batch = { revision: this.position, events: [] }
     for (const same of this.#subscribers.values())
       for (const subscriber of same) if (subscriber.next <= this.position) subscriber.offer(batch)
@@ -205,7 +205,7 @@ export class Lane {
     this.#take(events)
     if (this.#wanted > 0 && this.position >= this.#wanted) {
       this.#wanted = 0
-      this.#tellProgress()
+      this.#notifyProgress()
     }
     this.#options.onAdvance(this)
   }
@@ -224,7 +224,7 @@ export class Lane {
       const batch = { revision, events }
       this.#remember(batch)
       for (const [prefix, same] of this.#subscribers) {
-        const own = below(prefix, batch)
+        const own = filterByPrefix(prefix, batch)
         if (own) for (const subscriber of [...same]) if (revision >= subscriber.next) subscriber.offer(own)
       }
     }
@@ -246,7 +246,7 @@ export class Lane {
   }
 }
 
-function below(prefix: string, batch: Batch): Batch | undefined {
+function filterByPrefix(prefix: string, batch: Batch): Batch | undefined {
   const { events } = batch
   if (events.length === 1) return events[0]?.key.startsWith(prefix) ? batch : undefined
   const own = events.filter((event) => event.key.startsWith(prefix))

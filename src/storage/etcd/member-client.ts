@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.js'
 import { Channel, type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
-import { type EtcdMember, shownMember } from './members.js'
+import { type EtcdMember, toEtcdMember } from './members.js'
 import * as rpc from './rpc.js'
 
 export interface MemberStatus {
@@ -61,7 +61,7 @@ export class MemberClient {
 
   /** Returns the member's local status. It works without a quorum. */
   async status(): Promise<MemberStatus> {
-    const answer = rpc.statusResponse.decode(await this.#ask(rpc.methods.status, rpc.statusRequest.encode({})))
+    const answer = rpc.statusResponse.decode(await this.#call(rpc.methods.status, rpc.statusRequest.encode({})))
     const { header, version, dbSize, dbSizeInUse, dbSizeQuota, leader, raftIndex, raftTerm, raftAppliedIndex, errors } = answer
     return {
       clusterId: header?.clusterId ?? '0',
@@ -89,7 +89,7 @@ export class MemberClient {
   async #alarms(errors: readonly string[], hasLeader: boolean): Promise<MemberAlarm[]> {
     if (errors.length === 0 || !hasLeader) return alarmsOf(errors)
     try {
-      const { alarms } = rpc.alarmResponse.decode(await this.#ask(rpc.methods.alarm, rpc.alarmRequest.encode({ action: get })))
+      const { alarms } = rpc.alarmResponse.decode(await this.#call(rpc.methods.alarm, rpc.alarmRequest.encode({ action: get })))
       return alarms.map(({ memberId, alarm }) => ({ memberId, alarm: alarmName(alarm) }))
     } catch (error) {
       if (error instanceof RpcError) return alarmsOf(errors)
@@ -99,13 +99,13 @@ export class MemberClient {
 
   /** Returns the member list as this member knows it. */
   async members(): Promise<EtcdMember[]> {
-    const answer = await this.#ask(rpc.methods.memberList, rpc.statusRequest.encode({}))
-    return rpc.memberListResponse.decode(answer).members.map(shownMember)
+    const answer = await this.#call(rpc.methods.memberList, rpc.statusRequest.encode({}))
+    return rpc.memberListResponse.decode(answer).members.map(toEtcdMember)
   }
 
   /** Performs a linearizable read, which fails without a quorum. */
   async prove(): Promise<void> {
-    await this.#ask(rpc.methods.range, rpc.rangeRequest.encode({ key: Buffer.from('health'), countOnly: true }))
+    await this.#call(rpc.methods.range, rpc.rangeRequest.encode({ key: Buffer.from('health'), countOnly: true }))
   }
 
   async defragment(): Promise<void> {
@@ -118,19 +118,19 @@ export class MemberClient {
     try {
       await this.#channel.unary(rpc.methods.compact, request, wholeDatabaseTimeoutMs)
     } catch (error) {
-      const isForgotten = error instanceof RpcError && error.code === grpcCode.outOfRange && error.message.includes('compacted')
-      if (!isForgotten) throw error
+      const isCompacted = error instanceof RpcError && error.code === grpcCode.outOfRange && error.message.includes('compacted')
+      if (!isCompacted) throw error
     }
   }
 
   /** Transfers the leadership. This member must be the leader. */
   async moveLeader(targetId: string): Promise<void> {
-    await this.#ask(rpc.methods.moveLeader, rpc.moveLeaderRequest.encode({ targetId }))
+    await this.#call(rpc.methods.moveLeader, rpc.moveLeaderRequest.encode({ targetId }))
   }
 
   /** Disarms an alarm, which lifts its restrictions. */
   async disarm({ memberId, alarm }: MemberAlarm): Promise<void> {
-    await this.#ask(rpc.methods.alarm, rpc.alarmRequest.encode({ action: deactivate, memberId, alarm: alarmTypes[alarm] ?? 0 }))
+    await this.#call(rpc.methods.alarm, rpc.alarmRequest.encode({ action: deactivate, memberId, alarm: alarmTypes[alarm] ?? 0 }))
   }
 
   /** Streams the database, followed by its 32-byte SHA-256. `write` must consume each chunk synchronously. */
@@ -149,7 +149,7 @@ export class MemberClient {
     this.#channel.close()
   }
 
-  #ask(path: string, request: Uint8Array): Promise<Buffer> {
+  #call(path: string, request: Uint8Array): Promise<Buffer> {
     return this.#channel.unary(path, request, this.#timeoutMs)
   }
 }
@@ -167,7 +167,7 @@ export function alarmsOf(errors: readonly string[]): MemberAlarm[] {
 }
 
 /** Describes why a call to a member failed, with a hint for TLS errors. */
-export function memberFault(error: unknown): string {
+export function describeMemberError(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   if (/self.signed|unable to verify|unable to get (local )?issuer/i.test(message))
     return `its certificate is not signed by the CA in --cacert: ${message}`

@@ -43,13 +43,13 @@ export function etcdMembers(options: EtcdMembersOptions): EtcdMembers {
   return {
     async list() {
       const answer = await endpoints.call(methods.memberList, statusRequest.encode({}), { repeatable: true })
-      return memberListResponse.decode(answer).members.map(shownMember)
+      return memberListResponse.decode(answer).members.map(toEtcdMember)
     },
     async addLearner(peerUrl) {
       const request = memberAddRequest.encode({ peerUrls: [new TextEncoder().encode(peerUrl)], isLearner: true })
       const { member: added } = memberAddResponse.decode(await change(methods.memberAdd, request))
       if (!added) throw new TypeError('the response from etcd is missing the added member')
-      return shownMember(added)
+      return toEtcdMember(added)
     },
     promote: async (id) => void (await change(methods.memberPromote, memberIdRequest.encode({ id }))),
     remove: async (id) => void (await change(methods.memberRemove, memberIdRequest.encode({ id }))),
@@ -58,7 +58,7 @@ export function etcdMembers(options: EtcdMembersOptions): EtcdMembers {
 }
 
 /** Converts a member from its protobuf form. */
-export function shownMember({ id, name, peerUrls, clientUrls, isLearner }: Decoded<typeof member>): EtcdMember {
+export function toEtcdMember({ id, name, peerUrls, clientUrls, isLearner }: Decoded<typeof member>): EtcdMember {
   const texts = (list: readonly Uint8Array[]) => list.map((bytes) => decoder.decode(bytes))
   return { id, name, peerUrls: texts(peerUrls), clientUrls: texts(clientUrls), isLearner }
 }

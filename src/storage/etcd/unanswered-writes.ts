@@ -22,7 +22,7 @@ export interface UnansweredWritesOptions {
 }
 
 /** An election takes one to two seconds. */
-const doubtMs = 1_000
+const slowWriteMs = 1_000
 
 export class UnansweredWrites {
   readonly #options: UnansweredWritesOptions
@@ -49,19 +49,19 @@ export class UnansweredWrites {
 
   /** All writes share one timer, because slow writes are rare. */
   #watch(): void {
-    this.#cancel = this.#options.clock.timer(doubtMs, () => {
+    this.#cancel = this.#options.clock.timer(slowWriteMs, () => {
       // If a read fails, the next check tries again.
-      const judged = this.#judge().catch(() => undefined)
-      void judged.then(() => {
+      const checked = this.#abandonLostWrites().catch(() => undefined)
+      void checked.then(() => {
         this.#cancel = undefined
         if (this.#writes.size > 0) this.#watch()
       })
     })
   }
 
-  async #judge(): Promise<void> {
+  async #abandonLostWrites(): Promise<void> {
     const { clock, read } = this.#options
-    const old = [...this.#writes].filter(({ sentAtMs }) => clock.monotonic() - sentAtMs >= doubtMs)
+    const old = [...this.#writes].filter(({ sentAtMs }) => clock.monotonic() - sentAtMs >= slowWriteMs)
     const [first] = old
     if (!first || (await read(first.key)).term <= first.term) return
     await Promise.all(

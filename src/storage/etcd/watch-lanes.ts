@@ -135,7 +135,7 @@ export class WatchLanes {
     const { endpoints, clock, probe } = this.#options
     this.#cancelProbe = clock.timer(silenceMs, () => {
       this.#watchSilence()
-      if (clock.monotonic() - endpoints.heardAtMs >= silenceMs) probe().catch(() => undefined)
+      if (clock.monotonic() - endpoints.lastResponseAtMs >= silenceMs) probe().catch(() => undefined)
     })
   }
 

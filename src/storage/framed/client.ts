@@ -32,7 +32,7 @@ export interface FramedClientOptions {
   readonly requestTimeoutMs?: number
 }
 
-interface Answer {
+interface ResponseHead {
   readonly i: number
   readonly e?: ErrorBody
   readonly r?: unknown
@@ -49,12 +49,12 @@ interface Pending {
   readonly kind: 'read' | 'write' | 'watch'
   /** Absent for a watch, which has no deadline. */
   readonly cancelDeadline?: Cancel
-  resolve(answer: Answer, payload: Buffer): void
+  resolve(answer: ResponseHead, payload: Buffer): void
   reject(error: Error): void
 }
 
 interface Reply {
-  readonly answer: Answer
+  readonly answer: ResponseHead
   readonly payload: Buffer
 }
 
@@ -250,7 +250,7 @@ class Wire {
   ask(head: Omit<RequestHead, 'i'>, value: Uint8Array | undefined, isWrite: boolean): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const cancelDeadline = this.#deadlines.add(this.#giveUp)
-      const answered = (answer: Answer, payload: Buffer) => resolve({ answer, payload })
+      const answered = (answer: ResponseHead, payload: Buffer) => resolve({ answer, payload })
       this.open(head, { kind: isWrite ? 'write' : 'read', cancelDeadline, resolve: answered, reject }, value)
     })
   }
@@ -303,21 +303,21 @@ class Wire {
   }
 
   #receive(frame: Frame): void {
-    const answer = frame.header as Answer
+    const answer = frame.header as ResponseHead
     const pending = this.#pending.get(answer.i)
     if (pending?.kind !== 'watch') return this.#settle(frame)
-    if (this.#events.length === 0) setImmediate(() => this.#tell())
+    if (this.#events.length === 0) setImmediate(() => this.#deliverEvents())
     this.#events.push(frame)
   }
 
-  #tell(): void {
+  #deliverEvents(): void {
     const events = this.#events
     this.#events = []
     for (const event of events) this.#settle(event)
   }
 
   #settle({ header, payload }: Frame): void {
-    const answer = header as Answer
+    const answer = header as ResponseHead
     const pending = this.#pending.get(answer.i)
     if (!pending) return
     pending.cancelDeadline?.()

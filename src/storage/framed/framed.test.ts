@@ -57,11 +57,11 @@ it('responds to a write before it delivers the watch event', async () => {
   const { store, end } = await open()
   const stop = new AbortController()
   const watch = store.watch('/', { from: 1, signal: stop.signal })[Symbol.asyncIterator]()
-  const told = watch.next().then(() => order.push('event'))
+  const reported = watch.next().then(() => order.push('event'))
   const order: string[] = []
   await store.ping()
   const answered = store.commit({ key: '/a', expect: 'absent', value: new Uint8Array(1) }).then(() => order.push('answer'))
-  await Promise.all([told, answered])
+  await Promise.all([reported, answered])
   expect(order).toEqual(['answer', 'event'])
   stop.abort()
   await end()

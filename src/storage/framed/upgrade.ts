@@ -6,7 +6,7 @@ import { type ClientRequest, type IncomingMessage, request as plainRequest } fro
 import { request as tlsRequest } from 'node:https'
 import type { Socket } from 'node:net'
 import { withoutBrackets } from '../../base/host-port.js'
-import { trustingEach } from '../../base/node/trust.js'
+import { partialChainTrust } from '../../base/node/trust.js'
 import type { Engine } from '../engine/engine.js'
 import { serveConnection } from './server.js'
 
@@ -39,22 +39,22 @@ export function upgradedSocket({ url, tls = {} }: UpgradeAddress): Promise<Socke
     const options = { method: 'GET', path, agent: false, timeout: answerTimeoutMs, headers: { connection: 'Upgrade', upgrade: protocol } }
     const { protocol: scheme, hostname, port } = new URL(url)
     const target = { ...options, host: withoutBrackets(hostname), port }
-    const asking: ClientRequest =
-      scheme === 'https:' ? tlsRequest({ ...target, ...tls, ...trustingEach, minVersion: 'TLSv1.2' }) : plainRequest(target)
-    asking.once('upgrade', (_, socket: Socket) => {
+    const upgradeRequest: ClientRequest =
+      scheme === 'https:' ? tlsRequest({ ...target, ...tls, ...partialChainTrust, minVersion: 'TLSv1.2' }) : plainRequest(target)
+    upgradeRequest.once('upgrade', (_, socket: Socket) => {
       socket.setTimeout(0)
       resolve(socket)
     })
-    asking.once('response', (response) => {
+    upgradeRequest.once('response', (response) => {
       response.destroy()
       reject(new FramesNotOffered(`${url} returned HTTP ${response.statusCode}`))
     })
-    asking.once('timeout', () => asking.destroy(new FramesNotOffered(`${url} did not respond to an HTTP/1.1 request`)))
-    asking.once('error', (error: NodeJS.ErrnoException) => {
+    upgradeRequest.once('timeout', () => upgradeRequest.destroy(new FramesNotOffered(`${url} did not respond to an HTTP/1.1 request`)))
+    upgradeRequest.once('error', (error: NodeJS.ErrnoException) => {
       // A reset or an invalid HTTP response means that a server is listening, but uses another protocol.
-      const isThere = error.code === 'ECONNRESET' || error.code?.startsWith('HPE_')
-      reject(isThere ? new FramesNotOffered(`${url}: ${error.message}`, { cause: error }) : error)
+      const isListening = error.code === 'ECONNRESET' || error.code?.startsWith('HPE_')
+      reject(isListening ? new FramesNotOffered(`${url}: ${error.message}`, { cause: error }) : error)
     })
-    asking.end()
+    upgradeRequest.end()
   })
 }

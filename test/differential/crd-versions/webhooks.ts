@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
-import { createAuthority, createLeaf } from '../../../src/pki/certificates.js'
+import { createCa, createLeaf } from '../../../src/pki/certificates.js'
 import { valuesOf, versionOf, type Widget, widget } from './widget.js'
 
 export type Hook = 'convert' | 'mutate' | 'validate' | 'exact'
@@ -46,7 +46,7 @@ const responses: Record<Hook, (request: ReviewRequest) => object> = {
 
 export async function serveWebhooks(): Promise<Webhooks> {
   const nowMs = Date.now()
-  const ca = await createAuthority('webhook-ca', { nowMs })
+  const ca = await createCa('webhook-ca', { nowMs })
   const keys = await createLeaf(ca, { commonName: 'webhook', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
   const seen = new Map<Hook, object>()
   const server = createServer(keys, (incoming, outgoing) => {

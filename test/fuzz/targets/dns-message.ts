@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { seededRandom } from '../../../src/base/random.js'
 import { authoritative, Body } from '../../../src/dns/answer.js'
 import { WireError } from '../../../src/dns/wire/name.js'
-import { type Client, type Message, ownQuery, readMessage, readQuery } from '../../../src/dns/wire/reader.js'
+import { type Client, type Message, internalQuery, readMessage, readQuery } from '../../../src/dns/wire/reader.js'
 import type { Rr } from '../../../src/dns/wire/record.js'
 import { MessageWriter } from '../../../src/dns/wire/writer.js'
 import { joined, oneOf } from '../arbitraries.js'
@@ -25,7 +25,7 @@ const normalized = (records: readonly Rr[]) =>
 function checkForwarding({ question, answers, authority, additional }: Message): void {
   if (!question) return
   const answer = authoritative('fuzz', new Body(answers, authority, additional))
-  const copy = readMessage(writer.answer(ownQuery(question.name, question.type), answer))
+  const copy = readMessage(writer.answer(internalQuery(question.name, question.type), answer))
   // Expanded names can outgrow a message, which sets the TC flag.
   if (copy.flags & 0x200) return
   assert.deepEqual([copy.answers, copy.authority, copy.additional].map(normalized), [answers, authority, additional].map(normalized))
@@ -66,7 +66,7 @@ const plain = packet.map((fields) => encode(fields as Parameters<typeof encode>[
 /** dns-packet writes no compression pointers. */
 const compressed = plain.map((bytes) => {
   const { question, answers, authority } = readMessage(bytes)
-  return writer.answer(ownQuery(question?.name ?? '.', 1), authoritative('fuzz', new Body(answers, authority)))
+  return writer.answer(internalQuery(question?.name ?? '.', 1), authoritative('fuzz', new Body(answers, authority)))
 })
 
 export const target: Target = {

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { seededRandom } from '../../../src/base/random.js'
 import { authoritative, Body } from '../../../src/dns/answer.js'
 import { parseRecord } from '../../../src/dns/wire/presentation.js'
-import { ownQuery, readMessage } from '../../../src/dns/wire/reader.js'
+import { internalQuery, readMessage } from '../../../src/dns/wire/reader.js'
 import { MessageWriter } from '../../../src/dns/wire/writer.js'
 import { joined, oneOf, sequence } from '../arbitraries.js'
 import { attempt, rejected, type Target } from '../target.js'
@@ -27,7 +27,7 @@ export const target: Target = {
     const record = attempt(Error, () => parseRecord(bytes.toString()))
     // Data in the generic form (\#) is sent as written, even where it does not fit the type.
     if (record === rejected || bytes.includes('\\#')) return
-    const [copy] = readMessage(writer.answer(ownQuery('.', record.type), authoritative('fuzz', new Body([record])))).answers
+    const [copy] = readMessage(writer.answer(internalQuery('.', record.type), authoritative('fuzz', new Body([record])))).answers
     assert.equal(copy?.type, record.type)
     // RFC 2181: a reader takes a TTL with the highest bit set for zero.
     assert.ok(copy.ttl === record.ttl || (record.ttl >= 2 ** 31 && record.ttl < 2 ** 32), `the TTL ${record.ttl} became ${copy.ttl}`)

@@ -1,9 +1,9 @@
 /** JSON request bodies: the exact reader, the error scanner and the duplicate key search all agree with JSON.parse. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { duplicateKeys, oddMembers } from '../../../src/api/codec/duplicate-keys.js'
+import { duplicateKeys, strictViolations } from '../../../src/api/codec/duplicate-keys.js'
 import { parseJson, parseJsonBody, stringifyJson } from '../../../src/api/codec/exact-json.js'
-import { jsonFault } from '../../../src/api/codec/json-fault.js'
+import { jsonSyntaxError } from '../../../src/api/codec/json-syntax-error.js'
 import { joined, key, oneOf, sequence } from '../arbitraries.js'
 import { assertPlainData, attempt, rejected, type Target } from '../target.js'
 
@@ -25,7 +25,7 @@ export const target: Target = {
   run(bytes) {
     const text = bytes.toString()
     const expected = attempt(SyntaxError, () => JSON.parse(text) as unknown)
-    assert.equal(jsonFault(text) !== undefined, expected === rejected)
+    assert.equal(jsonSyntaxError(text) !== undefined, expected === rejected)
     const actual = attempt(SyntaxError, () => parseJsonBody(text))
     if (expected === rejected) return assert.equal(actual, rejected)
     // Only the size of a number or the depth makes valid JSON unacceptable.
@@ -36,7 +36,7 @@ export const target: Target = {
     assert.equal(stringifyJson(parseJsonBody(written)), stringifyJson(parseJson(written)))
     assert.deepEqual(
       duplicateKeys(text, actual),
-      oddMembers(text, new Set()).map(({ path }) => path),
+      strictViolations(text, new Set()).map(({ path }) => path),
     )
   },
   valid: value,

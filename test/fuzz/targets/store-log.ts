@@ -14,7 +14,7 @@ const bodyOf = (sequence: number) => Buffer.from(`{"records":[],"compacted":${se
 
 function entry(sequence: number): Buffer {
   const bytes = Buffer.concat([Buffer.alloc(log.entryHeadBytes), bodyOf(sequence), Buffer.alloc(log.entryTailBytes)])
-  log.sealEntry(bytes, log.tagOf(storeId), sequence)
+  log.frameEntry(bytes, log.tagOf(storeId), sequence)
   return bytes
 }
 

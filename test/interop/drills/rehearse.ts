@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import type { Bench, Drill } from '../../../src/drills/drill.js'
+import type { DrillContext, Drill } from '../../../src/drills/drill.js'
 import { drills } from '../../../src/drills/drills.js'
 import { DrillRecord } from '../../../src/drills/record.js'
-import { outside, type Rehearsal, startRehearsal } from '../../../src/drills/testdata/rehearse.js'
+import { clusterScopedState, type Rehearsal, startRehearsal } from '../../../src/drills/testdata/rehearse.js'
 import { must } from '../../programs.js'
 import { cheats } from './cheats.js'
 
@@ -35,46 +35,46 @@ export function rehearseDrills(isWanted: (drill: Drill) => boolean, env: Readonl
   })
 
   /** Starts the drill, runs the script, and lets the cluster settle. The end of the test checks that nothing is left. */
-  async function attempt(drill: Drill, script: string, before?: (bench: Bench) => Promise<void>): Promise<Bench> {
-    const original = await outside(rehearsal.bench(drill))
+  async function attempt(drill: Drill, script: string, before?: (context: DrillContext) => Promise<void>): Promise<DrillContext> {
+    const original = await clusterScopedState(rehearsal.contextOf(drill))
     const record = new DrillRecord(home)
     record.writeFiles({ '.keep': '', ...drill.files })
-    const bench = await rehearsal.begin(drill)
+    const context = await rehearsal.begin(drill)
     onTestFinished(async () => {
       record.end()
-      await rehearsal.end(drill, bench)
+      await rehearsal.end(drill, context)
       await rehearsal.clock.advance(1000)
-      expect(await outside(bench)).toEqual(original)
+      expect(await clusterScopedState(context)).toEqual(original)
     }, 60_000)
-    await before?.(bench)
-    const options = { cwd: record.filesDirectory, env: { ...env, HOME: home, KUBECONFIG: join(home, 'kubeconfig'), NS: bench.namespace } }
+    await before?.(context)
+    const options = { cwd: record.filesDirectory, env: { ...env, HOME: home, KUBECONFIG: join(home, 'kubeconfig'), NS: context.namespace } }
     const pasted = must('bash', ['-ec', script], options)
     const isOver = pasted.then(() => true)
     // Commands such as `kubectl delete` wait for controllers, which need the virtual clock to move.
     while (!(await Promise.race([isOver, sleep(100, false)]))) await rehearsal.clock.advance(200)
     await rehearsal.clock.advance(settleMs)
-    return bench
+    return context
   }
 
   describe.each(drills.filter((drill) => cheats[drill.id] && isWanted(drill)))('drill $id', { timeout: 120_000 }, (drill) => {
     const solution = drill.solution.mend.join('\n')
 
     it('earns nothing untouched, and passes with its solution', async () => {
-      const bench = await attempt(drill, solution, async (untouched) => {
+      const context = await attempt(drill, solution, async (untouched) => {
         await rehearsal.clock.advance(settleMs)
         expect(await drill.faults(untouched)).not.toEqual([])
         expect((await drill.credit?.(untouched)) ?? 0).toBe(0)
       })
-      const remaining = async () => (await drill.faults(bench)).filter((symptom) => symptom !== needsSigner)
+      const remaining = async () => (await drill.faults(context)).filter((symptom) => symptom !== needsSigner)
       // The kubelet and the controllers retry with a backoff.
       for (let round = 0; round < 10 && (await remaining()).length > 0; round++) await rehearsal.clock.advance(settleMs)
       expect(await remaining()).toEqual([])
     })
 
     it.each(cheats[drill.id] ?? [])('rejects $name', async ({ script, symptom, credit = 0 }) => {
-      const bench = await attempt(drill, typeof script === 'string' ? script : script(solution))
-      expect(await drill.faults(bench)).toContainEqual(expect.stringContaining(symptom))
-      expect((await drill.credit?.(bench)) ?? 0).toBeCloseTo(credit)
+      const context = await attempt(drill, typeof script === 'string' ? script : script(solution))
+      expect(await drill.faults(context)).toContainEqual(expect.stringContaining(symptom))
+      expect((await drill.credit?.(context)) ?? 0).toBeCloseTo(credit)
     })
   })
 }

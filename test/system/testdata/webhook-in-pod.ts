@@ -1,7 +1,7 @@
 /** A validating webhook that runs in a container, on the node's own Node.js. It denies ConfigMaps that have the label `checked`. */
 import { existsSync } from 'node:fs'
 import { ownLibraries } from '../../../src/base/node/shared-libraries.js'
-import { createAuthority, createLeaf } from '../../../src/pki/certificates.js'
+import { createCa, createLeaf } from '../../../src/pki/certificates.js'
 
 const server = `require('https').createServer({ cert: process.env.CERT, key: process.env.KEY }, async (request, response) => {
   const { request: { uid }, apiVersion, kind } = await require('stream/consumers').json(request)
@@ -11,7 +11,7 @@ const server = `require('https').createServer({ cert: process.env.CERT, key: pro
 
 export async function webhookInPod(image: string, node: string): Promise<object> {
   const nowMs = Date.now()
-  const ca = await createAuthority('hook-ca', { nowMs })
+  const ca = await createCa('hook-ca', { nowMs })
   const { cert, key } = await createLeaf(ca, { commonName: 'hook', usages: ['server'], dnsNames: ['hook.default.svc'], nowMs })
   const libraries = ownLibraries(node).map(({ target }) => target)
   const paths = [node, ...libraries, '/lib', '/lib64', '/usr/lib', '/usr/share'].filter((path) => existsSync(path))

@@ -9,7 +9,7 @@ import { configOf } from '../../../proxy/config.js'
 import { kubeProxyConfigShape } from '../../../proxy/config-shape.js'
 import { pathsIn } from '../../manifests/container-pod.js'
 import type { PatchSet } from '../../patches/patches.js'
-import { faultText } from '../documents.js'
+import { fieldErrorText } from '../documents.js'
 import type { Arg } from '../types.js'
 import type { Findings } from './findings.js'
 
@@ -52,7 +52,7 @@ export async function reviewKubelet({ configuration, patches, argv, where }: Kub
 export function reviewKubeProxy(document: Document, findings: Findings): void {
   const where = 'KubeProxyConfiguration'
   const { value, faults, unknown } = shaped(kubeProxyConfigShape, document)
-  if (faults.length > 0) return findings.add(where, { faults: faults.map(faultText) })
+  if (faults.length > 0) return findings.add(where, { faults: faults.map(fieldErrorText) })
   // kube-proxy stops at the first error, so each field is checked on its own, except for the three that depend on each other.
   const { detectLocalMode, detectLocal, clusterCIDR, ...others } = value as Document
   const parts = [...Object.entries(others).map(([key, field]) => ({ [key]: field })), { detectLocalMode, detectLocal, clusterCIDR }]

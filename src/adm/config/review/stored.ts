@@ -6,7 +6,7 @@ import { resources } from '../../../client/resources.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { PatchSet } from '../../patches/patches.js'
-import { onThisMachine } from '../../phases/init/kubelet.js'
+import { withHostSettings } from '../../phases/init/kubelet.js'
 import { kubeletSpec } from '../../service/kubelet-service.js'
 import { serviceFlags } from '../../service/machine-service.js'
 import { ignoredFieldWarnings } from '../ignored-fields.js'
@@ -44,7 +44,7 @@ export async function upgradeWarnings(node: UpgradedNode): Promise<string[]> {
   const argv = [kubeletSpec.flags, kubeletSpec.extraFlags].flatMap((flags) =>
     flags ? serviceFlags({ ...kubeletSpec, flags }, node.files.read(flags.path)) : [],
   )
-  const own = kubelet?.kubelet && onThisMachine(parseKubeletConfigMap(kubelet), { files: node.files, node: node.init.nodeRegistration })
+  const own = kubelet?.kubelet && withHostSettings(parseKubeletConfigMap(kubelet), { files: node.files, node: node.init.nodeRegistration })
   const warnings = own ? await kubeletWarnings(own, node.patches, argv) : []
   if (!node.isControlPlane) return warnings
   const findings = new Findings()

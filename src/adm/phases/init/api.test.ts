@@ -10,7 +10,7 @@ import { resources } from '../../../client/resources.js'
 import { testApiServer, type TestApiServer } from '../../../client/testdata/api-server.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
-import { createAuthority } from '../../../pki/certificates.js'
+import { createCa } from '../../../pki/certificates.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { loadInit } from '../../config/load.js'
 import { nodeFiles } from '../../machine/node-files.js'
@@ -232,13 +232,13 @@ describe('phases of init that use the API', () => {
   it('require the shared certificates on a joining control plane node, but not the CA keys', async () => {
     const { cluster, files } = await context()
     const caPem = files.read('/etc/kubernetes/pki/ca.crt') ?? ''
-    const judge = (authority: string) => () => assertShared({ cluster, files, caPem: authority })
+    const checkWith = (authority: string) => () => assertShared({ cluster, files, caPem: authority })
     files.remove('/etc/kubernetes/pki/ca.key')
-    expect(judge(caPem)).not.toThrow()
-    expect(judge((await createAuthority('kubernetes', { nowMs })).cert)).toThrow(/ca.crt is the CA certificate of a different cluster/)
+    expect(checkWith(caPem)).not.toThrow()
+    expect(checkWith((await createCa('kubernetes', { nowMs })).cert)).toThrow(/ca.crt is the CA certificate of a different cluster/)
     files.remove('/etc/kubernetes/pki/sa.key')
     files.remove('/etc/kubernetes/pki/ca.crt')
-    expect(judge(caPem)).toThrow(/keys are missing: \/etc\/kubernetes\/pki\/ca.crt, \/etc\/kubernetes\/pki\/sa.key$/)
+    expect(checkWith(caPem)).toThrow(/keys are missing: \/etc\/kubernetes\/pki\/ca.crt, \/etc\/kubernetes\/pki\/sa.key$/)
   })
 
   it('create the token and the public cluster-info ConfigMap', async () => {

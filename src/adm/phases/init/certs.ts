@@ -1,4 +1,4 @@
-import { type AuthoritySpec, authorities, isOwn, leaves, type LeafSpec } from '../../certs/specs.js'
+import { type CaSpec, caSpecs, isOwn, leaves, type LeafSpec } from '../../certs/specs.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, ownerOf } from './context.js'
 
@@ -8,8 +8,8 @@ export const certsPhase: Phase<InitContext> = {
   description: 'Generate the certificates and keys of the control plane',
   run: ({ cluster, say }) => say(`[certs] Using certificateDir folder "${cluster.certificatesDir}"`),
   phases: [
-    ...authorities.flatMap((authority) => [
-      authorityPhase(authority),
+    ...caSpecs.flatMap((authority) => [
+      caPhase(authority),
       ...leaves.filter((leaf) => leaf.authority === authority.name).map((leaf) => leafPhase(leaf)),
     ]),
     {
@@ -23,13 +23,13 @@ export const certsPhase: Phase<InitContext> = {
   ],
 }
 
-function authorityPhase(spec: AuthoritySpec): Phase<InitContext> {
+function caPhase(spec: CaSpec): Phase<InitContext> {
   return {
     name: spec.name,
     description: `Generate ${spec.purpose}`,
     when: ({ cluster }) => isOwn(spec.name, cluster),
     async run(context) {
-      const outcome = await certificatesOf(context).ensureAuthority(spec)
+      const outcome = await certificatesOf(context).ensureCa(spec)
       context.say(
         outcome === 'made'
           ? `[certs] Generating "${spec.file}" certificate and key`

@@ -6,7 +6,7 @@ import { resources } from '../../../client/resources.js'
 import { bootstrapTokenObjects, adminBinding } from '../../../manifests/bootstrap-objects.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { tokenSecret } from '../../objects/bootstrap-token.js'
-import { ensureObjects, insist } from '../../objects/ensure.js'
+import { ensureObjects, retryWrite } from '../../objects/ensure.js'
 import { generateToken } from '../../tokens/token.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext } from './context.js'
@@ -36,7 +36,7 @@ export const markControlPlanePhase: Phase<InitContext> = {
  * Restores the labels and taint of a control plane node. After an etcd restore, its Node can register again without them, and would accept
  * workloads. Throws NotFound until the Node has registered.
  */
-export async function markAnew(client: Client, name: string): Promise<void> {
+export async function restoreControlPlaneMarks(client: Client, name: string): Promise<void> {
   const nodes = client.resource(resources.nodes)
   const node = await nodes.get('', name)
   if (node.metadata.labels?.[controlPlaneTaint.key] === undefined) await mark(nodes, node, [controlPlaneTaint])
@@ -46,7 +46,7 @@ async function mark(nodes: ResourceClient<Node>, { metadata, spec }: Node, taint
   const wanted = new Set(taints.map(({ key, effect }) => `${key}:${effect}`))
   const kept = (spec?.taints ?? []).filter(({ key, effect }) => !wanted.has(`${key}:${effect}`))
   const body = { metadata: { labels: controlPlaneLabels }, spec: { taints: [...kept, ...taints] } }
-  await insist(() => nodes.patch('', metadata.name ?? '', { type: 'merge', body }))
+  await retryWrite(() => nodes.patch('', metadata.name ?? '', { type: 'merge', body }))
 }
 
 export const bootstrapTokenPhase: Phase<InitContext> = {

@@ -10,7 +10,7 @@ import type { PatchSet, PatchTarget } from '../../patches/patches.js'
 import type { PhaseContext } from '../phase.js'
 import type { KubeconfigOwner } from '../../kubeconfigs/kubeconfigs.js'
 import type { Clock } from '../../../base/clock.js'
-import type { KeyStock } from '../../../pki/key-stock.js'
+import type { KeyPool } from '../../../pki/key-pool.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Client } from '../../../client/client.js'
 import type { EtcdVersion } from '../../../manifests/etcd.js'
@@ -46,7 +46,7 @@ export interface InitContext extends PhaseContext {
   /** The token that nodes join with. The bootstrap-token phase sets it. */
   joinToken?: string | undefined
   /** Keys generated in advance for new certificates. Without it, each key is generated on demand. */
-  readonly keys?: KeyStock
+  readonly keys?: KeyPool
   /** The patches from --patches, if any. */
   readonly patches?: PatchSet
   /** --skip-token-print, --skip-certificate-key-print */

@@ -19,7 +19,7 @@ export const kubeletStartPhase: Phase<InitContext> = {
     say(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
     files.write(kubeletFlagsPath, flagsText(kubeletFlags(init.nodeRegistration, hostname)), 0o600)
     say(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
-    const own = onThisMachine(kubeletConfiguration(cluster, kubelet), { files, node: init.nodeRegistration })
+    const own = withHostSettings(kubeletConfiguration(cluster, kubelet), { files, node: init.nodeRegistration })
     files.write(kubeletConfigPath, kubeletConfigurationText(patched(context, 'kubeletconfiguration', own)))
     say('[kubelet-start] Starting the kubelet')
     await service.start()
@@ -27,7 +27,7 @@ export const kubeletStartPhase: Phase<InitContext> = {
 }
 
 /** Adds this host's container runtime, cgroup driver and resolvConf to the cluster's KubeletConfiguration. */
-export function onThisMachine(
+export function withHostSettings(
   configuration: Readonly<Record<string, unknown>>,
   { files, node }: { files: NodeFiles; node: NodeRegistration },
 ): Readonly<Record<string, unknown>> {

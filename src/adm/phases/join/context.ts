@@ -7,7 +7,7 @@ import type { FoundCluster } from '../../discovery/discovery.js'
 import type { EndpointConfiguration } from '../../endpoint/configuration.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import type { PatchSet } from '../../patches/patches.js'
-import type { KeyStock } from '../../../pki/key-stock.js'
+import type { KeyPool } from '../../../pki/key-pool.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { PhaseContext } from '../phase.js'
 
@@ -32,7 +32,7 @@ export interface JoinContext extends PhaseContext {
   /** Requests a certificate on behalf of the kubelet, and writes its kubeconfig for `server`. */
   requestCertificate(server: string): Promise<void>
   /** Returns the source of the keys for a control plane node's certificates. */
-  keys(): Promise<KeyStock>
+  keys(): Promise<KeyPool>
   /** The patches from --patches, if any. */
   readonly patches?: PatchSet
 }

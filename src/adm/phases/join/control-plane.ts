@@ -36,9 +36,9 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
       bindPort: join.controlPlane?.localAPIEndpoint.bindPort ?? 0,
     }
     // With a certificate key, the download-certs phase fetches the certificates of an external etcd later.
-    const isToBeThere = ({ id }: { id: unknown }) => id !== 'ExternalEtcdClientCertificates' || !join.controlPlane?.certificateKey
+    const isApplicable = ({ id }: { id: unknown }) => id !== 'ExternalEtcdClientCertificates' || !join.controlPlane?.certificateKey
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
-    const { warnings } = await runChecks(controlPlaneChecks.filter(isToBeThere), checked, ignored)
+    const { warnings } = await runChecks(controlPlaneChecks.filter(isApplicable), checked, ignored)
     for (const warning of warnings) say(`\t${warning}`)
     if (!cluster.controlPlaneEndpoint)
       throw new QuorateError(

@@ -26,7 +26,7 @@ import {
   kubeletKubeconfigPath,
 } from '../../service/kubelet-service.js'
 import { writePod } from '../../manifests/manifests.js'
-import { kubeletFlags, onThisMachine } from '../init/kubelet.js'
+import { kubeletFlags, withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
 
@@ -81,7 +81,7 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
     say(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
-    const own = onThisMachine(configuration, { files, node: join.nodeRegistration })
+    const own = withHostSettings(configuration, { files, node: join.nodeRegistration })
     for (const warning of await kubeletWarnings(own, context.patches)) say(`[kubelet-start] WARNING: ${warning}`)
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))
     say(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
@@ -119,14 +119,14 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
     const timeout = join.timeouts.tlsBootstrap
     say(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${timeout}`)
     const nodes = (await client()).resource<Node>(resources.nodes)
-    const isThere = async () => {
+    const isRegistered = async () => {
       if (!files.exists(kubeletKubeconfigPath)) return false
       return nodes.get('', join.nodeRegistration.name).then(
         () => true,
         () => false,
       )
     }
-    if (!(await pollUntil({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, isThere)))
+    if (!(await pollUntil({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, isRegistered)))
       throw new QuorateError('BootstrapTimeout', `the kubelet did not register this node within ${timeout}`, {
         remedy: `Check the kubelet log with "${service.logs}". Run "kubectl get csr" to check that its certificate signing request was approved.`,
       })

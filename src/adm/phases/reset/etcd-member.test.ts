@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { quorumOf } from '../../../base/quorum.js'
 import type { MemberState } from '../../etcd/cluster-state.js'
-import { faultOf } from './etcd-member.js'
+import { removalBlockerOf } from './etcd-member.js'
 
 /** Builds a cluster from a string such as "a b- c", where "-" marks an unhealthy member. */
-function cluster(text: string): Parameters<typeof faultOf>[0] {
+function cluster(text: string): Parameters<typeof removalBlockerOf>[0] {
   const members = text
     .split(' ')
     .map((word): MemberState => ({ id: word, name: word.replace('-', ''), endpoints: [], role: 'follower', healthy: !word.endsWith('-') }))
@@ -22,10 +22,10 @@ describe('removing an etcd member', () => {
     ['a b- c', 'etcd would lose quorum without this member because b is unhealthy'],
     ['a b- c-', 'etcd has lost quorum (b, c are unhealthy), so no member can be removed'],
   ])('from %s: %s', (members, fault) => {
-    expect(faultOf(cluster(members), 'a')).toBe(fault)
+    expect(removalBlockerOf(cluster(members), 'a')).toBe(fault)
   })
 
   it('is allowed if that member is the unhealthy one', () => {
-    expect(faultOf(cluster('a- b c'), 'a')).toBeUndefined()
+    expect(removalBlockerOf(cluster('a- b c'), 'a')).toBeUndefined()
   })
 })

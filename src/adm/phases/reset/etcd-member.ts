@@ -9,15 +9,15 @@ import { ownMember } from '../../etcd/own-member.js'
 import { surveyMembers } from '../../etcd/survey.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 
-const answerMs = 2_000
+const responseTimeoutMs = 2_000
 
 /** Returns the reason why the local member cannot be removed, or undefined if it can. Throws if no member responds. */
-export async function departureFault(files: NodeFiles, clock: Clock): Promise<string | undefined> {
-  const state = clusterStateOf(await surveyMembers({ access: etcdAccess({}, files), clock, timeoutMs: answerMs }))
-  return faultOf(state, ownMember(files)?.flag('name') ?? '')
+export async function removalBlocker(files: NodeFiles, clock: Clock): Promise<string | undefined> {
+  const state = clusterStateOf(await surveyMembers({ access: etcdAccess({}, files), clock, timeoutMs: responseTimeoutMs }))
+  return removalBlockerOf(state, ownMember(files)?.flag('name') ?? '')
 }
 
-export function faultOf({ members, quorum }: Pick<EtcdClusterState, 'members' | 'quorum'>, own: string): string | undefined {
+export function removalBlockerOf({ members, quorum }: Pick<EtcdClusterState, 'members' | 'quorum'>, own: string): string | undefined {
   const others = members.filter(({ name, role }) => name !== own && role !== 'learner')
   if (others.length === 0) return undefined
   const silent = members.filter(({ healthy }) => !healthy).map(({ name }) => name)

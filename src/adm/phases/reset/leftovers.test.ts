@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { nodeFiles } from '../../machine/node-files.js'
-import { removeIfEmpty, removePodGroups } from './leftovers.js'
+import { removeIfEmpty, removePodCgroups } from './leftovers.js'
 
 it('a reset removes empty directories and pod cgroups, and keeps directories with contents', () => {
   const root = mkdtempSync(join(tmpdir(), 'quorate-reset-'))
@@ -12,7 +12,7 @@ it('a reset removes empty directories and pod cgroups, and keeps directories wit
   for (const path of [...groups, 'sys/fs/cgroup/memory/other', 'var/lib/cni/results', 'etc/kubernetes'])
     mkdirSync(join(root, path), { recursive: true })
   writeFileSync(join(root, 'etc/kubernetes/own'), '')
-  removePodGroups(files)
+  removePodCgroups(files)
   removeIfEmpty(files, ['/var/lib/cni/results', '/var/lib/cni', '/etc/kubernetes', '/nowhere'])
   const left = [
     'sys/fs/cgroup/memory/kubepods',

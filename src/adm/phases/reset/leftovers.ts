@@ -5,7 +5,7 @@ import type { NodeFiles } from '../../machine/node-files.js'
 
 const cgroupRoot = '/sys/fs/cgroup'
 /** The names that the kubelet's two cgroup drivers use. */
-const podGroups = ['kubepods', 'kubepods.slice']
+const podCgroups = ['kubepods', 'kubepods.slice']
 
 /** List each directory before its parent. */
 export function removeIfEmpty(files: NodeFiles, directories: readonly string[]): void {
@@ -13,9 +13,9 @@ export function removeIfEmpty(files: NodeFiles, directories: readonly string[]):
 }
 
 /** Removes the pod cgroups from the cgroup v2 hierarchy and from each v1 hierarchy. */
-export function removePodGroups(files: NodeFiles): void {
+export function removePodCgroups(files: NodeFiles): void {
   const root = files.locate(cgroupRoot)
-  for (const hierarchy of [root, ...directoriesIn(root)]) for (const group of podGroups) removeGroup(join(hierarchy, group))
+  for (const hierarchy of [root, ...directoriesIn(root)]) for (const group of podCgroups) removeGroup(join(hierarchy, group))
 }
 
 function removeGroup(path: string): void {

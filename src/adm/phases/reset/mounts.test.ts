@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { mountsBelow } from './mounts.js'
+import { mountsUnder } from './mounts.js'
 
 it('lists only the mounts under a directory, deepest first and unescaped', () => {
   const text = [
@@ -8,5 +8,5 @@ it('lists only the mounts under a directory, deepest first and unescaped', () =>
     '31 30 0:41 / /var/lib/kubelet/pods/a/volumes/x/in\\040side rw - tmpfs tmpfs rw',
     '32 22 0:42 / /var/lib/kubelet-other rw - tmpfs tmpfs rw',
   ].join('\n')
-  expect(mountsBelow(text, '/var/lib/kubelet')).toEqual(['/var/lib/kubelet/pods/a/volumes/x/in side', '/var/lib/kubelet/pods/a/volumes/x'])
+  expect(mountsUnder(text, '/var/lib/kubelet')).toEqual(['/var/lib/kubelet/pods/a/volumes/x/in side', '/var/lib/kubelet/pods/a/volumes/x'])
 })

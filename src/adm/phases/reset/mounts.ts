@@ -1,5 +1,5 @@
 /** Returns the mount points under a directory, deepest first, from the contents of /proc/self/mountinfo. See proc(5). */
-export function mountsBelow(mountinfo: string, directory: string): string[] {
+export function mountsUnder(mountinfo: string, directory: string): string[] {
   return mountinfo
     .split('\n')
     .map((line) => unescaped(line.split(' ')[4] ?? ''))

@@ -19,9 +19,9 @@ import { hasSystemd } from '../../service/choose.js'
 import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
-import { departureFault } from './etcd-member.js'
-import { removeIfEmpty, removePodGroups } from './leftovers.js'
-import { mountsBelow } from './mounts.js'
+import { removalBlocker } from './etcd-member.js'
+import { removeIfEmpty, removePodCgroups } from './leftovers.js'
+import { mountsUnder } from './mounts.js'
 import { removeSandboxes } from './sandboxes.js'
 import { runChecks } from '../../preflight/check.js'
 import { privilegedCheck } from '../../preflight/init-checks.js'
@@ -91,7 +91,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         say('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
       }
       try {
-        const fault = await departureFault(files, clock)
+        const fault = await removalBlocker(files, clock)
         if (fault !== undefined && !force) throw new MemberNeeded(fault)
         if (fault !== undefined) return leftBehind(fault)
         const left = await leaveMembers(files, reset.certificatesDir, clock)
@@ -121,7 +121,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       await removePods(context)
       await stopPodSlices(context)
       for (const name of cleaners) await clean(context, name)
-      const mounts = mountsBelow(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
+      const mounts = mountsUnder(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
       if (mounts.length > 0) say(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
       for (const path of mounts) await run('umount', ['-f', ...(reset.unmountFlags ?? []), path])
       say(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
@@ -131,7 +131,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       if (dataDir !== undefined) deleteEtcdData(context, dataDir)
       files.remove(stateDirectory)
       files.remove(networkState)
-      removePodGroups(files)
+      removePodCgroups(files)
       removeIfEmpty(files, [
         reset.certificatesDir,
         manifestDirectory,

@@ -19,7 +19,7 @@ import { ownerOf, patched } from '../init/context.js'
 import { endpointPhase } from '../init/endpoint.js'
 import { type Phase, runPhases } from '../phase.js'
 import type { UpgradeContext } from './context.js'
-import { standstillOf } from './standstill.js'
+import { restartImpactOf } from './restart-impact.js'
 
 const pollMs = 200
 const requestTimeoutMs = 5_000
@@ -34,7 +34,7 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     const directory = `/etc/kubernetes/tmp/quorate-backup-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
     for (const { path, before } of changes) files.write(join(directory, path.slice(manifestDirectory.length)), before)
     say(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
-    await leaveLeadership(context, changes, directory)
+    await transferLeadership(context, changes, directory)
     if (context.renewsCertificates) await renewAll(context)
     const before = await context.service.launched()
     say(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
@@ -78,12 +78,12 @@ async function renewAll(context: UpgradeContext): Promise<void> {
 }
 
 /** Transfers etcd leadership before the local member restarts, so that no write has to wait for an election. */
-async function leaveLeadership(context: UpgradeContext, changes: readonly ManifestChange[], directory: string): Promise<void> {
+async function transferLeadership(context: UpgradeContext, changes: readonly ManifestChange[], directory: string): Promise<void> {
   const { cluster, files, clock, say, init } = context
   if (!cluster.etcd.local) return
   const options = { access: etcdAccess({}, files), clock }
   const state = clusterStateOf(await surveyMembers(options))
-  const { fault, warning } = standstillOf(state)
+  const { fault, warning } = restartImpactOf(state)
   if (fault)
     throw new QuorateError('NoQuorum', fault, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
   if (warning) say(`[upgrade/etcd] WARNING: ${warning}`)

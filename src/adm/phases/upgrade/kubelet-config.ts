@@ -9,7 +9,7 @@ import { manifestDirectory, writePod } from '../../manifests/manifests.js'
 import { withComponents } from '../../service/components.js'
 import { kubeletConfigPath } from '../../service/kubelet-service.js'
 import { patched } from '../init/context.js'
-import { onThisMachine } from '../init/kubelet.js'
+import { withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import type { UpgradeContext } from './context.js'
 
@@ -20,7 +20,7 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
     const { say, files, clock, init, service, client, isControlPlane } = context
     const { data } = await (await client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
-    const own = onThisMachine(configuration, { files, node: init.nodeRegistration })
+    const own = withHostSettings(configuration, { files, node: init.nodeRegistration })
     const text = kubeletConfigurationText(patched(context, 'kubeletconfiguration', own))
     const isNew = files.read(kubeletConfigPath) !== text
     if (isNew) {

@@ -8,7 +8,7 @@ import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlDocuments } from '../../../api/codec/yaml/yaml-file.js'
 import { isRecord } from '../../../base/record.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
-import { faultText, isStringInDocument, readDocuments } from '../../config/documents.js'
+import { fieldErrorText, isStringInDocument, readDocuments } from '../../config/documents.js'
 
 export interface HostEntry {
   readonly name: string
@@ -62,13 +62,13 @@ export function readHostsFile(text: string, source: string): HostsFile {
   if (hosts?.apiVersion !== apiVersion) throw bad(source, [`no document with kind ${kind} and apiVersion ${apiVersion} found`])
   if (another) throw bad(source, [`found more than one document of kind ${kind} (list all hosts in one document)`])
   const misshapen = shapeFaults(shape, hosts)
-  if (misshapen.length > 0) throw bad(source, misshapen.map(faultText))
+  if (misshapen.length > 0) throw bad(source, misshapen.map(fieldErrorText))
   const { ssh = {}, controlPlanes = [], workers = [], files = {}, package: spec } = withoutNulls(hosts) as Partial<HostsFile>
   const config = values
     .filter((value) => value !== hosts)
     .map((value) => writeYaml(value))
     .join('---\n')
-  const faults = [...entryFaults([...controlPlanes, ...workers]), ...endpointFault(controlPlanes, config, source)]
+  const faults = [...validateHosts([...controlPlanes, ...workers]), ...validateSharedEndpoint(controlPlanes, config, source)]
   if (controlPlanes.length === 0) faults.push('controlPlanes: must list at least one host')
   if (faults.length > 0) throw bad(source, faults)
   return { ssh, controlPlanes, workers, files, config, ...(spec ? { package: spec } : {}) }
@@ -97,7 +97,7 @@ function withoutNulls(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).flatMap(([key, member]) => (member === null ? [] : [[key, withoutNulls(member)]])))
 }
 
-function entryFaults(hosts: readonly HostEntry[]): string[] {
+function validateHosts(hosts: readonly HostEntry[]): string[] {
   const faults = hosts.flatMap(({ name, address }) => [
     ...(namePattern.test(name ?? '') ? [] : [`${JSON.stringify(name ?? '')} is not a valid node name`]),
     ...(isIP(address ?? '') ? [] : [`${name}: ${JSON.stringify(address ?? '')} is not a valid IP address`]),
@@ -106,7 +106,7 @@ function entryFaults(hosts: readonly HostEntry[]): string[] {
   return [...faults, ...doubled(hosts.flatMap(({ name, address }) => [name, address])).map((value) => `${value} is listed more than once`)]
 }
 
-function endpointFault(controlPlanes: readonly HostEntry[], config: string, source: string): string[] {
+function validateSharedEndpoint(controlPlanes: readonly HostEntry[], config: string, source: string): string[] {
   const { kubeadm, endpoint } = readDocuments(config, source)
   if (controlPlanes.length < 2 || kubeadm.ClusterConfiguration?.controlPlaneEndpoint || endpoint?.virtualIP) return []
   return [

@@ -74,12 +74,12 @@ export interface AdmissionVariables {
   readonly authorizer: boolean
 }
 
-const made = new Map<string, Environment>()
+const environments = new Map<string, Environment>()
 
 /** Returns the environment without a policy's `variables`. */
 export function admissionEnvironment({ params, authorizer }: AdmissionVariables, minor?: number): Environment {
   const key = `${params} ${authorizer} ${minor}`
-  let found = made.get(key)
+  let found = environments.get(key)
   if (!found) {
     found = kubernetesEnvironment(minor).extend({
       variables: {
@@ -91,7 +91,7 @@ export function admissionEnvironment({ params, authorizer }: AdmissionVariables,
         ...(authorizer ? { authorizer: authorizerValueType, 'authorizer.requestResource': resourceCheckType } : {}),
       },
     })
-    made.set(key, found)
+    environments.set(key, found)
   }
   return found
 }

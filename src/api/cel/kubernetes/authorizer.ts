@@ -91,7 +91,7 @@ export const requestResourceValue = (decide: Decide, resource: NonNullable<Check
 
 const nominal = fixedCost(1)
 /** This cost allows two authorization checks per expression. */
-const asking = fixedCost(350_000)
+const checkCost = fixedCost(350_000)
 const narrow = (name: 'subresource' | 'namespace' | 'name' | 'fieldSelector' | 'labelSelector') =>
   fn(
     name,
@@ -153,8 +153,8 @@ export const authorizerLibrary: Library = {
     narrow('labelSelector'),
     fn(
       'check',
-      member('pathcheck_check', [pathType, stringType], decisionType, (check: Check, verb: string) => check.ask(verb), asking),
-      member('resourcecheck_check', [resourceType, stringType], decisionType, (check: Check, verb: string) => check.ask(verb), asking),
+      member('pathcheck_check', [pathType, stringType], decisionType, (check: Check, verb: string) => check.ask(verb), checkCost),
+      member('resourcecheck_check', [resourceType, stringType], decisionType, (check: Check, verb: string) => check.ask(verb), checkCost),
     ),
     fn(
       'allowed',

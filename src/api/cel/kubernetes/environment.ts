@@ -55,17 +55,17 @@ const libraries: readonly { readonly since: number; readonly library: Library }[
 export const servedMinor = kubernetesMinor
 export const compatibleMinor = servedMinor - 1
 
-const made = new Map<number, Environment>()
+const environments = new Map<number, Environment>()
 
 /** Returns the base environment of a Kubernetes minor version. It declares no variables. */
 export function kubernetesEnvironment(minor = servedMinor): Environment {
-  let found = made.get(minor)
+  let found = environments.get(minor)
   if (!found) {
     found = new Environment({
       libraries: libraries.filter(({ since }) => since <= minor).map(({ library }) => library),
       validate: literalIssues,
     })
-    made.set(minor, found)
+    environments.set(minor, found)
   }
   return found
 }

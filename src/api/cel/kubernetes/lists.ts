@@ -149,7 +149,7 @@ export const kubernetesLists: Library = {
 
 const sizeAt = (args: readonly CostedNode[], i: number): Range => args[i]?.size ?? unknownSize
 
-function making(
+function listResultCost(
   actual: CallCost['actual'],
   factor: number | ((args: readonly CostedNode[]) => number),
   size: (args: readonly CostedNode[]) => Range,
@@ -171,7 +171,7 @@ const resultSize: CallCost['actual'] = (_, result) => sizeOf(result)
 /** The cost of comparing every pair of elements. */
 const allPairs = (index: number, isText: boolean): CallCost => ({
   upfront: true,
-  ...making(
+  ...listResultCost(
     (args) => {
       const list = args[index]
       if (!(list instanceof CelList)) return 0
@@ -208,17 +208,17 @@ function flatten(list: CelList, depth: CelInt = 1): CelValue {
 
 function sortedBy(list: CelList, keys: CelList): CelValue {
   if (list.size !== keys.size) return new CelError('@sortByAssociatedKeys() expected a list of the same size as the associated keys list')
-  let fault: CelError | undefined
+  let error: CelError | undefined
   const items = list
     .values()
     .map((item, i) => ({ item, key: keys.at(i) }))
     .sort((a, b) => {
       const order = compare(a.key, b.key)
-      if (order instanceof CelError) fault = order
+      if (order instanceof CelError) error = order
       return typeof order === 'number' ? order : 0
     })
     .map(({ item }) => item)
-  return fault ?? new ArrayList(items)
+  return error ?? new ArrayList(items)
 }
 
 /** Deduplicates strings and booleans with a hash set, and other values pairwise. */
@@ -287,7 +287,7 @@ export const listsLibrary: Library = {
         [of, intType, intType],
         of,
         slice,
-        making(resultSize, 1, (args) => exactly(Math.max(0, wholeOf(args[2], sizeAt(args, 0).max) - wholeOf(args[1], 0)))),
+        listResultCost(resultSize, 1, (args) => exactly(Math.max(0, wholeOf(args[2], sizeAt(args, 0).max) - wholeOf(args[1], 0)))),
       ),
     ),
     fn(
@@ -297,7 +297,7 @@ export const listsLibrary: Library = {
         [listOf(of)],
         of,
         flatten,
-        making(
+        listResultCost(
           ([list]) => sizeOf(list as CelValue),
           1,
           (args) => sizeAt(args, 0),
@@ -308,7 +308,7 @@ export const listsLibrary: Library = {
         [listOf(dynType), intType],
         listOf(dynType),
         flatten,
-        making(
+        listResultCost(
           ([list, depth]) => sizeOf(list as CelValue) * Number(depth),
           (args) => wholeOf(args[1], Number.POSITIVE_INFINITY),
           (args) => sizeAt(args, 0),
@@ -323,7 +323,7 @@ export const listsLibrary: Library = {
         [intType],
         listOf(intType),
         range,
-        making(resultSize, 1, (args) => exactly(wholeOf(args[0], Number.POSITIVE_INFINITY))),
+        listResultCost(resultSize, 1, (args) => exactly(wholeOf(args[0], Number.POSITIVE_INFINITY))),
       ),
     ),
     fn(
@@ -333,7 +333,7 @@ export const listsLibrary: Library = {
         [of],
         of,
         (list: CelList) => new ArrayList([...list.values()].reverse()),
-        making(resultSize, 1, (args) => sizeAt(args, 0)),
+        listResultCost(resultSize, 1, (args) => sizeAt(args, 0)),
       ),
     ),
     fn('distinct', member('list_distinct', [of], of, distinct, allPairs(0, false))),

@@ -26,7 +26,7 @@ import type { JsonValue } from '../../object.js'
 import { setMember } from '../../patch/json.js'
 import { JsonObject } from './json-values.js'
 
-class MadeObject extends CelObject {
+class ConstructedObject extends CelObject {
   constructor(
     readonly type: ObjectType,
     readonly members: ReadonlyMap<string, CelValue>,
@@ -40,7 +40,7 @@ class MadeObject extends CelObject {
     return [...this.members.keys()]
   }
   equals(other: CelValue): boolean {
-    if (!(other instanceof MadeObject) || other.members.size !== this.members.size) return false
+    if (!(other instanceof ConstructedObject) || other.members.size !== this.members.size) return false
     countTraversal(this.members.size)
     return [...this.members].every(([name, value]) => {
       const found = other.members.get(name)
@@ -61,7 +61,7 @@ class AnyFields extends Map<string, FieldType> {
 
 const types = new Map<string, StructDeclaration>()
 
-function madeType(name: string): StructDeclaration {
+function constructedType(name: string): StructDeclaration {
   let found = types.get(name)
   if (!found) {
     const type: ObjectType = { kind: 'object', name, fields: new AnyFields() }
@@ -72,7 +72,7 @@ function madeType(name: string): StructDeclaration {
           const wrong = misplaced(value, `${name}.${field}`)
           if (wrong !== undefined) return new CelError(`unexpected type name ${JSON.stringify(wrong)}, expected "${name}.${field}"`)
         }
-        return new MadeObject(type, fields)
+        return new ConstructedObject(type, fields)
       },
     }
     if (types.size < typesMax) types.set(name, found)
@@ -85,7 +85,7 @@ const typesMax = 10_000
 
 /** Returns the first type name in the value that does not match its field path. */
 function misplaced(value: CelValue, place: string): string | undefined {
-  if (value instanceof MadeObject) return value.type.name === place || value.type === patchType ? undefined : value.type.name
+  if (value instanceof ConstructedObject) return value.type.name === place || value.type === patchType ? undefined : value.type.name
   if (value instanceof CelList) return firstOf(value.values(), place)
   return value instanceof CelMap
     ? firstOf(
@@ -105,15 +105,15 @@ function firstOf(values: readonly CelValue[], place: string): string | undefined
 }
 
 export const objectTypeName = 'Object'
-export const madeObjectType = madeType(objectTypeName).type
+export const constructedObjectType = constructedType(objectTypeName).type
 export const patchType = objectType('JSONPatch', { op: stringType, path: stringType, from: stringType, value: dynType })
 
-const patchDeclaration: StructDeclaration = { type: patchType, create: (fields) => new MadeObject(patchType, fields) }
+const patchDeclaration: StructDeclaration = { type: patchType, create: (fields) => new ConstructedObject(patchType, fields) }
 
 /** Resolves type names such as "Object", "Object.spec.template" and "JSONPatch". */
 export function mutationStruct(name: string): StructDeclaration | undefined {
   if (name === patchType.name) return patchDeclaration
-  return name === objectTypeName || name.startsWith(`${objectTypeName}.`) ? madeType(name) : undefined
+  return name === objectTypeName || name.startsWith(`${objectTypeName}.`) ? constructedType(name) : undefined
 }
 
 const escapeKey = (key: string) => key.replaceAll('~', '~0').replaceAll('/', '~1')
@@ -147,7 +147,7 @@ export function jsonOf(value: CelValue, budget: { left: number } = { left: jsonV
       budget,
     )
   if (value instanceof JsonObject) return cloneJson(value.raw) as JsonValue
-  if (value instanceof MadeObject) return membersOf([...value.members], budget)
+  if (value instanceof ConstructedObject) return membersOf([...value.members], budget)
   throw new Error(value instanceof CelError ? value.message : 'the value cannot be converted to JSON')
 }
 

@@ -73,7 +73,7 @@ const isBroadcast = ({ family, value }: Ip) => family === 'IPv4' && value === 0x
 const isGlobalUnicast = (ip: Ip) => ip.value !== 0n && !isBroadcast(ip) && !isLoopback(ip) && !isMulticast(ip) && !isLinkLocalUnicast(ip)
 
 const nominal = fixedCost(1)
-const asks = (name: string, id: string, holds: (ip: Ip) => boolean) =>
+const ipPredicate = (name: string, id: string, holds: (ip: Ip) => boolean) =>
   fn(
     name,
     member(`ip_${id}`, [ipType], boolType, ({ ip }: Address) => holds(ip), nominal),
@@ -122,11 +122,11 @@ export const ipLibrary: Library = {
       'family',
       member('ip_family', [ipType], intType, ({ ip }: Address) => (ip.family === 'IPv4' ? 4 : 6), nominal),
     ),
-    asks('isUnspecified', 'is_unspecified', ({ value }) => value === 0n),
-    asks('isLoopback', 'is_loopback', isLoopback),
-    asks('isLinkLocalMulticast', 'is_link_local_multicast', isLinkLocalMulticast),
-    asks('isLinkLocalUnicast', 'is_link_local_unicast', isLinkLocalUnicast),
-    asks('isGlobalUnicast', 'is_global_unicast', isGlobalUnicast),
+    ipPredicate('isUnspecified', 'is_unspecified', ({ value }) => value === 0n),
+    ipPredicate('isLoopback', 'is_loopback', isLoopback),
+    ipPredicate('isLinkLocalMulticast', 'is_link_local_multicast', isLinkLocalMulticast),
+    ipPredicate('isLinkLocalUnicast', 'is_link_local_unicast', isLinkLocalUnicast),
+    ipPredicate('isGlobalUnicast', 'is_global_unicast', isGlobalUnicast),
     fn(
       'string',
       global('ip_to_string', [ipType], stringType, ({ identity }: Address) => identity),

@@ -109,11 +109,11 @@ export const comparison = [
   ),
   fn('_&&_', logical('logical_and')),
   fn('_||_', logical('logical_or')),
-  fn('_?_:_', global('conditional', [boolType, T, T], T, untaken)),
-  fn('@not_strictly_false', global('not_strictly_false', [boolType], boolType, untaken)),
+  fn('_?_:_', global('conditional', [boolType, T, T], T, evaluatedByCompiler)),
+  fn('@not_strictly_false', global('not_strictly_false', [boolType], boolType, evaluatedByCompiler)),
   fn(
     'cel.@mapInsert',
-    global('@mapInsert_map_key_value', [mapOf(K, V), K, V], mapOf(K, V), untaken),
+    global('@mapInsert_map_key_value', [mapOf(K, V), K, V], mapOf(K, V), evaluatedByCompiler),
     global('@mapInsert_map_map', [mapOf(K, V), mapOf(K, V)], mapOf(K, V), insertAll),
   ),
   fn(
@@ -123,17 +123,17 @@ export const comparison = [
 ]
 
 function logical(id: string): Overload {
-  return global(id, [boolType, boolType], boolType, untaken)
+  return global(id, [boolType, boolType], boolType, evaluatedByCompiler)
 }
 
 /** A placeholder for operators that the compiler implements directly, for example to short-circuit them. */
-function untaken(): CelValue {
+function evaluatedByCompiler(): CelValue {
   return new CelError('no such overload')
 }
 
 function insertAll(into: CelMap, from: CelMap): CelValue {
   const into2 = into as CelMap & { set?(key: CelValue, value: CelValue): void }
-  if (!into2.set) return untaken()
+  if (!into2.set) return evaluatedByCompiler()
   for (const key of from.keys()) {
     if (into.has(key)) return new CelError(`insert failed: key ${String(key)} already exists`)
     into2.set(key, from.get(key) as CelValue)

@@ -35,15 +35,15 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const range = new CelError('integer overflow')
 const unsignedRange = new CelError('unsigned integer overflow')
-const fault = (type: string) => new CelError(`type conversion error from 'string' to '${type}'`)
+const conversionError = (type: string) => new CelError(`type conversion error from 'string' to '${type}'`)
 const second = 1_000_000_000n
 
 function intOfText(text: string): CelInt | CelError {
-  return /^[+-]?\d+$/.test(text) ? intOrError(BigInt(text.replace(/^\+/, '')), fault('int')) : fault('int')
+  return /^[+-]?\d+$/.test(text) ? intOrError(BigInt(text.replace(/^\+/, '')), conversionError('int')) : conversionError('int')
 }
 
 function uintOfText(text: string): CelUint | CelError {
-  return /^\d+$/.test(text) ? uintOrError(BigInt(text), fault('uint')) : fault('uint')
+  return /^\d+$/.test(text) ? uintOrError(BigInt(text), conversionError('uint')) : conversionError('uint')
 }
 
 function intOfDouble({ value }: CelDouble): CelInt | CelError {
@@ -62,7 +62,7 @@ export const conversions = [
   fn(
     'bool',
     global('bool_to_bool', [boolType], boolType, same),
-    global('string_to_bool', [stringType], boolType, (text: string) => parseBool(text) ?? fault('bool')),
+    global('string_to_bool', [stringType], boolType, (text: string) => parseBool(text) ?? conversionError('bool')),
   ),
   fn(
     'bytes',
@@ -82,7 +82,7 @@ export const conversions = [
     global('uint64_to_double', [uintType], doubleType, ({ value }: CelUint) => new CelDouble(Number(value))),
     global('string_to_double', [stringType], doubleType, (text: string) => {
       const value = parseDouble(text)
-      return value === undefined ? fault('double') : new CelDouble(value)
+      return value === undefined ? conversionError('double') : new CelDouble(value)
     }),
   ),
   fn(

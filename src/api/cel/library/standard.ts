@@ -18,12 +18,12 @@ import {
 import { arithmetic } from './arithmetic.js'
 import { comparison } from './comparison.js'
 import { conversions } from './conversions.js'
-import { moments } from './moments.js'
+import { timeAccessors } from './time-accessors.js'
 import { text } from './text.js'
 
 /** The standard library (cel-spec "List of Standard Definitions"). */
 export const standardLibrary: Library = {
-  functions: [...arithmetic, ...comparison, ...conversions, ...moments, ...text],
+  functions: [...arithmetic, ...comparison, ...conversions, ...timeAccessors, ...text],
   macros: standardMacros,
   types: {
     bool: boolType,

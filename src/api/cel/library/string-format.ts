@@ -7,7 +7,7 @@ import { typeName } from '../types.js'
 import { runtimeType } from '../runtime-type.js'
 import { CelDouble, CelDuration, CelError, CelList, CelMap, CelTimestamp, CelTypeValue, CelUint, type CelValue, isInt } from '../values.js'
 
-class FormatFault extends Error {}
+class FormatError extends Error {}
 
 const clause = /%(?:%|(?:\.(\d+))?([a-zA-Z]))/g
 /** A higher precision would only make the output longer. */
@@ -33,16 +33,16 @@ export function formatText(format: string, args: CelList, powerText: PowerText):
   const values = args.values()
   let next = 0
   try {
-    if (format.replace(clause, '').includes('%')) throw new FormatFault('unrecognized formatting clause')
+    if (format.replace(clause, '').includes('%')) throw new FormatError('unrecognized formatting clause')
     return format.replace(clause, (all, precision: string | undefined, verb: string | undefined) => {
       if (verb === undefined) return all.slice(1)
       const value = values[next++]
-      if (value === undefined) throw new FormatFault(`index ${next - 1} out of range`)
-      if (precision !== undefined && Number(precision) > precisionMax) throw new FormatFault(`invalid precision: ${precision}`)
+      if (value === undefined) throw new FormatError(`index ${next - 1} out of range`)
+      if (precision !== undefined && Number(precision) > precisionMax) throw new FormatError(`invalid precision: ${precision}`)
       return formatValue(verb, value, precision === undefined ? undefined : Number(precision), powerText)
     })
   } catch (error) {
-    if (error instanceof FormatFault) return new CelError(error.message)
+    if (error instanceof FormatError) return new CelError(error.message)
     throw error
   }
 }
@@ -66,12 +66,12 @@ function formatValue(verb: string, value: CelValue, precision: number | undefine
     case 'X':
       return hexadecimal(verb, value).toUpperCase()
     default:
-      throw new FormatFault(`unrecognized formatting clause "${verb}"`)
+      throw new FormatError(`unrecognized formatting clause "${verb}"`)
   }
 }
 
-function refuse(verb: string, value: CelValue): never {
-  throw new FormatFault(`%${verb} cannot format a value of type ${typeName(runtimeType(value))}`)
+function throwUnsupported(verb: string, value: CelValue): never {
+  throw new FormatError(`%${verb} cannot format a value of type ${typeName(runtimeType(value))}`)
 }
 
 function shown(value: CelValue): string {
@@ -90,7 +90,7 @@ function shown(value: CelValue): string {
     const members = entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, of]) => `${key}: ${of}`)
     return counted(`{${members.join(', ')}}`)
   }
-  return refuse('s', value)
+  return throwUnsupported('s', value)
 }
 
 function counted(text: string): string {
@@ -105,13 +105,13 @@ function decimal(value: CelValue): string {
   if (isInt(value)) return String(value)
   if (value instanceof CelUint) return String(value.value)
   if (value instanceof CelDouble) return shownDouble(value.value)
-  return refuse('d', value)
+  return throwUnsupported('d', value)
 }
 
 function double(verb: string, value: CelValue): number {
   if (value instanceof CelDouble) return value.value
   if (isNumeric(value)) return Number(value instanceof CelUint ? value.value : value)
-  return refuse(verb, value)
+  return throwUnsupported(verb, value)
 }
 
 function fixed(value: CelValue, precision: number): string {
@@ -140,7 +140,7 @@ function scientific(value: CelValue, precision: number, powerText: PowerText): s
 
 function whole(verb: string, value: CelValue): bigint {
   if (isInt(value)) return BigInt(value)
-  return value instanceof CelUint ? value.value : refuse(verb, value)
+  return value instanceof CelUint ? value.value : throwUnsupported(verb, value)
 }
 
 function hexadecimal(verb: string, value: CelValue): string {

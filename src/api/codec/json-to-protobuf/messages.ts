@@ -7,12 +7,12 @@ import { ProtoWriter, wire } from '../../../base/protowire.js'
 import type { Field, Schema, StructSchema } from '../../schema/schema.js'
 import { afterColon, afterSpace, closeObject, comma, endOfText } from '../json-bytes.js'
 import { fieldsByTag } from '../protobuf-fields.js'
-import { type Note, Places, valueNumbers } from './places.js'
+import { type Note, JsonOffsets, valueNumbers } from './json-offsets.js'
 import { Plan } from './plan.js'
 import { planElement, planList, scalarPlanners, text, type ValuePlanner } from './scalars.js'
 
 /** An object's first slot is always set. Inlined Go structs use it, because they are never absent. */
-const alwaysThere = 0
+const presenceSlot = 0
 
 interface Member {
   /** The field name, including its quotes. */
@@ -50,7 +50,7 @@ const scalars = scalarPlanners(messagePlanner)
 /** Larger input gets its own buffers, so that they are not retained. */
 const keptBytesMax = 2 ** 18
 /** The offsets, plan and schema of the previous object. */
-const places = new Places()
+const places = new JsonOffsets()
 const plan = new Plan()
 let planned: StructSchema | undefined
 
@@ -67,12 +67,12 @@ export function writeMessage(writer: ProtoWriter, schema: StructSchema, json: Ui
 
 function writeOnce(writer: ProtoWriter, planner: ValuePlanner, json: Uint8Array): void {
   const plan = new Plan()
-  const places = new Places()
+  const places = new JsonOffsets()
   makePlan(plan, places, planner, json)
   plan.write(writer, places)
 }
 
-function makePlan(plan: Plan, places: Places, planner: ValuePlanner, json: Uint8Array): void {
+function makePlan(plan: Plan, places: JsonOffsets, planner: ValuePlanner, json: Uint8Array): void {
   places.begin(json)
   plan.begin()
   const slot = places.reserve(valueNumbers)
@@ -99,9 +99,9 @@ function makePlanner(schema: StructSchema): ValuePlanner {
     },
     note(places, at, slot) {
       const { members } = (compiled ??= compile(schema))
-      const base = places.reserve(alwaysThere + 1 + members.length * valueNumbers)
+      const base = places.reserve(presenceSlot + 1 + members.length * valueNumbers)
       places.numbers[slot] = base
-      places.numbers[base + alwaysThere] = 1
+      places.numbers[base + presenceSlot] = 1
       return noteMembers(places, at, base, members, first)
     },
     plan(plan, places, slot) {
@@ -118,7 +118,7 @@ function zeroOf(planner: ValuePlanner): Uint8Array {
   return writer.finish()
 }
 
-function noteMembers(places: Places, from: number, base: number, members: readonly Member[], first: Before): number {
+function noteMembers(places: JsonOffsets, from: number, base: number, members: readonly Member[], first: Before): number {
   const { json } = places
   let before = first
   let at = afterSpace(json, from + 1)
@@ -142,7 +142,7 @@ function isAt(json: Uint8Array, at: number, name: Uint8Array): boolean {
 }
 
 function compile({ fields }: StructSchema): Message {
-  const slots = new Map(fields.map((field, i) => [field, alwaysThere + 1 + i * valueNumbers]))
+  const slots = new Map(fields.map((field, i) => [field, presenceSlot + 1 + i * valueNumbers]))
   return {
     members: fields.map((field) => ({
       name: encoder.encode(JSON.stringify(field.name)),
@@ -166,7 +166,7 @@ function plannerOf(schema: Schema): ValuePlanner {
   throw new Error('assertion failed: a list of lists cannot be encoded as protobuf')
 }
 
-function planParts(plan: Plan, places: Places, base: number, parts: readonly Part[]): void {
+function planParts(plan: Plan, places: JsonOffsets, base: number, parts: readonly Part[]): void {
   const { numbers } = places
   plan.open()
   for (const part of parts) {
@@ -187,7 +187,7 @@ function partsOf(all: readonly Field[], depth: number, slots: ReadonlyMap<Field,
 }
 
 const inlinedPart = (tag: number, parts: readonly Part[]): Part => ({
-  slot: alwaysThere,
+  slot: presenceSlot,
   tag: tagOf(tag, wire.bytes),
   zero: undefined,
   plan: (plan, places, base) => planParts(plan, places, base, parts),
@@ -221,7 +221,7 @@ function tagged(tag: number, { wireType, zero }: ValuePlanner): Uint8Array {
 const withoutZero: ReadonlySet<string> = new Set(['bytes', 'items', 'any', 'schemaOrArray', 'schemaOrBool', 'schemaOrStrings'])
 
 /** A map is a list of entries { key: 1, value: 2 }, written in the order of their keys. */
-function planMap(plan: Plan, places: Places, slot: number, tag: number, element: ValuePlanner): void {
+function planMap(plan: Plan, places: JsonOffsets, slot: number, tag: number, element: ValuePlanner): void {
   for (const entry of places.entries(slot)) {
     plan.fixed.tag(tag, wire.bytes)
     plan.open()

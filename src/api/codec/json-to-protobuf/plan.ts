@@ -3,10 +3,10 @@
  * of one template, share a plan.
  */
 import { ProtoWriter } from '../../../base/protowire.js'
-import type { Places } from './places.js'
+import type { JsonOffsets } from './json-offsets.js'
 
 /** Writes the value recorded in `slot`. */
-export type Write = (writer: ProtoWriter, places: Places, slot: number) => void
+export type Write = (writer: ProtoWriter, places: JsonOffsets, slot: number) => void
 
 /** Markers for the start and end of a message. Real slots are positive. */
 const [opens, closes] = [0, -1]
@@ -58,7 +58,7 @@ export class Plan {
     this.#bytes = this.fixed.take()
   }
 
-  write(writer: ProtoWriter, places: Places): void {
+  write(writer: ProtoWriter, places: JsonOffsets): void {
     const bytes = this.#bytes
     const steps = this.#steps
     const open: number[] = []

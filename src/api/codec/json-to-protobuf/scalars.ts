@@ -2,7 +2,7 @@
 import { wire } from '../../../base/protowire.js'
 import { type Scalar, type StructSchema, typeSchema } from '../../schema/schema.js'
 import { openList, openObject } from '../json-bytes.js'
-import { type Note, type Places, valueNumbers } from './places.js'
+import { type Note, type JsonOffsets, valueNumbers } from './json-offsets.js'
 import type { Plan, Write } from './plan.js'
 
 export interface ValuePlanner {
@@ -11,7 +11,7 @@ export interface ValuePlanner {
   readonly zero: Uint8Array
   readonly note: Note
   /** Adds the value recorded in `slot` to the plan, without a tag. */
-  plan(plan: Plan, places: Places, slot: number): void
+  plan(plan: Plan, places: JsonOffsets, slot: number): void
 }
 
 const nothing = [0]
@@ -85,7 +85,7 @@ const embedded: Write = (writer, { json, numbers }, slot) => {
 /** "2026-12-23T21:38:16Z" with its quotes. */
 const plainTimeLength = 22
 
-function secondsOf(places: Places, slot: number): number {
+function secondsOf(places: JsonOffsets, slot: number): number {
   const { json, numbers } = places
   const from = numbers[slot] as number
   const two = (at: number) => (json[from + at] as number) * 10 + (json[from + at + 1] as number) - zeroDigit * 11
@@ -141,14 +141,14 @@ const items: ValuePlanner = {
   },
 }
 
-export function planList(plan: Plan, places: Places, slot: number, field: number, element: ValuePlanner): void {
+export function planList(plan: Plan, places: JsonOffsets, slot: number, field: number, element: ValuePlanner): void {
   for (let at = places.numbers[slot] as number; at !== 0; at = places.next(at)) {
     plan.fixed.tag(field, element.wireType)
     planElement(plan, places, at, element)
   }
 }
 
-export function planElement(plan: Plan, places: Places, slot: number, element: ValuePlanner): void {
+export function planElement(plan: Plan, places: JsonOffsets, slot: number, element: ValuePlanner): void {
   if (places.numbers[slot] === 0) plan.fixed.raw(element.zero)
   else element.plan(plan, places, slot)
 }

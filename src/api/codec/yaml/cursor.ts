@@ -88,7 +88,7 @@ export class Cursor {
       // A blank line or a comment has no indentation that a tab could make ambiguous.
       this.skipBlanks()
       if (this.text.charCodeAt(this.at) !== sign.hash && !this.isGap(this.at))
-        throw this.fault('found character that cannot start any token')
+        throw this.syntaxError('found character that cannot start any token')
     }
   }
 
@@ -110,7 +110,7 @@ export class Cursor {
   }
 
   /** The error does not quote the input, which may contain a private key. */
-  fault(problem: string): SyntaxError {
+  syntaxError(problem: string): SyntaxError {
     return new SyntaxError(`yaml: line ${this.line()}: ${problem}`)
   }
 

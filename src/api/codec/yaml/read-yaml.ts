@@ -109,7 +109,7 @@ class YamlReader {
       }
     } catch (error) {
       const lacksLine = error instanceof SyntaxError && !error.message.startsWith('yaml: line ')
-      throw lacksLine ? cursor.fault(error.message.replace(/^(?:yaml|json): /, '')) : error
+      throw lacksLine ? cursor.syntaxError(error.message.replace(/^(?:yaml|json): /, '')) : error
     }
     return documents
   }
@@ -124,12 +124,12 @@ class YamlReader {
     }
     const isMarked = cursor.column === 0 && cursor.isMarker('---')
     if (isMarked) cursor.at += 3
-    else if (cursor.at > start) throw cursor.fault('did not find expected <document start>')
+    else if (cursor.at > start) throw cursor.syntaxError('did not find expected <document start>')
     const value = this.#block(-1, !isMarked)
     cursor.skip()
-    if (!cursor.isEnd()) throw cursor.fault('did not find expected <document start>')
+    if (!cursor.isEnd()) throw cursor.syntaxError('did not find expected <document start>')
     // An alias adds the depth of its anchor.
-    if (this.#expanded > 0 && isTooDeep(value)) throw cursor.fault(`exceeded max depth of ${depthMax}`)
+    if (this.#expanded > 0 && isTooDeep(value)) throw cursor.syntaxError(`exceeded max depth of ${depthMax}`)
     return value
   }
 
@@ -159,7 +159,7 @@ class YamlReader {
   #content({ indent, column, begins }: Place, properties: Properties): JsonValue {
     const cursor = this.#cursor
     if (cursor.isSign(sign.dash) || cursor.isSign(sign.question)) {
-      if (!begins || cursor.column !== column) throw cursor.fault('block sequence entries are not allowed in this context')
+      if (!begins || cursor.column !== column) throw cursor.syntaxError('block sequence entries are not allowed in this context')
       return this.#collection(() => (cursor.code === sign.dash ? this.#list(column) : this.#map(column, this.#blockKey(column))))
     }
     if (cursor.code === sign.bar || cursor.code === sign.greater) {
@@ -171,12 +171,12 @@ class YamlReader {
     const key = this.#word(properties, indent, false)
     cursor.skipBlanks()
     if (!cursor.isSign(sign.colon)) return key.value
-    if (!begins || cursor.lineStart !== line) throw cursor.fault('mapping values are not allowed in this context')
+    if (!begins || cursor.lineStart !== line) throw cursor.syntaxError('mapping values are not allowed in this context')
     return this.#collection(() => this.#map(column, key))
   }
 
   #collection<T>(read: () => T): T {
-    if (++this.#depth > depthMax) throw this.#cursor.fault(`exceeded max depth of ${depthMax}`)
+    if (++this.#depth > depthMax) throw this.#cursor.syntaxError(`exceeded max depth of ${depthMax}`)
     const value = read()
     this.#depth--
     return value
@@ -190,7 +190,7 @@ class YamlReader {
       list.push(this.#block(column, true))
       cursor.skip()
       if (cursor.isEnd() || cursor.column < column) break
-      if (cursor.column > column) throw cursor.fault("did not find expected '-' indicator")
+      if (cursor.column > column) throw cursor.syntaxError("did not find expected '-' indicator")
     }
     return list
   }
@@ -206,7 +206,7 @@ class YamlReader {
       this.#enter(members, name, hasValue ? this.#block(column, false, true) : null)
       cursor.skip()
       if (cursor.isEnd() || cursor.column < column) return members.object
-      if (cursor.column > column) throw cursor.fault('did not find expected key')
+      if (cursor.column > column) throw cursor.syntaxError('did not find expected key')
     }
   }
 
@@ -218,11 +218,11 @@ class YamlReader {
       cursor.skip()
       return { value, isMerge: false }
     }
-    if (cursor.isSign(sign.dash) || cursor.isSign(sign.colon)) throw cursor.fault('did not find expected key')
+    if (cursor.isSign(sign.dash) || cursor.isSign(sign.colon)) throw cursor.syntaxError('did not find expected key')
     const line = cursor.lineStart
     const key = this.#word(this.#properties(), column, false)
     cursor.skipBlanks()
-    if (!cursor.isSign(sign.colon) || cursor.lineStart !== line) throw cursor.fault("could not find expected ':'")
+    if (!cursor.isSign(sign.colon) || cursor.lineStart !== line) throw cursor.syntaxError("could not find expected ':'")
     return key
   }
 
@@ -255,10 +255,10 @@ class YamlReader {
     const cursor = this.#cursor
     const { code } = cursor
     if (code !== closing) {
-      if (code !== sign.comma && cursor.at !== start) throw cursor.fault(problem)
+      if (code !== sign.comma && cursor.at !== start) throw cursor.syntaxError(problem)
       cursor.at++
       cursor.skip(true)
-      if (cursor.isSign(sign.dash) || cursor.text[cursor.at] === ',') throw cursor.fault('did not find expected node content')
+      if (cursor.isSign(sign.dash) || cursor.text[cursor.at] === ',') throw cursor.syntaxError('did not find expected node content')
       if (cursor.code !== closing) return true
     }
     cursor.at++
@@ -315,15 +315,15 @@ class YamlReader {
       const quoted = code === sign.quote ? doubleQuoted(cursor) : singleQuoted(cursor)
       return this.#asKey(properties, tag === undefined ? quoted : taggedScalar(tag, quoted))
     }
-    if (cursor.at >= text.length) throw cursor.fault('found unexpected end of stream')
-    if (noPlainStart.includes(text.charAt(cursor.at))) throw cursor.fault('found character that cannot start any token')
+    if (cursor.at >= text.length) throw cursor.syntaxError('found unexpected end of stream')
+    if (noPlainStart.includes(text.charAt(cursor.at))) throw cursor.syntaxError('found character that cannot start any token')
     // Text copied from a web page may be indented with no-break spaces, which would make every key a top-level one.
-    if (this.#file && code === 0xa0) throw cursor.fault('found character that cannot start any token')
+    if (this.#file && code === 0xa0) throw cursor.syntaxError('found character that cannot start any token')
     const first = plainLine(cursor, isFlow)
-    if (first === '') throw cursor.fault('did not find expected node content')
+    if (first === '') throw cursor.syntaxError('did not find expected node content')
     const plain = plainText(cursor, first, indent, isFlow)
     // A key has one line. Otherwise a "// comment" in JSON would become part of the next key.
-    if (isFlow && plain !== first && cursor.code === sign.colon) throw cursor.fault('mapping values are not allowed in this context')
+    if (isFlow && plain !== first && cursor.code === sign.colon) throw cursor.syntaxError('mapping values are not allowed in this context')
     const value = this.#keep(properties, this.#scalar(plain, properties))
     return { value, isMerge: plain === '<<', spelling: this.#file && plain }
   }
@@ -355,13 +355,13 @@ class YamlReader {
     const cursor = this.#cursor
     pattern.lastIndex = cursor.at
     const [found] = pattern.exec(cursor.text) ?? []
-    if (found === undefined) throw cursor.fault('did not find expected alphabetic or numeric character')
+    if (found === undefined) throw cursor.syntaxError('did not find expected alphabetic or numeric character')
     cursor.at += found.length
     return found
   }
 
   #keep(properties: Properties, value: JsonValue): JsonValue {
-    if (this.#file?.hasInvalidBytes && typeof value === 'string' && hasInvalidBytes(value)) throw this.#cursor.fault('invalid UTF-8')
+    if (this.#file?.hasInvalidBytes && typeof value === 'string' && hasInvalidBytes(value)) throw this.#cursor.syntaxError('invalid UTF-8')
     const { anchor } = properties
     if (anchor === undefined) return value
     const before = this.#anchors.get(anchor)?.size ?? 0
@@ -374,15 +374,15 @@ class YamlReader {
     cursor.at++
     const name = this.#match(anchorName)
     const anchored = this.#anchors.get(name)
-    if (!anchored) throw cursor.fault(`unknown anchor '${name}' referenced`)
-    if (anchored.value === undefined) throw cursor.fault(`anchor '${name}' value contains itself`)
+    if (!anchored) throw cursor.syntaxError(`unknown anchor '${name}' referenced`)
+    if (anchored.value === undefined) throw cursor.syntaxError(`anchor '${name}' value contains itself`)
     this.#expand(anchored.size)
     return anchored.value
   }
 
   #expand(size: number): void {
     this.#expanded += size
-    if (this.#expanded > expandedMax) throw this.#cursor.fault('document contains excessive aliasing')
+    if (this.#expanded > expandedMax) throw this.#cursor.syntaxError('document contains excessive aliasing')
   }
 }
 
@@ -394,7 +394,7 @@ class Members {
   readonly #cursor: Cursor
   readonly #twice: string[]
   /** Keys that came from a merge. An explicit key overrides one without counting as a duplicate. */
-  #lent: Set<string> | undefined
+  #mergedKeys: Set<string> | undefined
 
   constructor(cursor: Cursor, twice: string[]) {
     this.#cursor = cursor
@@ -404,9 +404,9 @@ class Members {
   /** Returns the key as a string, or undefined for a merge key. Throws SyntaxError if JSON cannot represent it. */
   nameOf({ value, isMerge, spelling }: Key): string | undefined {
     if (isMerge) return undefined
-    if (spelling === undefined && typeof value === 'object') throw this.#cursor.fault('unsupported map key')
+    if (spelling === undefined && typeof value === 'object') throw this.#cursor.syntaxError('unsupported map key')
     const name = spelling ?? String(value)
-    if (Object.hasOwn(this.object, name) && !this.#lent?.delete(name) && this.#twice.length < duplicatesMax)
+    if (Object.hasOwn(this.object, name) && !this.#mergedKeys?.delete(name) && this.#twice.length < duplicatesMax)
       this.#twice.push(`line ${this.#cursor.line()}: key ${JSON.stringify(name)} already set in map`)
     return name
   }
@@ -420,13 +420,13 @@ class Members {
     let count = 0
     for (const source of Array.isArray(value) ? value : [value]) {
       if (typeof source !== 'object' || source === null || Array.isArray(source))
-        throw this.#cursor.fault('map merge requires map or sequence of maps as the value')
-      this.#lent ??= new Set()
+        throw this.#cursor.syntaxError('map merge requires map or sequence of maps as the value')
+      this.#mergedKeys ??= new Set()
       for (const name of Object.keys(source)) {
         count++
         if (Object.hasOwn(this.object, name)) continue
         this.set(name, source[name] as JsonValue)
-        this.#lent.add(name)
+        this.#mergedKeys.add(name)
       }
     }
     return count

@@ -5,7 +5,7 @@ import { type Cursor, isBlank, isFlowSign, sign } from './cursor.js'
 /** Reads from the opening quote and leaves the cursor after the closing quote. */
 export function doubleQuoted(cursor: Cursor): string {
   const end = endOfString(cursor.text, cursor.at)
-  if (end < 0) throw cursor.fault('found unexpected end of stream')
+  if (end < 0) throw cursor.syntaxError('found unexpected end of stream')
   const raw = cursor.text.slice(cursor.at + 1, end)
   const text = raw.includes('\n') ? folded(raw.split('\n'), true) : raw
   const value = text.includes('\\') ? unescaped(cursor, text) : text
@@ -17,7 +17,7 @@ export function singleQuoted(cursor: Cursor): string {
   const { text } = cursor
   let end = text.indexOf("'", cursor.at + 1)
   while (end >= 0 && text.charCodeAt(end + 1) === sign.apostrophe) end = text.indexOf("'", end + 2)
-  if (end < 0) throw cursor.fault('found unexpected end of stream')
+  if (end < 0) throw cursor.syntaxError('found unexpected end of stream')
   const raw = text.slice(cursor.at + 1, end)
   cursor.moveTo(end + 1, raw)
   return (raw.includes('\n') ? folded(raw.split('\n'), false) : raw).replaceAll("''", "'")
@@ -54,7 +54,7 @@ function unescaped(cursor: Cursor, text: string): string {
     const letter = text.charAt(at + 1)
     const count = digitCounts[letter] ?? 0
     const character = count > 0 ? characterOf(text.slice(at + 2, at + 2 + count), count) : escapes[letter]
-    if (character === undefined) throw cursor.fault('found unknown escape character')
+    if (character === undefined) throw cursor.syntaxError('found unknown escape character')
     result += text.slice(from, at) + character
     from = at + 2 + count
   }
@@ -130,8 +130,8 @@ export function plainText(cursor: Cursor, first: string, indent: number, isFlow:
       cursor.newLine()
       cursor.skipBlanks()
     }
-    const goesOn = breaks > 0 && cursor.code !== sign.hash && (isFlow || cursor.column > indent) && !cursor.isEnd()
-    const line = goesOn ? plainLine(cursor, isFlow) : ''
+    const continues = breaks > 0 && cursor.code !== sign.hash && (isFlow || cursor.column > indent) && !cursor.isEnd()
+    const line = continues ? plainLine(cursor, isFlow) : ''
     if (line === '') {
       cursor.at = at
       cursor.lineStart = lineStart
@@ -149,7 +149,7 @@ export function blockText(cursor: Cursor, indent: number): string {
   const isFolded = cursor.code === sign.greater
   blockHeader.lastIndex = cursor.at
   const header = blockHeader.exec(text)
-  if (!header) throw cursor.fault('did not find expected comment or line break')
+  if (!header) throw cursor.syntaxError('did not find expected comment or line break')
   const [, before = '', digit, digitFirst, after = before] = header
   const given = Number(digit ?? digitFirst ?? 0)
   cursor.at += header[0].length

@@ -158,7 +158,7 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
     }
     const isOld = !usesOldSelf && (before.own ?? before.around)?.isUnchanged() === true
     if (isOld && !run.warn) continue
-    const broken = faultOf(run, node, { compiled, value }, messageOf(run, compiled, variables))
+    const broken = ruleError(run, node, { compiled, value }, messageOf(run, compiled, variables))
     if (isOld) run.warn?.(describeFieldError(broken, true))
     else run.faults.push(broken)
   }
@@ -197,10 +197,10 @@ interface Broken {
 }
 
 function report(run: Run, node: Node, broken: Broken | undefined, detail: string): void {
-  run.faults.push(faultOf(run, node, broken, detail))
+  run.faults.push(ruleError(run, node, broken, detail))
 }
 
-function faultOf({ steps }: Run, { schema }: Node, broken: Broken | undefined, detail: string): FieldError {
+function ruleError({ steps }: Run, { schema }: Node, broken: Broken | undefined, detail: string): FieldError {
   const at = steps.join('').replace(/^\./, '')
   const { fieldPath, reason } = broken?.compiled.rule ?? {}
   const below = fieldPath ? ruleFieldPath(fieldPath, schema) : undefined

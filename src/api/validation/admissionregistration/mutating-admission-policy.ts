@@ -1,6 +1,6 @@
 import type { Environment } from '../../cel/environment.js'
 import { compileExpression } from '../../cel/kubernetes/admission.js'
-import { jsonPatchLibrary, madeObjectType, mutationStruct, patchType } from '../../cel/kubernetes/mutation.js'
+import { jsonPatchLibrary, constructedObjectType, mutationStruct, patchType } from '../../cel/kubernetes/mutation.js'
 import { listOf, type Type } from '../../cel/types.js'
 import type {
   MatchResources,
@@ -22,7 +22,7 @@ export function withMutations(environment: Environment): Environment {
   return environment.extend({ libraries: [jsonPatchLibrary], resolveStruct: mutationStruct })
 }
 
-export const configurationType: Type = madeObjectType
+export const configurationType: Type = constructedObjectType
 export const patchListType: Type = listOf(patchType)
 
 function create(faults: FieldErrors, { spec }: MutatingAdmissionPolicy): void {

@@ -76,8 +76,8 @@ function variableFaults(faults: FieldErrors, path: string, variable: Variable, v
     faults.required(`${path}.expression`, 'expression is not specified')
     return
   }
-  const fault = variables.declare(environment, name, expression)
-  if (fault !== undefined) faults.invalid(`${path}.expression`, expression, fault)
+  const error = variables.declare(environment, name, expression)
+  if (error !== undefined) faults.invalid(`${path}.expression`, expression, error)
 }
 
 /** Validates the match conditions of a policy or webhook. */

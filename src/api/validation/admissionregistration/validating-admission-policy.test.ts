@@ -1,4 +1,4 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const matchConstraints = {
   resourceRules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
@@ -11,7 +11,7 @@ const policy = (messageExpression: string) => ({
   },
 })
 
-judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
+testValidation('admissionregistration.k8s.io/validatingadmissionpolicies', [
   ['messageExpression can use variables', policy('variables.who')],
   [
     'messageExpression cannot use the authorizer',
@@ -25,7 +25,7 @@ judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
   ],
 ])
 
-judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
+testValidation('admissionregistration.k8s.io/validatingadmissionpolicies', [
   [
     'an invalid variable is reported once',
     { spec: { matchConstraints, variables: [{ name: 'a', expression: 'b' }], validations: [{ expression: 'variables.a == 1' }] } },
@@ -34,7 +34,7 @@ judged('admissionregistration.k8s.io/validatingadmissionpolicies', [
 ])
 
 const mutation = { patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{}' } }
-judged('admissionregistration.k8s.io/mutatingadmissionpolicies', [
+testValidation('admissionregistration.k8s.io/mutatingadmissionpolicies', [
   [
     'only mutations can construct objects',
     { spec: { reinvocationPolicy: 'Never', matchConstraints, variables: [{ name: 'a', expression: 'Object{}' }], mutations: [mutation] } },
@@ -42,7 +42,7 @@ judged('admissionregistration.k8s.io/mutatingadmissionpolicies', [
   ],
 ])
 
-judged('admissionregistration.k8s.io/mutatingadmissionpolicybindings', [
+testValidation('admissionregistration.k8s.io/mutatingadmissionpolicybindings', [
   [
     'DELETE cannot be mutated',
     { spec: { policyName: 'a', matchResources: { resourceRules: [{ ...matchConstraints.resourceRules[0], operations: ['DELETE'] }] } } },

@@ -3,7 +3,7 @@ import { parseJsonPath } from '../../json-path.js'
 import { compileExpression } from '../../cel/kubernetes/admission.js'
 import { boolType, nullType, stringType } from '../../cel/types.js'
 import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, Validation } from '../../types/admissionregistration-v1.js'
-import { conditionsFaults } from '../conditions.js'
+import { validateStandardConditions } from '../conditions.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { reservedNameWarnings } from './reserved-name.js'
@@ -77,7 +77,7 @@ export const validatingAdmissionPolicyRules: KindRules<ValidatingAdmissionPolicy
     if (!isSameSpec(policy, old)) create(faults, policy)
   },
   status(faults, { status }) {
-    conditionsFaults(faults, 'status.conditions', status?.conditions)
+    validateStandardConditions(faults, 'status.conditions', status?.conditions)
     for (const [i, { warning, fieldRef }] of (status?.typeChecking?.expressionWarnings ?? []).entries()) {
       const at = `status.typeChecking.expressionWarnings[${i}]`
       faults.text(`${at}.warning`, warning)

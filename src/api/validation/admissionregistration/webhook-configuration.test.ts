@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const webhook = (clientConfig: object) => ({
   webhooks: [{ name: 'a.example.com', clientConfig, sideEffects: 'None', admissionReviewVersions: ['v1'] }],
@@ -7,7 +7,7 @@ const webhook = (clientConfig: object) => ({
 const url = 'webhooks[0].clientConfig.url'
 
 describe('webhook configurations', () => {
-  judged('admissionregistration.k8s.io/validatingwebhookconfigurations', [
+  testValidation('admissionregistration.k8s.io/validatingwebhookconfigurations', [
     ['an address', webhook({ url: 'https://a.io:8443/path' })],
     ['an address without a scheme', webhook({ url: 'a.io/path' }), `Invalid ${url}`, `Invalid ${url}`],
     ['an unparsable URL', webhook({ url: '10.0.0.1:80' }), `Required ${url}`],

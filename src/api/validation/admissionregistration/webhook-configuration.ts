@@ -2,7 +2,7 @@
 import { repeatedIndexes } from '../../lists.js'
 import { admissionEnvironment } from '../../cel/kubernetes/admission.js'
 import { compatibleMinor } from '../../cel/kubernetes/environment.js'
-import { urlFault } from '../../request-uri.js'
+import { urlError } from '../../request-uri.js'
 import { sameJson } from '../../same-json.js'
 import type {
   MutatingWebhook,
@@ -65,7 +65,7 @@ function webhookFaults(faults: FieldErrors, path: string, webhook: Webhook, { an
   labelSelectorFaults(faults, `${path}.namespaceSelector`, webhook.namespaceSelector)
   labelSelectorFaults(faults, `${path}.objectSelector`, webhook.objectSelector)
   faults.optionalWord(`${path}.reinvocationPolicy`, webhook.reinvocationPolicy, reinvocationPolicies)
-  clientFaults(faults, `${path}.clientConfig`, webhook.clientConfig)
+  validateClientConfig(faults, `${path}.clientConfig`, webhook.clientConfig)
   if (webhook.matchConditions?.length) {
     const environment = admissionEnvironment({ params: false, authorizer: true }, compatibleMinor)
     matchConditionFaults(faults, `${path}.matchConditions`, webhook.matchConditions, environment)
@@ -88,7 +88,7 @@ function reviewFaults(faults: FieldErrors, path: string, versions: readonly stri
 }
 
 /** Validates the clientConfig of an admission or conversion webhook. */
-export function clientFaults(faults: FieldErrors, path: string, config: WebhookClientConfig | undefined): void {
+export function validateClientConfig(faults: FieldErrors, path: string, config: WebhookClientConfig | undefined): void {
   const { url, service } = config ?? {}
   if ((url === undefined) === (service === undefined)) {
     faults.required(path, 'exactly one of url or service is required')
@@ -109,9 +109,9 @@ const urlParts = /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/([^/?#]*))?[^?#]*(?:\?(
 /** Each error quotes the invalid part rather than the whole URL. */
 function urlFaults(faults: FieldErrors, path: string, url: string): void {
   const form = '; desired format: https://host[/path]'
-  const fault = urlFault(url)
-  if (fault !== undefined) {
-    faults.required(path, `url must be a valid URL: ${fault}${form}`)
+  const error = urlError(url)
+  if (error !== undefined) {
+    faults.required(path, `url must be a valid URL: ${error}${form}`)
     return
   }
   const [, scheme = '', authority = '', query = '', fragment = ''] = urlParts.exec(url) ?? []

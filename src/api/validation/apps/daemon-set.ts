@@ -2,18 +2,24 @@
 import { sameJson } from '../../same-json.js'
 import type { DaemonSet, DaemonSetUpdateStrategy } from '../../types/apps-v1.js'
 import { templateWarnings } from '../core/pod-warnings.js'
-import { immutableField, longRunningTemplateFaults, matchFaults, notDecremented, statusNumbers } from '../core/workload-template.js'
+import {
+  immutableField,
+  longRunningTemplateFaults,
+  validateSelectorMatch,
+  notDecremented,
+  statusNumbers,
+} from '../core/workload-template.js'
 import { ratchetOf } from '../core/pod-template.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
+import { atMost100Percent, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
 import { isEmptySelector, labelSelectorFaults } from '../selectors.js'
 
 function daemonSetFaults(faults: FieldErrors, { spec }: DaemonSet, old?: DaemonSet): void {
   const { selector, template, minReadySeconds, revisionHistoryLimit, updateStrategy } = spec ?? {}
   labelSelectorFaults(faults, 'spec.selector', selector)
   // Without a selector nothing matches.
-  if (!selector || !isEmptySelector(selector)) matchFaults(faults, 'spec.template', selector, template)
+  if (!selector || !isEmptySelector(selector)) validateSelectorMatch(faults, 'spec.template', selector, template)
   else faults.invalid('spec.selector', selector, 'empty selector is invalid for daemonset')
   longRunningTemplateFaults(faults, 'spec.template', template, { owner: 'DaemonSet', ...ratchetOf(old?.spec?.template?.spec) })
   faults.nonNegative('spec.minReadySeconds', minReadySeconds)
@@ -32,8 +38,8 @@ function updateStrategyFaults(faults: FieldErrors, path: string, { type, rolling
   const [unavailable, surge] = [intOrPercentValue(maxUnavailable) !== 0, intOrPercentValue(maxSurge) !== 0]
   if (unavailable && surge) faults.invalid(`${at}.maxSurge`, maxSurge, 'may not be set when maxUnavailable is non-zero')
   if (!unavailable && !surge) faults.required(`${at}.maxUnavailable`, 'cannot be 0 when maxSurge is 0')
-  atMostAll(faults, `${at}.maxUnavailable`, maxUnavailable)
-  atMostAll(faults, `${at}.maxSurge`, maxSurge)
+  atMost100Percent(faults, `${at}.maxUnavailable`, maxUnavailable)
+  atMost100Percent(faults, `${at}.maxSurge`, maxSurge)
 }
 
 export const daemonSetRules: KindRules<DaemonSet> = {

@@ -13,7 +13,7 @@ import { templateWarnings } from '../core/pod-warnings.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
+import { atMost100Percent, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
 
 function deploymentFaults(faults: FieldErrors, { spec }: Deployment, old?: Deployment): void {
   const { replicas, minReadySeconds = 0, revisionHistoryLimit, progressDeadlineSeconds, strategy } = spec ?? {}
@@ -40,7 +40,7 @@ function strategyFaults(faults: FieldErrors, path: string, { type, rollingUpdate
     intOrPercentFaults(faults, `${at}.maxSurge`, maxSurge)
     if (intOrPercentValue(maxUnavailable) === 0 && intOrPercentValue(maxSurge) === 0)
       faults.invalid(`${at}.maxUnavailable`, maxUnavailable, 'may not be 0 when `maxSurge` is 0')
-    atMostAll(faults, `${at}.maxUnavailable`, maxUnavailable)
+    atMost100Percent(faults, `${at}.maxUnavailable`, maxUnavailable)
   }
 }
 

@@ -7,7 +7,7 @@ import { sameJson } from '../../same-json.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel } from '../names.js'
-import { atMostAll, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
+import { atMost100Percent, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
 
 const retentions = new Set(['Delete', 'Retain'])
 const immutableFields = ['selector', 'volumeClaimTemplates', 'serviceName', 'podManagementPolicy'] as const
@@ -55,7 +55,7 @@ function updateStrategyFaults(faults: FieldErrors, path: string, { type, rolling
     const at = `${path}.rollingUpdate.maxUnavailable`
     intOrPercentFaults(faults, at, maxUnavailable)
     if (intOrPercentValue(maxUnavailable) === 0) faults.invalid(at, maxUnavailable, 'cannot be 0')
-    atMostAll(faults, at, maxUnavailable)
+    atMost100Percent(faults, at, maxUnavailable)
   }
 }
 

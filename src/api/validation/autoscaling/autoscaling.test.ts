@@ -1,12 +1,12 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const scaling = (spec: object) => ({
   spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, ...spec },
 })
 
 describe('autoscaling', () => {
-  judged('autoscaling/horizontalpodautoscalers', [
+  testValidation('autoscaling/horizontalpodautoscalers', [
     [
       'the scale target needs an API group',
       scaling({ scaleTargetRef: { apiVersion: 'v1', kind: 'Deployment', name: 'a' } }),

@@ -4,7 +4,7 @@ import { parseSchedule, namesZone } from '../../cron/parse.js'
 import { zoneNamed } from '../../cron/zone.js'
 import { sameJson } from '../../same-json.js'
 import { ratchetOf } from '../core/pod-template.js'
-import { oddName } from '../core/pod-warnings.js'
+import { workloadNameWarnings } from '../core/pod-warnings.js'
 import { messageOf } from '../../../base/errors.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
@@ -72,7 +72,7 @@ export const cronJobRules: KindRules<CronJob> = {
       : []
     const isSame = old && sameJson(spec, old.spec)
     return [
-      ...(old ? [] : oddName(metadata.name)),
+      ...(old ? [] : workloadNameWarnings(metadata.name)),
       ...zone,
       ...(isSame ? [] : jobWarnings('spec.jobTemplate.spec', spec?.jobTemplate?.spec)),
     ]

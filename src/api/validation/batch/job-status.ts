@@ -55,21 +55,22 @@ function uncountedFaults(faults: FieldErrors, { uncountedTerminatedPods }: JobSt
 /** A Job has one terminal condition, which needs the matching FailureTarget or SuccessCriteriaMet condition. */
 function outcomeFaults(faults: FieldErrors, job: Job, old: Job, changed: Changed): void {
   const { conditions } = job.status ?? {}
-  const fault = (detail: string) => faults.invalid('status.conditions', conditions, detail)
+  const invalidConditions = (detail: string) => faults.invalid('status.conditions', conditions, detail)
   const [complete, failed] = [isTrue(job, 'Complete'), isTrue(job, 'Failed')]
   const [target, success] = [isTrue(job, 'FailureTarget'), isTrue(job, 'SuccessCriteriaMet')]
-  if (complete && failed && changed('Complete', 'Failed')) fault('cannot set Complete=True and Failed=true conditions')
-  if (complete && target && changed('Complete', 'FailureTarget')) fault('cannot set Complete=True and FailureTarget=true conditions')
+  if (complete && failed && changed('Complete', 'Failed')) invalidConditions('cannot set Complete=True and Failed=true conditions')
+  if (complete && target && changed('Complete', 'FailureTarget'))
+    invalidConditions('cannot set Complete=True and FailureTarget=true conditions')
   if (failed && !target && changed('Failed', 'failedIndexes'))
-    fault('cannot set Failed=True condition without the FailureTarget=true condition')
+    invalidConditions('cannot set Failed=True condition without the FailureTarget=true condition')
   if (complete && !success && (job.spec?.successPolicy || changed('Complete', 'SuccessCriteriaMet')))
-    fault('cannot set Complete=True condition without the SuccessCriteriaMet=true condition')
-  if (success && failed) fault('cannot set SuccessCriteriaMet=True and Failed=true conditions')
-  if (success && target) fault('cannot set SuccessCriteriaMet=True and FailureTarget=true conditions')
+    invalidConditions('cannot set Complete=True condition without the SuccessCriteriaMet=true condition')
+  if (success && failed) invalidConditions('cannot set SuccessCriteriaMet=True and Failed=true conditions')
+  if (success && target) invalidConditions('cannot set SuccessCriteriaMet=True and FailureTarget=true conditions')
   if (success && isTrue(old, 'Complete') && !isTrue(old, 'SuccessCriteriaMet'))
-    fault('cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions')
+    invalidConditions('cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions')
   for (const type of ['Failed', 'Complete', 'FailureTarget', 'SuccessCriteriaMet'])
-    if (isTrue(old, type) && !isTrue(job, type)) fault(`cannot disable the terminal ${type}=True condition`)
+    if (isTrue(old, type) && !isTrue(job, type)) invalidConditions(`cannot disable the terminal ${type}=True condition`)
 }
 
 /** A finished Job has no active, terminating or uncounted pods. */

@@ -1,8 +1,8 @@
 /** Jobs (batch/v1). */
 import type { Job, JobSpec } from '../../types/batch-v1.js'
 import type { PodSpec } from '../../types/core-v1.js'
-import { immutableField, isReadable, matchFaults } from '../core/workload-template.js'
-import { oddName } from '../core/pod-warnings.js'
+import { immutableField, isValidSelector, validateSelectorMatch } from '../core/workload-template.js'
+import { workloadNameWarnings } from '../core/pod-warnings.js'
 import { inheritedFrom, ratchetOf } from '../core/pod-template.js'
 import { labelSelectorOf } from '../../selectors/label.js'
 import { sameJson } from '../../same-json.js'
@@ -31,7 +31,7 @@ function wholeSpecFaults(faults: FieldErrors, { metadata, spec = empty }: Job, o
   jobSpecFaults(faults, 'spec', spec, old ? ratchetOf(old.spec?.template?.spec) : inheritedFrom('CronJob', metadata))
   if (!selector) faults.required('spec.selector')
   else labelSelectorFaults(faults, 'spec.selector', selector)
-  if (!selector || !isEmptySelector(selector)) matchFaults(faults, 'spec.template', selector, spec.template)
+  if (!selector || !isEmptySelector(selector)) validateSelectorMatch(faults, 'spec.template', selector, spec.template)
 }
 
 /** The hostname of an Indexed Job's last pod must be a DNS label. */
@@ -55,7 +55,7 @@ function generatedSelectorFaults(faults: FieldErrors, { metadata, spec = empty }
     if (labels[key] === undefined) faults.required(path, `must be '${value}'`)
     else if (labels[key] !== value) faults.invalid(path, labels, `must be '${value}'`)
   }
-  if (isReadable(spec.selector) && !labelSelectorOf(spec.selector).matches(expected))
+  if (isValidSelector(spec.selector) && !labelSelectorOf(spec.selector).matches(expected))
     faults.invalid('spec.selector', spec.selector, '`selector` not auto-generated')
 }
 
@@ -115,6 +115,6 @@ export const jobRules: KindRules<Job> = {
   status: jobStatusFaults,
   warnings({ metadata, spec }, old) {
     if (old && sameJson(spec, old.spec)) return []
-    return [...(old ? [] : oddName(metadata.name)), ...jobWarnings('spec', spec)]
+    return [...(old ? [] : workloadNameWarnings(metadata.name)), ...jobWarnings('spec', spec)]
   },
 }

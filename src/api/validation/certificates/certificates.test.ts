@@ -1,4 +1,4 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const key = 'certificates.k8s.io/certificatesigningrequests'
 const request = (spec: object = {}, status: object = {}) => ({
@@ -8,7 +8,7 @@ const request = (spec: object = {}, status: object = {}) => ({
 const condition = (type: string, status = 'True') => ({ type, status })
 const signer = (signerName: string) => request({ signerName })
 
-judged(key, [
+testValidation(key, [
   ['usages are named', request({ usages: [] }), 'Required spec.usages'],
   ['usages have no default', request({ usages: undefined }), 'Required spec.usages'],
   [
@@ -27,7 +27,7 @@ judged(key, [
 ])
 
 const approved = request({}, { conditions: [condition('Approved')], certificate: 'eA==' })
-judged(
+testValidation(
   key,
   [
     [

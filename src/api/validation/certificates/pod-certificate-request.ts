@@ -1,7 +1,7 @@
 /** Validates PodCertificateRequests (KEP-4317). The API server's strategy checks the key and the certificates. */
 import { sameJson } from '../../same-json.js'
 import type { PodCertificateRequest } from '../../types/certificates-v1.js'
-import { conditionsFaults } from '../conditions.js'
+import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeSubdomain } from '../names.js'
@@ -45,7 +45,7 @@ function validateConditions(errors: FieldErrors, { status }: PodCertificateReque
       errors.invalid(`${path}.type`, type, 'There may be at most one condition with type "Issued", "Denied", or "Failed"')
     if (value !== 'True') errors.notSupported(`${path}.status`, value, ['True'])
   }
-  conditionsFaults(errors, 'status.conditions', status?.conditions)
+  validateStandardConditions(errors, 'status.conditions', status?.conditions)
 }
 
 function validateStatus(errors: FieldErrors, request: PodCertificateRequest, old: PodCertificateRequest): void {

@@ -49,7 +49,7 @@ export function containersFaults(faults: FieldErrors, path: string, context: Con
     const name = container.name ?? ''
     if (names.has(name)) faults.duplicate(`${at}.name`, name)
     names.add(name)
-    longLivedFaults(faults, at, container, spec)
+    validateProbesAndLifecycle(faults, at, container, spec)
   }
   hostPortFaults(faults, path, containers)
 }
@@ -67,13 +67,13 @@ export function initContainersFaults(faults: FieldErrors, path: string, context:
     if (names.has(container.name)) faults.duplicate(`${at}.name`, container.name)
     else if (container.name) names.add(container.name)
     hostPortFaults(faults, path, [container])
-    if (container.restartPolicy === 'Always') longLivedFaults(faults, at, container, spec)
-    else shortLivedFaults(faults, at, container)
+    if (container.restartPolicy === 'Always') validateProbesAndLifecycle(faults, at, container, spec)
+    else validateInitContainerFields(faults, at, container)
   }
 }
 
 /** A non-sidecar init container cannot have probes, lifecycle hooks or a resize policy that restarts it. */
-function shortLivedFaults(faults: FieldErrors, path: string, container: Container): void {
+function validateInitContainerFields(faults: FieldErrors, path: string, container: Container): void {
   for (const member of ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const)
     if (container[member]) faults.forbidden(`${path}.${member}`, 'may not be set for init containers without restartPolicy=Always')
   for (const [i, { restartPolicy }] of (container.resizePolicy ?? []).entries())
@@ -140,7 +140,12 @@ function paddedImageFaults(faults: FieldErrors, path: string, image: string | un
   if (image && image !== image.trim()) faults.invalid(`${path}.image`, image, 'must not have leading or trailing whitespace')
 }
 
-function longLivedFaults(faults: FieldErrors, path: string, container: Container, { terminationGracePeriodSeconds: grace }: PodSpec): void {
+function validateProbesAndLifecycle(
+  faults: FieldErrors,
+  path: string,
+  container: Container,
+  { terminationGracePeriodSeconds: grace }: PodSpec,
+): void {
   lifecycleFaults(faults, `${path}.lifecycle`, container.lifecycle, grace)
   probeFaults(faults, `${path}.livenessProbe`, container.livenessProbe, 'liveness', grace)
   probeFaults(faults, `${path}.readinessProbe`, container.readinessProbe, 'readiness', grace)

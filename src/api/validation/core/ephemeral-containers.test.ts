@@ -1,10 +1,10 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const containers = [{ name: 'c', image: 'i' }]
 const debugged = (more: object) => ({ spec: { containers, ephemeralContainers: [{ name: 'e', image: 'i', ...more }] } })
 const hostProcess = { securityContext: { windowsOptions: { hostProcess: true } } }
 
-judged(
+testValidation(
   '/pods',
   [
     ['a valid debug container', debugged({})],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Event } from '../../types/core-v1.js'
 import { FieldErrors } from '../field-errors.js'
-import { judge } from '../testdata/judge.js'
+import { validationErrors } from '../testdata/validate.js'
 import { newEventRules } from './event.js'
 
 const event = (more: Partial<Event> = {}): Event => ({
@@ -19,25 +19,25 @@ const full = {
 }
 
 it('legacy events need only a matching namespace, and events with eventTime need more fields', () => {
-  expect(judge('/events', event())).toEqual([])
-  expect(judge('/events', event({ involvedObject: { namespace: 'other' } }))).toEqual(['Invalid involvedObject.namespace'])
-  expect(judge('/events', event({ ...full, involvedObject: { namespace: 'other' }, count: 1 }))).toEqual([])
-  expect(judge('/events', event({ ...full, action: '' }))).toEqual(['Required action'])
+  expect(validationErrors('/events', event())).toEqual([])
+  expect(validationErrors('/events', event({ involvedObject: { namespace: 'other' } }))).toEqual(['Invalid involvedObject.namespace'])
+  expect(validationErrors('/events', event({ ...full, involvedObject: { namespace: 'other' }, count: 1 }))).toEqual([])
+  expect(validationErrors('/events', event({ ...full, action: '' }))).toEqual(['Required action'])
 })
 
 it('events.k8s.io/v1 requires the new fields and allows only the series to change', () => {
-  const faultsOf = (now: Event, old?: Event) => {
+  const errorsOf = (now: Event, old?: Event) => {
     const faults = new FieldErrors()
     if (old) newEventRules.update(faults, now, old)
     else newEventRules.create(faults, now)
     return faults.list.map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
   }
-  expect(faultsOf(event())).toEqual(['Required eventTime', 'Invalid type'])
-  expect(faultsOf(event({ ...full, count: 1 }))).toEqual(['Invalid count'])
+  expect(errorsOf(event())).toEqual(['Required eventTime', 'Invalid type'])
+  expect(errorsOf(event({ ...full, count: 1 }))).toEqual(['Invalid count'])
   const series = { count: 2, lastObservedTime: full.eventTime }
-  expect(faultsOf(event({ ...full, series }), event(full))).toEqual([])
-  expect(faultsOf(event({ reportingComponent: '', reportingInstance: '' }), event())).toEqual([])
-  expect(faultsOf(event({ ...full, message: 'm', series: { count: 1 } }), event(full))).toEqual([
+  expect(errorsOf(event({ ...full, series }), event(full))).toEqual([])
+  expect(errorsOf(event({ reportingComponent: '', reportingInstance: '' }), event())).toEqual([])
+  expect(errorsOf(event({ ...full, message: 'm', series: { count: 1 } }), event(full))).toEqual([
     'Invalid series.count',
     'Required series.lastObservedTime',
     'Invalid message',

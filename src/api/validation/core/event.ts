@@ -10,7 +10,7 @@ const messageLengthMax = 1024
 const types = new Set(['Normal', 'Warning'])
 
 /** An event belongs in its object's namespace, or in "default" for a cluster-scoped object. */
-function placeFaults(faults: FieldErrors, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
+function validateEventNamespace(faults: FieldErrors, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
   const about = involvedObject?.namespace ?? ''
   const isRight = eventTime
     ? about !== '' || namespace === 'default' || namespace === 'kube-system'
@@ -19,7 +19,7 @@ function placeFaults(faults: FieldErrors, { metadata: { namespace = '' }, involv
 }
 
 function eventFaults(faults: FieldErrors, event: Event, controllerPath: string): void {
-  placeFaults(faults, event)
+  validateEventNamespace(faults, event)
   if (!event.eventTime) return
   const { reportingComponent: controller = '', message = '' } = event
   if (controller === '') faults.required(controllerPath)
@@ -43,7 +43,7 @@ function seriesFaults(faults: FieldErrors, { series }: Event): void {
 }
 
 /** Rejects the legacy fields that events.k8s.io/v1 has deprecated. */
-function oldMembersFaults(faults: FieldErrors, { firstTimestamp, lastTimestamp, count, source }: Event): void {
+function validateLegacyFieldsUnset(faults: FieldErrors, { firstTimestamp, lastTimestamp, count, source }: Event): void {
   const unset = (path: string, value: unknown) => value && faults.invalid(path, value, 'needs to be unset')
   unset('firstTimestamp', firstTimestamp)
   unset('lastTimestamp', lastTimestamp)
@@ -68,7 +68,7 @@ export const newEventRules: KindRules<Event> = {
     if (!event.eventTime) faults.required('eventTime')
     const { type = '' } = event
     if (!types.has(type)) faults.invalid('type', type, `has invalid value: ${type}`)
-    oldMembersFaults(faults, event)
+    validateLegacyFieldsUnset(faults, event)
   },
   update(faults, event, old) {
     eventFaults(faults, event, 'reportingController')

@@ -51,23 +51,23 @@ function boundsFaults(faults: FieldErrors, path: string, name: string, item: Omi
   const [min, max, byDefault, request, ratio] = [of('min'), of('max'), of('default'), of('defaultRequest'), of('maxLimitRequestRatio')]
   const above = (low: bigint | undefined, high: bigint | undefined) => low !== undefined && high !== undefined && low > high
   const text = (kind: keyof typeof item) => item[kind]?.[name] ?? ''
-  const fault = (kind: keyof typeof item, detail: string, value = text(kind)) => faults.invalid(`${path}.${kind}[${name}]`, value, detail)
+  const reject = (kind: keyof typeof item, detail: string, value = text(kind)) => faults.invalid(`${path}.${kind}[${name}]`, value, detail)
   const mins = `min value ${text('min')} is greater than`
   const requests = `default request value ${text('defaultRequest')} is greater than`
-  if (above(min, max)) fault('min', `${mins} max value ${text('max')}`)
-  if (above(min, request)) fault('defaultRequest', `${mins} default request value ${text('defaultRequest')}`)
-  if (above(request, max)) fault('defaultRequest', `${requests} max value ${text('max')}`)
-  if (above(request, byDefault)) fault('defaultRequest', `${requests} default limit value ${text('default')}`)
+  if (above(min, max)) reject('min', `${mins} max value ${text('max')}`)
+  if (above(min, request)) reject('defaultRequest', `${mins} default request value ${text('defaultRequest')}`)
+  if (above(request, max)) reject('defaultRequest', `${requests} max value ${text('max')}`)
+  if (above(request, byDefault)) reject('defaultRequest', `${requests} default limit value ${text('default')}`)
   // Upstream reports the violated bound as the invalid value.
-  if (above(min, byDefault)) fault('default', `${mins} default value ${text('default')}`, text('min'))
-  if (above(byDefault, max)) fault('default', `default value ${text('default')} is greater than max value ${text('max')}`, text('max'))
+  if (above(min, byDefault)) reject('default', `${mins} default value ${text('default')}`, text('min'))
+  if (above(byDefault, max)) reject('default', `default value ${text('default')} is greater than max value ${text('max')}`, text('max'))
   const ratioText = `ratio ${text('maxLimitRequestRatio')} is`
-  if (ratio !== undefined && ratio < unit) fault('maxLimitRequestRatio', `${ratioText} less than 1`)
+  if (ratio !== undefined && ratio < unit) reject('maxLimitRequestRatio', `${ratioText} less than 1`)
   if (ratio !== undefined && min !== undefined && max !== undefined && ratio * min > max * unit)
-    fault('maxLimitRequestRatio', `${ratioText} greater than max/min = ${(Number(max) / Number(min)).toFixed(6)}`)
+    reject('maxLimitRequestRatio', `${ratioText} greater than max/min = ${(Number(max) / Number(min)).toFixed(6)}`)
   const fixed = isHugePages(name) || !isNativeResource(name)
   if (fixed && byDefault !== undefined && request !== undefined && byDefault !== request)
-    fault('defaultRequest', `default value ${text('default')} must equal to defaultRequest value ${text('defaultRequest')} in ${name}`)
+    reject('defaultRequest', `default value ${text('default')} must equal to defaultRequest value ${text('defaultRequest')} in ${name}`)
 }
 
 export const limitRangeRules = sameRules(limitRangeFaults)

@@ -1,8 +1,8 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const declared = (...declaredFeatures: string[]) => ({ status: { declaredFeatures } })
 
-judged(
+testValidation(
   '/nodes',
   [
     ['features that a node declares', declared('GuaranteedQoS', 'Resize/initContainers')],
@@ -14,4 +14,4 @@ judged(
   'status',
 )
 
-judged('/nodes', [['pod CIDRs that are set in an update', { spec: { podCIDRs: ['10.1.0.1/24'] } }, 'Invalid spec.podCIDRs[0]']], {})
+testValidation('/nodes', [['pod CIDRs that are set in an update', { spec: { podCIDRs: ['10.1.0.1/24'] } }, 'Invalid spec.podCIDRs[0]']], {})

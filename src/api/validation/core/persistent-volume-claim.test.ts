@@ -1,4 +1,4 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
 const bound = (volumeAttributesClassName?: string, current?: string) => ({
@@ -6,8 +6,8 @@ const bound = (volumeAttributesClassName?: string, current?: string) => ({
   status: { phase: 'Bound', currentVolumeAttributesClassName: current },
 })
 
-judged('/persistentvolumeclaims', [['an unapplied VolumeAttributesClass may be cleared', bound()]], bound('gold'))
-judged(
+testValidation('/persistentvolumeclaims', [['an unapplied VolumeAttributesClass may be cleared', bound()]], bound('gold'))
+testValidation(
   '/persistentvolumeclaims',
   [
     ['an applied VolumeAttributesClass may be changed', bound('silver', 'gold')],
@@ -16,7 +16,7 @@ judged(
   bound('gold', 'gold'),
 )
 
-judged(
+testValidation(
   '/persistentvolumeclaims',
   [
     ['a bound PVC may grow', { ...bound(), spec: { ...spec, resources: { requests: { storage: '2Gi' } } } }],

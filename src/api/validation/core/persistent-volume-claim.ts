@@ -7,7 +7,7 @@ import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
 import { isNativeResource, nonNegativeAmount } from '../resources.js'
-import { hasOddValues } from '../selectors.js'
+import { hasInvalidValues } from '../selectors.js'
 import { claimSpecFaults, claimWarnings } from './persistent-volume-claim-spec.js'
 
 const resizeStates = new Set([
@@ -21,7 +21,7 @@ const resizeStates = new Set([
 function claimUpdate(faults: FieldErrors, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
   const [spec = {}, before = {}] = [claim.spec, old.spec]
   const anyApiGroup = [before.dataSource, before.dataSourceRef].some((source) => typeof source?.apiGroup === 'string')
-  claimSpecFaults(faults, 'spec', spec, { anySelectorValue: hasOddValues(before.selector), anyApiGroup })
+  claimSpecFaults(faults, 'spec', spec, { anySelectorValue: hasInvalidValues(before.selector), anyApiGroup })
   const [annotation, had] = [
     claim.metadata.annotations?.[betaStorageClassAnnotation],
     old.metadata.annotations?.[betaStorageClassAnnotation],

@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const volume = (source: object) => ({
   metadata: { name: 'a', annotations: { 'volume.beta.kubernetes.io/mount-options': 'hard' } },
@@ -7,7 +7,7 @@ const volume = (source: object) => ({
 })
 
 describe('persistent volumes', () => {
-  judged('/persistentvolumes', [
+  testValidation('/persistentvolumes', [
     ['NFS allows the mount-options annotation', volume({ nfs: { server: 'a', path: '/x' } })],
     [
       'hostPath forbids the mount-options annotation',

@@ -8,7 +8,7 @@ import { FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain, mustNotStepBack } from '../names.js'
 import { positiveAmount } from '../resources.js'
-import { hasOddTermValues, nodeSelectorFaults } from '../selectors.js'
+import { hasInvalidTermValues, nodeSelectorFaults } from '../selectors.js'
 import { nodeTermWarnings, stableLabel } from '../warnings.js'
 import { oldVolumes } from './pod-warnings.js'
 import { accessModesFaults, volumeModes } from './persistent-volume-claim-spec.js'
@@ -27,7 +27,7 @@ import {
   secretNamed,
   type SourceRule,
   storageOsFaults,
-  textsOf,
+  requiredFields,
 } from './volume-sources.js'
 
 const reclaimPolicies = new Set(['Delete', 'Recycle', 'Retain'])
@@ -40,14 +40,14 @@ const rules = {
   gcePersistentDisk: gcePersistentDiskFaults as Source<'gcePersistentDisk'>,
   awsElasticBlockStore: awsElasticBlockStoreFaults as Source<'awsElasticBlockStore'>,
   glusterfs: ((faults, path, source) => {
-    textsOf<NonNullable<typeof source>>('endpoints', 'path')(faults, path, source, { name: '' })
+    requiredFields<NonNullable<typeof source>>('endpoints', 'path')(faults, path, source, { name: '' })
     if (source.endpointsNamespace !== undefined) mustBeLabel(faults, `${path}.endpointsNamespace`, source.endpointsNamespace)
   }) as Source<'glusterfs'>,
   flocker: flockerFaults as Source<'flocker'>,
   nfs: nfsFaults as Source<'nfs'>,
-  rbd: textsOf('monitors', 'image') as Source<'rbd'>,
+  rbd: requiredFields('monitors', 'image') as Source<'rbd'>,
   quobyte: quobyteFaults as Source<'quobyte'>,
-  cephfs: textsOf('monitors') as Source<'cephfs'>,
+  cephfs: requiredFields('monitors') as Source<'cephfs'>,
   iscsi: ((faults, path, source, of) => {
     iscsiFaults(faults, path, source, of)
     secretNamed(faults, `${path}.secretRef`, source.secretRef)
@@ -59,14 +59,14 @@ const rules = {
   fc: fcFaults as Source<'fc'>,
   flexVolume: flexOptionsFaults as Source<'flexVolume'>,
   azureFile: ((faults, path, source) => {
-    textsOf<NonNullable<typeof source>>('secretName', 'shareName')(faults, path, source, { name: '' })
+    requiredFields<NonNullable<typeof source>>('secretName', 'shareName')(faults, path, source, { name: '' })
     if (source.secretNamespace === '') faults.required(`${path}.secretNamespace`)
   }) as Source<'azureFile'>,
-  vsphereVolume: textsOf('volumePath') as Source<'vsphereVolume'>,
-  photonPersistentDisk: textsOf('pdID') as Source<'photonPersistentDisk'>,
-  portworxVolume: textsOf('volumeID') as Source<'portworxVolume'>,
+  vsphereVolume: requiredFields('volumePath') as Source<'vsphereVolume'>,
+  photonPersistentDisk: requiredFields('pdID') as Source<'photonPersistentDisk'>,
+  portworxVolume: requiredFields('volumeID') as Source<'portworxVolume'>,
   azureDisk: azureDiskFaults as Source<'azureDisk'>,
-  scaleIO: textsOf('gateway', 'system', 'volumeName') as Source<'scaleIO'>,
+  scaleIO: requiredFields('gateway', 'system', 'volumeName') as Source<'scaleIO'>,
   local: ((faults, path, { path: file }) => {
     if (file) mustNotStepBack(faults, `${path}.path`, file)
     else faults.required(`${path}.path`)
@@ -100,7 +100,7 @@ function volumeSpecFaults(faults: FieldErrors, path: string, spec: PersistentVol
     faults.optionalWord(`${path}.persistentVolumeReclaimPolicy`, spec.persistentVolumeReclaimPolicy, reclaimPolicies)
   if (spec.nodeAffinity) {
     const at = `${path}.nodeAffinity.required`
-    const anyValue = hasOddTermValues(old?.nodeAffinity?.required)
+    const anyValue = hasInvalidTermValues(old?.nodeAffinity?.required)
     if (!spec.nodeAffinity.required) faults.required(at, 'must specify required node constraints')
     else nodeSelectorFaults(faults, at, spec.nodeAffinity.required, anyValue ? { anyValue } : {})
   }

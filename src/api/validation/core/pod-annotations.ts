@@ -59,9 +59,9 @@ export function podAnnotationFaults(
 export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
   const kindOf = (key: string) =>
     key === configMirrorAnnotation ? 'mirror pod annotation' : key.startsWith(appArmorContainerPrefix) ? 'AppArmor annotations' : ''
-  const refuse = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
-  for (const key in before) if (now[key] !== before[key]) refuse(key, 'remove or update')
-  for (const key in now) if (before[key] === undefined) refuse(key, 'add')
+  const forbid = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
+  for (const key in before) if (now[key] !== before[key]) forbid(key, 'remove or update')
+  for (const key in now) if (before[key] === undefined) forbid(key, 'add')
 }
 
 /** If both a legacy profile annotation and its field are set, they must agree. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { judge } from '../testdata/judge.js'
+import { validationErrors } from '../testdata/validate.js'
 
 type Row = readonly [what: string, spec: object, ...faults: string[]]
 const container = (more: object) => ({ containers: [{ name: 'c', image: 'i', ...more }] })
@@ -70,6 +70,6 @@ const more: readonly Row[] = [
 describe('pods are rejected for', () => {
   for (const [what, spec, ...faults] of [...containers, ...specs, ...more])
     it(what, () => {
-      expect(judge('/pods', { metadata: { name: 'p' }, spec: { ...container({}), ...spec } })).toEqual(faults)
+      expect(validationErrors('/pods', { metadata: { name: 'p' }, spec: { ...container({}), ...spec } })).toEqual(faults)
     })
 })

@@ -64,7 +64,7 @@ export function podSpecFaults(faults: FieldErrors, path: string, spec: PodSpec, 
   if (spec.runtimeClassName !== undefined) mustBeSubdomain(faults, `${path}.runtimeClassName`, spec.runtimeClassName)
   if (spec.preemptionPolicy !== undefined) faults.word(`${path}.preemptionPolicy`, spec.preemptionPolicy, preemptionPolicies)
   if (spec.overhead) requirementsFaults(faults, `${path}.overhead`, { limits: spec.overhead })
-  systemFaults(faults, path, spec)
+  validatePodOs(faults, path, spec)
   fileVolumesFaults(faults, path, spec)
 }
 
@@ -300,7 +300,7 @@ const notInWindowsContainer = [
 ]
 
 /** A pod that sets spec.os cannot use the fields of the other operating system (KEP-2802). */
-function systemFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
+function validatePodOs(faults: FieldErrors, path: string, spec: PodSpec): void {
   if (!spec.os) return
   const { name } = spec.os
   if (!name) return faults.required(`${path}.os.name`)

@@ -1,4 +1,4 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const spec = {
   containers: [{ name: 'c', image: 'i', resources: { requests: { 'example.com/gpu': '1' }, limits: { 'example.com/gpu': '1' } } }],
@@ -8,7 +8,7 @@ const devices = (name: string, ...resources: object[]) => reported({ allocatedRe
 const healthy = { resourceID: 'a', health: 'Healthy' }
 const at = 'status.containerStatuses[0]'
 
-judged(
+testValidation(
   '/pods',
   [
     ['health of requested devices', devices('example.com/gpu', healthy)],
@@ -51,9 +51,9 @@ const reanimated: readonly (readonly [what: string, spec: object, exitCode: numb
   ['a pod that may restart all containers', restarting(rule('RestartAllContainers')), 1],
 ]
 for (const [what, spec, exitCode, ...faults] of reanimated)
-  judged('/pods', [[what, { spec, status: running }, ...faults]], { spec, status: ended(exitCode) }, 'status')
+  testValidation('/pods', [[what, { spec, status: running }, ...faults]], { spec, status: ended(exitCode) }, 'status')
 
-judged(
+testValidation(
   '/pods',
   [
     ['no nomination once it is bound', { status: { nominatedNodeName: 'b' } }, 'Forbidden status.nominatedNodeName'],

@@ -5,7 +5,7 @@ import { sameJson } from '../../same-json.js'
 import type { KindRules } from '../kind-rules.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from '../names.js'
-import { hasOddTermValues, hasOddValues } from '../selectors.js'
+import { hasInvalidTermValues, hasInvalidValues } from '../selectors.js'
 import { podAnnotationFaults, profileMatchFaults } from './pod-annotations.js'
 import { templateWarnings } from './pod-warnings.js'
 import { podSpecFaults, type PodSpecOptions } from './pod-spec.js'
@@ -34,9 +34,9 @@ export function ratchetOf(old: PodSpec | undefined): PodSpecOptions {
     ...(side?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
     ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((weighted) => weighted.podAffinityTerm),
   ])
-  const anySelectorValue = terms.some((term) => hasOddValues(term?.labelSelector) || hasOddValues(term?.namespaceSelector))
-  const anySpreadSelector = topologySpreadConstraints?.some(({ labelSelector }) => hasOddValues(labelSelector)) ?? false
-  const anyNodeValue = hasOddTermValues(affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution)
+  const anySelectorValue = terms.some((term) => hasInvalidValues(term?.labelSelector) || hasInvalidValues(term?.namespaceSelector))
+  const anySpreadSelector = topologySpreadConstraints?.some(({ labelSelector }) => hasInvalidValues(labelSelector)) ?? false
+  const anyNodeValue = hasInvalidTermValues(affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution)
   const anyImageReference = old.volumes?.some(({ image }) => image && !image.reference) ?? false
   return { anySelectorValue, anySpreadSelector, anyNodeValue, anyImageReference }
 }

@@ -60,13 +60,13 @@ function maskMutable(faults: FieldErrors, spec: PodSpec, old: PodSpec): PodSpec 
   const images = (containers: readonly Container[] | undefined, before: readonly Container[] | undefined) =>
     containers?.map((container, index) => ({ ...container, image: before?.[index]?.image }) as Container)
   const { activeDeadlineSeconds, tolerations, schedulingGates, terminationGracePeriodSeconds } = old
-  const graceMends = (terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1
+  const fixesGracePeriod = (terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1
   return {
     ...spec,
     containers: images(spec.containers, old.containers) ?? [],
     ...(spec.initContainers ? { initContainers: images(spec.initContainers, old.initContainers) ?? [] } : {}),
     ...({ activeDeadlineSeconds, tolerations, schedulingGates } as Partial<PodSpec>),
-    ...(graceMends ? ({ terminationGracePeriodSeconds } as Partial<PodSpec>) : {}),
+    ...(fixesGracePeriod ? ({ terminationGracePeriodSeconds } as Partial<PodSpec>) : {}),
     ...((schedulingGates?.length ?? 0) > 0 ? gatedMask(faults, spec, old) : {}),
   }
 }

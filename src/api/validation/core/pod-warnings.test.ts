@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Pod } from '../../types/core-v1.js'
-import { complete } from '../testdata/judge.js'
+import { complete } from '../testdata/validate.js'
 import { podWarnings } from './pod-warnings.js'
 
 const warningsOf = (spec: object, metadata: object = { name: 'p' }) =>

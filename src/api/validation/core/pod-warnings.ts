@@ -35,9 +35,9 @@ const oldAnnotations = [
 ]
 
 /** Warns if a workload's name, which its pods inherit, is not a DNS label. */
-export const oddName = (name: string | undefined): string[] => oddNameAs('Pod names and hostnames', name)
+export const workloadNameWarnings = (name: string | undefined): string[] => dnsLabelWarnings('Pod names and hostnames', name)
 
-function oddNameAs(use: string, name = ''): string[] {
+function dnsLabelWarnings(use: string, name = ''): string[] {
   if (isLabel(name)) return []
   const why = labelErrors(name).join(' ')
   return [`metadata.name: this is used in ${use}, which can result in surprising behavior; a DNS label is recommended: [${why}]`]
@@ -46,7 +46,7 @@ function oddNameAs(use: string, name = ''): string[] {
 /** Warns only on create, because little in a pod can change later. */
 export function podWarnings({ metadata, spec }: Pod, old?: Pod): string[] {
   if (old) return []
-  return [...oddNameAs("the Pod's hostname", metadata.name), ...specWarnings('', metadata.annotations, spec)]
+  return [...dnsLabelWarnings("the Pod's hostname", metadata.name), ...specWarnings('', metadata.annotations, spec)]
 }
 
 export function templateWarnings(path: string, template: PodTemplateSpec | undefined): string[] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { judge } from '../testdata/judge.js'
+import { validationErrors } from '../testdata/validate.js'
 
 const pod = (spec: object = {}, more: object = {}) => ({
   metadata: { name: 'p' },
@@ -9,7 +9,7 @@ const pod = (spec: object = {}, more: object = {}) => ({
 
 describe('pods', () => {
   it('report all validation errors together', () => {
-    expect(judge('/pods', pod())).toEqual([])
+    expect(validationErrors('/pods', pod())).toEqual([])
     const wrong = pod({
       restartPolicy: 'Sometimes',
       containers: [
@@ -18,7 +18,7 @@ describe('pods', () => {
       ],
       tolerations: [{ key: 'a', operator: 'Exists', value: 'b' }],
     })
-    expect(judge('/pods', wrong).sort()).toEqual([
+    expect(validationErrors('/pods', wrong).sort()).toEqual([
       'Duplicate spec.containers[1].name',
       'Invalid spec.containers[0].name',
       'Invalid spec.containers[0].ports[0].containerPort',
@@ -41,7 +41,7 @@ describe('pods', () => {
       { name: 'd', image: { reference: 'r' } },
     ]
     const containers = [{ name: 'c', image: 'i', volumeMounts: ['a', 'b', 'd'].map((name) => ({ name, mountPath: `/${name}` })) }]
-    expect(judge('/pods', pod({ volumes, containers }))).toEqual([
+    expect(validationErrors('/pods', pod({ volumes, containers }))).toEqual([
       'Forbidden spec.volumes[0].hostPath',
       'Invalid spec.volumes[1].secret.items[0].path',
       'NotFound spec.containers[0].volumeMounts[0].name',
@@ -51,7 +51,7 @@ describe('pods', () => {
 
   it('may change image, deadline and tolerations, little else', () => {
     const old = pod({ tolerations: [{ key: 'a', operator: 'Exists' }], activeDeadlineSeconds: 100 })
-    const change = (spec: object) => judge('/pods', pod({ ...old.spec, ...spec }), old)
+    const change = (spec: object) => validationErrors('/pods', pod({ ...old.spec, ...spec }), old)
     expect(change({ containers: [{ name: 'c', image: 'other', imagePullPolicy: 'Always' }] })).toEqual([])
     expect(change({ activeDeadlineSeconds: 50 })).toEqual([])
     expect(change({ tolerations: [{ key: 'a', operator: 'Exists', tolerationSeconds: 3, effect: '' }, { key: 'b' }] })).toEqual([
@@ -75,7 +75,7 @@ describe('pods', () => {
 
   it('may be narrowed while they are gated (KEP-3838)', () => {
     const old = pod({ schedulingGates: [{ name: 'g' }], nodeSelector: { a: 'b' } })
-    const change = (spec: object) => judge('/pods', pod({ ...old.spec, ...spec }), old)
+    const change = (spec: object) => validationErrors('/pods', pod({ ...old.spec, ...spec }), old)
     const affinity = {
       nodeAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'k', operator: 'Exists' }] }] },
@@ -91,8 +91,8 @@ describe('pods', () => {
     const of = (cpu: string, more: object = {}) =>
       pod({ containers: [{ name: 'c', image: 'i', resources: { requests: { cpu, ...more }, limits: { cpu, ...more } } }] })
     const old = { ...of('1', { memory: '1Gi' }), status: { qosClass: 'Guaranteed' } }
-    expect(judge('/pods', { ...of('2', { memory: '1Gi' }), status: old.status }, old, 'resize')).toEqual([])
-    expect(judge('/pods', { ...of('2'), status: old.status }, old, 'resize')).toEqual([
+    expect(validationErrors('/pods', { ...of('2', { memory: '1Gi' }), status: old.status }, old, 'resize')).toEqual([])
+    expect(validationErrors('/pods', { ...of('2'), status: old.status }, old, 'resize')).toEqual([
       'Invalid spec',
       'Forbidden spec.containers[0].resources.requests',
       'Forbidden spec.containers[0].resources.limits',

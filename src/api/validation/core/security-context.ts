@@ -6,7 +6,7 @@ import type {
   SecurityContext,
   WindowsSecurityContextOptions,
 } from '../../types/core-v1.js'
-import { isNothing } from '../../codec/emptied.js'
+import { isUnsetOrEmpty } from '../../codec/emptied.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath, mustBeSubdomain, utf8Length } from '../names.js'
 
@@ -48,7 +48,7 @@ export interface HostNamespaces {
 
 export function podSecurityFaults(faults: FieldErrors, path: string, context: PodSecurityContext | undefined, host: HostNamespaces): void {
   // Defaulting gives every pod an empty security context.
-  if (isNothing(context) && !host.shareProcessNamespace) return
+  if (isUnsetOrEmpty(context) && !host.shareProcessNamespace) return
   idFaults(faults, `${path}.fsGroup`, context?.fsGroup)
   idFaults(faults, `${path}.runAsUser`, context?.runAsUser)
   idFaults(faults, `${path}.runAsGroup`, context?.runAsGroup)

@@ -1,7 +1,7 @@
 /** Warns about overlapping file paths in a volume, where one file would silently replace another. */
 import { warningsMax } from '../../error-limits.js'
 import { append } from '../../lists.js'
-import { isNothing } from '../../codec/emptied.js'
+import { isUnsetOrEmpty } from '../../codec/emptied.js'
 import type { Volume, VolumeProjection } from '../../types/core-v1.js'
 
 interface Place {
@@ -28,7 +28,7 @@ export function overlapWarnings(warnings: string[], { name, configMap, secret, d
   if (secret) look(`Secret "${secret.secretName ?? ''}"`, addPlaces([], secret.items))
   if (downwardAPI) look('DownwardAPI', addPlaces([], downwardAPI.items))
   if (!projected?.sources) return
-  for (const source of projected.sources) if (isNothing(source)) warnings.push(`volume "${name}" (Projected) has no sources provided`)
+  for (const source of projected.sources) if (isUnsetOrEmpty(source)) warnings.push(`volume "${name}" (Projected) has no sources provided`)
   look('Projected', projected.sources.reduce(addProjected, []))
 }
 

@@ -128,7 +128,7 @@ export function azureDiskFaults(faults: FieldErrors, path: string, source: Azure
 }
 
 /** Returns a rule that requires the given fields to be non-empty. */
-export function textsOf<T extends object>(...members: readonly (keyof T & string)[]): SourceRule<T> {
+export function requiredFields<T extends object>(...members: readonly (keyof T & string)[]): SourceRule<T> {
   return (faults, path, source) => {
     for (const member of members) {
       const value = source[member] as unknown

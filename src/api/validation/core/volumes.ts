@@ -39,7 +39,7 @@ import {
   secretNamed,
   type SourceRule,
   storageOsFaults,
-  textsOf,
+  requiredFields,
 } from './volume-sources.js'
 
 const tokenSecondsMin = 600
@@ -71,15 +71,15 @@ const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K
   },
   nfs: nfsFaults,
   iscsi: iscsiFaults,
-  glusterfs: textsOf('endpoints', 'path'),
+  glusterfs: requiredFields('endpoints', 'path'),
   flocker: flockerFaults,
-  persistentVolumeClaim: textsOf('claimName'),
-  rbd: textsOf('monitors', 'image'),
+  persistentVolumeClaim: requiredFields('claimName'),
+  rbd: requiredFields('monitors', 'image'),
   cinder: (faults, path, source) => {
     faults.text(`${path}.volumeID`, source.volumeID)
     secretNamed(faults, `${path}.secretRef`, source.secretRef)
   },
-  cephfs: textsOf('monitors'),
+  cephfs: requiredFields('monitors'),
   quobyte: quobyteFaults,
   downwardAPI: (faults, path, { defaultMode, items = [] }: DownwardAPIVolumeSource) => {
     modeFaults(faults, `${path}.defaultMode`, defaultMode)
@@ -91,17 +91,17 @@ const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K
     faults.text(`${path}.name`, source.name)
     filesFaults(faults, path, source)
   },
-  azureFile: textsOf('secretName', 'shareName'),
-  vsphereVolume: textsOf('volumePath'),
-  photonPersistentDisk: textsOf('pdID'),
-  portworxVolume: textsOf('volumeID'),
+  azureFile: requiredFields('secretName', 'shareName'),
+  vsphereVolume: requiredFields('volumePath'),
+  photonPersistentDisk: requiredFields('pdID'),
+  portworxVolume: requiredFields('volumeID'),
   azureDisk: azureDiskFaults,
   storageos: (faults, path, source) => {
     storageOsFaults(faults, path, source)
     secretNamed(faults, `${path}.secretRef`, source.secretRef)
   },
   projected: projectedFaults,
-  scaleIO: textsOf('gateway', 'system', 'volumeName'),
+  scaleIO: requiredFields('gateway', 'system', 'volumeName'),
   csi: (faults, path, { driver, nodePublishSecretRef }: CSIVolumeSource) => {
     csiDriverNameFaults(faults, `${path}.driver`, driver)
     if (!nodePublishSecretRef) return

@@ -7,7 +7,7 @@ import { FieldErrors, immutable } from '../field-errors.js'
 import { isEmptySelector, labelSelectorFaults } from '../selectors.js'
 import type { PodSpecOptions } from './pod-spec.js'
 import { templateFaults } from './pod-template.js'
-import { oddName, templateWarnings } from './pod-warnings.js'
+import { workloadNameWarnings, templateWarnings } from './pod-warnings.js'
 
 export interface WorkloadOptions extends PodSpecOptions {
   /** The workload kind to name in error messages. */
@@ -22,14 +22,14 @@ export function selectedTemplateFaults(
   options: WorkloadOptions,
 ): void {
   requiredSelectorFaults(faults, `${path}.selector`, selector, options.owner)
-  if (isReadable(selector)) {
-    if (!isEmptySelector(selector) || !selector) matchFaults(faults, `${path}.template`, selector, template)
+  if (isValidSelector(selector)) {
+    if (!isEmptySelector(selector) || !selector) validateSelectorMatch(faults, `${path}.template`, selector, template)
     longRunningTemplateFaults(faults, `${path}.template`, template, options)
     return
   }
   faults.invalid(`${path}.selector`, selector, 'invalid label selector')
   // With an invalid selector, upstream checks the template only for StatefulSets.
-  if (options.owner === 'StatefulSet') endlessFaults(faults, `${path}.template.spec`, template?.spec, options.owner)
+  if (options.owner === 'StatefulSet') validateLongRunningSpec(faults, `${path}.template.spec`, template?.spec, options.owner)
 }
 
 function requiredSelectorFaults(faults: FieldErrors, path: string, selector: LabelSelector | undefined, owner: string): void {
@@ -40,21 +40,21 @@ function requiredSelectorFaults(faults: FieldErrors, path: string, selector: Lab
 }
 
 /** Returns whether the selector is valid. */
-export function isReadable(selector: LabelSelector | undefined): boolean {
+export function isValidSelector(selector: LabelSelector | undefined): boolean {
   const trial = new FieldErrors()
   labelSelectorFaults(trial, '', selector)
   return trial.count === 0
 }
 
 /** Checks that the selector matches the template's labels. It skips an invalid selector. */
-export function matchFaults(
+export function validateSelectorMatch(
   faults: FieldErrors,
   path: string,
   selector: LabelSelector | undefined,
   template: PodTemplateSpec | undefined,
 ): void {
   const labels = template?.metadata?.labels
-  if (isReadable(selector) && !labelSelectorOf(selector).matches(labels))
+  if (isValidSelector(selector) && !labelSelectorOf(selector).matches(labels))
     faults.invalid(`${path}.metadata.labels`, labels ?? {}, '`selector` does not match template `labels`')
 }
 
@@ -65,10 +65,10 @@ export function longRunningTemplateFaults(
   { owner, ...options }: WorkloadOptions,
 ): void {
   templateFaults(faults, path, template, options)
-  endlessFaults(faults, `${path}.spec`, template?.spec, owner)
+  validateLongRunningSpec(faults, `${path}.spec`, template?.spec, owner)
 }
 
-function endlessFaults(faults: FieldErrors, path: string, spec: PodSpec | undefined, owner: string): void {
+function validateLongRunningSpec(faults: FieldErrors, path: string, spec: PodSpec | undefined, owner: string): void {
   const { restartPolicy, activeDeadlineSeconds } = spec ?? {}
   if (restartPolicy !== 'Always') faults.notSupported(`${path}.restartPolicy`, restartPolicy ?? '', ['Always'])
   if (activeDeadlineSeconds !== undefined)
@@ -108,7 +108,7 @@ interface Workload {
 
 /** Returns warnings about a new workload's name, and about the template of a new or changed workload. */
 export function workloadWarnings(workload: Workload, old: Workload | undefined): string[] {
-  return [...(old ? [] : oddName(workload.metadata.name)), ...templateChangeWarnings(workload, old)]
+  return [...(old ? [] : workloadNameWarnings(workload.metadata.name)), ...templateChangeWarnings(workload, old)]
 }
 
 /** Returns only template warnings, for workloads whose name is validated or is not used in hostnames. */

@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const group = { kind: 'Group', group: { name: 'g' } }
 const rule = (resource: object) => ({
@@ -14,13 +14,13 @@ const rule = (resource: object) => ({
 const at = 'spec.rules[0].resourceRules[0]'
 
 describe('flowcontrol.apiserver.k8s.io', () => {
-  judged('flowcontrol.apiserver.k8s.io/flowschemas', [
+  testValidation('flowcontrol.apiserver.k8s.io/flowschemas', [
     ['verbs are validated as one list', rule({ verbs: ['get', 'take', 'give'] }), `NotSupported ${at}.verbs`],
     ['verbs are API verbs, not HTTP methods', rule({ verbs: ['post'] }), `NotSupported ${at}.verbs`],
     ['a wildcard verb must stand alone', rule({ verbs: ['*', 'take'] }), `Invalid ${at}.verbs`],
     ['a wildcard namespace must stand alone', rule({ namespaces: ['*', 'A'] }), `Invalid ${at}.namespaces`],
   ])
-  judged('flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', [
+  testValidation('flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', [
     ['a missing type is unsupported', { spec: { type: '' } }, 'NotSupported spec.type'],
     [
       'a missing limitResponse type is unsupported',

@@ -22,11 +22,11 @@ const queuesMax = 10_000_000
 /** The maximum number of hash bits that shuffle sharding may need. */
 const entropyBitsMax = 60
 
-function everybody(): Subject[] {
+function allUsers(): Subject[] {
   return ['system:unauthenticated', 'system:authenticated'].map((name) => ({ kind: 'Group', group: { name } }))
 }
 const everything: PolicyRulesWithSubjects = {
-  subjects: everybody(),
+  subjects: allUsers(),
   resourceRules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], clusterScope: true, namespaces: ['*'] }],
   nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
 }
@@ -95,8 +95,8 @@ function ruleFaults(
     listFaults(faults, `${at}.nonResourceURLs`, urls, 'nonResourceURLs must contain at least one value', 'non-resource URLs')
     if (urls?.includes('*')) continue
     for (const [j, url] of (urls ?? []).entries()) {
-      const fault = urlFault(url)
-      if (fault) faults.invalid(`${at}.nonResourceURLs[${j}]`, url, fault)
+      const error = urlFault(url)
+      if (error) faults.invalid(`${at}.nonResourceURLs[${j}]`, url, error)
     }
   }
 }

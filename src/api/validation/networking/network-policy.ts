@@ -6,7 +6,7 @@ import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isPort, mustBeCidr, mustBePortOrName } from '../names.js'
 import { rangeWarnings } from '../warnings.js'
-import { hasOddValues, labelSelectorFaults, type SelectorOptions } from '../selectors.js'
+import { hasInvalidValues, labelSelectorFaults, type SelectorOptions } from '../selectors.js'
 
 const types = new Set(['Egress', 'Ingress'])
 
@@ -39,8 +39,8 @@ const peersOf = (policy: NetworkPolicy | undefined) => [
 const blocksOf = (policy: NetworkPolicy | undefined) => peersOf(policy).flatMap(({ ipBlock }) => (ipBlock ? [ipBlock] : []))
 
 function hasOdd(policy: NetworkPolicy | undefined): boolean {
-  const hasOddSelector = (peer: NetworkPolicyPeer) => hasOddValues(peer.podSelector) || hasOddValues(peer.namespaceSelector)
-  return hasOddValues(policy?.spec?.podSelector) || peersOf(policy).some(hasOddSelector)
+  const hasOddSelector = (peer: NetworkPolicyPeer) => hasInvalidValues(peer.podSelector) || hasInvalidValues(peer.namespaceSelector)
+  return hasInvalidValues(policy?.spec?.podSelector) || peersOf(policy).some(hasOddSelector)
 }
 
 function portFaults(faults: FieldErrors, path: string, { protocol, port, endPort }: NetworkPolicyPort): void {

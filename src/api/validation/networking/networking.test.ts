@@ -1,11 +1,11 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const from = (ipBlock: object) => ({ spec: { podSelector: {}, ingress: [{ from: [{ ipBlock }] }] } })
 const block = 'spec.ingress[0].from[0].ipBlock'
 
 describe('networking.k8s.io', () => {
-  judged('networking.k8s.io/networkpolicies', [
+  testValidation('networking.k8s.io/networkpolicies', [
     ['a CIDR must have no host bits (KEP-4858)', from({ cidr: '10.1.2.3/8' }), `Invalid ${block}.cidr`],
     [
       'an exception must be a valid CIDR within the range',
@@ -14,12 +14,12 @@ describe('networking.k8s.io', () => {
       `Invalid ${block}.except[0]`,
     ],
   ])
-  judged(
+  testValidation(
     'networking.k8s.io/networkpolicies',
     [['a stored CIDR is accepted as written', from({ cidr: '10.1.2.3/8' })]],
     from({ cidr: '10.1.2.3/8' }),
   )
-  judged(
+  testValidation(
     'networking.k8s.io/servicecidrs',
     [
       ['a second IP family may be added', { spec: { cidrs: ['10.0.0.0/16', 'fd00::/112'] } }],
@@ -28,7 +28,7 @@ describe('networking.k8s.io', () => {
     ],
     { spec: { cidrs: ['10.0.0.0/16'] } },
   )
-  judged('networking.k8s.io/ingresses', [
+  testValidation('networking.k8s.io/ingresses', [
     ['a backend is a service or a resource', { spec: { defaultBackend: {} } }, 'Invalid spec.defaultBackend'],
     ['a core resource has no apiGroup', { spec: { defaultBackend: { resource: { apiGroup: null, kind: 'A', name: 'a' } } } }],
     [
@@ -38,7 +38,7 @@ describe('networking.k8s.io', () => {
     ],
   ])
   const address = (group: string) => ({ metadata: { name: '10.0.0.1' }, spec: { parentRef: { group, resource: 'services', name: 'a' } } })
-  judged(
+  testValidation(
     'networking.k8s.io/ipaddresses',
     [['parentRef is immutable and is validated on update', address('A'), 'Invalid spec.parentRef', 'Invalid spec.parentRef.group']],
     address('a'),
@@ -46,10 +46,10 @@ describe('networking.k8s.io', () => {
   const wildcard = (pathType?: string, host = '*.example.com') => ({
     spec: { rules: [{ host, http: { paths: [{ path: 'a', pathType, backend: { service: { name: 'a', port: { number: 1 } } } }] } }] },
   })
-  judged('networking.k8s.io/ingresses', [
+  testValidation('networking.k8s.io/ingresses', [
     ['paths of wildcard hosts are validated', wildcard('Exact'), 'Invalid spec.rules[0].http.paths[0].path'],
   ])
-  judged(
+  testValidation(
     'networking.k8s.io/ingresses',
     [
       ['stored invalid paths of wildcard hosts are accepted', wildcard('Exact')],
@@ -57,7 +57,7 @@ describe('networking.k8s.io', () => {
     ],
     wildcard('Prefix'),
   )
-  judged('discovery.k8s.io/endpointslices', [
+  testValidation('discovery.k8s.io/endpointslices', [
     ['addresses of an unknown type are not validated', { endpoints: [{ addresses: ['x y'] }] }, 'Required addressType'],
     [
       'a domain may end with a dot, and has two parts',

@@ -1,6 +1,6 @@
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
-judged(
+testValidation(
   'node.k8s.io/runtimeclasses',
   [
     ['the handler is immutable', { handler: 'b' }, 'Invalid handler'],

@@ -1,11 +1,11 @@
 /** PodDisruptionBudgets (policy/v1). */
 import type { PodDisruptionBudget } from '../../types/policy-v1.js'
 import { statusNumbers } from '../core/workload-template.js'
-import { conditionsFaults } from '../conditions.js'
+import { validateStandardConditions } from '../conditions.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { atMostAll, intOrPercentFaults } from '../numbers.js'
-import { hasOddValues, labelSelectorFaults } from '../selectors.js'
+import { atMost100Percent, intOrPercentFaults } from '../numbers.js'
+import { hasInvalidValues, labelSelectorFaults } from '../selectors.js'
 
 const policies = new Set(['AlwaysAllow', 'IfHealthyBudget'])
 
@@ -15,9 +15,9 @@ function budgetFaults(faults: FieldErrors, { spec = {} }: PodDisruptionBudget, o
     faults.invalid('spec', spec, 'minAvailable and maxUnavailable cannot be both set')
   for (const [name, value] of [['minAvailable', minAvailable] as const, ['maxUnavailable', maxUnavailable] as const]) {
     intOrPercentFaults(faults, `spec.${name}`, value)
-    atMostAll(faults, `spec.${name}`, value)
+    atMost100Percent(faults, `spec.${name}`, value)
   }
-  labelSelectorFaults(faults, 'spec.selector', selector, hasOddValues(old?.spec?.selector) ? { anyValue: true } : {})
+  labelSelectorFaults(faults, 'spec.selector', selector, hasInvalidValues(old?.spec?.selector) ? { anyValue: true } : {})
   faults.optionalWord('spec.unhealthyPodEvictionPolicy', unhealthyPodEvictionPolicy, policies)
 }
 
@@ -25,7 +25,7 @@ export const podDisruptionBudgetRules: KindRules<PodDisruptionBudget> = {
   create: (faults, budget) => budgetFaults(faults, budget),
   update: budgetFaults,
   status(faults, { status }) {
-    conditionsFaults(faults, 'status.conditions', status?.conditions)
+    validateStandardConditions(faults, 'status.conditions', status?.conditions)
     if (status) statusNumbers(faults, status, 'disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods')
   },
 }

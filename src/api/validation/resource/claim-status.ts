@@ -2,7 +2,7 @@
 import type { AllocatedDeviceStatus, AllocationResult, ResourceClaim } from '../../types/resource-v1.js'
 import { parseCidr } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
-import { conditionsFaults } from '../conditions.js'
+import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import { utf8Length } from '../names.js'
 import { nodeSelectorFaults } from '../selectors.js'
@@ -94,7 +94,7 @@ function deviceStatusFaults(faults: FieldErrors, path: string, device: Allocated
   shareFaults(faults, `${path}.shareID`, device.shareID)
   if (!allocated.has(idOf(device))) faults.invalid(path, idOf(device), 'must be an allocated device in the claim')
   if (conditions.length > conditionsMax) faults.tooMany(`${path}.conditions`, conditions.length, conditionsMax)
-  conditionsFaults(faults, `${path}.conditions`, conditions)
+  validateStandardConditions(faults, `${path}.conditions`, conditions)
   if (data !== undefined && data !== null) rawObjectFaults(faults, `${path}.data`, data)
   if (!networkData) return
   const at = `${path}.networkData`

@@ -49,10 +49,10 @@ export function boundedList<T>(
   path: string,
   list: readonly T[] | undefined,
   max: number,
-  judge: (at: string, item: T) => void,
+  validateItem: (at: string, item: T) => void,
 ): void {
   if ((list?.length ?? 0) > max) return faults.tooMany(path, list?.length ?? 0, max)
-  for (const [i, item] of (list ?? []).entries()) judge(`${path}[${i}]`, item)
+  for (const [i, item] of (list ?? []).entries()) validateItem(`${path}[${i}]`, item)
 }
 
 export function uniqueFaults(faults: FieldErrors, path: string, keys: readonly string[]): void {

@@ -1,6 +1,6 @@
 /** Validates DeviceTaintRules (KEP-5055). */
 import type { DeviceTaintRule } from '../../types/resource-v1.js'
-import { conditionsFaults } from '../conditions.js'
+import { validateStandardConditions } from '../conditions.js'
 import { type KindRules, sameRules } from '../kind-rules.js'
 import { deviceNameFaults, driverNameFaults, poolNameFaults, taintFaults } from './device-parts.js'
 
@@ -16,7 +16,7 @@ export const deviceTaintRuleRules: KindRules<DeviceTaintRule> = {
   }),
   status(errors, { status }) {
     const { conditions = [] } = status ?? {}
-    conditionsFaults(errors, 'status.conditions', conditions)
+    validateStandardConditions(errors, 'status.conditions', conditions)
     if (conditions.length > conditionsMax) errors.tooMany('status.conditions', conditions.length, conditionsMax)
   },
 }

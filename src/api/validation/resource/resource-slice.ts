@@ -48,7 +48,7 @@ interface Placed {
 }
 
 /** Validates nodeName, nodeSelector and allNodes, and returns how many of them are set. */
-function placeFaults(faults: FieldErrors, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
+function validateNodeSelection(faults: FieldErrors, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
   if (nodeName === '') faults.invalid(`${path}.nodeName`, nodeName, 'must be either unset or set to a non-empty string')
   else if (nodeName !== undefined) mustBeSubdomain(faults, `${path}.nodeName`, nodeName)
   if (nodeSelector) nodeSelectorFaults(faults, `${path}.nodeSelector`, nodeSelector)
@@ -68,7 +68,7 @@ function sliceFaults(faults: FieldErrors, { spec }: ResourceSlice, old?: Resourc
     faults.invalid('spec.nodeSelector.nodeSelectorTerms', terms, 'must have exactly one node selector term')
   if (perDeviceNodeSelection === false)
     faults.invalid('spec.perDeviceNodeSelection', perDeviceNodeSelection, 'must be either unset or set to true')
-  const places = placeFaults(faults, 'spec', spec ?? {}) + (perDeviceNodeSelection ? 1 : 0)
+  const places = validateNodeSelection(faults, 'spec', spec ?? {}) + (perDeviceNodeSelection ? 1 : 0)
   const detail = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required'
   if (places === 0) faults.required('spec', detail)
   else if (places > 1) faults.invalid('spec', undefined, `${detail}, but multiple fields are set`)
@@ -120,7 +120,7 @@ function deviceFaults(faults: FieldErrors, path: string, device: Device, old: De
   )
   const isPlaced = device.nodeName !== undefined || device.nodeSelector !== undefined || device.allNodes !== undefined
   if (isPlacedAlone) {
-    const places = placeFaults(faults, path, device)
+    const places = validateNodeSelection(faults, path, device)
     const detail = 'exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true'
     if (places === 0) faults.required(path, detail)
     else if (places > 1) faults.invalid(path, undefined, detail)

@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const exactly = { deviceClassName: 'gpu.example.com' }
 const claim = (devices: object) => ({ spec: { devices: { requests: [{ name: 'gpu', exactly }], ...devices } } })
@@ -16,7 +16,7 @@ const allocated = (result: object, more: object = {}) => ({
 })
 
 describe('resource.k8s.io', () => {
-  judged('resource.k8s.io/deviceclasses', [
+  testValidation('resource.k8s.io/deviceclasses', [
     [
       'a selector can use the device variable',
       selecting('device.attributes["gpu.example.com"].memory > 5 && device.capacity["a.b"].c.isGreaterThan(quantity("1"))'),
@@ -29,7 +29,7 @@ describe('resource.k8s.io', () => {
     ['a selector cannot use other variables', selecting('object.spec'), 'Invalid spec.selectors[0].cel.expression'],
     ['a selector must return a bool', selecting('1 + 1'), 'Invalid spec.selectors[0].cel.expression'],
   ])
-  judged('resource.k8s.io/resourceclaims', [
+  testValidation('resource.k8s.io/resourceclaims', [
     [
       'constraints are about an attribute with a domain',
       claim({ constraints: [{ matchAttribute: 'a' }, {}] }),
@@ -39,10 +39,10 @@ describe('resource.k8s.io', () => {
     ['configuration is for a driver', claim({ config: [{}] }), 'Required spec.devices.config[0].opaque'],
   ])
   const template = (metadata: object, more: object = {}) => ({ spec: { metadata, spec: { ...claim({}).spec, ...more } } })
-  judged('resource.k8s.io/resourceclaimtemplates', [
+  testValidation('resource.k8s.io/resourceclaimtemplates', [
     ['labels are copied to claims, names are not', template({ labels: { a: 'b' }, name: 'c' }), 'Forbidden spec.metadata.name'],
   ])
-  judged(
+  testValidation(
     'resource.k8s.io/resourceclaimtemplates',
     [
       [
@@ -54,7 +54,7 @@ describe('resource.k8s.io', () => {
     ],
     template({}),
   )
-  judged(
+  testValidation(
     'resource.k8s.io/resourceclaims',
     [
       ['an allocation can refer to a request', allocated({})],
@@ -73,7 +73,7 @@ describe('resource.k8s.io', () => {
     claim({}),
     'status',
   )
-  judged('resource.k8s.io/resourceslices', [
+  testValidation('resource.k8s.io/resourceslices', [
     ['a node selection is required', slice({ nodeName: undefined }), 'Required spec'],
     ['only one node selection is allowed', slice({ allNodes: true }), 'Invalid spec'],
     [

@@ -8,7 +8,7 @@ const userValueMax = 1_000_000_000
 /** The built-in priority classes. */
 const system: Readonly<Record<string, number>> = { 'system-cluster-critical': 2_000_000_000, 'system-node-critical': 2_000_001_000 }
 
-function systemFault(name: string, value: number, globalDefault: boolean): string | undefined {
+function systemClassError(name: string, value: number, globalDefault: boolean): string | undefined {
   const known = Object.hasOwn(system, name) ? system[name] : undefined
   if (known === undefined) return `${name} is not a known system priority class`
   if (known !== value) return `value of ${name} PriorityClass must be ${known}`
@@ -19,9 +19,9 @@ export const priorityClassRules: KindRules<PriorityClass> = {
   create(faults: FieldErrors, { metadata, value = 0, globalDefault = false, preemptionPolicy }) {
     const name = metadata.name ?? ''
     if (name.startsWith('system-')) {
-      const fault = systemFault(name, value, globalDefault)
-      if (fault)
-        faults.forbidden('metadata.name', `priority class names with 'system-' prefix are reserved for system use only. error: ${fault}`)
+      const problem = systemClassError(name, value, globalDefault)
+      if (problem)
+        faults.forbidden('metadata.name', `priority class names with 'system-' prefix are reserved for system use only. error: ${problem}`)
     } else if (value > userValueMax) faults.forbidden('value', `maximum allowed value of a user defined priority is ${userValueMax}`)
     if (preemptionPolicy !== undefined) faults.word('preemptionPolicy', preemptionPolicy, policies)
   },

@@ -1,36 +1,36 @@
 import { describe } from 'vitest'
-import { judged } from '../testdata/table.js'
+import { testValidation } from '../testdata/table.js'
 
 const source = (more: object) => ({ spec: { attacher: 'csi.example.com', nodeName: 'n', source: more } })
 
 describe('storage.k8s.io', () => {
-  judged('storage.k8s.io/csidrivers', [
+  testValidation('storage.k8s.io/csidrivers', [
     [
       'serviceAccountTokenInSecrets needs tokenRequests',
       { spec: { serviceAccountTokenInSecrets: true } },
       'Invalid spec.serviceAccountTokenInSecrets',
     ],
   ])
-  judged(
+  testValidation(
     'storage.k8s.io/csidrivers',
     [['attachRequired is immutable', { spec: { attachRequired: false } }, 'Invalid spec.attachedRequired']],
     {
       spec: {},
     },
   )
-  judged(
+  testValidation(
     'storage.k8s.io/volumeattributesclasses',
     [['immutable fields cannot change', { driverName: 'b', parameters: { a: 'c' } }, 'Forbidden driverName', 'Forbidden parameters']],
     { driverName: 'a', parameters: { a: 'b' } },
   )
-  judged('storage.k8s.io/storageclasses', [
+  testValidation('storage.k8s.io/storageclasses', [
     [
       'a topology term must not be empty',
       { provisioner: 'a/b', allowedTopologies: [{}] },
       'Duplicate allowedTopologies[0].matchLabelExpressions',
     ],
   ])
-  judged(
+  testValidation(
     'storage.k8s.io/storageclasses',
     [
       [
@@ -41,10 +41,10 @@ describe('storage.k8s.io', () => {
     ],
     { provisioner: 'a/b' },
   )
-  judged('storage.k8s.io/csinodes', [
+  testValidation('storage.k8s.io/csinodes', [
     ['a node id has 256 characters (CSI)', { spec: { drivers: [{ name: 'a', nodeID: 'x'.repeat(256), topologyKeys: [] }] } }],
   ])
-  judged('storage.k8s.io/volumeattachments', [
+  testValidation('storage.k8s.io/volumeattachments', [
     [
       'a volume has a name',
       source({ persistentVolumeName: '' }),

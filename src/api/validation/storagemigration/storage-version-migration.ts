@@ -1,7 +1,7 @@
 /** Validates StorageVersionMigrations (KEP-4192). */
 import { sameJson } from '../../same-json.js'
 import type { StorageVersionMigration } from '../../types/storagemigration-v1.js'
-import { conditionsFaults } from '../conditions.js'
+import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel1035, mustBeSubdomain } from '../names.js'
@@ -22,7 +22,7 @@ function validateStatus(errors: FieldErrors, migration: StorageVersionMigration,
   const { resourceVersion = '', conditions } = migration.status ?? {}
   if (!/^([1-9]\d*)?$/.test(resourceVersion))
     errors.invalid('status.resourceVersion', resourceVersion, 'resource version is not well formed')
-  conditionsFaults(errors, 'status.conditions', conditions)
+  validateStandardConditions(errors, 'status.conditions', conditions)
   if (old.status?.resourceVersion && old.status.resourceVersion !== resourceVersion) {
     errors.invalid('status.resourceVersion', resourceVersion, immutable)
   }

@@ -4,7 +4,7 @@ import { sameJson } from '../../../api/same-json.js'
 import { readRequest } from '../../../pki/signing-requests.js'
 import type { UserInfo } from '../../authn/authenticator.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 
 const resource = 'certificatesigningrequests.certificates.k8s.io'
 const sub = (name: string) => `certificatesigningrequests/${name}.certificates.k8s.io`
@@ -61,7 +61,7 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
       if (spec.signerName !== signer) return
       // Validation has already parsed the CSR, so parsing cannot fail here.
       if (readRequest(atob(spec.request)).organizations.includes('system:masters'))
-        throw refused(request, `use of ${signer} signer with system:masters group is not allowed`)
+        throw admissionForbidden(request, `use of ${signer} signer with system:masters group is not allowed`)
     },
   }
 }
@@ -77,7 +77,7 @@ function requireSigner(authorizer: Authorizer, verb: string, request: AdmissionR
   const domain = `${signer.slice(0, signer.indexOf('/'))}/*`
   return after(ask(signer), () =>
     after(ask(domain), () => {
-      throw refused(request, `${why} "${signer}"`)
+      throw admissionForbidden(request, `${why} "${signer}"`)
     }),
   )
 }

@@ -1,8 +1,8 @@
 import type { Container, LimitRange, LimitRangeItem, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, on, refused, resourceText } from '../plugin.js'
-import { type Amounts, amountsOf, limitFaults, podAmounts } from './limits.js'
+import { type AdmissionDeps, on, admissionForbidden, resourceText } from '../plugin.js'
+import { type Amounts, amountsOf, limitViolations, podAmounts } from './limits.js'
 
 const annotation = 'kubernetes.io/limit-ranger'
 
@@ -26,9 +26,9 @@ export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
       if (limits.length === 0 || request.oldObject?.metadata.deletionTimestamp) return
       const faults =
         resourceText(request.resource) === 'pods'
-          ? podFaults(request.object as unknown as Pod, limits)
-          : claimFaults(request.object as unknown as PersistentVolumeClaim, limits)
-      if (faults.length > 0) throw refused(request, faults.length === 1 ? (faults[0] ?? '') : `[${faults.join(', ')}]`)
+          ? podViolations(request.object as unknown as Pod, limits)
+          : claimViolations(request.object as unknown as PersistentVolumeClaim, limits)
+      if (faults.length > 0) throw admissionForbidden(request, faults.length === 1 ? (faults[0] ?? '') : `[${faults.join(', ')}]`)
     },
   }
 }
@@ -58,21 +58,21 @@ function setDefaults(pod: Pod, limits: readonly LimitRangeItem[]): void {
     pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: `LimitRanger plugin set: ${notes.join('; ')}` }
 }
 
-function podFaults(pod: Pod, limits: readonly LimitRangeItem[]): string[] {
+function podViolations(pod: Pod, limits: readonly LimitRangeItem[]): string[] {
   const containers = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])]
   return limits.flatMap((item) => {
     if (item.type === 'Container')
-      return containers.flatMap(({ resources: of }) => limitFaults(item, 'Container', amountsOf(of?.requests), amountsOf(of?.limits)))
+      return containers.flatMap(({ resources: of }) => limitViolations(item, 'Container', amountsOf(of?.requests), amountsOf(of?.limits)))
     if (item.type !== 'Pod') return []
     const total = podAmounts(pod)
-    return limitFaults(item, 'Pod', total.requests, total.limits)
+    return limitViolations(item, 'Pod', total.requests, total.limits)
   })
 }
 
-function claimFaults(claim: PersistentVolumeClaim, limits: readonly LimitRangeItem[]): string[] {
+function claimViolations(claim: PersistentVolumeClaim, limits: readonly LimitRangeItem[]): string[] {
   const none: Amounts = new Map()
   const asked = amountsOf(claim.spec?.resources?.requests)
   return limits
     .filter(({ type }) => type === 'PersistentVolumeClaim')
-    .flatMap(({ type, min, max }) => limitFaults({ type, min, max }, 'PersistentVolumeClaim', asked, none, true))
+    .flatMap(({ type, min, max }) => limitViolations({ type, min, max }, 'PersistentVolumeClaim', asked, none, true))
 }

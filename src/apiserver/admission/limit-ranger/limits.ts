@@ -17,7 +17,7 @@ export function podAmounts(pod: Pod): { requests: Amounts; limits: Amounts } {
 }
 
 /** Returns the violated constraints. `requestsOnly` is for PVCs, where the maximum applies to the request. */
-export function limitFaults(item: LimitRangeItem, what: string, requests: Amounts, limits: Amounts, requestsOnly = false): string[] {
+export function limitViolations(item: LimitRangeItem, what: string, requests: Amounts, limits: Amounts, requestsOnly = false): string[] {
   const faults: string[] = []
   for (const [name, bound] of amountsOf(item.min)) {
     const [request, limit] = [requests.get(name), limits.get(name)]
@@ -38,11 +38,11 @@ export function limitFaults(item: LimitRangeItem, what: string, requests: Amount
     else if (compareAmounts(limit, bound) > 0) faults.push(`${title}, but limit is ${formatAmount(limit)}`)
     else if (request && compareAmounts(request, bound) > 0) faults.push(`${title}, but request is ${formatAmount(request)}`)
   }
-  for (const [name, ratio] of amountsOf(item.maxLimitRequestRatio)) faults.push(...ratioFaults(name, ratio, what, requests, limits))
+  for (const [name, ratio] of amountsOf(item.maxLimitRequestRatio)) faults.push(...ratioViolations(name, ratio, what, requests, limits))
   return faults
 }
 
-function ratioFaults(name: string, ratio: Amount, what: string, requests: Amounts, limits: Amounts): string[] {
+function ratioViolations(name: string, ratio: Amount, what: string, requests: Amounts, limits: Amounts): string[] {
   const [request, limit] = [requests.get(name), limits.get(name)]
   const title = `${name} max limit to request ratio per ${what} is ${formatAmount(ratio)}`
   if (!request || request.nanos === 0n) return [`${title}, but no request is specified or request is 0`]

@@ -4,7 +4,7 @@ import { resources } from '../../../client/resources.js'
 import type { ServerAccess } from '../../access.js'
 import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { refused } from '../plugin.js'
+import { admissionForbidden } from '../plugin.js'
 
 /** Namespaces that cannot be deleted. As upstream, kube-node-lease is not protected, because it holds only heartbeats. */
 const immortal = new Set(['default', 'kube-system', 'kube-public'])
@@ -36,7 +36,10 @@ export function namespaceLifecycle(access: ServerAccess): AdmissionPlugin {
 function check(namespace: Namespace | undefined, request: AdmissionRequest): void {
   if (!namespace) throw notFound({ group: '', resource: 'namespaces' }, request.namespace)
   if (!namespace.metadata.deletionTimestamp && namespace.status?.phase !== 'Terminating') return
-  const refusal = refused(request, `unable to create new content in namespace ${request.namespace} because it is being terminated`)
+  const refusal = admissionForbidden(
+    request,
+    `unable to create new content in namespace ${request.namespace} because it is being terminated`,
+  )
   // The cause lets controllers distinguish this error from missing permissions and stop retrying.
   throw new StatusError({
     ...refusal.status,

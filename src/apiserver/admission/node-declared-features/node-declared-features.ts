@@ -2,7 +2,7 @@ import { sameJson } from '../../../api/same-json.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
-import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 
 /** Rejects an update to a scheduled pod if it needs a feature that the node does not declare (KEP-5328). */
 export function nodeDeclaredFeatureValidator({ access }: AdmissionDeps): AdmissionPlugin {
@@ -18,20 +18,23 @@ export function nodeDeclaredFeatureValidator({ access }: AdmissionDeps): Admissi
       const needed = neededFor(pod, old)
       if (needed.length === 0) return
       const node = nodes.get(name)
-      if (!node) throw refused(request, `node ${JSON.stringify(name)} not found`)
+      if (!node) throw admissionForbidden(request, `node ${JSON.stringify(name)} not found`)
       const lacking = needed.filter((feature) => !node.status?.declaredFeatures?.includes(feature))
       if (lacking.length > 0)
-        throw refused(request, `pod update requires features ${lacking.join(', ')} which are not available on node ${JSON.stringify(name)}`)
+        throw admissionForbidden(
+          request,
+          `pod update requires features ${lacking.join(', ')} which are not available on node ${JSON.stringify(name)}`,
+        )
     },
   }
 }
 
 function neededFor({ spec }: Pod, { spec: old }: Pod): string[] {
-  const startsAnew = (old?.initContainers ?? []).some(
+  const resizesInitContainer = (old?.initContainers ?? []).some(
     ({ restartPolicy, resources: before }, i) => restartPolicy !== 'Always' && !sameJson(spec?.initContainers?.[i]?.resources, before),
   )
   return [
     ...(sameJson(spec?.resources, old?.resources) ? [] : ['InPlacePodLevelResourcesVerticalScaling']),
-    ...(startsAnew ? ['InPlacePodVerticalScalingInitContainers'] : []),
+    ...(resizesInitContainer ? ['InPlacePodVerticalScalingInitContainers'] : []),
   ]
 }

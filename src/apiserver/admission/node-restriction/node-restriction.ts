@@ -9,8 +9,8 @@ import { nodeNameOf } from '../../authz/node/identity.js'
 import { podReferences } from '../../../api/pods/references.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, nameOf, refused, resourceText } from '../plugin.js'
-import { refuseForeignToken } from './token.js'
+import { type AdmissionDeps, nameOf, admissionForbidden, resourceText } from '../plugin.js'
+import { checkTokenRequest } from './token.js'
 import { forbiddenLabels } from './labels.js'
 import { checkPodCertificateRequest } from './pod-certificate.js'
 
@@ -26,7 +26,8 @@ export function nodeRestriction({ access, authorizer }: AdmissionDeps): Admissio
   const ownName =
     (what: string): Rule =>
     (node, request) => {
-      if (nameOf(request) !== node) throw refused(request, `node "${node}" is not allowed to access ${what} "${nameOf(request)}"`)
+      if (nameOf(request) !== node)
+        throw admissionForbidden(request, `node "${node}" is not allowed to access ${what} "${nameOf(request)}"`)
     }
   const rules = new Map<string, Rule>([
     ['pods', (node, request) => onPod(node, request, nodes)],
@@ -37,7 +38,7 @@ export function nodeRestriction({ access, authorizer }: AdmissionDeps): Admissio
     ['nodes', onNode],
     ['nodes/status', onNode],
     ['persistentvolumeclaims/status', onClaimStatus],
-    ['serviceaccounts/token', (node, request) => refuseForeignToken({ access, authorizer }, node, request)],
+    ['serviceaccounts/token', (node, request) => checkTokenRequest({ access, authorizer }, node, request)],
     ['leases.coordination.k8s.io', onLease],
     ['csinodes.storage.k8s.io', ownName('CSINode')],
     ['resourceslices.resource.k8s.io', onResourceSlice],
@@ -52,7 +53,7 @@ export function nodeRestriction({ access, authorizer }: AdmissionDeps): Admissio
     mutate(request) {
       const node = nodeNameOf(request.user)
       if (node === undefined) return undefined
-      if (node === '') throw refused(request, `could not determine node from user "${request.user.name}"`)
+      if (node === '') throw admissionForbidden(request, `could not determine node from user "${request.user.name}"`)
       return rules.get(resourceText(request.resource, request.subresource))?.(node, request)
     },
   }
@@ -63,23 +64,27 @@ const podOf = (object: UnknownObject | undefined) => object as unknown as Pod | 
 function onPod(node: string, request: AdmissionRequest, nodes: { get(key: string): Node | undefined }): void {
   if (request.operation === 'DELETE') {
     const pod = podOf(request.oldObject)
-    if (pod && pod.spec?.nodeName !== node) throw refused(request, `node "${node}" can only delete pods with spec.nodeName set to itself`)
+    if (pod && pod.spec?.nodeName !== node)
+      throw admissionForbidden(request, `node "${node}" can only delete pods with spec.nodeName set to itself`)
     return
   }
   if (request.operation !== 'CREATE')
-    throw refused(request, `unexpected operation "${request.operation}", node "${node}" can only create and delete mirror pods`)
+    throw admissionForbidden(request, `unexpected operation "${request.operation}", node "${node}" can only create and delete mirror pods`)
   const pod = podOf(request.object)
   if (!pod) return
   if (pod.metadata.annotations?.[configMirrorAnnotation] === undefined)
-    throw refused(request, `pod does not have "kubernetes.io/config.mirror" annotation, node "${node}" can only create mirror pods`)
-  if (pod.spec?.nodeName !== node) throw refused(request, `node "${node}" can only create pods with spec.nodeName set to itself`)
-  refuseForeignOwner(node, request, pod, nodes)
-  refuseReferences(node, request, pod)
+    throw admissionForbidden(
+      request,
+      `pod does not have "kubernetes.io/config.mirror" annotation, node "${node}" can only create mirror pods`,
+    )
+  if (pod.spec?.nodeName !== node) throw admissionForbidden(request, `node "${node}" can only create pods with spec.nodeName set to itself`)
+  checkMirrorPodOwner(node, request, pod, nodes)
+  checkMirrorPodReferences(node, request, pod)
 }
 
 /** Requires that a mirror pod is owned by its Node, so that it is garbage collected with the Node. */
-function refuseForeignOwner(node: string, request: AdmissionRequest, pod: Pod, nodes: { get(key: string): Node | undefined }): void {
-  const refuse = (why: string) => refused(request, `node "${node}" can only create pods with ${why}`)
+function checkMirrorPodOwner(node: string, request: AdmissionRequest, pod: Pod, nodes: { get(key: string): Node | undefined }): void {
+  const refuse = (why: string) => admissionForbidden(request, `node "${node}" can only create pods with ${why}`)
   const [owner, ...more] = pod.metadata.ownerReferences ?? []
   if (!owner || more.length > 0) throw refuse('a single owner reference set to itself')
   if (owner.apiVersion !== 'v1' || owner.kind !== 'Node' || owner.name !== node) throw refuse('an owner reference set to itself')
@@ -90,8 +95,8 @@ function refuseForeignOwner(node: string, request: AdmissionRequest, pod: Pod, n
   if (known.metadata.uid !== owner.uid) throw refuse('an owner reference with the UID of its Node')
 }
 
-function refuseReferences(node: string, request: AdmissionRequest, pod: Pod): void {
-  const refuse = (what: string) => refused(request, `node "${node}" can not create pods that reference ${what}`)
+function checkMirrorPodReferences(node: string, request: AdmissionRequest, pod: Pod): void {
+  const refuse = (what: string) => admissionForbidden(request, `node "${node}" can not create pods that reference ${what}`)
   const references = podReferences(pod)
   if (references.serviceAccount) throw refuse('a service account')
   if (references.secrets.size > 0) throw refuse('secrets')
@@ -105,18 +110,18 @@ function refuseReferences(node: string, request: AdmissionRequest, pod: Pod): vo
 }
 
 function onPodStatus(node: string, request: AdmissionRequest): void {
-  if (request.operation !== 'UPDATE') throw refused(request, `unexpected operation "${request.operation}"`)
+  if (request.operation !== 'UPDATE') throw admissionForbidden(request, `unexpected operation "${request.operation}"`)
   const [pod, old] = [podOf(request.object), podOf(request.oldObject)]
   if (old?.spec?.nodeName !== node)
-    throw refused(request, `node "${node}" can only update pod status for pods with spec.nodeName set to itself`)
+    throw admissionForbidden(request, `node "${node}" can only update pod status for pods with spec.nodeName set to itself`)
   if (!sameJson(pod?.metadata.labels ?? {}, old.metadata.labels ?? {}))
-    throw refused(request, `node "${node}" cannot update labels through pod status`)
+    throw admissionForbidden(request, `node "${node}" cannot update labels through pod status`)
   if (!sameJson(pod?.status?.resourceClaimStatuses ?? [], old.status?.resourceClaimStatuses ?? []))
-    throw refused(request, `node "${node}" cannot update resource claim statuses`)
+    throw admissionForbidden(request, `node "${node}" cannot update resource claim statuses`)
   if (!sameJson(pod?.status?.extendedResourceClaimStatus, old.status?.extendedResourceClaimStatus))
-    throw refused(request, `node "${node}" cannot update extended resource claim status`)
+    throw admissionForbidden(request, `node "${node}" cannot update extended resource claim status`)
   if (!sameJson(pod?.status?.nodeAllocatableResourceClaimStatuses ?? [], old.status?.nodeAllocatableResourceClaimStatuses ?? []))
-    throw refused(request, `node "${node}" cannot update node allocatable resource claim statuses`)
+    throw admissionForbidden(request, `node "${node}" cannot update node allocatable resource claim statuses`)
 }
 
 function onEviction(node: string, request: AdmissionRequest, pods: { get(key: string): Pod | undefined }): void {
@@ -124,27 +129,27 @@ function onEviction(node: string, request: AdmissionRequest, pods: { get(key: st
   const pod = pods.get(`${request.namespace}/${name}`)
   // Upstream's listers use the singular "pod" in this error.
   if (!pod) throw notFound({ group: '', resource: 'pod' }, name)
-  if (pod.spec?.nodeName !== node) throw refused(request, `node ${node} can only evict pods with spec.nodeName set to itself`)
+  if (pod.spec?.nodeName !== node) throw admissionForbidden(request, `node ${node} can only evict pods with spec.nodeName set to itself`)
 }
 
 function onNode(node: string, request: AdmissionRequest): void {
-  if (nameOf(request) !== node) throw refused(request, `node "${node}" is not allowed to modify node "${nameOf(request)}"`)
+  if (nameOf(request) !== node) throw admissionForbidden(request, `node "${node}" is not allowed to modify node "${nameOf(request)}"`)
   const now = request.object as unknown as Node | undefined
   const old = request.oldObject as unknown as Node | undefined
   if (request.operation === 'CREATE' && now?.spec?.configSource)
-    throw refused(request, `node "${node}" is not allowed to create pods with a non-nil configSource`)
+    throw admissionForbidden(request, `node "${node}" is not allowed to create pods with a non-nil configSource`)
   if (request.operation === 'UPDATE') {
     if (now?.spec?.configSource && !sameJson(now.spec.configSource, old?.spec?.configSource))
-      throw refused(request, `node "${node}" is not allowed to update configSource to a new non-nil configSource`)
+      throw admissionForbidden(request, `node "${node}" is not allowed to update configSource to a new non-nil configSource`)
     // A node that could remove its own taints could attract pods that are not meant for it.
     if (!sameJson(now?.spec?.taints ?? [], old?.spec?.taints ?? []))
-      throw refused(request, `node "${node}" is not allowed to modify taints`)
+      throw admissionForbidden(request, `node "${node}" is not allowed to modify taints`)
     if (!sameJson(now?.metadata.ownerReferences ?? [], old?.metadata.ownerReferences ?? []))
-      throw refused(request, `node "${node}" is not allowed to modify ownerReferences`)
+      throw admissionForbidden(request, `node "${node}" is not allowed to modify ownerReferences`)
   }
   if (request.operation === 'DELETE') return
   const labels = forbiddenLabels(now?.metadata.labels, old?.metadata.labels)
-  if (labels.length > 0) throw refused(request, `is not allowed to modify labels: ${labels.join(', ')}`)
+  if (labels.length > 0) throw admissionForbidden(request, `is not allowed to modify labels: ${labels.join(', ')}`)
 }
 
 const kubeletSigners = new Set(['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet'])
@@ -157,9 +162,9 @@ function onCertificateRequest(node: string, request: AdmissionRequest): void {
   try {
     ;({ commonName } = readRequest(atob(spec.request)))
   } catch (error) {
-    throw refused(request, `unable to parse csr: ${(error as Error).message}`)
+    throw admissionForbidden(request, `unable to parse csr: ${(error as Error).message}`)
   }
-  if (commonName !== `system:node:${node}`) throw refused(request, `can only create a node CSR with CN=system:node:${node}`)
+  if (commonName !== `system:node:${node}`) throw admissionForbidden(request, `can only create a node CSR with CN=system:node:${node}`)
 }
 
 function onClaimStatus(node: string, request: AdmissionRequest): void {
@@ -169,21 +174,22 @@ function onClaimStatus(node: string, request: AdmissionRequest): void {
     const { managedFields: _____, resourceVersion: ______, ...meta } = metadata
     return { ...rest, metadata: meta, status: others }
   }
-  if (request.operation !== 'UPDATE') throw refused(request, `unexpected operation "${request.operation}"`)
+  if (request.operation !== 'UPDATE') throw admissionForbidden(request, `unexpected operation "${request.operation}"`)
   if (!sameJson(strip(request.object), strip(request.oldObject)))
-    throw refused(request, `node "${node}" is not allowed to update fields other than status.quantity and status.conditions`)
+    throw admissionForbidden(request, `node "${node}" is not allowed to update fields other than status.quantity and status.conditions`)
 }
 
 function onLease(node: string, request: AdmissionRequest): void {
-  if (request.namespace !== nodeLeaseNamespace) throw refused(request, `can only access leases in the "kube-node-lease" system namespace`)
-  if (nameOf(request) !== node) throw refused(request, 'can only access node lease with the same name as the requesting node')
+  if (request.namespace !== nodeLeaseNamespace)
+    throw admissionForbidden(request, `can only access leases in the "kube-node-lease" system namespace`)
+  if (nameOf(request) !== node) throw admissionForbidden(request, 'can only access node lease with the same name as the requesting node')
 }
 
 function onResourceSlice(node: string, request: AdmissionRequest): void {
   const of = (object: UnknownObject | undefined) => (object?.['spec'] as { nodeName?: string } | undefined)?.nodeName
   const object = request.operation === 'DELETE' ? request.oldObject : request.object
   if (object && of(object) !== node)
-    throw refused(
+    throw admissionForbidden(
       request,
       `can only ${request.operation === 'DELETE' ? 'delete' : 'create'} ResourceSlice with the same NodeName as the requesting node`,
     )

@@ -4,7 +4,7 @@ import type { Node, Pod, ServiceAccount } from '../../../api/types/core-v1.js'
 import { configMirrorAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, refused } from '../plugin.js'
+import { type AdmissionDeps, admissionForbidden } from '../plugin.js'
 
 /** Rejects a node's PodCertificateRequest unless it describes a pod on that node that mounts a certificate of the signer. */
 export async function checkPodCertificateRequest(
@@ -13,22 +13,23 @@ export async function checkPodCertificateRequest(
   request: AdmissionRequest,
 ): Promise<void> {
   const { namespace, user, operation } = request
-  if (operation !== 'CREATE') throw refused(request, `unexpected operation ${operation}`)
+  if (operation !== 'CREATE') throw admissionForbidden(request, `unexpected operation ${operation}`)
   const { spec } = request.object as unknown as PodCertificateRequest
-  if (spec?.nodeName !== node) throw refused(request, `spec.nodeName is "${spec?.nodeName}", which is not the requesting node "${node}"`)
+  if (spec?.nodeName !== node)
+    throw admissionForbidden(request, `spec.nodeName is "${spec?.nodeName}", which is not the requesting node "${node}"`)
   const existing = <T extends KubeObject>(kind: string, object: T | undefined, name: string, uid: string): T => {
-    if (object?.metadata.uid !== uid || !object) throw refused(request, `${kind} "${name}" with UID "${uid}" does not exist`)
+    if (object?.metadata.uid !== uid || !object) throw admissionForbidden(request, `${kind} "${name}" with UID "${uid}" does not exist`)
     return object
   }
   const { podName, serviceAccountName, signerName } = spec
   existing('node', access.lister<Node>(resources.nodes).get(node), node, spec.nodeUID)
   const pod = existing('pod', access.lister<Pod>(resources.pods).get(`${namespace}/${podName}`), podName, spec.podUID)
-  if (pod.spec?.nodeName !== node) throw refused(request, `pod "${namespace}/${podName}" is not running on node "${node}"`)
+  if (pod.spec?.nodeName !== node) throw admissionForbidden(request, `pod "${namespace}/${podName}" is not running on node "${node}"`)
   if (pod.metadata.annotations?.[configMirrorAnnotation] !== undefined) {
-    throw refused(request, `pod "${namespace}/${podName}" is a mirror pod`)
+    throw admissionForbidden(request, `pod "${namespace}/${podName}" is a mirror pod`)
   }
   if (pod.spec.serviceAccountName !== serviceAccountName) {
-    throw refused(request, `pod "${namespace}/${podName}" does not use service account "${serviceAccountName}"`)
+    throw admissionForbidden(request, `pod "${namespace}/${podName}" does not use service account "${serviceAccountName}"`)
   }
   const account = access.lister<ServiceAccount>(resources.serviceAccounts).get(`${namespace}/${serviceAccountName}`)
   existing('service account', account, serviceAccountName, spec.serviceAccountUID)
@@ -46,6 +47,9 @@ export async function checkPodCertificateRequest(
   }
   const { verdict } = await authorizer.authorize({ user, verb: 'request-serviceaccounts-podcertificate-signer', resource })
   if (verdict !== 'allow') {
-    throw refused(request, `pod "${namespace}/${podName}" does not mount a podCertificate projected volume for signer "${signerName}"`)
+    throw admissionForbidden(
+      request,
+      `pod "${namespace}/${podName}" does not mount a podCertificate projected volume for signer "${signerName}"`,
+    )
   }
 }

@@ -7,29 +7,30 @@ import type { ServerAccess } from '../../access.js'
 import type { Attributes } from '../../authz/authorizer.js'
 import { liveObject } from '../../live-objects.js'
 import type { AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, refused } from '../plugin.js'
+import { type AdmissionDeps, admissionForbidden } from '../plugin.js'
 
 /** A kubelet gets tokens bound to its own pods only, for audiences that those pods ask for (KEP-4412). */
-export async function refuseForeignToken(
+export async function checkTokenRequest(
   { access, authorizer }: Pick<AdmissionDeps, 'access' | 'authorizer'>,
   node: string,
   request: AdmissionRequest,
 ): Promise<void> {
   const { spec } = request.object as unknown as TokenRequest
   const ref = spec?.boundObjectRef
-  if (!ref || ref.apiVersion !== 'v1' || ref.kind !== 'Pod' || !ref.name) throw refused(request, `node requested token not bound to a pod`)
-  if (!ref.uid) throw refused(request, `node requested token with a pod binding without a uid`)
+  if (!ref || ref.apiVersion !== 'v1' || ref.kind !== 'Pod' || !ref.name)
+    throw admissionForbidden(request, `node requested token not bound to a pod`)
+  if (!ref.uid) throw admissionForbidden(request, `node requested token with a pod binding without a uid`)
   const pod = await liveObject<Pod>(access, resources.pods)(request.namespace, ref.name)
   if (!pod) throw notFound({ group: '', resource: 'pod' }, ref.name)
   if (pod.metadata.uid !== ref.uid)
-    throw refused(request, `the UID of pod "${ref.name}" does not match the UID in the bound object reference`)
-  if (pod.spec?.nodeName !== node) throw refused(request, `node requested token bound to a pod scheduled on a different node`)
+    throw admissionForbidden(request, `the UID of pod "${ref.name}" does not match the UID in the bound object reference`)
+  if (pod.spec?.nodeName !== node) throw admissionForbidden(request, `node requested token bound to a pod scheduled on a different node`)
   const [audience = '', ...more] = spec?.audiences ?? []
-  if (more.length > 0) throw refused(request, `node may only request 0 or 1 audiences`)
+  if (more.length > 0) throw admissionForbidden(request, `node may only request 0 or 1 audiences`)
   if (audiencesOf(access, pod).has(audience)) return
   const { verdict } = await authorizer.authorize(aboutAudience(request, audience))
   if (verdict !== 'allow')
-    throw refused(request, `${request.user.name} is not authorized to request tokens for audience ${JSON.stringify(audience)}`)
+    throw admissionForbidden(request, `${request.user.name} is not authorized to request tokens for audience ${JSON.stringify(audience)}`)
 }
 
 /** Returns the attributes that authorize an additional audience. The resource is the audience, and the name is the ServiceAccount. */

@@ -3,18 +3,18 @@ import { sameJson } from '../../../api/same-json.js'
 import type { OwnerReference } from '../../../api/types/meta-v1.js'
 import type { Attributes } from '../../authz/authorizer.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, refused, resourceText } from '../plugin.js'
+import { type AdmissionDeps, admissionForbidden, resourceText } from '../plugin.js'
 
-type Asked = NonNullable<Attributes['resource']>
+type ResourceAttributes = NonNullable<Attributes['resource']>
 
 /**
  * Protects ownerReferences, which control garbage collection. Changing an object's owners needs permission to delete it. Setting
  * blockOwnerDeletion needs permission to update the owner's finalizers. The plugin is off by default, but some distributions enable it.
  */
 export function ownerReferencesPermissionEnforcement({ authorizer, resources }: AdmissionDeps): AdmissionPlugin {
-  const require = async (request: AdmissionRequest, verb: string, resource: Asked, why: string) => {
+  const require = async (request: AdmissionRequest, verb: string, resource: ResourceAttributes, why: string) => {
     const { verdict, reason, error = '<nil>' } = await authorizer.authorize({ user: request.user, verb, resource })
-    if (verdict !== 'allow') throw refused(request, `${why}: ${reason}, ${error}`)
+    if (verdict !== 'allow') throw admissionForbidden(request, `${why}: ${reason}, ${error}`)
   }
   return {
     name: 'OwnerReferencesPermissionEnforcement',
@@ -32,7 +32,10 @@ export function ownerReferencesPermissionEnforcement({ authorizer, resources }: 
         if (served.length === 0) {
           const why = `no matches for kind "${kind}" in version "${apiVersion}"`
           const where = `APIVersion ${apiVersion} Kind ${kind}`
-          throw refused(request, `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${where}: ${why}`)
+          throw admissionForbidden(
+            request,
+            `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${where}: ${why}`,
+          )
         }
         for (const { info } of served) {
           const { group, version, resource, namespaced } = info

@@ -4,7 +4,7 @@ import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
 import { betaStorageClassAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
-import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 
 /** Allows a PVC to expand only if it is bound and its StorageClass allows volume expansion. */
 export function persistentVolumeClaimResize({ access }: AdmissionDeps): AdmissionPlugin {
@@ -17,10 +17,10 @@ export function persistentVolumeClaimResize({ access }: AdmissionDeps): Admissio
       const claim = request.object as unknown as PersistentVolumeClaim
       const old = request.oldObject as unknown as PersistentVolumeClaim
       if (compareAmounts(sizeOf(claim), sizeOf(old)) <= 0) return
-      if (old.status?.phase !== 'Bound') throw refused(request, 'Only bound persistent volume claims can be expanded')
+      if (old.status?.phase !== 'Bound') throw admissionForbidden(request, 'Only bound persistent volume claims can be expanded')
       const name = claim.metadata.annotations?.[betaStorageClassAnnotation] ?? claim.spec?.storageClassName ?? ''
       if (name === '' || classes.get(name)?.allowVolumeExpansion !== true)
-        throw refused(
+        throw admissionForbidden(
           request,
           'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize',
         )

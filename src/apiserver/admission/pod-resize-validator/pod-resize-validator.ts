@@ -5,7 +5,7 @@ import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { osLabel } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 
 /** Rejects a resize beyond the node's allocatable resources, which the kubelet could never apply (KEP-1287). */
 export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
@@ -18,22 +18,22 @@ export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
       const name = pod.spec?.nodeName
       if (!name || pod.metadata.generation === request.oldObject?.metadata.generation) return
       const node = nodes.get(name)
-      if (!node) throw refused(request, `node ${JSON.stringify(name)} not found`)
+      if (!node) throw admissionForbidden(request, `node ${JSON.stringify(name)} not found`)
       const system = node.metadata.labels?.[osLabel] ?? 'linux'
       if (system !== 'linux')
-        throw refusedFor(request, 'UnsupportedPlatform', `pod resize is only supported on linux nodes, not on ${system}`)
+        throw forbiddenWithCause(request, 'UnsupportedPlatform', `pod resize is only supported on linux nodes, not on ${system}`)
       const wanted = podUsage(pod, 'requests')
       const lacking = ['cpu', 'memory'].filter(
         (resource) => compareAmounts(wanted.get(resource) ?? zero, amountOf(node.status?.allocatable?.[resource])) > 0,
       )
       if (lacking.length > 0)
-        throw refusedFor(request, 'NodeCapacity', `node didn't have enough allocatable resources: ${lacking.join(', ')}`)
+        throw forbiddenWithCause(request, 'NodeCapacity', `node didn't have enough allocatable resources: ${lacking.join(', ')}`)
     },
   }
 }
 
 /** Returns a Forbidden error with a cause, which shows autoscalers that a retry will not help. */
-function refusedFor(request: AdmissionRequest, reason: string, why: string): StatusError {
-  const { status } = refused(request, why)
+function forbiddenWithCause(request: AdmissionRequest, reason: string, why: string): StatusError {
+  const { status } = admissionForbidden(request, why)
   return new StatusError({ ...status, details: { ...status.details, causes: [{ reason }] } })
 }

@@ -5,7 +5,7 @@ import {
   type Check,
   containersWith,
   distinct,
-  fault,
+  violation,
   must,
   named,
   type PodView,
@@ -53,7 +53,7 @@ function forbiddenAnnotations(pod: PodView, isMeant: (key: string) => boolean, i
   return found.map(([key, value]) => `${key}=${JSON.stringify(value)}`).sort()
 }
 
-function appArmorFault(pod: PodView): string | undefined {
+function checkAppArmor(pod: PodView): string | undefined {
   const isGood = (value: string) => value === '' || value === 'runtime/default' || value.startsWith('localhost/')
   const annotations = forbiddenAnnotations(pod, (key) => key.startsWith(appArmorContainerPrefix), isGood)
   const isBad = (profile: { type?: string } | undefined) => profile !== undefined && !isGoodProfile(profile.type)
@@ -62,7 +62,7 @@ function appArmorFault(pod: PodView): string | undefined {
   if (all.length === 0) return undefined
   const types = valuesOf(pod, ({ appArmorProfile }) => (isBad(appArmorProfile) ? appArmorProfile?.type : undefined))
   const values = [...distinct(types), ...annotations]
-  return fault(
+  return violation(
     several('forbidden AppArmor profile', values),
     `${all.join(' and ')} must not set AppArmor profile type to ${quoted(values)}`,
   )
@@ -74,13 +74,13 @@ function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Con
   return handlers.flatMap((handler) => [handler?.httpGet?.host ?? '', handler?.tcpSocket?.host ?? '']).filter((host) => host !== '')
 }
 
-function hostsFault(pod: PodView): string | undefined {
+function checkProbeHosts(pod: PodView): string | undefined {
   const found = distinct(containersWith(pod, (_, container) => hostsOf(container).length > 0))
   const hosts = distinct(pod.containers.flatMap(hostsOf))
   return found.length > 0 ? `${named(found)} ${uses(found)} ${several('probe or lifecycle host', hosts)} ${quoted(hosts)}` : undefined
 }
 
-function seLinuxFault(pod: PodView): string | undefined {
+function checkSeLinux(pod: PodView): string | undefined {
   const isBadType = (type = '') => !((seLinuxTypes.get(type) ?? Infinity) <= pod.minor)
   const setters = settersOf(pod, ({ seLinuxOptions: options }) =>
     Boolean(options && (isBadType(options.type) || options.user || options.role)),
@@ -96,14 +96,14 @@ function seLinuxFault(pod: PodView): string | undefined {
   return `${setters} set forbidden securityContext.seLinuxOptions: ${details.join('; ')}`
 }
 
-export function procMountFault(pod: PodView): string | undefined {
+export function checkProcMount(pod: PodView): string | undefined {
   const found = containersWith(pod, ({ procMount = 'Default' }) => procMount !== 'Default')
   const mounts = pod.containers.flatMap(({ securityContext }) => securityContext?.procMount ?? []).filter((mount) => mount !== 'Default')
-  return fault('procMount', must(found, `not set securityContext.procMount to ${quoted(distinct(mounts))}`))
+  return violation('procMount', must(found, `not set securityContext.procMount to ${quoted(distinct(mounts))}`))
 }
 
 /** Checks the seccomp profiles that the pod and its containers set explicitly. */
-export function seccompFault(pod: PodView): string | undefined {
+export function checkSeccomp(pod: PodView): string | undefined {
   const isBad = (profile: { type?: string } | undefined) => profile !== undefined && !isGoodProfile(profile.type)
   const setters = settersOf(pod, ({ seccompProfile }) => isBad(seccompProfile))
   const types = valuesOf(pod, ({ seccompProfile }) => (isBad(seccompProfile) ? seccompProfile?.type : undefined))
@@ -111,7 +111,7 @@ export function seccompFault(pod: PodView): string | undefined {
 }
 
 /** Checks the seccomp annotations, which predate the seccompProfile field. */
-function oldSeccompFault(pod: PodView): string | undefined {
+function checkSeccompAnnotations(pod: PodView): string | undefined {
   const isGood = (value: string) => value === 'runtime/default' || value === 'docker/default' || value.startsWith('localhost/')
   const keys = new Set([seccompPodAnnotation, ...pod.containers.map(({ name }) => seccompContainerPrefix + name)])
   const found = forbiddenAnnotations(pod, (key) => keys.has(key), isGood)
@@ -119,27 +119,27 @@ function oldSeccompFault(pod: PodView): string | undefined {
 }
 
 export const baselineChecks: readonly Check[] = [
-  { run: appArmorFault },
+  { run: checkAppArmor },
   {
     stricterSince: 22,
     run(pod) {
       const added = (context: SecurityContext) => (context.capabilities?.add ?? []).filter((name) => !defaultCapabilities.has(name))
       const found = containersWith(pod, (context) => added(context).length > 0)
       const all = distinct(pod.containers.flatMap(({ securityContext }) => added(securityContext ?? {})))
-      return fault('non-default capabilities', must(found, `not include ${quoted(all)} in securityContext.capabilities.add`))
+      return violation('non-default capabilities', must(found, `not include ${quoted(all)} in securityContext.capabilities.add`))
     },
   },
   {
     run({ spec }) {
       const set = (['hostNetwork', 'hostPID', 'hostIPC'] as const).filter((field) => spec[field])
-      return set.length > 0 ? fault('host namespaces', set.map((field) => `${field}=true`).join(', ')) : undefined
+      return set.length > 0 ? violation('host namespaces', set.map((field) => `${field}=true`).join(', ')) : undefined
     },
   },
   {
     stricterSince: 0,
     run({ spec }) {
       const found = (spec.volumes ?? []).flatMap(({ name, hostPath }) => (hostPath ? name : []))
-      return found.length > 0 ? fault('hostPath volumes', `${several('volume', found)} ${quoted(found)}`) : undefined
+      return found.length > 0 ? violation('hostPath volumes', `${several('volume', found)} ${quoted(found)}`) : undefined
     },
   },
   {
@@ -148,14 +148,14 @@ export const baselineChecks: readonly Check[] = [
       const found = containersWith(pod, (_, container) => portsOf(container).length > 0)
       const ports = distinct(pod.containers.flatMap(portsOf))
       return found.length > 0
-        ? fault('hostPort', `${named(found)} ${uses(found)} ${several('hostPort', ports)} ${ports.join(', ')}`)
+        ? violation('hostPort', `${named(found)} ${uses(found)} ${several('hostPort', ports)} ${ports.join(', ')}`)
         : undefined
     },
   },
-  { since: 34, run: (pod) => fault('probe or lifecycle host', hostsFault(pod)) },
+  { since: 34, run: (pod) => violation('probe or lifecycle host', checkProbeHosts(pod)) },
   {
     run: (pod) =>
-      fault(
+      violation(
         'privileged',
         must(
           containersWith(pod, ({ privileged }) => privileged === true),
@@ -163,20 +163,20 @@ export const baselineChecks: readonly Check[] = [
         ),
       ),
   },
-  { stricterSince: 35, run: (pod) => (pod.inUserNamespace ? undefined : procMountFault(pod)) },
-  { run: (pod) => fault('seLinuxOptions', seLinuxFault(pod)) },
-  { stricterSince: 19, run: (pod) => fault('seccompProfile', pod.minor < 19 ? oldSeccompFault(pod) : seccompFault(pod)) },
+  { stricterSince: 35, run: (pod) => (pod.inUserNamespace ? undefined : checkProcMount(pod)) },
+  { run: (pod) => violation('seLinuxOptions', checkSeLinux(pod)) },
+  { stricterSince: 19, run: (pod) => violation('seccompProfile', pod.minor < 19 ? checkSeccompAnnotations(pod) : checkSeccomp(pod)) },
   {
     run({ spec, minor }) {
       const sysctls = (spec.securityContext?.sysctls ?? []).map(({ name }) => name)
       const found = sysctls.filter((name) => !((safeSysctls.get(name) ?? Infinity) <= minor))
-      return found.length > 0 ? fault('forbidden sysctls', found.join(', ')) : undefined
+      return found.length > 0 ? violation('forbidden sysctls', found.join(', ')) : undefined
     },
   },
   {
     run(pod) {
       const setters = settersOf(pod, ({ windowsOptions }) => windowsOptions?.hostProcess === true)
-      return fault('hostProcess', setters && `${setters} must not set securityContext.windowsOptions.hostProcess=true`)
+      return violation('hostProcess', setters && `${setters} must not set securityContext.windowsOptions.hostProcess=true`)
     },
   },
 ]

@@ -4,7 +4,7 @@ import { resources } from '../../../client/resources.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Annotate } from '../../audit/event.js'
 import type { AdmissionPlugin, AdmissionRequest, Operation } from '../admission.js'
-import { type AdmissionDeps, refused, resourceText } from '../plugin.js'
+import { type AdmissionDeps, admissionForbidden, resourceText } from '../plugin.js'
 import { type Level, violations } from './checks.js'
 import type { PodSecurityConfiguration } from './configuration.js'
 import type { GroupVersionResource } from '../../../api/object.js'
@@ -15,7 +15,7 @@ const modes = ['enforce', 'audit', 'warn'] as const
 const levelLabels = { enforce: `${prefix}enforce`, audit: `${prefix}audit`, warn: `${prefix}warn` }
 const versionPattern = /^(latest|v1\.(0|[1-9]\d*))$/
 /** The maximum number of existing pods to check when a namespace's enforce level is raised. */
-const judgedPodsMax = 3000
+const checkedPodsMax = 3000
 
 type Labels = Readonly<Record<string, string>>
 
@@ -37,7 +37,7 @@ export function podSecurity({ access, podSecurity: configuration }: AdmissionDep
   const namespaces = access.lister<Namespace>(resources.namespaces)
   const pods = access.lister<Pod>(resources.pods)
   const defaults = configuration && defaultLabels(configuration)
-  const effective = (labels: Labels = {}) => warnedAsEnforced(defaults ? { ...defaults, ...labels } : labels, labels)
+  const effective = (labels: Labels = {}) => withDefaultWarnLevel(defaults ? { ...defaults, ...labels } : labels, labels)
   const labelsOf = (request: AdmissionRequest) => effective(namespaces.get(request.namespace)?.metadata.labels)
   return {
     name: 'PodSecurity',
@@ -71,14 +71,17 @@ export function podSecurity({ access, podSecurity: configuration }: AdmissionDep
       const broken = violations(enforced, pod, minorOf(labels, 'enforce'))
       if (request.annotate) audit(request.annotate, labels, pod)
       if (broken.length > 0)
-        throw refused(request, `violates PodSecurity ${JSON.stringify(policyOf(labels, 'enforce', enforced))}: ${broken.join(', ')}`)
+        throw admissionForbidden(
+          request,
+          `violates PodSecurity ${JSON.stringify(policyOf(labels, 'enforce', enforced))}: ${broken.join(', ')}`,
+        )
       return warn(request, labels, pod, policyOf(labels, 'enforce', enforced))
     },
   }
 }
 
 /** Defaults the warn level to the namespace's enforce level, so that violations in pod templates produce warnings. */
-function warnedAsEnforced(labels: Labels, own: Labels): Labels {
+function withDefaultWarnLevel(labels: Labels, own: Labels): Labels {
   const level = own[levelLabels.enforce]
   if (level === undefined || own[levelLabels.warn] !== undefined) return labels
   if (levels.indexOf(level as Level) <= levels.indexOf(levelOf(labels, 'warn'))) return labels
@@ -129,7 +132,7 @@ function warnOfPods(request: AdmissionRequest, labels: Labels, old: Labels, pods
   const [minor, minorBefore] = [minorOf(labels, 'enforce'), minorOf(old, 'enforce')]
   if (level === 'privileged' || (minor === minorBefore && levels.indexOf(level) <= levels.indexOf(before))) return
   const names = new Map<string, string[]>()
-  for (const pod of podsOf().slice(0, judgedPodsMax)) {
+  for (const pod of podsOf().slice(0, checkedPodsMax)) {
     const broken = violations(level, pod, minor)
     if (broken.length === 0) continue
     const titles = broken.map((text) => text.slice(0, text.indexOf(' ('))).join(', ')

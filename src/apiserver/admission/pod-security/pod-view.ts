@@ -24,7 +24,7 @@ export interface Check {
 /** The fields that pod and container security contexts share. */
 type Context = Omit<SecurityContext, 'capabilities' | 'privileged' | 'procMount' | 'readOnlyRootFilesystem' | 'allowPrivilegeEscalation'>
 
-export const fault = (title: string, detail: string | undefined) => (detail === undefined ? undefined : `${title} (${detail})`)
+export const violation = (title: string, detail: string | undefined) => (detail === undefined ? undefined : `${title} (${detail})`)
 
 export const quoted = (words: readonly string[]) => words.map((word) => `"${word}"`).join(', ')
 export const distinct = (words: readonly string[]) => [...new Set(words)].sort()

@@ -23,7 +23,7 @@ import type { AdmissionRequest } from '../admission.js'
 import type { RequestView } from './request-views.js'
 import type { ViewedObjects } from './versioned-objects.js'
 
-export interface Seen extends ViewedObjects {
+export interface EvaluationInput extends ViewedObjects {
   readonly request: AdmissionRequest
   readonly view: RequestView
   readonly namespace: Namespace | undefined
@@ -32,14 +32,14 @@ export interface Seen extends ViewedObjects {
 
 /** The state that all expressions share for one request. */
 export class AdmissionEvaluation {
-  readonly #seen: Seen
+  readonly #input: EvaluationInput
   readonly #decisions = new Map<string, CheckedDecision>()
   readonly #values: Readonly<Record<string, CelValue>>
   /** The remaining cost budget. Evaluation stops when it is negative. */
   budget: number
 
-  constructor(seen: Seen, budget: number) {
-    this.#seen = seen
+  constructor(seen: EvaluationInput, budget: number) {
+    this.#input = seen
     this.budget = budget
     const { request, view, namespace } = seen
     const decide: Decide = (attributes) => this.#decide(attributes)
@@ -93,7 +93,7 @@ export class AdmissionEvaluation {
   #decide(attributes: CheckedAttributes): CheckedDecision | Promise<CheckedDecision> {
     const known = this.#decisions.size > 0 ? this.#decisions.get(JSON.stringify(attributes)) : undefined
     if (known) return known
-    const { authorizer, request } = this.#seen
+    const { authorizer, request } = this.#input
     const answer = authorizer.authorize(attributesOf(attributes, request))
     const shown = ({ verdict, reason, error }: Decision): CheckedDecision => ({
       allowed: verdict === 'allow',

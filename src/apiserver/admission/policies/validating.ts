@@ -51,7 +51,7 @@ interface Finding {
 }
 
 /** The audit annotations by key, with the distinct values from all parameters and bindings. */
-type Notes = Map<string, Set<string>>
+type AuditAnnotations = Map<string, Set<string>>
 
 export function validatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin {
   const run = new PolicyRun(deps)
@@ -69,7 +69,7 @@ export function validatingAdmissionPolicy(deps: AdmissionDeps): AdmissionPlugin 
     validate(request) {
       const candidates = source.candidates(request)
       // Stay synchronous in the common case that no policy matches.
-      return candidates.length === 0 ? undefined : judge(request, candidates, run, deps)
+      return candidates.length === 0 ? undefined : evaluatePolicies(request, candidates, run, deps)
     },
   }
 }
@@ -102,14 +102,14 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
   }
 }
 
-async function judge(
+async function evaluatePolicies(
   request: AdmissionRequest,
   candidates: readonly Candidate<Policy, Binding, CompiledPolicy>[],
   run: PolicyRun,
   deps: AdmissionDeps,
 ): Promise<void> {
   let denial: (Finding & { readonly text: string }) | undefined
-  const notes: Notes = new Map()
+  const notes: AuditAnnotations = new Map()
   const objects = new VersionedObjects(request)
   const audited: object[] = []
   for (const candidate of candidates) {
@@ -149,7 +149,7 @@ async function findings(
   binding: Binding,
   run: PolicyRun,
   { authorizer }: AdmissionDeps,
-  { notes, objects }: { readonly notes: Notes; readonly objects: VersionedObjects },
+  { notes, objects }: { readonly notes: AuditAnnotations; readonly objects: VersionedObjects },
 ): Promise<Finding[]> {
   const { spec = {} } = active.policy
   const failure = (message: string): Finding[] => (spec.failurePolicy === 'Ignore' ? [] : [{ message, reason: 'Invalid' }])

@@ -3,7 +3,7 @@ import type { PriorityClass } from '../../../api/types/scheduling-v1.js'
 import { resources } from '../../../client/resources.js'
 import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, on, refused, resourceText } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden, resourceText } from '../plugin.js'
 
 type PreemptionPolicy = 'Never' | 'PreemptLowerPriority'
 
@@ -26,17 +26,18 @@ export function priorityPlugin({ access }: AdmissionDeps): AdmissionPlugin {
 
   const apply = (request: AdmissionRequest, pod: Pod, named: PriorityClass | undefined) => {
     const spec = (pod.spec ??= { containers: [] })
-    if (spec.priorityClassName && !named) throw refused(request, `no PriorityClass with name ${spec.priorityClassName} was found`)
+    if (spec.priorityClassName && !named)
+      throw admissionForbidden(request, `no PriorityClass with name ${spec.priorityClassName} was found`)
     const found = named ?? defaultClass()
     const priority = found?.value ?? 0
     const policy: PreemptionPolicy = found?.preemptionPolicy ?? 'PreemptLowerPriority'
     if (spec.priority !== undefined && spec.priority !== priority)
-      throw refused(
+      throw admissionForbidden(
         request,
         `the integer value of priority (${spec.priority}) must not be provided in pod spec; priority admission controller computed ${priority} from the given PriorityClass name`,
       )
     if (spec.preemptionPolicy !== undefined && spec.preemptionPolicy !== policy)
-      throw refused(
+      throw admissionForbidden(
         request,
         `the string value of PreemptionPolicy (${spec.preemptionPolicy}) must not be provided in pod spec; priority admission controller computed ${policy} from the given PriorityClass name`,
       )
@@ -66,7 +67,7 @@ export function priorityPlugin({ access }: AdmissionDeps): AdmissionPlugin {
       const candidate = request.object as unknown as PriorityClass
       const other = defaultClass()
       if (candidate.globalDefault && other && other.metadata.name !== candidate.metadata.name)
-        throw refused(request, `PriorityClass ${other.metadata.name} is already marked as default. Only one default can exist`)
+        throw admissionForbidden(request, `PriorityClass ${other.metadata.name} is already marked as default. Only one default can exist`)
     },
   }
 }

@@ -8,7 +8,7 @@ import { describeRules, missingPermissions } from '../../authz/rbac/covers.js'
 import type { RbacAuthorizer } from '../../authz/rbac/rbac.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { on, refused } from '../plugin.js'
+import { on, admissionForbidden } from '../plugin.js'
 
 const group = 'rbac.authorization.k8s.io'
 const kinds = ['roles', 'clusterroles', 'rolebindings', 'clusterrolebindings'] as const
@@ -31,7 +31,7 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
     name: 'RBACEscalation',
     handles: on(['CREATE', 'UPDATE'], ...kinds.map((kind) => `${kind}.${group}`)),
     async mutate(request) {
-      if (request.user.groups.includes('system:masters') || changesOwnersAlone(request)) return
+      if (request.user.groups.includes('system:masters') || isOnlyMutatingGcFields(request)) return
       const { resource, namespace, object, oldObject } = request
       const isRole = resource.resource === 'roles' || resource.resource === 'clusterroles'
       if (isRole) {
@@ -39,11 +39,11 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
         const old = oldObject as unknown as ClusterRole | undefined
         // A create request is authorized without a name.
         if (await allowed(request, 'escalate', resource.resource, old?.metadata.name ?? '')) return
-        requireRules(request, rbac, role.rules ?? [])
+        confirmNoEscalation(request, rbac, role.rules ?? [])
         // An aggregationRule can select any ClusterRole, so it requires all permissions.
         const aggregates = [role, old].some((one) => one?.aggregationRule?.clusterRoleSelectors?.length)
         if (aggregates && missingRules(request, rbac, everything).missing.length > 0)
-          throw refused(request, 'must have cluster-admin privileges to use the aggregationRule')
+          throw admissionForbidden(request, 'must have cluster-admin privileges to use the aggregationRule')
         return
       }
       const { roleRef } = object as unknown as RoleBinding
@@ -53,7 +53,7 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
       const rules = rbac.rulesOfRole(roleRef, namespace)
       // As upstream, the error names the requested resource instead of the role's resource.
       if (!rules) throw notFound(resource, roleRef.name)
-      requireRules(request, rbac, rules)
+      confirmNoEscalation(request, rbac, rules)
     },
   }
 }
@@ -74,7 +74,7 @@ const everything: readonly PolicyRule[] = [
  * Returns true if only ownerReferences or finalizers change, as in the garbage collector's updates. Label changes are not exempt, because
  * labels select roles for aggregation.
  */
-function changesOwnersAlone({ object, oldObject, hasDifferentSystemFields }: AdmissionRequest): boolean {
+function isOnlyMutatingGcFields({ object, oldObject, hasDifferentSystemFields }: AdmissionRequest): boolean {
   return (
     !hasDifferentSystemFields &&
     object !== undefined &&
@@ -102,7 +102,7 @@ function missingRules(
     comparisons += count
     if (comparisons <= comparisonsMax) return
     const remedy = 'Split the role, or have a user with the "escalate" or "bind" verb make this change.'
-    throw refused(request, `the role grants too many permissions to check them for privilege escalation. ${remedy}`)
+    throw admissionForbidden(request, `the role grants too many permissions to check them for privilege escalation. ${remedy}`)
   }
   const missing: PolicyRule[] = []
   let length = 0
@@ -113,12 +113,12 @@ function missingRules(
   return { missing, isComplete: true }
 }
 
-function requireRules(request: AdmissionRequest, rbac: RbacAuthorizer, rules: readonly PolicyRule[]): void {
+function confirmNoEscalation(request: AdmissionRequest, rbac: RbacAuthorizer, rules: readonly PolicyRule[]): void {
   const { missing, isComplete } = missingRules(request, rbac, rules)
   if (missing.length === 0) return
   const { name } = request.user
   const groups = request.user.groups.map((group) => JSON.stringify(group)).join(' ')
-  throw refused(
+  throw admissionForbidden(
     request,
     `user ${JSON.stringify(name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${describeRules(missing)}${isComplete ? '' : '\n(the remaining permissions were not checked)'}`,
   )

@@ -2,13 +2,13 @@ import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import { hasReason, ignoreNotFound, internalError } from '../../../api/status.js'
 import type { Pod, ResourceQuota } from '../../../api/types/core-v1.js'
 import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount, subtractAmounts } from '../../../api/resource-usage/amount.js'
-import type { ClaimSurroundings } from '../../../api/resource-usage/claim.js'
+import type { ClaimLookups } from '../../../api/resource-usage/claim.js'
 import { countedBy } from '../../../api/resource-usage/counted.js'
 import { objectUsage, quotaCovers, type Usage } from '../../../api/resource-usage/object.js'
 import type { DeviceClass, ResourceClaim } from '../../../api/types/resource-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, refused, resourceText } from '../plugin.js'
+import { type AdmissionDeps, admissionForbidden, resourceText } from '../plugin.js'
 
 const triesMax = 10
 /**
@@ -22,7 +22,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
   const classes = access.lister<DeviceClass>(resources.deviceClasses)
   const pods = access.lister<Pod>(resources.pods)
   const claims = access.lister<ResourceClaim>(resources.resourceClaims)
-  const around: ClaimSurroundings = {
+  const around: ClaimLookups = {
     deviceClass: (name) => classes.get(name),
     pod: (key) => pods.get(key),
     claims: (namespace) => claims.list(namespace),
@@ -128,7 +128,7 @@ function requireKnownUsage(request: AdmissionRequest, { metadata, status }: Reso
     return usage.has(name) || (by?.group === group && by.resource === resource)
   })
   if (names.some((name) => status?.used?.[name] === undefined))
-    throw refused(request, `status unknown for quota: ${metadata.name}, resources: ${names.sort().join(',')}`)
+    throw admissionForbidden(request, `status unknown for quota: ${metadata.name}, resources: ${names.sort().join(',')}`)
 }
 
 /** Returns the new status.used, or undefined if it is unchanged. Throws if the quota would be exceeded. */
@@ -143,7 +143,7 @@ function chargeQuota(request: AdmissionRequest, quota: ResourceQuota, delta: Usa
   if (over.length > 0) {
     const list = (value: (name: string) => string) => over.map((name) => `${name}=${value(name)}`).join(',')
     const requested = list((name) => formatAmount(delta.get(name) ?? amountOf('0')))
-    throw refused(
+    throw admissionForbidden(
       request,
       `exceeded quota: ${quota.metadata.name}, requested: ${requested}, used: ${list((name) => used[name] ?? '0')}, limited: ${list((name) => hard[name] ?? '0')}`,
     )
@@ -164,7 +164,7 @@ function requireRequests(request: AdmissionRequest, quota: ResourceQuota): void 
       if (container.resources?.[side]?.[name] === undefined) missing.set(full, [...(missing.get(full) ?? []), container.name])
   if (missing.size === 0) return
   const text = [...missing].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, containers]) => `${name} for: ${containers.join(',')}`)
-  throw refused(request, `failed quota: ${quota.metadata.name}: must specify ${text.join('; ')}`)
+  throw admissionForbidden(request, `failed quota: ${quota.metadata.name}: must specify ${text.join('; ')}`)
 }
 
 function computeName(full: string): { full: string; side: 'requests' | 'limits'; name: string } | undefined {

@@ -4,7 +4,7 @@ import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
 import { resources } from '../../../client/resources.js'
 import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 import { mergeTolerations } from './tolerations.js'
 
 /** Applies the overhead, node selector and tolerations of a pod's RuntimeClass (KEP-585, KEP-688). */
@@ -25,7 +25,7 @@ export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
       if (Object.keys(overhead).length === 0) return
       const found = runtimeClassName ? await find('', runtimeClassName) : undefined
       if (!found?.overhead?.podFixed)
-        throw refused(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead')
+        throw admissionForbidden(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead')
     },
   }
 }
@@ -33,17 +33,17 @@ export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
 function apply(request: AdmissionRequest, pod: Pod, runtimeClass: RuntimeClass | undefined): void {
   const spec = pod.spec
   if (!spec) return
-  if (!runtimeClass) throw refused(request, `pod rejected: RuntimeClass "${spec.runtimeClassName}" not found`)
+  if (!runtimeClass) throw admissionForbidden(request, `pod rejected: RuntimeClass "${spec.runtimeClassName}" not found`)
   const overhead = runtimeClass.overhead?.podFixed
   if (overhead) {
     if (Object.keys(spec.overhead ?? {}).length > 0 && !sameAmounts(spec.overhead ?? {}, overhead))
-      throw refused(request, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead")
+      throw admissionForbidden(request, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead")
     spec.overhead = { ...overhead }
   }
   const { nodeSelector = {}, tolerations = [] } = runtimeClass.scheduling ?? {}
   for (const [key, value] of Object.entries(nodeSelector))
     if (spec.nodeSelector?.[key] !== undefined && spec.nodeSelector[key] !== value)
-      throw refused(
+      throw admissionForbidden(
         request,
         `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${spec.nodeSelector[key]}`,
       )

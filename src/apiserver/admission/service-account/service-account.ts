@@ -7,7 +7,7 @@ import { podReferences } from '../../../api/pods/references.js'
 import { pathSegmentErrors } from '../../../api/validation/name-errors.js'
 import { podTokenSeconds } from '../../authn/service-account/issuer.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, on, refused } from '../plugin.js'
+import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 import { waitForDefaultAccount } from './default-account.js'
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount'
@@ -25,7 +25,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
   const apply = (request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined) => {
     const name = pod.spec?.serviceAccountName ?? ''
     if (!account)
-      throw refused(request, `error looking up service account ${request.namespace}/${name}: serviceaccount "${name}" not found`)
+      throw admissionForbidden(request, `error looking up service account ${request.namespace}/${name}: serviceaccount "${name}" not found`)
     if (wantsToken(pod, account)) mountToken(pod, () => volumePrefix + random.suffix(5))
     if (pod.spec && !pod.spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
       pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }))
@@ -39,7 +39,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
     mutate(request) {
       const pod = request.object as unknown as Pod
       if (request.operation !== 'CREATE' || request.subresource !== '') return undefined
-      if (isMirror(pod)) return refuseMirrorWithRights(request, pod)
+      if (isMirror(pod)) return checkMirrorPod(request, pod)
       const spec = (pod.spec ??= { containers: [] })
       spec.serviceAccountName ||= 'default'
       // Some clients still read this deprecated alias.
@@ -51,7 +51,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
     },
     validate(request) {
       const pod = request.object as unknown as Pod
-      if (request.operation === 'CREATE' && isMirror(pod)) return refuseMirrorWithRights(request, pod)
+      if (request.operation === 'CREATE' && isMirror(pod)) return checkMirrorPod(request, pod)
       const account = find(request.namespace, pod.spec?.serviceAccountName || 'default')
       return account instanceof Promise ? account.then((found) => checkSecrets(request, pod, found)) : checkSecrets(request, pod, account)
     },
@@ -61,12 +61,12 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
 const isMirror = (pod: Pod) => pod.metadata.annotations?.[configMirrorAnnotation] !== undefined
 
 /** A node creates mirror pods, so they must not give it access to ServiceAccounts or Secrets. */
-function refuseMirrorWithRights(request: AdmissionRequest, pod: Pod): void {
-  if (pod.spec?.serviceAccountName) throw refused(request, 'a mirror pod may not reference service accounts')
+function checkMirrorPod(request: AdmissionRequest, pod: Pod): void {
+  if (pod.spec?.serviceAccountName) throw admissionForbidden(request, 'a mirror pod may not reference service accounts')
   const references = podReferences(pod)
-  if (references.secrets.size > 0) throw refused(request, 'a mirror pod may not reference secrets')
+  if (references.secrets.size > 0) throw admissionForbidden(request, 'a mirror pod may not reference secrets')
   if (pod.spec?.volumes?.some((volume) => volume.projected?.sources?.some((source) => source.serviceAccountToken)))
-    throw refused(request, 'a mirror pod may not use ServiceAccountToken volume projections')
+    throw admissionForbidden(request, 'a mirror pod may not use ServiceAccountToken volume projections')
 }
 
 function wantsToken(pod: Pod, account: ServiceAccount): boolean {
@@ -109,8 +109,8 @@ function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccou
     : ((spec?.ephemeralContainers ?? []) as Container[])
   const mounted = isNew ? (spec?.volumes ?? []).flatMap(({ secret }) => (secret ? [secret.secretName] : [])) : []
   const pulled = isNew ? (spec?.imagePullSecrets ?? []) : []
-  refuseOthers(request, account?.secrets, [...mounted, ...containers.flatMap(secretsOfEnvironment)])
-  refuseOthers(
+  requireListedSecrets(request, account?.secrets, [...mounted, ...containers.flatMap(secretsOfEnvironment)])
+  requireListedSecrets(
     request,
     account?.imagePullSecrets,
     pulled.map(({ name }) => name),
@@ -124,12 +124,12 @@ function secretsOfEnvironment({ env, envFrom }: Container): (string | undefined)
   ]
 }
 
-function refuseOthers(
+function requireListedSecrets(
   request: AdmissionRequest,
   listed: readonly { readonly name?: string }[] | undefined,
   used: readonly (string | undefined)[],
 ): void {
   const allowed = new Set((listed ?? []).map(({ name = '' }) => name))
   const other = used.map((name = '') => name).find((name) => !allowed.has(name))
-  if (other !== undefined) throw refused(request, `the pod's ServiceAccount does not reference the Secret "${other}"`)
+  if (other !== undefined) throw admissionForbidden(request, `the pod's ServiceAccount does not reference the Secret "${other}"`)
 }

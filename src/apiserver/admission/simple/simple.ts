@@ -1,7 +1,7 @@
 import { allContainers } from '../../../api/pods/containers.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
-import { on, refused } from '../plugin.js'
+import { on, admissionForbidden } from '../plugin.js'
 
 /** Small upstream plugins that are disabled by default. */
 
@@ -11,7 +11,7 @@ export const alwaysDenyAll: AdmissionPlugin = {
   name: 'AlwaysDeny',
   handles: () => true,
   validate(request) {
-    throw refused(request, 'admission control is denying all modifications')
+    throw admissionForbidden(request, 'admission control is denying all modifications')
   },
 }
 
@@ -34,7 +34,7 @@ export const alwaysPullImages: AdmissionPlugin = {
       ...(spec?.volumes ?? []).flatMap(({ name, image }) => (image ? [[`volume "${name}"`, image.pullPolicy]] : [])),
     ]
     const other = policies.find(([, policy]) => policy !== 'Always')
-    if (other) throw refused(request, `the image pull policy of ${other[0]} is "${other[1]}", but must be "Always"`)
+    if (other) throw admissionForbidden(request, `the image pull policy of ${other[0]} is "${other[1]}", but must be "Always"`)
   },
 }
 
@@ -54,6 +54,6 @@ export const denyServiceExternalIps: AdmissionPlugin = {
     const of = (object: unknown) => (object as Service | undefined)?.spec?.externalIPs ?? []
     const known = new Set(of(request.oldObject))
     if (of(request.object).some((address) => !known.has(address)))
-      throw refused(request, 'Use of external IPs is denied by admission control.')
+      throw admissionForbidden(request, 'Use of external IPs is denied by admission control.')
   },
 }

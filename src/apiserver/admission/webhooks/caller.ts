@@ -19,7 +19,7 @@ export interface WebhookCall {
 }
 
 /** The webhook responded with a status other than 2xx. */
-export class WebhookRefusal extends Error {
+export class WebhookStatusError extends Error {
   override readonly name = 'WebhookRefusal'
 }
 

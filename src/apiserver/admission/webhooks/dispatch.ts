@@ -3,14 +3,14 @@ import { badRequest, internalError } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import { callWebhook, SkippedWebhook } from '../../webhooks/call-webhook.js'
 import type { AdmissionRequest } from '../admission.js'
-import { type AdmissionDeps, refused } from '../plugin.js'
+import { type AdmissionDeps, admissionForbidden } from '../plugin.js'
 import { AdmissionEvaluation } from '../policies/evaluation.js'
 import { evaluateConditions, matchConditionsBudget } from '../policies/match-conditions.js'
 import type { PolicyRun } from '../policies/policy-run.js'
 import type { RequestView } from '../policies/request-views.js'
 import type { VersionedObjects, ViewedObjects } from '../policies/versioned-objects.js'
 import type { WebhookCaller } from './caller.js'
-import { InvalidAnswer, readAnswer, refusalOf, type ReviewAnswer, reviewOf, reviewVersion } from './review.js'
+import { InvalidReviewResponse, readReviewResponse, denialOf, type ReviewResponse, reviewOf, reviewVersion } from './review.js'
 import type { MatchedHook } from './webhook-source.js'
 
 export interface DispatchDeps {
@@ -28,7 +28,7 @@ function objectsIn(view: RequestView, objects: VersionedObjects): Promise<Viewed
 }
 
 /** Returns true if the selectors and matchConditions match. A condition error throws unless the failurePolicy is Ignore. */
-export async function isAsked(
+export async function shouldCallHook(
   { hook, view }: MatchedHook,
   request: AdmissionRequest,
   { admission, run, objects }: DispatchDeps,
@@ -44,7 +44,7 @@ export async function isAsked(
   const outcome = await evaluation.whole(() => evaluateConditions(compiled, evaluation, evaluation.values(undefined)))
   if ('matches' in outcome) return outcome.matches
   if (webhook.failurePolicy === 'Ignore') return false
-  throw refused(request, outcome.error)
+  throw admissionForbidden(request, outcome.error)
 }
 
 const timeoutSecondsDefault = 10
@@ -57,18 +57,18 @@ export interface Call {
 }
 
 /** Calls the webhook. Returns undefined for an ignored failure, and throws for a denial or any other failure. */
-export async function ask(
+export async function callHook(
   { hook, view }: MatchedHook,
   request: AdmissionRequest,
   deps: DispatchDeps,
   { phase, round, index }: Call,
-): Promise<ReviewAnswer | undefined> {
+): Promise<ReviewResponse | undefined> {
   const { webhook } = hook
   if (request.dryRun && webhook.sideEffects !== 'None' && webhook.sideEffects !== 'NoneOnDryRun')
     throw badRequest(`admission webhook ${JSON.stringify(webhook.name)} does not support dry run`)
   const { clientConfig, timeoutSeconds = timeoutSecondsDefault } = webhook
   const viewed = await objectsIn(view, deps.objects)
-  let answer: ReviewAnswer
+  let answer: ReviewResponse
   try {
     const version = reviewVersion(webhook.admissionReviewVersions)
     if (!version) throw new Error('webhook does not accept known AdmissionReview versions (v1, v1beta1)')
@@ -78,7 +78,7 @@ export async function ask(
       ...deps.admission,
       call: deps.call,
     })
-    answer = readAnswer({ version, uid, mutates: phase === 'mutation' }, text)
+    answer = readReviewResponse({ version, uid, mutates: phase === 'mutation' }, text)
   } catch (error) {
     const isSkipped = error instanceof SkippedWebhook
     if (isSkipped) request.warn(`the permissive cluster skipped webhook ${JSON.stringify(webhook.name)}: ${error.message}`)
@@ -86,12 +86,12 @@ export async function ask(
       request.annotate?.(`failed-open.${phase}.webhook.admission.k8s.io/round_${round}_index_${index}`, webhook.name)
       return undefined
     }
-    const why = error instanceof InvalidAnswer ? error.message : `failed to call webhook: ${messageOf(error)}`
+    const why = error instanceof InvalidReviewResponse ? error.message : `failed to call webhook: ${messageOf(error)}`
     throw internalError(`failed calling webhook ${JSON.stringify(webhook.name)}: ${why}`)
   }
   // A header cannot contain control characters.
   for (const warning of answer.warnings) if (!/\p{Cc}/u.test(warning)) request.warn(warning)
   for (const [key, value] of Object.entries(answer.auditAnnotations)) request.annotate?.(`${webhook.name}/${key}`, String(value))
-  if (!answer.allowed) throw refusalOf(webhook.name, answer.status)
+  if (!answer.allowed) throw denialOf(webhook.name, answer.status)
   return answer
 }

@@ -1,6 +1,6 @@
 /** Builds AdmissionReview requests and parses their responses. */
 import { stringifyJson } from '../../../api/codec/exact-json.js'
-import { jsonFault } from '../../../api/codec/json-fault.js'
+import { jsonSyntaxError } from '../../../api/codec/json-syntax-error.js'
 import { StatusError } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Status } from '../../../api/types/meta-v1.js'
@@ -8,7 +8,7 @@ import type { AdmissionRequest } from '../admission.js'
 import type { RequestView } from '../policies/request-views.js'
 import type { ViewedObjects } from '../policies/versioned-objects.js'
 
-export interface ReviewAnswer {
+export interface ReviewResponse {
   readonly allowed: boolean
   readonly status?: Status
   readonly warnings: readonly string[]
@@ -22,7 +22,7 @@ export interface ReviewAnswer {
 const versions = ['v1', 'v1beta1'] as const
 type Version = (typeof versions)[number]
 
-export interface Question {
+export interface SentReview {
   readonly version: Version
   readonly uid: string
   /** Whether the response may contain a patch. */
@@ -66,14 +66,14 @@ export function reviewOf(version: Version, uid: string, request: AdmissionReques
 }
 
 /** The webhook responded with an invalid AdmissionReview. */
-export class InvalidAnswer extends Error {
+export class InvalidReviewResponse extends Error {
   override readonly name = 'InvalidAnswer'
 }
 
-const invalid = (why: string) => new InvalidAnswer(`received invalid webhook response: ${why}`)
+const invalid = (why: string) => new InvalidReviewResponse(`received invalid webhook response: ${why}`)
 
 /** Parses a response. Throws a plain Error if it cannot be decoded, and InvalidReviewResponse if its content is invalid. */
-export function readAnswer({ version, uid, mutates }: Question, text: string): ReviewAnswer {
+export function readReviewResponse({ version, uid, mutates }: SentReview, text: string): ReviewResponse {
   const review = parsed(text, (why) => new Error(`couldn't get version/kind; json parse error: ${why}`))
   const { response, kind, apiVersion } = (review ?? {}) as { kind?: unknown; apiVersion?: unknown; response?: Record<string, unknown> }
   if (version === 'v1') {
@@ -102,21 +102,21 @@ function parsed(text: string, refusal: (why: string) => Error): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw refusal(jsonFault(text) ?? messageOf(error))
+    throw refusal(jsonSyntaxError(text) ?? messageOf(error))
   }
 }
 
 /** Decodes a base64 patch, and omits an empty one. */
-function patchOf(encoded: string, type: unknown): Pick<ReviewAnswer, 'patch'> {
+function patchOf(encoded: string, type: unknown): Pick<ReviewResponse, 'patch'> {
   const patch = new TextDecoder().decode(Uint8Array.from(atob(encoded), (c) => c.charCodeAt(0)))
-  const operations = parsed(patch, (why) => new InvalidAnswer(`received undecodable patch in webhook response: ${why}`))
+  const operations = parsed(patch, (why) => new InvalidReviewResponse(`received undecodable patch in webhook response: ${why}`))
   if (operations === null || (Array.isArray(operations) && operations.length === 0)) return {}
-  if (type !== 'JSONPatch') throw new InvalidAnswer(`unsupported patch type ${JSON.stringify(type)}`)
+  if (type !== 'JSONPatch') throw new InvalidReviewResponse(`unsupported patch type ${JSON.stringify(type)}`)
   return { patch }
 }
 
 /** Returns the error that a client receives when a webhook denies its request. */
-export function refusalOf(webhook: string, status: Status | undefined): StatusError {
+export function denialOf(webhook: string, status: Status | undefined): StatusError {
   const by = `admission webhook ${JSON.stringify(webhook)} denied the request`
   const message = status?.message ? `${by}: ${status.message}` : status?.reason ? `${by}: ${status.reason}` : `${by} without explanation`
   // A denial must never have a success code.

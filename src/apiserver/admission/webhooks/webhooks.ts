@@ -15,7 +15,7 @@ import { PolicyRun } from '../policies/policy-run.js'
 import { ConvertBackError, VersionedObjects } from '../policies/versioned-objects.js'
 import { type Mutator, runMutators } from '../reinvocation.js'
 import type { WebhookCaller } from './caller.js'
-import { ask, type Call, type DispatchDeps, isAsked } from './dispatch.js'
+import { callHook, type Call, type DispatchDeps, shouldCallHook } from './dispatch.js'
 import { type MatchedHook, WebhookSource } from './webhook-source.js'
 
 const group = { group: 'admissionregistration.k8s.io', version: 'v1' }
@@ -35,8 +35,10 @@ export function validatingAdmissionWebhook(admission: AdmissionDeps, call: Webho
 
 async function validate(matched: readonly MatchedHook[], request: AdmissionRequest, deps: DispatchDeps): Promise<void> {
   const asked: MatchedHook[] = []
-  for (const each of matched) if (await isAsked(each, request, deps)) asked.push(each)
-  const outcomes = await Promise.allSettled(asked.map((each, index) => ask(each, request, deps, { phase: 'validating', round: 0, index })))
+  for (const each of matched) if (await shouldCallHook(each, request, deps)) asked.push(each)
+  const outcomes = await Promise.allSettled(
+    asked.map((each, index) => callHook(each, request, deps, { phase: 'validating', round: 0, index })),
+  )
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
 }
 
@@ -62,7 +64,7 @@ function mutatorOf(matched: MatchedHook, request: AdmissionRequest, deps: Dispat
     id: `webhook/${configuration}/${webhook.name}`,
     reinvocationPolicy: webhook.reinvocationPolicy,
     async invoke() {
-      if (!(await isAsked(matched, request, deps))) return false
+      if (!(await shouldCallHook(matched, request, deps))) return false
       await change(matched, request, deps, call)
       return true
     },
@@ -70,7 +72,7 @@ function mutatorOf(matched: MatchedHook, request: AdmissionRequest, deps: Dispat
 }
 
 async function change(matched: MatchedHook, request: AdmissionRequest, deps: DispatchDeps, call: Call): Promise<void> {
-  const answer = await ask(matched, request, deps, call)
+  const answer = await callHook(matched, request, deps, call)
   if (!answer || !request.object) return
   const { view, hook } = matched
   const who = { configuration: hook.configuration, webhook: hook.webhook.name }

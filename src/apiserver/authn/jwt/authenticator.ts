@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
-import { agnosticAudiences, type TokenAuthenticator, TokenRefusal } from '../token-authenticator.js'
+import { agnosticAudiences, type TokenAuthenticator, InvalidTokenError } from '../token-authenticator.js'
 import type { JwtConfiguration } from './configuration.js'
 import { withDistributedClaim } from './distributed-claims.js'
 import { type Fetch, IssuerKeys } from './issuer-keys.js'
@@ -61,7 +61,7 @@ export function jwtTokens(
         .catch((error: unknown) => {
           // The client does not see the reason, so log it.
           logger.warn('Unable to authenticate the request', { issuer: url, error: messageOf(error) })
-          throw new TokenRefusal(messageOf(error))
+          throw new InvalidTokenError(messageOf(error))
         })
     },
   }

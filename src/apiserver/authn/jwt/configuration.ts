@@ -65,7 +65,7 @@ function validate({ jwt, anonymous }: AuthenticationConfiguration, faults: Field
     urls.add(`${at}.issuer.url`, one.issuer.url)
     discoveryUrls.add(`${at}.issuer.discoveryURL`, one.issuer.discoveryURL)
     claimRuleFaults(faults, `${at}.claimValidationRules`, one.claimValidationRules)
-    mappingFaults(faults, `${at}.claimMappings`, one)
+    validateClaimMappings(faults, `${at}.claimMappings`, one)
     const expressions = new Unique(faults)
     for (const [place, { expression }] of one.userValidationRules.entries()) {
       const path = `${at}.userValidationRules[${place}].expression`
@@ -146,10 +146,10 @@ function claimRuleFaults(faults: FieldErrors, path: string, rules: JwtConfigurat
   }
 }
 
-function mappingFaults(faults: FieldErrors, path: string, { claimMappings, claimValidationRules }: JwtConfiguration): void {
+function validateClaimMappings(faults: FieldErrors, path: string, { claimMappings, claimValidationRules }: JwtConfiguration): void {
   const { username, groups, uid, extra } = claimMappings
   if (username.claim === '' && username.expression === '') faults.required(`${path}.username`, 'claim or expression is required')
-  for (const [name, mapping] of Object.entries({ username, groups })) mappingFault(faults, `${path}.${name}`, mapping)
+  for (const [name, mapping] of Object.entries({ username, groups })) validateClaimOrExpression(faults, `${path}.${name}`, mapping)
   if (uid.claim !== '' && uid.expression !== '') faults.invalid(`${path}.uid`, '', "claim and expression can't both be set")
   else if (uid.expression !== '') compiled(faults, `${path}.uid.expression`, uid.expression, compileMapping)
   const keys = new Unique(faults)
@@ -173,7 +173,7 @@ function mappingFaults(faults: FieldErrors, path: string, { claimMappings, claim
     )
 }
 
-function mappingFault(faults: FieldErrors, path: string, { claim, prefix, expression }: Mapping): void {
+function validateClaimOrExpression(faults: FieldErrors, path: string, { claim, prefix, expression }: Mapping): void {
   if (claim !== '' && expression !== '') return faults.invalid(path, '', "claim and expression can't both be set")
   if (claim !== '' && prefix === undefined)
     faults.required(`${path}.prefix`, 'prefix is required when claim is set. It can be set to an empty string to disable prefixing')

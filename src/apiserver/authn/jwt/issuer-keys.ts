@@ -17,13 +17,13 @@ export interface IssuerKeysOptions {
 }
 
 /** The minimum time between fetches, so that clients cannot flood the issuer by sending unknown keys. */
-const askEveryMs = 10_000
+const refreshIntervalMs = 10_000
 
 export class IssuerKeys {
   readonly #options: IssuerKeysOptions
   #keys: ReturnType<typeof createLocalJWKSet> | undefined
-  #asking: Promise<void> | undefined
-  #askedMs = Number.NEGATIVE_INFINITY
+  #refreshing: Promise<void> | undefined
+  #refreshedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: IssuerKeysOptions) {
     this.#options = options
@@ -46,17 +46,17 @@ export class IssuerKeys {
   /** Fetches the keys, unless the last fetch was too recent. */
   refresh(): Promise<void> {
     const { clock, logger, url } = this.#options
-    if (!this.#asking && clock.monotonic() - this.#askedMs >= askEveryMs) {
-      this.#askedMs = clock.monotonic()
-      this.#asking = this.#load()
+    if (!this.#refreshing && clock.monotonic() - this.#refreshedMs >= refreshIntervalMs) {
+      this.#refreshedMs = clock.monotonic()
+      this.#refreshing = this.#load()
         .catch((error: unknown) =>
           logger.error('Failed to fetch the signing keys of the token issuer', { issuer: url, error: messageOf(error) }),
         )
         .finally(() => {
-          this.#asking = undefined
+          this.#refreshing = undefined
         })
     }
-    return this.#asking ?? Promise.resolve()
+    return this.#refreshing ?? Promise.resolve()
   }
 
   async #load(): Promise<void> {

@@ -25,7 +25,7 @@ export function claimsToUser({ claimMappings, claimValidationRules, userValidati
   const checkClaims = claimValidationRules.map(claimRule)
   const checkUser = userValidationRules.map(({ expression, message }) => {
     const program = programOf(compileUserRule(expression))
-    return (user: UserInfo) => judge(evaluateUser(program, user), expression, message)
+    return (user: UserInfo) => assertRulePassed(evaluateUser(program, user), expression, message)
   })
   return (claims) => {
     const id = uid?.(claims)
@@ -83,7 +83,7 @@ function claimRule({
 }: JwtConfiguration['claimValidationRules'][number]): (claims: Claims) => void {
   if (expression !== '') {
     const program = programOf(compileClaimRule(expression))
-    return (claims) => judge(evaluateClaims(program, claims), expression, message)
+    return (claims) => assertRulePassed(evaluateClaims(program, claims), expression, message)
   }
   return (claims) => {
     if (!Object.hasOwn(claims, claim)) throw new Error(`required claim ${claim} not present in ID token`)
@@ -91,7 +91,7 @@ function claimRule({
   }
 }
 
-function judge(value: unknown, expression: string, message: string): void {
+function assertRulePassed(value: unknown, expression: string, message: string): void {
   if (value === true) return
   const why = value instanceof CelError ? value.message : message || 'the expression did not evaluate to true'
   throw new Error(`validation expression '${expression}' failed: ${why}`)

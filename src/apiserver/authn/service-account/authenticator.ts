@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../../base/clock.js'
 import type { ServerAccess } from '../../access.js'
 import type { UserInfo } from '../authenticator.js'
-import { type TokenAnswer, type TokenAuthenticator, TokenRefusal } from '../token-authenticator.js'
+import { type TokenResponse, type TokenAuthenticator, InvalidTokenError } from '../token-authenticator.js'
 import { groupsOf, legacyIssuer, readClaims, type TokenClaims, userName } from './claims.js'
 import type { VerificationKey } from './keys.js'
 import { leewaySeconds, tokenLiveness } from './liveness.js'
@@ -36,20 +36,20 @@ interface Verified {
 export function serviceAccountTokens(options: ServiceAccountTokenOptions): TokenAuthenticator {
   const { clock } = options
   const issuers = new Set([...options.issuers, legacyIssuer])
-  const verified = new LRUCache<string, Verified | TokenRefusal>({ max: cachedTokensMax })
-  const faultOf = tokenLiveness(options)
+  const verified = new LRUCache<string, Verified | InvalidTokenError>({ max: cachedTokensMax })
+  const rejectionOf = tokenLiveness(options)
 
-  const check = (token: string, found: Verified | TokenRefusal, asked: readonly string[]) => {
-    if (found instanceof TokenRefusal) throw found
+  const check = (token: string, found: Verified | InvalidTokenError, asked: readonly string[]) => {
+    if (found instanceof InvalidTokenError) throw found
     const audiences = audiencesOf(found.claims, asked, options.issuers)
     const now = clock.now() / 1000
     assertInTime(found.claims, now)
-    const conclude = (fault: string | undefined): TokenAnswer => {
-      if (fault !== undefined) throw new TokenRefusal(fault)
+    const conclude = (fault: string | undefined): TokenResponse => {
+      if (fault !== undefined) throw new InvalidTokenError(fault)
       options.used?.(useOf(found.claims, now))
       return { user: found.user, audiences }
     }
-    const fault = faultOf(found.claims, token)
+    const fault = rejectionOf(found.claims, token)
     return fault instanceof Promise ? fault.then(conclude) : conclude(fault)
   }
   return {
@@ -70,9 +70,9 @@ export function serviceAccountTokens(options: ServiceAccountTokenOptions): Token
 }
 
 function assertInTime({ expiresAt, notBefore, issuedAt }: TokenClaims, now: number): void {
-  if (now < notBefore - leewaySeconds) throw new TokenRefusal('service account token is not valid yet')
-  if (now > expiresAt + leewaySeconds) throw new TokenRefusal('service account token has expired')
-  if (now < issuedAt - leewaySeconds) throw new TokenRefusal('service account token is issued in the future')
+  if (now < notBefore - leewaySeconds) throw new InvalidTokenError('service account token is not valid yet')
+  if (now > expiresAt + leewaySeconds) throw new InvalidTokenError('service account token has expired')
+  if (now < issuedAt - leewaySeconds) throw new InvalidTokenError('service account token is issued in the future')
 }
 
 function useOf({ kind, warnAfter }: TokenClaims, now: number): TokenUse {
@@ -93,24 +93,24 @@ function issuerOf(token: string): string | undefined {
   }
 }
 
-async function verify(token: string, keys: readonly VerificationKey[]): Promise<Verified | TokenRefusal> {
+async function verify(token: string, keys: readonly VerificationKey[]): Promise<Verified | InvalidTokenError> {
   let id: string | undefined
   try {
     id = decodeProtectedHeader(token).kid
   } catch {
-    return new TokenRefusal('malformed header')
+    return new InvalidTokenError('malformed header')
   }
   const named = keys.filter((key) => key.id === id)
   for (const key of named.length > 0 ? named : keys) {
     try {
       const { payload } = await compactVerify(token, key.publicKey, { algorithms: [key.algorithm] })
       const claims = readClaims(JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>)
-      return claims ? { claims, user: userOf(claims) } : new TokenRefusal('the token is missing the ServiceAccount claims')
+      return claims ? { claims, user: userOf(claims) } : new InvalidTokenError('the token is missing the ServiceAccount claims')
     } catch {
       // Try the next key. `kid` is only a hint, and old tokens lack it.
     }
   }
-  return new TokenRefusal(id && named.length === 0 ? 'invalid signature, no keys found' : 'invalid signature')
+  return new InvalidTokenError(id && named.length === 0 ? 'invalid signature, no keys found' : 'invalid signature')
 }
 
 /** Legacy tokens have no audience: they are for the API server only, whose audiences default to its issuer. */
@@ -119,7 +119,7 @@ function audiencesOf(claims: TokenClaims, asked: readonly string[], issuers: rea
   const both = asked.filter((audience) => own.includes(audience))
   if (both.length > 0) return both
   const list = (audiences: readonly string[]) => `[${audiences.map((audience) => JSON.stringify(audience)).join(' ')}]`
-  throw new TokenRefusal(`token audiences ${list(own)} is invalid for the target audiences ${list(asked)}`)
+  throw new InvalidTokenError(`token audiences ${list(own)} is invalid for the target audiences ${list(asked)}`)
 }
 
 function userOf(claims: TokenClaims): UserInfo {

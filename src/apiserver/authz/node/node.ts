@@ -6,7 +6,7 @@ import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { ServerAccess } from '../../access.js'
 import type { Attributes, Authorizer, Decision } from '../authorizer.js'
-import { demands } from '../selectors.js'
+import { requiresFieldValue } from '../selectors.js'
 import { compileRule, ruleAllows } from '../rbac/rule.js'
 import { nodeNameOf } from './identity.js'
 import { NodeReferences, type ReferencedResource } from './references.js'
@@ -21,7 +21,7 @@ export interface NodeAuthorizer extends Authorizer {
 }
 
 const allow: Decision = { verdict: 'allow', reason: '' }
-const refuse = (reason: string): Decision => ({ verdict: 'no opinion', reason })
+const noOpinion = (reason: string): Decision => ({ verdict: 'no opinion', reason })
 
 /**
  * Lets a kubelet read the objects that its pods use and write its own objects (KEP-279, and KEP-4601 for selectors). Other requests fall
@@ -52,7 +52,7 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
     authorize(asked) {
       const node = nodeNameOf(asked.user)
       if (node === undefined) return { verdict: 'no opinion', reason: '' }
-      if (node === '') return refuse(`unknown node for user ${JSON.stringify(asked.user.name)}`)
+      if (node === '') return noOpinion(`unknown node for user ${JSON.stringify(asked.user.name)}`)
       const of = asked.resource
       const rule = of && rules.get(of.group ? `${of.resource}.${of.group}` : of.resource)
       return rule ? rule(node, asked, of) : byRules(asked)
@@ -92,7 +92,7 @@ interface RuleDeps {
 }
 
 const reading = new Set(['get', 'list', 'watch'])
-const noRelation = (node: string, what: string) => refuse(`no relationship found between node '${node}' and this object${what}`)
+const noRelation = (node: string, what: string) => noOpinion(`no relationship found between node '${node}' and this object${what}`)
 
 function rulesOf({ references, pods, attachments, slices, certificateRequests, byRules }: RuleDeps): ReadonlyMap<string, Rule> {
   const used = (resource: ReferencedResource) => (node: string, of: Resource) =>
@@ -100,9 +100,9 @@ function rulesOf({ references, pods, attachments, slices, certificateRequests, b
   const whole =
     (verbs: ReadonlySet<string>, check: (node: string, of: Resource) => Decision): Rule =>
     (node, asked, of) => {
-      if (!verbs.has(asked.verb)) return refuse(`can only read resources of this type`)
-      if (of.subresource !== '') return refuse(`cannot read subresource`)
-      if (of.name === '') return refuse('No Object name found')
+      if (!verbs.has(asked.verb)) return noOpinion(`can only read resources of this type`)
+      if (of.subresource !== '') return noOpinion(`cannot read subresource`)
+      if (of.name === '') return noOpinion('No Object name found')
       return check(node, of)
     }
   const get = new Set(['get'])
@@ -115,8 +115,8 @@ function rulesOf({ references, pods, attachments, slices, certificateRequests, b
       'persistentvolumeclaims',
       (node, asked, of) => {
         if (of.subresource !== 'status') return claim(node, asked, of)
-        if (!['get', 'update', 'patch'].includes(asked.verb)) return refuse('can only get/update/patch this type')
-        return of.name === '' ? refuse('No Object name found') : used('persistentvolumeclaims')(node, of)
+        if (!['get', 'update', 'patch'].includes(asked.verb)) return noOpinion('can only get/update/patch this type')
+        return of.name === '' ? noOpinion('No Object name found') : used('persistentvolumeclaims')(node, of)
       },
     ],
     ['persistentvolumes', whole(get, (node, of) => (references.usesVolume(node, of.name) ? allow : noRelation(node, '')))],
@@ -128,8 +128,8 @@ function rulesOf({ references, pods, attachments, slices, certificateRequests, b
       'serviceaccounts',
       (node, asked, of) => {
         const permitted = of.subresource === 'token' ? asked.verb === 'create' : of.subresource === '' && asked.verb === 'get'
-        if (!permitted) return refuse('can only get service accounts and create their tokens')
-        return of.name === '' ? refuse('No Object name found') : used('serviceaccounts')(node, of)
+        if (!permitted) return noOpinion('can only get service accounts and create their tokens')
+        return of.name === '' ? noOpinion('No Object name found') : used('serviceaccounts')(node, of)
       },
     ],
     ['leases.coordination.k8s.io', ownLease],
@@ -143,55 +143,57 @@ function rulesOf({ references, pods, attachments, slices, certificateRequests, b
 
 const ownLease: Rule = (node, asked, of) => {
   if (!['get', 'create', 'update', 'patch', 'delete'].includes(asked.verb))
-    return refuse('can only get, create, update, patch, or delete a node lease')
-  if (of.namespace !== nodeLeaseNamespace) return refuse(`can only access leases in the "kube-node-lease" system namespace`)
+    return noOpinion('can only get, create, update, patch, or delete a node lease')
+  if (of.namespace !== nodeLeaseNamespace) return noOpinion(`can only access leases in the "kube-node-lease" system namespace`)
   // A create request has the name in its body, which NodeRestriction checks.
   return asked.verb === 'create' || of.name === node
     ? allow
-    : refuse('can only access node lease with the same name as the requesting node')
+    : noOpinion('can only access node lease with the same name as the requesting node')
 }
 
 const ownCsiNode: Rule = (node, asked, of) => {
   if (!['get', 'create', 'update', 'patch', 'delete'].includes(asked.verb))
-    return refuse('can only get, create, update, patch, or delete a CSINode')
-  if (of.subresource !== '') return refuse('cannot authorize CSINode subresources')
-  return asked.verb === 'create' || of.name === node ? allow : refuse('can only access CSINode with the same name as the requesting node')
+    return noOpinion('can only get, create, update, patch, or delete a CSINode')
+  if (of.subresource !== '') return noOpinion('cannot authorize CSINode subresources')
+  return asked.verb === 'create' || of.name === node
+    ? allow
+    : noOpinion('can only access CSINode with the same name as the requesting node')
 }
 
 const ownSlices =
   (slices: RuleDeps['slices']): Rule =>
   (node, asked, of) => {
-    if (of.subresource !== '') return refuse('cannot authorize ResourceSlice subresources')
+    if (of.subresource !== '') return noOpinion('cannot authorize ResourceSlice subresources')
     // A create request has the node name in its body, which NodeRestriction checks.
     if (asked.verb === 'create') return allow
     if (['get', 'update', 'patch', 'delete'].includes(asked.verb))
       return slices.get(of.name)?.spec?.nodeName === node ? allow : noRelation(node, '')
     if (!['list', 'watch', 'deletecollection'].includes(asked.verb))
-      return refuse(
+      return noOpinion(
         'only the following verbs are allowed for a ResourceSlice: create, delete, deletecollection, get, list, patch, update, watch',
       )
-    return demands(of.fieldSelector, 'spec.nodeName', node)
+    return requiresFieldValue(of.fieldSelector, 'spec.nodeName', node)
       ? allow
-      : refuse('can only list/watch/deletecollection resourceslices with nodeName field selector')
+      : noOpinion('can only list/watch/deletecollection resourceslices with nodeName field selector')
   }
 
 const ownCertificateRequests =
   (requests: RuleDeps['certificateRequests']): Rule =>
   (node, { verb }, of) => {
-    if (of.subresource !== '') return refuse('nodes may not access the status subresource of PodCertificateRequests')
+    if (of.subresource !== '') return noOpinion('nodes may not access the status subresource of PodCertificateRequests')
     // NodeRestriction checks the body of a new request.
     if (verb === 'create') return allow
     if (verb === 'get') return requests.get(`${of.namespace}/${of.name}`)?.spec.nodeName === node ? allow : noRelation(node, '')
-    if (!reading.has(verb)) return refuse(`nodes may not ${verb} podcertificaterequests`)
-    return demands(of.fieldSelector, 'spec.nodeName', node)
+    if (!reading.has(verb)) return noOpinion(`nodes may not ${verb} podcertificaterequests`)
+    return requiresFieldValue(of.fieldSelector, 'spec.nodeName', node)
       ? allow
-      : refuse('can only list/watch podcertificaterequests with nodeName field selector')
+      : noOpinion('can only list/watch podcertificaterequests with nodeName field selector')
   }
 
 function ownNode(node: string, asked: Attributes, of: Resource, byRules: (asked: Attributes) => Decision): Decision {
   const own = of.name === node
-  if (reading.has(asked.verb) && of.subresource === '' && !own && !demands(of.fieldSelector, 'metadata.name', node))
-    return refuse(`node '${node}' cannot read ${of.name === '' ? 'all nodes' : `'${of.name}'`}, only its own Node object`)
+  if (reading.has(asked.verb) && of.subresource === '' && !own && !requiresFieldValue(of.fieldSelector, 'metadata.name', node))
+    return noOpinion(`node '${node}' cannot read ${of.name === '' ? 'all nodes' : `'${of.name}'`}, only its own Node object`)
   // A node can read its own kubelet API.
   if (own && asked.verb === 'get' && ['configz', 'healthz', 'log', 'metrics', 'pods', 'stats'].includes(of.subresource)) return allow
   return byRules(asked)
@@ -200,7 +202,7 @@ function ownNode(node: string, asked: Attributes, of: Resource, byRules: (asked:
 function ownPod(node: string, asked: Attributes, of: Resource, pods: RuleDeps['pods'], byRules: (asked: Attributes) => Decision): Decision {
   if (of.subresource !== '' || !reading.has(asked.verb)) return byRules(asked)
   if (asked.verb === 'get') return pods.get(`${of.namespace}/${of.name}`)?.spec?.nodeName === node ? allow : noRelation(node, '')
-  if (demands(of.fieldSelector, 'spec.nodeName', node)) return allow
+  if (requiresFieldValue(of.fieldSelector, 'spec.nodeName', node)) return allow
   const named = of.name !== '' && pods.get(`${of.namespace}/${of.name}`)?.spec?.nodeName === node
-  return named ? allow : refuse(`can only list/watch pods with spec.nodeName field selector`)
+  return named ? allow : noOpinion(`can only list/watch pods with spec.nodeName field selector`)
 }

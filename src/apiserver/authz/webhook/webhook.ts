@@ -22,7 +22,7 @@ export interface WebhookAuthorizerOptions {
   evaluated(result: 'success' | 'error'): void
 }
 
-const answersMax = 8192
+const cacheSizeMax = 8192
 /** Longer keys are not cached, because the client controls their length. */
 const keyLengthMax = 10_000
 const triesMax = 5
@@ -32,36 +32,36 @@ const skipped: Decision = { verdict: 'no opinion', reason: '' }
 
 export function webhookAuthorizer(options: WebhookAuthorizerOptions): Authorizer {
   const { name, conditions, clock, failurePolicy } = options
-  const kept = new LRUCache<string, { readonly decision: Decision; readonly untilMs: number }>({ max: answersMax })
-  const asking = new Map<string, Promise<Decision>>()
+  const cache = new LRUCache<string, { readonly decision: Decision; readonly untilMs: number }>({ max: cacheSizeMax })
+  const inFlight = new Map<string, Promise<Decision>>()
   const failed = (error: string): Decision => ({ verdict: failurePolicy === 'Deny' ? 'deny' : 'no opinion', reason: '', error })
   const ask = async (key: string, spec: SubjectAccessReviewSpec): Promise<Decision> => {
     try {
-      const status = await answerOf(spec, options)
+      const status = await sendReview(spec, options)
       options.evaluated('success')
       const decision = decisionOf(status)
       const ms = decision.verdict === 'allow' ? options.authorizedMs : options.unauthorizedMs
-      if (ms > 0 && key.length <= keyLengthMax) kept.set(key, { decision, untilMs: clock.monotonic() + ms })
+      if (ms > 0 && key.length <= keyLengthMax) cache.set(key, { decision, untilMs: clock.monotonic() + ms })
       return decision
     } catch (error) {
       options.evaluated('error')
       return failed(`webhook authorizer ${JSON.stringify(name)}: ${messageOf(error)}`)
     } finally {
-      asking.delete(key)
+      inFlight.delete(key)
     }
   }
   return {
     name,
     authorize(attributes) {
       const spec = reviewSpec(attributes)
-      const outcome = isAsked(conditions, spec)
+      const outcome = matchesConditions(conditions, spec)
       if (outcome instanceof CelError) return failurePolicy === 'Deny' ? failed(outcome.message) : skipped
       if (!outcome) return skipped
       const key = JSON.stringify(spec)
-      const known = kept.get(key)
+      const known = cache.get(key)
       if (known && known.untilMs > clock.monotonic()) return known.decision
-      let pending = asking.get(key)
-      if (!pending) asking.set(key, (pending = ask(key, spec)))
+      let pending = inFlight.get(key)
+      if (!pending) inFlight.set(key, (pending = ask(key, spec)))
       return pending
     },
     rulesFor: () => ({
@@ -74,7 +74,7 @@ export function webhookAuthorizer(options: WebhookAuthorizerOptions): Authorizer
 }
 
 /** Evaluates the match conditions. A false condition takes precedence over an error. */
-function isAsked(conditions: readonly Condition[], spec: SubjectAccessReviewSpec): boolean | CelError {
+function matchesConditions(conditions: readonly Condition[], spec: SubjectAccessReviewSpec): boolean | CelError {
   let error: CelError | undefined
   for (const condition of conditions) {
     const value = condition(spec)
@@ -84,7 +84,7 @@ function isAsked(conditions: readonly Condition[], spec: SubjectAccessReviewSpec
   return error ?? true
 }
 
-async function answerOf(
+async function sendReview(
   spec: SubjectAccessReviewSpec,
   { version, ask, clock }: WebhookAuthorizerOptions,
 ): Promise<SubjectAccessReviewStatus> {

@@ -1,8 +1,8 @@
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Strategy } from '../strategy.js'
-import { unknownFormats } from './schema-faults.js'
-import { definitionFaults, definitionStatusFaults } from './definition-faults.js'
+import { unknownFormats } from './schema-validation.js'
+import { validateCustomResourceDefinition, validateCustomResourceDefinitionStatus } from './definition-validation.js'
 
 /** Blocks a CRD's deletion until its custom resources are deleted. */
 export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io'
@@ -26,11 +26,11 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
     // An administrator can remove stored versions, but the list must not be empty.
     if (!definition.status?.storedVersions?.length) rememberStoredVersion(definition)
   },
-  validate: definitionFaults,
-  validateStatus: definitionStatusFaults,
+  validate: validateCustomResourceDefinition,
+  validateStatus: validateCustomResourceDefinitionStatus,
   warnings(definition, old) {
-    const known = new Set(old && formatsNobodyChecks(old))
-    return formatsNobodyChecks(definition).flatMap((format) => (known.has(format) ? [] : [`unrecognized format ${JSON.stringify(format)}`]))
+    const known = new Set(old && unrecognizedFormats(old))
+    return unrecognizedFormats(definition).flatMap((format) => (known.has(format) ? [] : [`unrecognized format ${JSON.stringify(format)}`]))
   },
   countsDeletion: false,
   prepareForDeletion(definition, { clock }) {
@@ -51,7 +51,7 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
   },
 }
 
-function formatsNobodyChecks({ spec }: Definition): string[] {
+function unrecognizedFormats({ spec }: Definition): string[] {
   return (spec.versions ?? []).flatMap(({ schema }) => unknownFormats(schema?.openAPIV3Schema ?? {}))
 }
 

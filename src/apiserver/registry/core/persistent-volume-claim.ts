@@ -26,8 +26,8 @@ function alignDataSources({ spec }: PersistentVolumeClaim, old: PersistentVolume
   // Cross-namespace sources are alpha, so drop them unless the stored PVC has a dataSourceRef.
   if (spec.dataSourceRef?.namespace && !old.dataSourceRef) delete spec.dataSourceRef
   // Keep an unknown dataSource if the stored PVC has a source, or if validation can compare it with dataSourceRef.
-  const isJudged = old.dataSource || old.dataSourceRef || spec.dataSourceRef
-  if (spec.dataSource && !isJudged && !isKnownSource(spec.dataSource)) delete spec.dataSource
+  const keepsDataSource = old.dataSource || old.dataSourceRef || spec.dataSourceRef
+  if (spec.dataSource && !keepsDataSource && !isKnownSource(spec.dataSource)) delete spec.dataSource
   if (spec.dataSourceRef?.namespace) return
   if (spec.dataSource && !spec.dataSourceRef) spec.dataSourceRef = { ...spec.dataSource }
   else if (spec.dataSourceRef && !spec.dataSource) {

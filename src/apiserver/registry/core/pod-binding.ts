@@ -11,16 +11,17 @@ export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContex
   const name = pod.metadata.name ?? ''
   const faults = targetFaults(binding)
   if (faults.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, faults)
-  const refuse = (why: string, resource = 'pods/binding') => conflict({ group: '', resource }, name, why)
+  const conflictError = (why: string, resource = 'pods/binding') => conflict({ group: '', resource }, name, why)
   const { uid, resourceVersion } = binding.metadata
   // A failed precondition names "pods" instead of "pods/binding".
   if (uid && uid !== pod.metadata.uid)
-    throw refuse(`Precondition failed: UID in precondition: ${uid}, UID in object meta: ${pod.metadata.uid}`, 'pods')
-  if (resourceVersion && resourceVersion !== pod.metadata.resourceVersion) throw refuse('Precondition failed: the pod has changed', 'pods')
-  if (pod.metadata.deletionTimestamp) throw refuse(`pod ${name} is being deleted, cannot be assigned to a host`)
+    throw conflictError(`Precondition failed: UID in precondition: ${uid}, UID in object meta: ${pod.metadata.uid}`, 'pods')
+  if (resourceVersion && resourceVersion !== pod.metadata.resourceVersion)
+    throw conflictError('Precondition failed: the pod has changed', 'pods')
+  if (pod.metadata.deletionTimestamp) throw conflictError(`pod ${name} is being deleted, cannot be assigned to a host`)
   const spec = (pod.spec ??= { containers: [] })
-  if (spec.nodeName) throw refuse(`pod ${name} is already assigned to node "${spec.nodeName}"`)
-  if (spec.schedulingGates?.length) throw refuse(`pod ${name} has non-empty .spec.schedulingGates`)
+  if (spec.nodeName) throw conflictError(`pod ${name} is already assigned to node "${spec.nodeName}"`)
+  if (spec.schedulingGates?.length) throw conflictError(`pod ${name} has non-empty .spec.schedulingGates`)
 
   spec.nodeName = binding.target.name ?? ''
   // The topology labels that admission put on the Binding override the pod's own (KEP-4742).

@@ -1,5 +1,5 @@
 import type { Secret } from '../../../api/types/core-v1.js'
-import { keyPairFault } from '../../../pki/key-pair.js'
+import { keyPairError } from '../../../pki/key-pair.js'
 import type { Strategy } from '../strategy.js'
 
 /** Decoding has already merged stringData into data. */
@@ -13,7 +13,7 @@ export const secretStrategy: Strategy<Secret> = {
   warnings({ type, data = {} }) {
     if (type !== 'kubernetes.io/tls') return []
     const [certificates = '', key = ''] = [data['tls.crt'], data['tls.key']].map((text) => atob(text ?? ''))
-    const fault = keyPairFault(certificates, key)
+    const fault = keyPairError(certificates, key)
     return fault ? [fault] : []
   },
   selectableFields: {

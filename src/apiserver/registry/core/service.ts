@@ -23,13 +23,13 @@ export function serviceStrategy({ allocator, endpoints }: Partial<ServiceDeps> =
       service.status = { loadBalancer: {} }
       alignClusterIps((service.spec ??= {}), undefined)
       dropTrafficPolicy(service.spec)
-      allocator?.settleFamilies(service, undefined)
+      allocator?.initIpFamilies(service, undefined)
     },
     prepareForUpdate(service, old) {
       service.status = cloneJson(old.status ?? { loadBalancer: {} })
       keepAllocated((service.spec ??= {}), old.spec ?? {})
       alignClusterIps(service.spec, old.spec)
-      allocator?.settleFamilies(service, old)
+      allocator?.initIpFamilies(service, old)
       dropFieldsOfOldType(service, old)
       dropTrafficPolicy(service.spec)
     },

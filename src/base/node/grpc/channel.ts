@@ -8,7 +8,7 @@ import type { Cancel, Clock } from '../../clock.js'
 import { messageOf } from '../../errors.js'
 import { connectHttp2 } from '../http2-connect.js'
 import { keepAlive } from '../http2-keep-alive.js'
-import { trustingEach } from '../trust.js'
+import { partialChainTrust } from '../trust.js'
 import { frameMessage, MessageReader } from './framing.js'
 import { grpcCode } from './status.js'
 
@@ -151,7 +151,7 @@ function openSession(
 ): Promise<ClientHttp2Session> {
   return new Promise((resolve, reject) => {
     const { session, giveUp } = connectHttp2(url, {
-      ...(url.startsWith('https:') ? { ...tls, ...trustingEach, minVersion: 'TLSv1.2' as const } : {}),
+      ...(url.startsWith('https:') ? { ...tls, ...partialChainTrust, minVersion: 'TLSv1.2' as const } : {}),
       settings: { initialWindowSize: windowBytes, enablePush: false },
     })
     let cause = 'the connection was closed'
@@ -220,11 +220,11 @@ function openStream(
   stream.on('error', (error) => {
     failure = error
   })
-  stream.once('close', () => handlers.end(verdict(status, failure, stream)))
+  stream.once('close', () => handlers.end(errorOfStatus(status, failure, stream)))
   return stream
 }
 
-function verdict(status: IncomingHttpHeaders, failure: Error | undefined, stream: ClientHttp2Stream): RpcError | undefined {
+function errorOfStatus(status: IncomingHttpHeaders, failure: Error | undefined, stream: ClientHttp2Stream): RpcError | undefined {
   const grpc = status['grpc-status']
   if (grpc === '0') return undefined
   if (typeof grpc === 'string') return new RpcError(Number(grpc), messageText(status['grpc-message']), true)

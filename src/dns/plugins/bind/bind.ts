@@ -1,6 +1,6 @@
 /** Listens on some addresses instead of all. */
 import { parseIp } from '../../../api/ip.js'
-import { argumentError, fault, type Link, type Plugin, unknownProperty } from '../../plugin.js'
+import { argumentError, corefileError, type Link, type Plugin, unknownProperty } from '../../plugin.js'
 
 export const bind: Plugin = {
   name: 'bind',
@@ -10,7 +10,7 @@ export const bind: Plugin = {
       for (const property of directive.block ?? []) throw unknownProperty(property)
       for (const address of directive.args) {
         if (!parseIp(address.split('%')[0] ?? ''))
-          throw fault(directive, `not a valid IP address: ${address}; interface names are not supported`)
+          throw corefileError(directive, `not a valid IP address: ${address}; interface names are not supported`)
         hosts.push(address)
       }
     }

@@ -9,7 +9,7 @@ import { flags, rcodes, types } from '../../wire/constants.js'
 import { zoneOf } from '../../wire/name.js'
 import type { Query } from '../../wire/reader.js'
 import { type Rr, soaMinimum } from '../../wire/record.js'
-import { type CacheOptions, cacheOptions, type Share } from './options.js'
+import { type CacheOptions, cacheOptions, type CacheLimits } from './options.js'
 
 interface Item {
   readonly answer: Answer
@@ -68,7 +68,9 @@ class CacheLink implements Link {
       if (!item || !this.#usable(item, nowMs)) {
         this.#counts.misses()
         const answer = next(query)
-        return answer instanceof Promise ? answer.then((each) => this.#keep(key, query, each)) : this.#keep(key, query, answer)
+        return answer instanceof Promise
+          ? answer.then((each) => this.#cacheAnswer(key, query, each))
+          : this.#cacheAnswer(key, query, answer)
       }
       const left = item.ttl - Math.floor((nowMs - item.storedAtMs) / 1000)
       if (left <= 0) return this.#stale(item, { key, query, next, kind })
@@ -100,7 +102,7 @@ class CacheLink implements Link {
     }
     const isBetter = (answer: Answer) => answer.rcode === rcodes.NOERROR || answer.rcode === rcodes.NXDOMAIN
     return Promise.resolve(next(query)).then(
-      (answer) => (isBetter(answer) ? this.#keep(key, query, answer) : old()),
+      (answer) => (isBetter(answer) ? this.#cacheAnswer(key, query, answer) : old()),
       () => old(),
     )
   }
@@ -122,7 +124,7 @@ class CacheLink implements Link {
         item.refreshing = false
         // A failure must not replace a usable entry.
         if (answer.rcode !== rcodes.NOERROR && answer.rcode !== rcodes.NXDOMAIN) return
-        this.#keep(key, query, answer)
+        this.#cacheAnswer(key, query, answer)
         const renewed = this.#stores.success.peek(key) ?? this.#stores.denial.peek(key)
         if (renewed) Object.assign(renewed, { hits: item.hits, lastHitMs: item.lastHitMs })
       },
@@ -133,7 +135,7 @@ class CacheLink implements Link {
   }
 
   /** Caches the answer if it is cacheable, and returns the form to send. */
-  #keep(key: string, query: Query, answer: Answer): Answer {
+  #cacheAnswer(key: string, query: Query, answer: Answer): Answer {
     const kind = kindOf(answer, query)
     if (!kind) return answer
     const share = this.#options[kind]
@@ -181,7 +183,7 @@ function kindOf({ rcode, body, flags: word }: Answer, query: Query): Kind | unde
   return isAnswer || hasSoa ? 'success' : undefined
 }
 
-function ttlOf({ body }: Answer, kind: Kind, { ttlMax, ttlMin }: Share): number {
+function ttlOf({ body }: Answer, kind: Kind, { ttlMax, ttlMin }: CacheLimits): number {
   const denied = kind === 'denial' ? body.authority.find(({ type }) => type === types.SOA) : undefined
   const least = Math.min(denied ? soaMinimum(denied) : ttlMax, body.ttls.least)
   return Math.min(ttlMax, Math.max(ttlMin, least))

@@ -1,9 +1,9 @@
 /** Parses and validates the cache plugin's options. */
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, integer, zones, zonesOrServer } from '../../corefile/values.js'
-import { argsOf, argumentError, fault, notImplemented, onlyOne, unknownProperty } from '../../plugin.js'
+import { argsOf, argumentError, corefileError, notImplemented, onlyOne, unknownProperty } from '../../plugin.js'
 
-export interface Share {
+export interface CacheLimits {
   readonly capacity: number
   readonly ttlMax: number
   readonly ttlMin: number
@@ -13,8 +13,8 @@ export interface Share {
 
 export interface CacheOptions {
   readonly zones: readonly string[]
-  readonly success: Share
-  readonly denial: Share
+  readonly success: CacheLimits
+  readonly denial: CacheLimits
   readonly servfailMs: number
   /** 0 disables prefetching. */
   readonly prefetchAmount: number
@@ -30,7 +30,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
 const secondsMax = 2 ** 31 - 1
 const servfailMsMax = 300_000
-const defaultShare: Share = { capacity: 9984, ttlMax: 3600, ttlMin: 5, except: [] }
+const defaultLimits: CacheLimits = { capacity: 9984, ttlMax: 3600, ttlMin: 5, except: [] }
 
 export function cacheOptions(directives: readonly Directive[], serverZones: readonly string[]): CacheOptions {
   const directive = onlyOne(directives)
@@ -39,9 +39,9 @@ export function cacheOptions(directives: readonly Directive[], serverZones: read
   if (args[0] !== undefined && /^-?\d+$/.test(args[0])) ttl = ttlOf(directive, args.shift() as string)
   const options: Mutable<CacheOptions> = {
     zones: zonesOrServer(directive, args, serverZones),
-    success: { ...defaultShare, ...(ttl === undefined ? {} : { ttlMax: ttl }) },
+    success: { ...defaultLimits, ...(ttl === undefined ? {} : { ttlMax: ttl }) },
     // Negative answers have a shorter default TTL.
-    denial: { ...defaultShare, ttlMax: ttl ?? 1800 },
+    denial: { ...defaultLimits, ttlMax: ttl ?? 1800 },
     servfailMs: 5_000,
     prefetchAmount: 0,
     prefetchWithinMs: 60_000,
@@ -56,7 +56,8 @@ export function cacheOptions(directives: readonly Directive[], serverZones: read
 
 function ttlOf(directive: Directive, text: string): number {
   const ttl = Number(text)
-  if (!Number.isInteger(ttl) || ttl <= 0 || ttl > secondsMax) throw fault(directive, `cache TTL can not be zero or negative: ${text}`)
+  if (!Number.isInteger(ttl) || ttl <= 0 || ttl > secondsMax)
+    throw corefileError(directive, `cache TTL can not be zero or negative: ${text}`)
   return ttl
 }
 
@@ -80,25 +81,26 @@ function read(property: Directive, options: Mutable<CacheOptions>): void {
       if (within !== undefined) options.prefetchWithinMs = duration(property, within)
       if (percentage === undefined) return
       if (!percentage.endsWith('%'))
-        throw fault(property, `last character of percentage should be \`%\`, but is: ${JSON.stringify(percentage.at(-1) ?? '')}`)
+        throw corefileError(property, `last character of percentage should be \`%\`, but is: ${JSON.stringify(percentage.at(-1) ?? '')}`)
       options.prefetchPercentage = integer(property, percentage.slice(0, -1), 10, 90)
       return
     }
     case 'serve_stale': {
       const [forText = '1h', mode = 'immediate'] = argsOf(property, 0, 2)
-      if (mode !== 'immediate' && mode !== 'verify') throw fault(property, `invalid value for serve_stale refresh mode: ${mode}`)
+      if (mode !== 'immediate' && mode !== 'verify') throw corefileError(property, `invalid value for serve_stale refresh mode: ${mode}`)
       options.staleMs = duration(property, forText)
       options.verifyStale = mode === 'verify'
       return
     }
     case 'servfail':
       options.servfailMs = duration(property, argsOf(property, 1)[0])
-      if (options.servfailMs > servfailMsMax) throw fault(property, 'caching SERVFAIL responses over 5 minutes is not permitted')
+      if (options.servfailMs > servfailMsMax) throw corefileError(property, 'caching SERVFAIL responses over 5 minutes is not permitted')
       return
     case 'disable': {
       const [kind, ...within] = args
       if (kind === undefined) throw argumentError(property)
-      if (kind !== 'success' && kind !== 'denial') throw fault(property, `cache type for disable must be "success" or "denial": ${kind}`)
+      if (kind !== 'success' && kind !== 'denial')
+        throw corefileError(property, `cache type for disable must be "success" or "denial": ${kind}`)
       options[kind] = { ...options[kind], except: within.length === 0 ? ['.'] : zones(property, within) }
       return
     }

@@ -1,5 +1,5 @@
 /** Logs query errors, such as "[ERROR] plugin/errors: 2 example.org. A: …". */
-import { afterwards } from '../../answer.js'
+import { mapAnswer } from '../../answer.js'
 import { argsOf, type Link, notImplemented, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
 import { rcodes, typeName } from '../../wire/constants.js'
 
@@ -18,7 +18,7 @@ export const errors: Plugin = {
     const lines = log.of('errors')
     return {
       handler: (next) => (query) =>
-        afterwards(next(query), (answer) => {
+        mapAnswer(next(query), (answer) => {
           if (answer.error !== undefined)
             lines.error(`${answer.rcode || rcodes.SERVFAIL} ${query.name} ${typeName(query.type)}: ${answer.error}`)
           return answer

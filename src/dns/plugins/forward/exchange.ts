@@ -23,10 +23,10 @@ export interface ExchangeOptions {
   readonly maxIdle: number
 }
 
-export type Asked = Pick<Query, 'name' | 'key' | 'type' | 'class' | 'flags' | 'edns'>
+export type UpstreamQuery = Pick<Query, 'name' | 'key' | 'type' | 'class' | 'flags' | 'edns'>
 
 interface Pending {
-  readonly query: Asked
+  readonly query: UpstreamQuery
   readonly cancel: Cancel
   settle(result: Message | Error): void
 }
@@ -65,7 +65,7 @@ export class Exchange {
   }
 
   /** Rejects if no valid response arrives in time. */
-  async ask(query: Asked, tcp: boolean): Promise<Message> {
+  async ask(query: UpstreamQuery, tcp: boolean): Promise<Message> {
     if (!tcp && !this.#options.address.tls) return this.#overUdp(query)
     try {
       return await this.#overStream(query, true)
@@ -84,7 +84,7 @@ export class Exchange {
     }
   }
 
-  #overUdp(query: Asked): Promise<Message> {
+  #overUdp(query: UpstreamQuery): Promise<Message> {
     const socket = this.#udpSocket()
     const { pending, connection } = socket
     const id = this.#freeId(pending)
@@ -103,7 +103,7 @@ export class Exchange {
   }
 
   #pending(
-    query: Asked,
+    query: UpstreamQuery,
     done: () => boolean,
     resolve: (message: Message) => void,
     reject: (error: Error) => void,
@@ -156,7 +156,7 @@ export class Exchange {
     }
   }
 
-  #overStream(query: Asked, reuse: boolean): Promise<Message> {
+  #overStream(query: UpstreamQuery, reuse: boolean): Promise<Message> {
     const { address, random, writer } = this.#options
     const idle = reuse ? this.#idle.pop() : undefined
     idle?.cancel()

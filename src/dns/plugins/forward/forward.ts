@@ -4,7 +4,7 @@
  */
 import { messageOf } from '../../../base/errors.js'
 import { type Answer, Body, failure, type Handler } from '../../answer.js'
-import { fault, type Link, type Plugin, type Setup } from '../../plugin.js'
+import { corefileError, type Link, type Plugin, type Setup } from '../../plugin.js'
 import { flags, rcodes } from '../../wire/constants.js'
 import { isWithin } from '../../wire/name.js'
 import type { Message, Query } from '../../wire/reader.js'
@@ -13,7 +13,7 @@ import { type ForwardOptions, forwardOptions } from './options.js'
 import { Upstream } from './upstream.js'
 
 /** A client's resolver gives up after five seconds. */
-const patienceMs = 5_000
+const clientTimeoutMs = 5_000
 const attemptsPerUpstream = 2
 
 export const forward: Plugin = {
@@ -22,7 +22,7 @@ export const forward: Plugin = {
     const forwarders = directives.map((directive) => new Forwarder(forwardOptions(directive, setup), setup))
     const froms = forwarders.map(({ from }) => from)
     const twice = froms.findIndex((from, at) => froms.indexOf(from) !== at)
-    if (twice >= 0) throw fault(directives[twice] as (typeof directives)[number], `the zone ${froms[twice]} is already forwarded`)
+    if (twice >= 0) throw corefileError(directives[twice] as (typeof directives)[number], `the zone ${froms[twice]} is already forwarded`)
     return {
       handler: (next) => (query) => {
         for (const forwarder of forwarders) if (forwarder.takes(query)) return forwarder.answer(query)
@@ -40,7 +40,7 @@ class Forwarder {
   readonly #options: ForwardOptions
   readonly #setup: Setup
   readonly #upstreams: readonly Upstream[]
-  #underWay = 0
+  #inFlight = 0
   #turn = 0
 
   constructor(options: ForwardOptions, setup: Setup) {
@@ -63,22 +63,22 @@ class Forwarder {
 
   async answer(query: Query): Promise<Answer> {
     const { maxConcurrent } = this.#options
-    if (maxConcurrent > 0 && this.#underWay >= maxConcurrent) {
+    if (maxConcurrent > 0 && this.#inFlight >= maxConcurrent) {
       this.#setup.metrics.forwardRejects.inc()
       return failure(rcodes.REFUSED, `concurrent queries exceeded maximum ${maxConcurrent}`)
     }
-    this.#underWay++
+    this.#inFlight++
     try {
       return await this.#ask(query)
     } finally {
-      this.#underWay--
+      this.#inFlight--
     }
   }
 
   async #ask(query: Query): Promise<Answer> {
     const { clock } = this.#setup
     const { failover } = this.#options
-    const until = clock.monotonic() + patienceMs
+    const until = clock.monotonic() + clientTimeoutMs
     const order = this.#order()
     let failed: string | undefined
     let failedOver = 0
@@ -101,8 +101,8 @@ class Forwarder {
     const { forceTcp, preferUdp } = this.#options
     const tcp = forceTcp || (query.client.transport === 'tcp' && !preferUdp)
     const message = await upstream.ask(query, tcp)
-    const isCut = (message.flags & flags.TC) !== 0
-    return isCut && preferUdp && !tcp ? upstream.ask(query, true) : message
+    const isTruncated = (message.flags & flags.TC) !== 0
+    return isTruncated && preferUdp && !tcp ? upstream.ask(query, true) : message
   }
 
   /** Returns undefined if all upstreams are down and failfast is set. */

@@ -4,7 +4,7 @@ import { parseIp } from '../../../api/ip.js'
 import { joinHostPort } from '../../../base/host-port.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, integer, zones } from '../../corefile/values.js'
-import { argsOf, argumentError, fault, notImplemented, type Setup, unknownProperty } from '../../plugin.js'
+import { argsOf, argumentError, corefileError, notImplemented, type Setup, unknownProperty } from '../../plugin.js'
 import { rcodeOf, rcodes } from '../../wire/constants.js'
 import { absolute, isName, keyOfName } from '../../wire/name.js'
 import type { Peer } from '../../sockets/network.js'
@@ -50,7 +50,7 @@ export function forwardOptions(directive: Directive, setup: Setup): ForwardOptio
   const [from, ...to] = directive.args
   if (from === undefined || to.length === 0) throw argumentError(directive)
   const [zone, ...more] = zones(directive, [from])
-  if (zone === undefined || more.length > 0) throw fault(directive, `unable to normalize '${from}' to one zone`)
+  if (zone === undefined || more.length > 0) throw corefileError(directive, `unable to normalize '${from}' to one zone`)
   const options: Mutable<ForwardOptions> = {
     from: zone,
     upstreams: [],
@@ -72,10 +72,10 @@ export function forwardOptions(directive: Directive, setup: Setup): ForwardOptio
   let tls: Peer['tls'] = {}
   for (const property of directive.block ?? []) tls = read(property, { options, tls, setup })
   options.upstreams = to.flatMap((text) => upstreamsOf(directive, text, { setup, tls }))
-  if (options.upstreams.length === 0) throw fault(directive, `no nameservers found in ${to.join(' ')}`)
+  if (options.upstreams.length === 0) throw corefileError(directive, `no nameservers found in ${to.join(' ')}`)
   if (options.upstreams.length > upstreamsMax)
-    throw fault(directive, `more than ${upstreamsMax} TOs configured: ${options.upstreams.length}`)
-  if (options.forceTcp && options.preferUdp) throw fault(directive, 'force_tcp and prefer_udp cannot both be set')
+    throw corefileError(directive, `more than ${upstreamsMax} TOs configured: ${options.upstreams.length}`)
+  if (options.forceTcp && options.preferUdp) throw corefileError(directive, 'force_tcp and prefer_udp cannot both be set')
   return options
 }
 
@@ -95,7 +95,8 @@ function read(property: Directive, { options, tls, setup }: Reading): NonNullabl
       break
     case 'policy': {
       const policy = one()
-      if (policy !== 'random' && policy !== 'round_robin' && policy !== 'sequential') throw fault(property, `unknown policy '${policy}'`)
+      if (policy !== 'random' && policy !== 'round_robin' && policy !== 'sequential')
+        throw corefileError(property, `unknown policy '${policy}'`)
       options.policy = policy
       break
     }
@@ -140,8 +141,8 @@ function read(property: Directive, { options, tls, setup }: Reading): NonNullabl
 
 function failoverCode(property: Directive, text: string): number {
   const code = rcodeOf(text)
-  if (code === undefined) throw fault(property, `${text} is not a valid rcode`)
-  if (code === rcodes.NOERROR) throw fault(property, 'NoError cannot be used in failover')
+  if (code === undefined) throw corefileError(property, `${text} is not a valid rcode`)
+  if (code === rcodes.NOERROR) throw corefileError(property, 'NoError cannot be used in failover')
   return code
 }
 
@@ -155,9 +156,9 @@ function healthCheck(property: Directive, options: Mutable<ForwardOptions>): voi
     else if (word === 'domain') {
       const domain = rest.shift()
       if (domain === undefined) throw argumentError(property)
-      if (!isName(absolute(domain))) throw fault(property, `health_check: invalid domain name ${domain}`)
+      if (!isName(absolute(domain))) throw corefileError(property, `health_check: invalid domain name ${domain}`)
       options.healthDomain = keyOfName(absolute(domain))
-    } else throw fault(property, `health_check: unknown option ${word}`)
+    } else throw corefileError(property, `health_check: unknown option ${word}`)
   }
 }
 
@@ -168,7 +169,7 @@ function tlsFiles(property: Directive, { readFile }: Setup): NonNullable<Peer['t
     try {
       return readFile(path)
     } catch (error) {
-      throw fault(property, messageOf(error))
+      throw corefileError(property, messageOf(error))
     }
   }
   if (args.length === 0) return {}
@@ -185,7 +186,7 @@ function upstreamsOf(
 ): UpstreamAddress[] {
   const scheme = /^([a-z0-9]+):\/\//i.exec(text)?.[1]?.toLowerCase()
   if (scheme !== undefined && scheme !== 'dns' && scheme !== 'tls')
-    throw fault(directive, `unsupported scheme '${scheme}' in ${text}; only dns:// and tls:// are supported`)
+    throw corefileError(directive, `unsupported scheme '${scheme}' in ${text}; only dns:// and tls:// are supported`)
   const bare = scheme === undefined ? text : text.slice(scheme.length + 3)
   const [host, serverName] = splitServerName(bare)
   const peer = peerOf(host, scheme === 'tls' ? tlsPort : 53)
@@ -194,15 +195,15 @@ function upstreamsOf(
     const shown = joinHostPort(peer.host, peer.port)
     return [{ text: shown, tls: scheme === 'tls', peer: scheme === 'tls' ? { ...peer, tls: secure } : peer }]
   }
-  if (scheme !== undefined) throw fault(directive, `not an IP address: "${text}"`)
+  if (scheme !== undefined) throw corefileError(directive, `not an IP address: "${text}"`)
   let file: string
   try {
     file = setup.readFile(text)
   } catch (error) {
-    throw fault(directive, error instanceof QuorateError ? error.message : `not an IP address or file: "${text}"`)
+    throw corefileError(directive, error instanceof QuorateError ? error.message : `not an IP address or file: "${text}"`)
   }
   const servers = nameservers(file)
-  if (servers.length === 0) throw fault(directive, `no nameservers found in ${text}`)
+  if (servers.length === 0) throw corefileError(directive, `no nameservers found in ${text}`)
   return servers.flatMap((server) => upstreamsOf(directive, server.includes(':') ? `[${server}]:53` : server, { setup, tls }))
 }
 

@@ -1,6 +1,6 @@
 /** One upstream server and its health. */
 import { flags, rcodeName, types } from '../../wire/constants.js'
-import { ownQuery, type Message, type Query } from '../../wire/reader.js'
+import { internalQuery, type Message, type Query } from '../../wire/reader.js'
 import type { MessageWriter } from '../../wire/writer.js'
 import type { Setup } from '../../plugin.js'
 import { Exchange } from './exchange.js'
@@ -40,7 +40,7 @@ export class Upstream {
   check(): void {
     if (this.#checking || this.#options.maxFails === 0 || this.#options.healthCheckMs === 0) return
     this.#checking = true
-    void this.#checkUntilWell()
+    void this.#checkUntilHealthy()
   }
 
   stop(): void {
@@ -48,10 +48,10 @@ export class Upstream {
     this.#exchange.close()
   }
 
-  async #checkUntilWell(): Promise<void> {
+  async #checkUntilHealthy(): Promise<void> {
     const { clock, metrics } = this.#setup
     const { healthCheckMs, healthDomain, healthRecursion } = this.#options
-    const probe = ownQuery(healthDomain, types.NS, { flags: healthRecursion ? flags.RD : 0 })
+    const probe = internalQuery(healthDomain, types.NS, { flags: healthRecursion ? flags.RD : 0 })
     while (!this.#ending.signal.aborted) {
       try {
         await this.#exchange.ask(probe, this.#options.forceTcp)

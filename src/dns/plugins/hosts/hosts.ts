@@ -4,7 +4,7 @@ import { authoritative, Body, failure, type Handler } from '../../answer.js'
 import { addressOfReverse } from '../../corefile/address.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, type Fallthrough, fallthrough, integer, noFallthrough, zonesOrServer } from '../../corefile/values.js'
-import { argsOf, fault, type Link, onlyOne, type Plugin, type Setup } from '../../plugin.js'
+import { argsOf, corefileError, type Link, onlyOne, type Plugin, type Setup } from '../../plugin.js'
 import { rcodes, types } from '../../wire/constants.js'
 import { absolute, isName, keyOfName, zoneOf } from '../../wire/name.js'
 import { address, addressData, canonicalIp, ptr, type Rr } from '../../wire/record.js'
@@ -155,7 +155,7 @@ function hostsOptions(directives: readonly Directive[], setup: Setup): HostsOpti
       options.ttl = integer(property, argsOf(property, 1)[0], 1, 65_535)
     } else if (name === 'reload') options.reloadMs = duration(property, argsOf(property, 1)[0])
     else if (addressData(name) && property.args.length > 0) options.inline.push([name, ...property.args].join(' '))
-    else throw fault(property, `unknown property '${name}'; entries are written as ADDRESS NAME...`)
+    else throw corefileError(property, `unknown property '${name}'; entries are written as ADDRESS NAME...`)
   }
   return options
 }

@@ -2,7 +2,7 @@
 import { Body, type Answer } from '../../answer.js'
 import { types } from '../../wire/constants.js'
 import { absolute, isName, isWithin, keyOfName } from '../../wire/name.js'
-import { ownQuery, type Query } from '../../wire/reader.js'
+import { internalQuery, type Query } from '../../wire/reader.js'
 import { address, cname, ns, ptr, type Rr, soa, srv, txt } from '../../wire/record.js'
 import { domainOf, find, type Found, type NameOptions, namesOfReverse, type Target } from './names.js'
 import { type IpAddress, ipAddress } from './objects.js'
@@ -43,7 +43,7 @@ export function recordsOf(options: AnswerOptions, query: Query, zone: string): R
   if (typeof found === 'string') return found
   const records = fromTargets(options, query, zone, found)
   if (records instanceof Body && found.entry && !found.targets.some(({ alias }) => alias !== undefined))
-    options.index.keepAnswer(found.entry, { key, type, body: records })
+    options.index.cacheAnswer(found.entry, { key, type, body: records })
   return records
 }
 
@@ -108,7 +108,7 @@ async function followAlias(options: AnswerOptions, query: Query, zone: string, f
     seen.add(key)
     records.push(cname(owner, ttl, alias))
     if (!isWithin(key, zone)) {
-      const { body } = await options.resolve(ownQuery(alias, query.type, { from: query }))
+      const { body } = await options.resolve(internalQuery(alias, query.type, { from: query }))
       return new Body([...records, ...body.answers])
     }
     const found = find(options, key, zone)

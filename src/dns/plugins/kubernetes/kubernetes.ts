@@ -32,7 +32,7 @@ class KubernetesLink implements Link {
   readonly #options: KubernetesOptions
   readonly #setup: Setup
   readonly #answers: AnswerOptions
-  readonly #nothing: NegativeAnswers
+  readonly #negativeAnswers: NegativeAnswers
   readonly #index: ServiceIndex
   #factories: readonly InformerFactory[] = []
   #synced = false
@@ -49,7 +49,7 @@ class KubernetesLink implements Link {
       localAddresses: () => (setup.hosts.length > 0 ? setup.hosts : network.localAddresses()),
       resolve: (query) => setup.resolve(query),
     }
-    this.#nothing = new NegativeAnswers(this.#answers)
+    this.#negativeAnswers = new NegativeAnswers(this.#answers)
   }
 
   async prepare(): Promise<void> {
@@ -88,7 +88,7 @@ class KubernetesLink implements Link {
       if (records instanceof Body) return authoritative(name, records)
       if (records === 'NXDOMAIN' && fallthrough(query.key)) return next(query)
       const rcode = records === 'NODATA' ? rcodes.NOERROR : this.#synced ? rcodes.NXDOMAIN : rcodes.SERVFAIL
-      return authoritative(name, this.#nothing.of(query, zone), rcode)
+      return authoritative(name, this.#negativeAnswers.of(query, zone), rcode)
     }
     return (query) => {
       const zone = zoneOf(zones, query.key)

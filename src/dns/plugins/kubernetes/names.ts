@@ -95,7 +95,7 @@ function findService(options: NameOptions, namespace: string, name: string, belo
     const ip = ipAddress(endpoint.ip)
     for (const { port } of ports) targets.push({ ip, port, domain: `${labelOf(endpoint)}.${domain}` })
   }
-  if (first !== undefined && !isPortQuery) for (const { endpoint, ports } of entry.labelled(first)) add(endpoint, ports)
+  if (first !== undefined && !isPortQuery) for (const { endpoint, ports } of entry.endpointsWithLabel(first)) add(endpoint, ports)
   else
     for (const { endpoints, ports } of entry.slices) {
       const asked = ports.filter(wanted)

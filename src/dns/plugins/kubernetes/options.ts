@@ -4,7 +4,7 @@ import { messageOf } from '../../../base/errors.js'
 import { isReverseZone } from '../../corefile/address.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { duration, type Fallthrough, fallthrough, integer, noFallthrough, zonesOrServer } from '../../corefile/values.js'
-import { argsOf, argumentError, type ClusterAccessOptions, fault, notImplemented, onlyOne, unknownProperty } from '../../plugin.js'
+import { argsOf, argumentError, type ClusterAccessOptions, corefileError, notImplemented, onlyOne, unknownProperty } from '../../plugin.js'
 import type { PodMode } from './names.js'
 
 export interface KubernetesOptions {
@@ -31,7 +31,7 @@ export function kubernetesOptions(directives: readonly Directive[], serverZones:
   const directive = onlyOne(directives)
   const zones = zonesOrServer(directive, directive.args, serverZones)
   const primaryZone = zones.find((zone) => !isReverseZone(zone))
-  if (primaryZone === undefined) throw fault(directive, 'non-reverse zone name must be used')
+  if (primaryZone === undefined) throw corefileError(directive, 'non-reverse zone name must be used')
   const options: Mutable<KubernetesOptions> = {
     zones,
     primaryZone,
@@ -49,7 +49,7 @@ export function kubernetesOptions(directives: readonly Directive[], serverZones:
   }
   for (const property of directive.block ?? []) read(property, options)
   if (options.namespaces && options.namespaceLabelSelector !== '')
-    throw fault(directive, 'namespaces and namespace_labels cannot both be set')
+    throw corefileError(directive, 'namespaces and namespace_labels cannot both be set')
   return options
 }
 
@@ -60,7 +60,7 @@ function read(property: Directive, options: Mutable<KubernetesOptions>): void {
     case 'pods': {
       argsOf(property, 1)
       if (first !== 'disabled' && first !== 'insecure' && first !== 'verified')
-        throw fault(property, `wrong value for pods: ${first}, must be one of: disabled, verified, insecure`)
+        throw corefileError(property, `wrong value for pods: ${first}, must be one of: disabled, verified, insecure`)
       options.pods = first
       return
     }
@@ -84,7 +84,7 @@ function read(property: Directive, options: Mutable<KubernetesOptions>): void {
     case 'ttl':
       argsOf(property, 1)
       options.ttl = integer(property, first)
-      if (options.ttl > 3600) throw fault(property, `ttl must be in range [0, 3600]: ${first}`)
+      if (options.ttl > 3600) throw corefileError(property, `ttl must be in range [0, 3600]: ${first}`)
       return
     case 'noendpoints':
       argsOf(property, 0)
@@ -92,7 +92,7 @@ function read(property: Directive, options: Mutable<KubernetesOptions>): void {
       return
     case 'ignore':
       argsOf(property, 1)
-      if (first !== 'empty_service') throw fault(property, `unable to parse ignore value: '${first}'`)
+      if (first !== 'empty_service') throw corefileError(property, `unable to parse ignore value: '${first}'`)
       options.ignoreEmptyService = true
       return
     case 'startup_timeout':
@@ -129,6 +129,6 @@ function selector(property: Directive): string {
   try {
     return parseLabelSelector(text).text
   } catch (error) {
-    throw fault(property, `unable to parse label selector value: '${text}': ${messageOf(error)}`)
+    throw corefileError(property, `unable to parse label selector value: '${text}': ${messageOf(error)}`)
   }
 }

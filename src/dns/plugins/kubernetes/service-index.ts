@@ -27,7 +27,7 @@ export class NameEntry {
   service: ServiceRecord | undefined
   readonly slices = new Set<SliceRecord>()
   /** The DNS names whose cached answers were built from this entry. */
-  asked: string[] = []
+  cachedNames: string[] = []
   #byLabel: Map<string, { readonly endpoint: EndpointRecord; readonly ports: readonly ServicePort[] }[]> | undefined
 
   constructor(namespace: string, name: string) {
@@ -36,7 +36,7 @@ export class NameEntry {
   }
 
   /** Returns the endpoints with a lowercase label. The lookup table is built on first use. */
-  labelled(label: string): readonly { readonly endpoint: EndpointRecord; readonly ports: readonly ServicePort[] }[] {
+  endpointsWithLabel(label: string): readonly { readonly endpoint: EndpointRecord; readonly ports: readonly ServicePort[] }[] {
     if (!this.#byLabel) {
       this.#byLabel = new Map()
       for (const { endpoints, ports } of this.slices)
@@ -51,7 +51,7 @@ export class NameEntry {
   }
 
   changed(): void {
-    this.asked = []
+    this.cachedNames = []
     this.#byLabel = undefined
   }
 }
@@ -92,12 +92,12 @@ export class ServiceIndex {
     return this.#answers.get(key)?.get(type)
   }
 
-  keepAnswer(entry: NameEntry, { key, type, body }: { readonly key: string; readonly type: number; readonly body: Body }): void {
+  cacheAnswer(entry: NameEntry, { key, type, body }: { readonly key: string; readonly type: number; readonly body: Body }): void {
     const known = this.#answers.get(key)
     if (known) known.set(type, body)
     else {
       this.#answers.set(key, new Map([[type, body]]))
-      entry.asked.push(key)
+      entry.cachedNames.push(key)
     }
   }
 
@@ -193,7 +193,7 @@ export class ServiceIndex {
   }
 
   #changed(entry: NameEntry): void {
-    for (const key of entry.asked) this.#answers.delete(key)
+    for (const key of entry.cachedNames) this.#answers.delete(key)
     entry.changed()
     if (!entry.service && entry.slices.size === 0) this.#entries.delete(`${entry.namespace}/${entry.name}`)
     this.#touch()

@@ -1,6 +1,6 @@
 /** Logs each query in CoreDNS's common log format or in a custom format. */
 import { withBrackets } from '../../../base/host-port.js'
-import { type Answered, argumentError, fault, type Link, type Plugin, unknownProperty } from '../../plugin.js'
+import { type Answered, argumentError, corefileError, type Link, type Plugin, unknownProperty } from '../../plugin.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { zones } from '../../corefile/values.js'
 import { className, flags, rcodeName, rcodes, typeName } from '../../wire/constants.js'
@@ -49,7 +49,7 @@ function ruleOf(directive: Directive): Rule {
     if (property.name !== 'class') throw unknownProperty(property)
     if (property.args.length === 0) throw argumentError(property)
     for (const each of property.args) {
-      if (!classes.includes(each)) throw fault(property, `unknown class '${each}'; valid classes are ${classes.join(', ')}`)
+      if (!classes.includes(each)) throw corefileError(property, `unknown class '${each}'; valid classes are ${classes.join(', ')}`)
       chosen.add(each as Class)
     }
   }
@@ -97,7 +97,7 @@ function compile(directive: Directive, format: string): Rule['format'] {
   return format.split(/(\{[^{}]*\})/).map((part) => {
     if (!/^\{.*\}$/.test(part)) return part
     const field = fields[part.slice(1, -1)]
-    if (!field) throw fault(directive, `unknown placeholder ${part} in the log format`)
+    if (!field) throw corefileError(directive, `unknown placeholder ${part} in the log format`)
     return field
   })
 }

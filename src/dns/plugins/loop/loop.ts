@@ -8,7 +8,7 @@ import { failure, type Handler } from '../../answer.js'
 import { argsOf, type Link, onlyOne, type Plugin, type Setup } from '../../plugin.js'
 import { rcodes, types } from '../../wire/constants.js'
 import { isWithin } from '../../wire/name.js'
-import { ownQuery } from '../../wire/reader.js'
+import { internalQuery } from '../../wire/reader.js'
 import { MessageWriter } from '../../wire/writer.js'
 
 const seenMax = 2
@@ -95,7 +95,7 @@ class LoopLink implements Link {
   /** Sends the probe, and returns whether this server responded. */
   #ask(): Promise<boolean> {
     const { clock, hosts, network, random, boundPort } = this.#setup
-    const query = new MessageWriter(random).query(Math.floor(random.next() * 65_536), ownQuery(this.#name, types.HINFO))
+    const query = new MessageWriter(random).query(Math.floor(random.next() * 65_536), internalQuery(this.#name, types.HINFO))
     return new Promise((resolve) => {
       const done = (answered: boolean) => {
         cancel()

@@ -1,5 +1,5 @@
 /** Serves /ready, which returns 200 once all plugins are ready. Until then, it returns 503 with the names of the pending plugins. */
-import { argsOf, fault, type Link, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
+import { argsOf, corefileError, type Link, onlyOne, type Plugin, unknownProperty } from '../../plugin.js'
 import { hostPort } from '../../corefile/values.js'
 
 const defaultPort = 8181
@@ -14,7 +14,7 @@ export const ready: Plugin = {
     for (const property of directive.block ?? []) {
       if (property.name !== 'monitor') throw unknownProperty(property)
       const [how = ''] = argsOf(property, 1)
-      if (how !== 'until-ready' && how !== 'continuously') throw fault(property, `invalid argument for monitor: '${how}'`)
+      if (how !== 'until-ready' && how !== 'continuously') throw corefileError(property, `invalid argument for monitor: '${how}'`)
       continuously = how === 'continuously'
     }
     const done = new Set<Link>()

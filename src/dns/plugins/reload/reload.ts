@@ -1,5 +1,5 @@
 /** Checks the Corefile periodically and applies changes. An invalid Corefile leaves the running configuration in place. */
-import { argsOf, fault, type Link, onlyOne, type Plugin } from '../../plugin.js'
+import { argsOf, corefileError, type Link, onlyOne, type Plugin } from '../../plugin.js'
 import { duration } from '../../corefile/values.js'
 
 const intervalMsMin = 2_000
@@ -12,9 +12,9 @@ export const reload: Plugin = {
     if (directive.args[0] === 'off') return {}
     const [interval = '30s', jitter] = argsOf(directive, 0, 2)
     const intervalMs = duration(directive, interval)
-    if (intervalMs < intervalMsMin) throw fault(directive, `interval value must be greater or equal to ${intervalMsMin / 1000}s`)
+    if (intervalMs < intervalMsMin) throw corefileError(directive, `interval value must be greater or equal to ${intervalMsMin / 1000}s`)
     const wantedMs = jitter === undefined ? intervalMs / 2 : duration(directive, jitter)
-    if (wantedMs < jitterMsMin) throw fault(directive, `jitter value must be greater or equal to ${jitterMsMin / 1000}s`)
+    if (wantedMs < jitterMsMin) throw corefileError(directive, `jitter value must be greater or equal to ${jitterMsMin / 1000}s`)
     const jitterMs = Math.min(wantedMs, intervalMs / 2)
     const ending = new AbortController()
     const watch = async () => {

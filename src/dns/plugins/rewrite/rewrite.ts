@@ -1,5 +1,5 @@
 /** Rewrites queries before later plugins see them, and rewrites their answers. */
-import { type Answer, Body, failure, afterwards } from '../../answer.js'
+import { type Answer, Body, failure, mapAnswer } from '../../answer.js'
 import type { Link, Plugin } from '../../plugin.js'
 import { rcodes } from '../../wire/constants.js'
 import type { Query } from '../../wire/reader.js'
@@ -20,10 +20,10 @@ export const rewrite: Plugin = {
           if (change.query && Object.keys(change.query).length === 0)
             return failure(rcodes.FORMERR, 'the rewritten name is not a valid DNS name')
           changes.push(change)
-          if (change.query) asked = asked.asking(change.query)
+          if (change.query) asked = asked.withQuestion(change.query)
           if (rule.stop) break
         }
-        return changes.length === 0 ? next(query) : afterwards(next(asked), (answer) => changed(answer, changes))
+        return changes.length === 0 ? next(query) : mapAnswer(next(asked), (answer) => changed(answer, changes))
       },
     }
   },

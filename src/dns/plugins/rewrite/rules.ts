@@ -1,6 +1,6 @@
 /** Compiles `rewrite` directives to functions on queries and answers. */
 import type { Directive } from '../../corefile/corefile.js'
-import { argumentError, fault } from '../../plugin.js'
+import { argumentError, corefileError } from '../../plugin.js'
 import { classOf, rcodeOf, types, typeOf } from '../../wire/constants.js'
 import { isName, keyOfName } from '../../wire/name.js'
 import type { Query } from '../../wire/reader.js'
@@ -43,11 +43,11 @@ export function ruleOf(directive: Directive): Rule {
     case 'rcode':
       return { stop, apply: rcodeRule(at, words) }
     case 'edns0':
-      throw fault(at, "Quorate does not implement the CoreDNS field 'edns0'")
+      throw corefileError(at, "Quorate does not implement the CoreDNS field 'edns0'")
     case undefined:
       throw argumentError(at)
     default:
-      throw fault(at, `invalid rule type '${field}'`)
+      throw corefileError(at, `invalid rule type '${field}'`)
   }
 }
 
@@ -87,7 +87,7 @@ function answerRules(at: Directive, words: readonly string[], reverse: Renaming 
   const values: Renaming[] = []
   let auto: Renaming[] | undefined
   const rest = [...words]
-  if (rest.length > 0 && rest[0] !== 'answer') throw fault(at, `unexpected '${rest[0]}'; options must start with 'answer'`)
+  if (rest.length > 0 && rest[0] !== 'answer') throw corefileError(at, `unexpected '${rest[0]}'; options must start with 'answer'`)
   while (rest.length > 0) {
     const word = rest.shift()
     if (word === 'answer') continue
@@ -98,7 +98,7 @@ function answerRules(at: Directive, words: readonly string[], reverse: Renaming 
     }
     const [from, to] = rest.splice(0, 2)
     if ((word !== 'name' && word !== 'value') || from === undefined || to === undefined)
-      throw fault(at, `invalid answer option '${word}'; valid options are auto, name FROM TO and value FROM TO`)
+      throw corefileError(at, `invalid answer option '${word}'; valid options are auto, name FROM TO and value FROM TO`)
     ;(word === 'name' ? owners : values).push(byPattern(at, from, to))
   }
   return { owners, values, auto }
@@ -125,7 +125,7 @@ function codeRule(
   if (words.length !== 2) throw argumentError(at)
   const [from, to] = words.map((word) => {
     const code = read(word)
-    if (code === undefined) throw fault(at, `invalid ${field} '${word}'`)
+    if (code === undefined) throw corefileError(at, `invalid ${field} '${word}'`)
     return code
   })
   return (query) => (query[field] === from ? { query: { [field]: to } } : undefined)
@@ -140,7 +140,7 @@ function ttlRule(at: Directive, words: string[]): Rule['apply'] {
   const max = 2 ** 31 - 1
   const least = integer(at, range ? range[1] || '0' : seconds, 0, max)
   const most = integer(at, range ? range[2] || String(max) : seconds, 0, max)
-  if (least > most) throw fault(at, `invalid range '${seconds}'`)
+  if (least > most) throw corefileError(at, `invalid range '${seconds}'`)
   const record = (each: Rr) => ({ ...each, ttl: Math.min(most, Math.max(least, each.ttl)) })
   return (query) => (matches(query.key) ? { record } : undefined)
 }
@@ -164,7 +164,7 @@ function rcodeRule(at: Directive, words: string[]): Rule['apply'] {
   const matches = matching(at, kind, name)
   const [old, instead] = [from, to].map((word) => {
     const code = rcodeOf(word) ?? (/^\d+$/.test(word) ? Number(word) : undefined)
-    if (code === undefined) throw fault(at, `invalid rcode '${word}'`)
+    if (code === undefined) throw corefileError(at, `invalid rcode '${word}'`)
     return code
   })
   return (query) => (matches(query.key) ? { rcode: (rcode) => (rcode === old ? (instead as number) : rcode) } : undefined)

@@ -51,11 +51,11 @@ function expression(action: string): Expression {
   const words = action.match(/"[^"]*"|[^\s()]+|[()]/g) ?? []
   const reader = { words, at: 0 }
   const value = call(reader, action)
-  if (reader.at < words.length) throw refused(action)
+  if (reader.at < words.length) throw unsupportedAction(action)
   return value
 }
 
-const refused = (action: string) => new Error(`the template action {{${action}}} is not implemented by Quorate`)
+const unsupportedAction = (action: string) => new Error(`the template action {{${action}}} is not implemented by Quorate`)
 
 interface Words {
   readonly words: readonly string[]
@@ -72,12 +72,12 @@ function call(reader: Words, action: string): Expression {
   }
   if (name === 'index') {
     const [of, ...keys] = args()
-    if (!of || keys.length !== 1) throw refused(action)
+    if (!of || keys.length !== 1) throw unsupportedAction(action)
     return (data) => at(of(data), (keys[0] as Expression)(data))
   }
   if (name === 'parseInt') {
     const [text, base, bits] = args()
-    if (!text || !base || !bits) throw refused(action)
+    if (!text || !base || !bits) throw unsupportedAction(action)
     return (data) => {
       const value = Number.parseInt(String(text(data)), Number(base(data)))
       if (!Number.isInteger(value) || value >= 2 ** Number(bits(data)))
@@ -92,7 +92,7 @@ function operand(reader: Words, action: string): Expression {
   const word = reader.words[reader.at++] ?? ''
   if (word === '(') {
     const inner = call(reader, action)
-    if (reader.words[reader.at++] !== ')') throw refused(action)
+    if (reader.words[reader.at++] !== ')') throw unsupportedAction(action)
     return inner
   }
   if (/^\d+$/.test(word)) return () => Number(word)
@@ -102,7 +102,7 @@ function operand(reader: Words, action: string): Expression {
   const group = /^\.Group\.(\w+)$/.exec(word)?.[1]
   // A missing group renders as an empty string.
   if (group) return (data) => data.Group.get(group) ?? ''
-  throw refused(action)
+  throw unsupportedAction(action)
 }
 
 function at(value: Value, key: Value): string {

@@ -4,7 +4,7 @@ import { type Answer, authoritative, Body, failure } from '../../answer.js'
 import type { Directive } from '../../corefile/corefile.js'
 import { type Fallthrough, fallthrough, noFallthrough, zonesOrServer } from '../../corefile/values.js'
 import { type Match, type Pattern, pattern } from '../../pattern.js'
-import { argsOf, argumentError, fault, type Link, notImplemented, type Plugin, type Setup, unknownProperty } from '../../plugin.js'
+import { argsOf, argumentError, corefileError, type Link, notImplemented, type Plugin, type Setup, unknownProperty } from '../../plugin.js'
 import { className, classes, classOf, rcodeOf, rcodes, typeName, typeOf, types } from '../../wire/constants.js'
 import { zoneOf } from '../../wire/name.js'
 import { parseRecord } from '../../wire/presentation.js'
@@ -94,9 +94,9 @@ function ruleOf(directive: Directive, serverZones: readonly string[]): Rule {
   const [clsText, typeText, ...zones] = directive.args
   if (clsText === undefined || typeText === undefined) throw argumentError(directive)
   const cls = classOf(clsText)
-  if (cls === undefined) throw fault(directive, `invalid query class ${clsText}`)
+  if (cls === undefined) throw corefileError(directive, `invalid query class ${clsText}`)
   const type = typeOf(typeText)
-  if (type === undefined) throw fault(directive, `invalid RR class ${typeText}`)
+  if (type === undefined) throw corefileError(directive, `invalid RR class ${typeText}`)
   const rule: Rule = {
     class: cls,
     type,
@@ -128,7 +128,7 @@ function read(property: Directive, rule: Rule): void {
     case 'rcode': {
       const [code = ''] = argsOf(property, 1)
       const rcode = rcodeOf(code)
-      if (rcode === undefined) throw fault(property, `unknown rcode ${code}`)
+      if (rcode === undefined) throw corefileError(property, `unknown rcode ${code}`)
       rule.rcode = rcode
       return
     }
@@ -148,6 +148,6 @@ function compiled(property: Directive, text: string): Template {
   try {
     return compileTemplate(text)
   } catch (error) {
-    throw fault(property, messageOf(error))
+    throw corefileError(property, messageOf(error))
   }
 }

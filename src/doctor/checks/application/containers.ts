@@ -5,20 +5,20 @@ import { isSidecar } from '../../../kubelet/pods/containers.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import type { ContainerSeen } from '../../workloads.js'
+import type { PodContainer } from '../../workloads.js'
 
 /** Returns whether the container is an init container and not a sidecar. */
-export function isInit({ pod, container }: ContainerSeen): boolean {
+export function isInit({ pod, container }: PodContainer): boolean {
   return !isSidecar(container) && (pod.spec?.initContainers?.some(({ name }) => name === container.name) ?? false)
 }
 
 /** Returns a description such as "container main of Deployment shop/web". */
-export function containerText(seen: ContainerSeen, owner: Subject): string {
+export function containerText(seen: PodContainer, owner: Subject): string {
   return `${isInit(seen) ? 'init container' : 'container'} ${seen.container.name} of ${subjectText(owner)}`
 }
 
 /** Returns the events of one container, newest first. */
-export async function containerEvents(cluster: ClusterView, { pod, container }: ContainerSeen): Promise<readonly Event[]> {
+export async function containerEvents(cluster: ClusterView, { pod, container }: PodContainer): Promise<readonly Event[]> {
   const events = await cluster.eventsOf(subjectOf('Pod', pod))
   return events.filter(({ involvedObject }) => involvedObject.fieldPath?.endsWith(`{${container.name}}`))
 }
@@ -37,7 +37,7 @@ export function handlerText({ httpGet, tcpSocket, exec }: LifecycleHandler): str
 }
 
 /** Returns the latest error of this kind of probe, such as "HTTP probe failed with statuscode: 503". */
-export function probeAnswer(events: readonly Event[], kind: 'Liveness' | 'Readiness' | 'Startup'): string | undefined {
+export function probeError(events: readonly Event[], kind: 'Liveness' | 'Readiness' | 'Startup'): string | undefined {
   const message = events.find((event) => event.reason === 'Unhealthy' && event.message?.startsWith(`${kind} probe `))?.message
   // The request is left out, because the spec already shows it.
   return message && clipped(message.replace(/^\w+ probe (?:failed: |errored(?: and resulted in \w+ state)?: )(?:Get "[^"]*": )?/, ''))
@@ -73,7 +73,7 @@ export const isLikeSidecar = ({ name, image, ports = [], command = [], args = []
   ports.length > 0 || sidecarName.test(`${name} ${image}`) || endlessCommand.test([...command, ...args].join(' '))
 
 /** Describes a probe port that the pod does not declare. An undeclared number may still work, but an undeclared name cannot. */
-export function portHint({ pod: { spec }, container }: ContainerSeen, { httpGet, tcpSocket, grpc }: Probe): string | undefined {
+export function portHint({ pod: { spec }, container }: PodContainer, { httpGet, tcpSocket, grpc }: Probe): string | undefined {
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   const { ports = [] } = container
   const all = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap((each) => each.ports ?? [])

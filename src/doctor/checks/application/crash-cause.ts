@@ -1,7 +1,7 @@
 import type { Advice } from '../../check.js'
 import type { Subject } from '../../subject.js'
 
-export interface CrashFault extends Partial<Advice> {
+export interface CrashCause extends Partial<Advice> {
   /** The phrase that follows the container's name, such as "fails with exit code 1". */
   readonly says: string
   /** The details from this pod. They can differ between pods with the same problem. */

@@ -24,7 +24,7 @@ const about = async (name: string, log: readonly string[] = []) => {
 }
 
 /** Records a kubelet event for the container "main". */
-async function tell(pod: string, reason: string, message: string) {
+async function recordEvent(pod: string, reason: string, message: string) {
   const now = `${new Date(patient.clock.now()).toISOString().slice(0, 19)}Z`
   await patient.client.resource(resources.events).create({
     apiVersion: 'v1',
@@ -73,8 +73,8 @@ test('a kill after a failed probe is attributed to the probe, not to the exit co
     .resource(resources.pods)
     .create(podOf('slow', { annotations: script({ 'exit-code': '137', 'exit-after': '5s' }), spec }))
   await patient.clock.advance(5_000)
-  await tell('slow', 'Unhealthy', 'Liveness probe failed: HTTP probe failed with statuscode: 500')
-  await tell('slow', 'Killing', 'Container main failed liveness probe, will be restarted')
+  await recordEvent('slow', 'Unhealthy', 'Liveness probe failed: HTTP probe failed with statuscode: 500')
+  await recordEvent('slow', 'Killing', 'Container main failed liveness probe, will be restarted')
   await patient.clock.advance(55_000)
   const [finding] = await about('slow')
   expect(finding?.cause).toBe(
@@ -129,7 +129,7 @@ test('a failed postStart hook is the cause, with its output while the kubelet re
   expect((await about('hooked'))[0]?.cause).toBe(`${cause}: register: no such host`)
   await patient.client.resource(resources.pods).delete('default', 'hooked', { gracePeriodSeconds: 0 })
   await report('hooked', { lastState: { terminated }, state: { waiting: { reason: 'CrashLoopBackOff' } } }, { lifecycle })
-  await tell('hooked', 'FailedPostStartHook', 'PostStartHook failed')
+  await recordEvent('hooked', 'FailedPostStartHook', 'PostStartHook failed')
   expect((await about('hooked'))[0]?.cause).toBe(cause)
 })
 
@@ -137,7 +137,7 @@ test('a container is still failing between crashes, and has recovered once it ke
   const at = (agoMs: number) => `${new Date(patient.clock.now() - agoMs).toISOString().slice(0, 19)}Z`
   const lastState = { terminated: { exitCode: 137, reason: 'Error', startedAt: at(60_000), finishedAt: at(50_000) } }
   await report('again', { ready: true, lastState, state: { running: { startedAt: at(10_000) } } })
-  await tell('again', 'BackOff', 'Back-off restarting failed container main in pod again_default(5f)')
+  await recordEvent('again', 'BackOff', 'Back-off restarting failed container main in pod again_default(5f)')
   const [finding] = await about('again')
   expect(finding?.cause).toContain('exit code 137')
   expect(finding?.isRisk).toBeUndefined()
@@ -200,7 +200,7 @@ test('a container that waited in a back-off after two power cuts is not crashing
   const at = (agoMs: number) => new Date(patient.clock.now() - agoMs).toISOString()
   const terminated = { exitCode: 255, reason: 'Unknown', startedAt: at(120_000), finishedAt: at(20_000) }
   await report('unplugged', { ready: true, state: { running: { startedAt: at(5_000) } }, lastState: { terminated } })
-  await tell('unplugged', 'BackOff', 'Back-off restarting failed container main')
+  await recordEvent('unplugged', 'BackOff', 'Back-off restarting failed container main')
   expect(await about('unplugged')).toEqual([])
 })
 

@@ -5,13 +5,13 @@ import { restartsAfter } from '../../../kubelet/pods/containers.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
-import { type ContainerSeen, containersSeen, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
-import { shownLines, tellingLine } from '../../log-lines.js'
+import { type PodContainer, activeContainers, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
+import { shownLines, errorLine } from '../../log-lines.js'
 import { clipped } from '../../text.js'
 import { rangeWithDefault } from '../workload/limit-defaults.js'
 import { containerEvents, containerText, isInit } from './containers.js'
-import type { CrashFault } from './crash-cause.js'
-import { crashFault, heldUp } from './crash-fault.js'
+import type { CrashCause } from './crash-cause.js'
+import { crashCause, blockedReasons } from './crash-analysis.js'
 import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
 
@@ -21,9 +21,9 @@ const oomMs = 60 * 60_000
 const restartsMin = 2
 const recoveredMs = 60_000
 
-interface Crash extends ContainerSeen {
+interface Crash extends PodContainer {
   readonly name: string
-  readonly fault: CrashFault
+  readonly fault: CrashCause
   readonly lastRun: ContainerStateTerminated | undefined
 }
 
@@ -39,11 +39,11 @@ export const crashLoop: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const containers = (await containersSeen(cluster)).filter(({ pod }) => !isStatic(pod))
+    const containers = (await activeContainers(cluster)).filter(({ pod }) => !isStatic(pod))
     const crashes = containers.map(async (seen): Promise<readonly Crash[]> => {
       if (!(await isCrashing(cluster, seen))) return []
       const lastRun = lastRunOf(seen.status)
-      const fault = crashFault(seen, lastRun, await containerEvents(cluster, seen))
+      const fault = crashCause(seen, lastRun, await containerEvents(cluster, seen))
       return [{ ...seen, lastRun, fault, name: containerText(seen, workload(seen.pod)) }]
     })
     const faults = grouped((await Promise.all(crashes)).flat(), ({ name, fault }) => `${name} ${fault.says}`)
@@ -56,12 +56,12 @@ function lastRunOf(status: ContainerStatus | undefined): ContainerStateTerminate
 }
 
 /** Returns whether the container is waiting to restart, or is running but has exited repeatedly for reasons other than a node reboot. */
-export async function isCrashing(cluster: ClusterView, seen: ContainerSeen): Promise<boolean> {
+export async function isCrashing(cluster: ClusterView, seen: PodContainer): Promise<boolean> {
   const { pod, container, status } = seen
   const { waiting, terminated } = status?.state ?? {}
   // The missing-config check reports the other configuration errors.
   if (waiting?.reason === 'CreateContainerConfigError') return /non-?root|subPath/i.test(waiting.message ?? '')
-  if (heldUp.has(waiting?.reason ?? '')) return true
+  if (blockedReasons.has(waiting?.reason ?? '')) return true
   if (terminated && !restartsAfter(pod, container, terminated.exitCode, isInit(seen))) return false
   const { finishedAt = '', reason } = lastRunOf(status) ?? {}
   const restarts = status?.restartCount ?? 0
@@ -90,16 +90,16 @@ async function findingOf(cluster: ClusterView, crashes: readonly [Crash, ...Cras
   const [{ pod, container, status, lastRun, fault }, ...others] = crashes
   const log = await cluster.lastLines(pod, container.name, { previous: !status?.state?.terminated })
   const shown = shownLines(log)
-  const told = clipped(lastRun?.message ?? '')
+  const reported = clipped(lastRun?.message ?? '')
   // The termination message often repeats the cause or the log.
-  const isNews = told && !fault.why && !shown.some((line) => told.includes(line.slice('log: '.length)))
+  const isNews = reported && !fault.why && !shown.some((line) => reported.includes(line.slice('log: '.length)))
   return {
     ...(await causeOf(cluster, crashes[0], log)),
     about: crashes.map((each) => subjectOf('Pod', each.pod)),
     because: fault.because ?? (await servicesBlamed(cluster, pod, log)),
     evidence: [
       `${podsText([pod, ...others.map((each) => each.pod)])}: ${endText(crashes[0], cluster.nowMs)}`,
-      ...(isNews ? [told] : []),
+      ...(isNews ? [reported] : []),
       ...shown,
     ],
     // A container that ran out of memory once is likely to do so again.
@@ -129,7 +129,7 @@ async function causeOf(cluster: ClusterView, { name, pod, container, fault, last
       ...(await unknownServiceAdvice(cluster, service)),
     }
   if (remedy) return { cause: `${name} ${says}${why ? `: ${why}` : ''}`, remedy, commands }
-  const line = tellingLine(lastRun?.message?.split('\n') ?? []) ?? tellingLine(log)
+  const line = errorLine(lastRun?.message?.split('\n') ?? []) ?? errorLine(log)
   return {
     cause: `${name} ${says}${line ? `: ${line}` : ''}`,
     remedy: 'Read the full log.',

@@ -9,9 +9,9 @@ import { clipped } from '../../text.js'
 const recentMs = 60 * 60_000
 const repeatedMin = 3
 /** The reasons with which kubelet admission rejects a pod that the scheduler has placed. */
-const isRefusal = /^(?:OutOf\w+|UnexpectedAdmissionError|TopologyAffinityError|NodeAffinity)$/
+const admissionFailure = /^(?:OutOf\w+|UnexpectedAdmissionError|TopologyAffinityError|NodeAffinity)$/
 
-interface Put {
+interface Eviction {
   readonly pod: Pod
   readonly says: string
   /** True if the node lacked a resource, and false if the pod exceeded its own limit. */
@@ -42,7 +42,7 @@ export const evicted: Check = {
       const node = { kind: 'Node', namespace: '', name: pod.spec?.nodeName ?? '' }
       return {
         cause: isNode
-          ? `${subjectText(node)} ${says} ${which}${isRefusal.test(reason) ? ` with reason ${reason}` : ''}`
+          ? `${subjectText(node)} ${says} ${which}${admissionFailure.test(reason) ? ` with reason ${reason}` : ''}`
           : `${subjectText(workload(pod))} ${fault.length > 1 ? `was evicted ${fault.length} times` : 'was evicted'}: ${says.replace(/\.$/, '')}`,
         about: fault.map((each) => subjectOf('Pod', each.pod)),
         ...(isNode ? { because: [node, ...fault.flatMap((each) => staticComponent(each.pod))] } : {}),
@@ -63,13 +63,13 @@ function staticComponent({ metadata, spec }: Pod): readonly Subject[] {
   return isStatic ? [componentSubject(spec?.containers[0]?.name ?? '', spec?.nodeName ?? '')] : []
 }
 
-function endOf(pod: Pod, nowMs: number): Put | undefined {
+function endOf(pod: Pod, nowMs: number): Eviction | undefined {
   const { phase, reason = '', message = '', startTime, conditions = [] } = pod.status ?? {}
   if (phase !== 'Failed' || pod.metadata.deletionTimestamp) return undefined
   const times = [startTime ?? pod.metadata.creationTimestamp ?? '', ...conditions.map(({ lastTransitionTime }) => lastTransitionTime ?? '')]
   const agoMs = nowMs - Date.parse(times.sort().at(-1) ?? '')
   if (agoMs > recentMs) return undefined
-  if (isRefusal.test(reason)) return { pod, agoMs, isNode: true, says: 'rejected' }
+  if (admissionFailure.test(reason)) return { pod, agoMs, isNode: true, says: 'rejected' }
   if (reason !== 'Evicted') return undefined
   // These are the eviction manager's messages for node pressure. Its other messages concern the pod's own limits.
   const short = /low on resource: ([\w.-]+?)\. /.exec(`${message} `)?.[1] ?? /had condition: \[?([\w ]+)/.exec(message)?.[1]

@@ -3,10 +3,10 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { type ContainerSeen, containersSeen, grouped, manifestSubjects, podsText, workloadOf } from '../../workloads.js'
+import { type PodContainer, activeContainers, grouped, manifestSubjects, podsText, workloadOf } from '../../workloads.js'
 import { visible } from '../../visible.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
-import { pullFault, pullText, registryOf } from './pull-fault.js'
+import { pullFailure, pullText, registryOf } from './pull-failure.js'
 
 const reasons: ReadonlySet<string> = new Set([
   'ErrImagePull',
@@ -29,28 +29,28 @@ export const imagePull: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const waiting = (await containersSeen(cluster)).filter(({ status }) => reasons.has(status?.state?.waiting?.reason ?? ''))
+    const waiting = (await activeContainers(cluster)).filter(({ status }) => reasons.has(status?.state?.waiting?.reason ?? ''))
     const faults = grouped(waiting, ({ pod, container }) => `${subjectText(workload(pod))} ${container.name} ${container.image}`)
     return Promise.all(faults.map((fault) => findingOf(cluster, fault, subjectText(workload(fault[0].pod)))))
   },
 }
 
-async function findingOf(cluster: ClusterView, fault: readonly [ContainerSeen, ...ContainerSeen[]], owner: string): Promise<Finding> {
+async function findingOf(cluster: ClusterView, fault: readonly [PodContainer, ...PodContainer[]], owner: string): Promise<Finding> {
   const [{ pod, container, status }, ...others] = fault
   const { reason = '', message = '' } = status?.state?.waiting ?? {}
   const pull = (await cluster.eventsOf(subjectOf('Pod', pod))).find((event) => event.reason === 'Failed' && event.message?.includes('pull'))
   const missing = (await unlessForbidden(missingPullSecrets(cluster, pod))) ?? []
   // Older kubelets do not repeat the error while they wait to try again.
-  const told = message.includes(': ') || !pull?.message ? message : pull.message
+  const reported = message.includes(': ') || !pull?.message ? message : pull.message
   const secrets = (pod.spec?.imagePullSecrets ?? []).flatMap(({ name }) => name ?? [])
-  const { why, remedy } = pullFault(container.image ?? '', told, secrets)
+  const { why, remedy } = pullFailure(container.image ?? '', reported, secrets)
   const isThere = container.imagePullPolicy === 'Always' && (await hasImage(cluster, pod, container.image ?? ''))
   return {
     cause: `image ${container.image} of ${owner} cannot be pulled: ${missing.length > 0 ? missingSecretsText(missing) + (await elsewhereText(cluster, missing)) : why}`,
     about: fault.map((each) => subjectOf('Pod', each.pod)),
     because: manifestSubjects(pod),
     evidence: [
-      `${podsText([pod, ...others.map((each) => each.pod)])}: container ${container.name} is waiting: ${reason}${told ? `: ${pullText(told)}` : ''}`,
+      `${podsText([pod, ...others.map((each) => each.pod)])}: container ${container.name} is waiting: ${reason}${reported ? `: ${pullText(reported)}` : ''}`,
     ],
     remedy:
       missing.length > 0
@@ -76,14 +76,14 @@ async function elsewhereText(cluster: ClusterView, [name]: readonly string[]): P
 }
 
 /** Nodes name images in full, as docker.io/library/app:1. */
-async function hasImage(cluster: ClusterView, { spec }: ContainerSeen['pod'], image: string): Promise<boolean> {
+async function hasImage(cluster: ClusterView, { spec }: PodContainer['pod'], image: string): Promise<boolean> {
   const node = (await visible(cluster, resources.nodes)).find(({ metadata }) => metadata.name === spec?.nodeName)
   const tagged = /[:@][^/]*$/.test(image) ? image : `${image}:latest`
   const names = ['', 'docker.io/', 'docker.io/library/'].map((prefix) => prefix + tagged)
   return node?.status?.images?.some((each) => each.names?.some((name) => names.includes(name))) ?? false
 }
 
-async function missingPullSecrets(cluster: ClusterView, { metadata, spec }: ContainerSeen['pod']): Promise<readonly string[]> {
+async function missingPullSecrets(cluster: ClusterView, { metadata, spec }: PodContainer['pod']): Promise<readonly string[]> {
   const named = (spec?.imagePullSecrets ?? []).flatMap(({ name }) => (name ? [name] : []))
   if (named.length === 0) return []
   const secrets = await cluster.names(resources.secrets)

@@ -5,7 +5,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { shownLines } from '../../log-lines.js'
 import { subjectOf } from '../../subject.js'
 import { clipped } from '../../text.js'
-import { type ContainerSeen, containersSeen, grouped, podsText, workloadOf } from '../../workloads.js'
+import { type PodContainer, activeContainers, grouped, podsText, workloadOf } from '../../workloads.js'
 import { containerText, isInit, isLikeSidecar } from './containers.js'
 import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
@@ -15,7 +15,7 @@ const patienceMs = 5 * 60_000
 /** A Service that is installed together with the pod exists after this time. */
 const unknownMs = 60_000
 
-interface Blocked extends ContainerSeen {
+interface Blocked extends PodContainer {
   readonly name: string
   readonly log: readonly string[]
   /** The missing Service that the container waits for. */
@@ -34,7 +34,7 @@ export const initBlocked: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const running = (await containersSeen(cluster)).filter((seen) => isInit(seen) && runsMs(seen, cluster.nowMs) > unknownMs)
+    const running = (await activeContainers(cluster)).filter((seen) => isInit(seen) && runsMs(seen, cluster.nowMs) > unknownMs)
     const seen = running.map(async (each): Promise<Blocked> => {
       const log = await cluster.lastLines(each.pod, each.container.name)
       return { ...each, log, name: containerText(each, workload(each.pod)), service: await unknownService(cluster, each.pod, log) }
@@ -44,7 +44,7 @@ export const initBlocked: Check = {
   },
 }
 
-function runsMs({ status }: ContainerSeen, nowMs: number): number {
+function runsMs({ status }: PodContainer, nowMs: number): number {
   const startedAt = status?.state?.running?.startedAt
   return startedAt ? nowMs - Date.parse(startedAt) : 0
 }

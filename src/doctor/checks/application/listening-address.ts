@@ -2,15 +2,15 @@ import type { Container, Probe } from '../../../api/types/core-v1.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { type ClusterView, logLines } from '../../cluster-view.js'
-import { tellingLine } from '../../log-lines.js'
+import { errorLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { grouped, isStatic } from '../../workloads.js'
 import { noConnection } from '../network/client-targets.js'
 import { containersOf, mentions } from '../network/container-ports.js'
-import { type ServiceSeen, servicesWithPods } from '../network/services.js'
-import type { Verdict } from '../workload/verdict.js'
-import { containerEvents, probeAnswer } from './containers.js'
+import { type ServiceWithPods, servicesWithPods } from '../network/services.js'
+import type { Conclusion } from '../workload/conclusion.js'
+import { containerEvents, probeError } from './containers.js'
 import { specSubject } from './pod-spec.js'
 import { currentLines, type WorkloadLog, workloadLogs } from './workload-logs.js'
 
@@ -59,7 +59,7 @@ function probedPort({ ports }: Container, probe: Probe | undefined): readonly nu
 const probedPorts = (container: Container): readonly number[] =>
   [container.startupProbe, container.readinessProbe, container.livenessProbe].flatMap((probe) => probedPort(container, probe))
 
-interface Mismatch extends Verdict {
+interface Mismatch extends Conclusion {
   readonly line: string
   /** The port in the log, if the caller uses another one. */
   readonly otherPort?: number
@@ -94,7 +94,7 @@ function mismatch(log: readonly string[], ports: readonly number[], caller: stri
 function ofServices(
   { pods: [pod], owner, logs }: WorkloadLog,
   container: Container,
-  servers: readonly ServiceSeen[],
+  servers: readonly ServiceWithPods[],
   errorWords: ReadonlySet<string | undefined>,
 ): readonly Finding[] {
   const ports = servers.flatMap(({ service }) => service.spec?.ports ?? []).flatMap((port) => targetPort(pod, port) ?? [])
@@ -115,12 +115,12 @@ function ofServices(
 
 async function ofProbes(cluster: ClusterView, { pods, owner, logs }: WorkloadLog, container: Container): Promise<readonly Finding[]> {
   const log = logs.flat()
-  const verdict = tellingLine(log) ? undefined : mismatch(log, probedPorts(container), 'its probe')
+  const verdict = errorLine(log) ? undefined : mismatch(log, probedPorts(container), 'its probe')
   if (!verdict) return []
   const [pod] = pods
   const status = pod.status?.containerStatuses?.[0]
   const events = await containerEvents(cluster, { pod, container, status })
-  const answers = (['Startup', 'Readiness', 'Liveness'] as const).map((kind) => probeAnswer(events, kind))
+  const answers = (['Startup', 'Readiness', 'Liveness'] as const).map((kind) => probeError(events, kind))
   if (answers.some((answer) => answer?.includes('statuscode'))) return []
   const about = pods.map((each) => subjectOf('Pod', each)).flatMap((subject) => [subject, specSubject(subject)])
   return [{ ...findingOf(owner, verdict), about, isLatent: true }]

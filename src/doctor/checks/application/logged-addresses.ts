@@ -1,9 +1,9 @@
 /** Traces network errors in a container's log to the address or field that is wrong. */
 import { containersOf, mentions } from '../network/container-ports.js'
-import type { Verdict } from '../workload/verdict.js'
+import type { Conclusion } from '../workload/conclusion.js'
 import type { Failure, Rule } from './logged-errors.js'
 
-function portInUse({ pod, container }: Failure, line: string): Verdict | undefined {
+function portInUse({ pod, container }: Failure, line: string): Conclusion | undefined {
   if (!/address (?:already )?in use|EADDRINUSE/i.test(line)) return undefined
   const ports = [...line.matchAll(/:(\d{2,5})\b/g)].map(([, port]) => Number(port))
   const rival = containersOf(pod).find(
@@ -16,7 +16,7 @@ function portInUse({ pod, container }: Failure, line: string): Verdict | undefin
     : undefined
 }
 
-function privilegedPort({ pod, container }: Failure, line: string): Verdict | undefined {
+function privilegedPort({ pod, container }: Failure, line: string): Conclusion | undefined {
   const port = /(?:bind|listen).*?:(\d{1,4})\b/i.exec(line)?.[1]
   const { runAsUser, runAsNonRoot, capabilities } = { ...pod.spec?.securityContext, ...container.securityContext }
   const isUnprivileged = runAsUser || runAsNonRoot || capabilities?.drop?.length
@@ -27,7 +27,7 @@ function privilegedPort({ pod, container }: Failure, line: string): Verdict | un
   }
 }
 
-function nodeResolver({ pod: { spec }, services }: Failure, line: string): Verdict | undefined {
+function nodeResolver({ pod: { spec }, services }: Failure, line: string): Conclusion | undefined {
   const isOnHost = spec?.hostNetwork === true && spec.dnsPolicy === 'ClusterFirst'
   const isClusterName =
     line.includes('.svc') || line.split(/[^\w.-]+/).some((word) => services.some(({ metadata }) => metadata.name === word))

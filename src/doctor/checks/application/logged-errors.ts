@@ -2,7 +2,7 @@
 import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { editDistance } from '../../typos.js'
-import type { Verdict } from '../workload/verdict.js'
+import type { Conclusion } from '../workload/conclusion.js'
 
 /** A container that fails, with the Services of its namespace. */
 export interface Failure {
@@ -14,11 +14,11 @@ export interface Failure {
 }
 
 /** A rule returns a verdict whose `why` continues "container main of Deployment shop/web fails: ". */
-export type Rule = (failure: Failure, line: string) => Verdict | undefined
+export type Rule = (failure: Failure, line: string) => Conclusion | undefined
 
 const linkName = ({ metadata }: Service): string => `${metadata.name?.toUpperCase().replaceAll('-', '_')}_PORT`
 
-function serviceLink({ pod, container, services }: Failure, line: string): Verdict | undefined {
+function serviceLink({ pod, container, services }: Failure, line: string): Conclusion | undefined {
   const [, address, port] = /tcp:\/\/([\d.]+):(\d+)/.exec(line) ?? []
   if (!address || pod.spec?.enableServiceLinks === false || !/invalid|pars|int|number|numeric|format/i.test(line)) return undefined
   const linked = services.filter((each) => each.spec?.clusterIP !== 'None' && !container.env?.some(({ name }) => name === linkName(each)))
@@ -33,7 +33,7 @@ function serviceLink({ pod, container, services }: Failure, line: string): Verdi
   }
 }
 
-function unexpandedVariable({ container: { env = [], command, args } }: Failure, line: string): Verdict | undefined {
+function unexpandedVariable({ container: { env = [], command, args } }: Failure, line: string): Conclusion | undefined {
   const [reference, name] = /\$\((\w+)\)/.exec(line) ?? []
   if (!reference) return undefined
   const user = env.findIndex(({ value }) => value?.includes(reference))
@@ -47,7 +47,7 @@ function unexpandedVariable({ container: { env = [], command, args } }: Failure,
   return { why: `${reference} is not expanded, because ${name} is not defined`, remedy: `Define ${name} in env, or correct the reference.` }
 }
 
-function missingToken({ pod: { spec }, container }: Failure, line: string): Verdict | undefined {
+function missingToken({ pod: { spec }, container }: Failure, line: string): Conclusion | undefined {
   const folder = '/var/run/secrets/kubernetes.io/serviceaccount'
   if (!line.includes(folder) || container.volumeMounts?.some(({ mountPath }) => mountPath === folder)) return undefined
   const holder = spec?.automountServiceAccountToken === false ? 'the pod' : `ServiceAccount ${spec?.serviceAccountName}`
@@ -67,7 +67,7 @@ function pathIn({ pod, container }: Failure, line: string) {
 }
 
 /** Databases reject a data directory that is not empty, and the root of a new ext4 volume contains lost+found. */
-function volumeRoot(failure: Failure, line: string): Verdict | undefined {
+function volumeRoot(failure: Failure, line: string): Conclusion | undefined {
   if (!/exists but is not empty|data directory has files in it|lost\+found/i.test(line)) return undefined
   const { path, mount, volume } = pathIn(failure, line)
   if (!mount || !volume?.persistentVolumeClaim || mount.subPath || path?.replace(/\/lost$/, '') !== mount.mountPath) return undefined
@@ -77,7 +77,7 @@ function volumeRoot(failure: Failure, line: string): Verdict | undefined {
   }
 }
 
-function flagAsProgram({ container: { command, args = [] } }: Failure, line: string): Verdict | undefined {
+function flagAsProgram({ container: { command, args = [] } }: Failure, line: string): Conclusion | undefined {
   const [first = ''] = command ?? args
   if (!first.startsWith('-') || !line.includes(`exec: "${first}"`)) return undefined
   return {
@@ -86,7 +86,7 @@ function flagAsProgram({ container: { command, args = [] } }: Failure, line: str
   }
 }
 
-function unsplitCommand({ container: { command, args = [] } }: Failure, line: string): Verdict | undefined {
+function unsplitCommand({ container: { command, args = [] } }: Failure, line: string): Conclusion | undefined {
   const [first = ''] = command ?? args
   if (!/\S\s+\S/.test(first) || !line.includes(`exec: ${JSON.stringify(first)}`)) return undefined
   return {
@@ -96,7 +96,7 @@ function unsplitCommand({ container: { command, args = [] } }: Failure, line: st
 }
 
 /** The files of these volumes have mode 0644 by default. */
-function notExecutable(failure: Failure, line: string): Verdict | undefined {
+function notExecutable(failure: Failure, line: string): Conclusion | undefined {
   const program =
     /exec:? "?(\/[\w./-]+)"?: permission denied/i.exec(line)?.[1] ?? /sh: (?:.*: )?(\/[\w./-]+\.sh): Permission denied/.exec(line)?.[1]
   if (program === undefined) return undefined
@@ -117,7 +117,7 @@ const unsetVariable = [
   /[Mm]issing (?:required )?env(?:ironment)? var(?:iable)?\W+([A-Z][A-Z\d]*_[A-Z\d_]+)/,
 ]
 
-function misnamedVariable({ container, importedVariables = [] }: Failure, line: string): Verdict | undefined {
+function misnamedVariable({ container, importedVariables = [] }: Failure, line: string): Conclusion | undefined {
   const name = unsetVariable.map((pattern) => pattern.exec(line)?.[1]).find(Boolean)
   const defined = [...(container.env ?? []).map((each) => each.name), ...importedVariables]
   if (name === undefined || /warn/i.test(line) || defined.includes(name)) return undefined
@@ -127,7 +127,7 @@ function misnamedVariable({ container, importedVariables = [] }: Failure, line: 
   return { why: `it needs the variable ${name}, but its environment has ${similar} instead`, remedy: `Rename ${similar} to ${name}.` }
 }
 
-function readOnlyPath(failure: Failure, line: string): Verdict | undefined {
+function readOnlyPath(failure: Failure, line: string): Conclusion | undefined {
   if (!/read-only file ?system/i.test(line)) return undefined
   const { path = 'a file', mount, volume } = pathIn(failure, line)
   const remedy = 'Mount a writable volume, such as an emptyDir, where the application writes.'
@@ -138,7 +138,7 @@ function readOnlyPath(failure: Failure, line: string): Verdict | undefined {
   return { why: `it writes ${path}, but its securityContext has readOnlyRootFilesystem: true`, remedy }
 }
 
-function volumePermissions(failure: Failure, line: string): Verdict | undefined {
+function volumePermissions(failure: Failure, line: string): Conclusion | undefined {
   const { path, volume } = pathIn(failure, line)
   const { securityContext } = failure.pod.spec ?? {}
   if (!/permission denied|EACCES|not writable|AccessDeniedException/i.test(line) || securityContext?.fsGroup !== undefined) return undefined
@@ -150,7 +150,7 @@ function volumePermissions(failure: Failure, line: string): Verdict | undefined 
   }
 }
 
-function hiddenFile(failure: Failure, line: string): Verdict | undefined {
+function hiddenFile(failure: Failure, line: string): Conclusion | undefined {
   const { path, mount, volume } = pathIn(failure, line)
   const source = volume?.configMap ? `ConfigMap ${volume.configMap.name}` : volume?.secret && `Secret ${volume.secret.secretName}`
   if (!mount || !source) return undefined
@@ -167,7 +167,7 @@ function hiddenFile(failure: Failure, line: string): Verdict | undefined {
 }
 
 /** The doctor does not read Secrets, so the command shows the last byte. `echo` without -n adds a newline before base64 encodes it. */
-function rejectedPassword({ pod, container }: Failure, line: string): Verdict | undefined {
+function rejectedPassword({ pod, container }: Failure, line: string): Conclusion | undefined {
   if (!/authentication failed|access denied for user|WRONGPASS|invalid (?:password|credentials)|login failed/i.test(line)) return undefined
   const [variable, ...others] = (container.env ?? []).filter(({ name, valueFrom }) => /PASS|PWD/i.test(name) && valueFrom?.secretKeyRef)
   const { name, key } = variable?.valueFrom?.secretKeyRef ?? {}

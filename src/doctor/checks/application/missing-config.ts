@@ -7,7 +7,7 @@ import { environmentNeeds, type Need, volumeNeeds } from '../../../kubelet/volum
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { controllerManagerSubjects, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
 import { nearestWord } from '../../typos.js'
 import { visible } from '../../visible.js'
@@ -16,7 +16,7 @@ import { simulatedWriters, type WriterOf } from './simulated-writers.js'
 const configError = 'CreateContainerConfigError'
 /** Objects that are applied together arrive in any order, and some controllers create a Secret only after they start. */
 const youngMs = 30_000
-const ownersMost = 3
+const ownersMax = 3
 
 interface Missing {
   readonly pod: Pod
@@ -44,7 +44,7 @@ export const missingConfig: Check = {
   async run(cluster) {
     const all = await cluster.list(resources.pods)
     const writerOf = simulatedWriters(all)
-    const pods = all.filter((pod) => isHeldUp(pod, cluster.nowMs, writerOf))
+    const pods = all.filter((pod) => isBlocked(pod, cluster.nowMs, writerOf))
     const missing = (await Promise.all(pods.map((pod) => missingOf(cluster, pod)))).flat()
     const workload = await workloadOf(cluster)
     const owners = (pods: readonly Missing[]) => [...new Set(pods.map(({ pod }) => subjectText(workload(pod))))]
@@ -53,9 +53,9 @@ export const missingConfig: Check = {
   },
 }
 
-function isHeldUp(pod: Pod, nowMs: number, writerOf: WriterOf): boolean {
+function isBlocked(pod: Pod, nowMs: number, writerOf: WriterOf): boolean {
   const { phase, containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
-  if (!isToRun(pod)) return false
+  if (!isActivePod(pod)) return false
   // The kubelet reports this error itself, so there is no reason to wait.
   if ([...initContainerStatuses, ...containerStatuses].some(({ state }) => state?.waiting?.reason === configError)) return true
   if (phase !== 'Pending') return false
@@ -72,15 +72,15 @@ async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missi
   const needs: readonly Need[] = [...volumeNeeds(pod).filter(({ volume }) => used.has(volume)), ...all.flatMap(environmentNeeds)]
   if (needs.length === 0) return []
   if ((await cluster.eventsOf(subjectOf('Pod', pod))).some(({ reason }) => reason === ignoredReferenceReason)) return []
-  const told = await toldOf(cluster, pod)
+  const reported = await kubeletMessages(cluster, pod)
   const missing = needs.map(async ({ kind, name, keys }): Promise<readonly Missing[]> => {
     const wanted = needs.flatMap((need) => (need.kind === kind && need.name === name ? need.keys : []))
-    const found = { pod, kind, name, told, keys: [...new Set(wanted)] }
+    const found = { pod, kind, name, told: reported, keys: [...new Set(wanted)] }
     const names = await cluster.names(kind === 'secret' ? resources.secrets : resources.configMaps)
     if (!names.has(`${pod.metadata.namespace}/${name}`)) return [{ ...found, key: undefined }]
     if (keys.length === 0) return []
     const present = await (kind === 'secret' ? cluster.secretKeys(pod.metadata.namespace ?? '', name) : keysOf(cluster, pod, name))
-    const isThere = kind === 'secret' ? isNotComplainedOf(pod, name, told) : (key: string) => present.includes(key)
+    const isThere = kind === 'secret' ? isNotReportedMissing(pod, name, reported) : (key: string) => present.includes(key)
     return keys.filter((key) => !isThere(key)).map((key) => ({ ...found, key, present }))
   })
   // Several containers may need the same object or key.
@@ -88,7 +88,7 @@ async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missi
 }
 
 /** Returns the kubelet's messages about the pod, newest first. */
-async function toldOf(cluster: ClusterView, pod: Pod): Promise<readonly string[]> {
+async function kubeletMessages(cluster: ClusterView, pod: Pod): Promise<readonly string[]> {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
   const waiting = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, state }) =>
     state?.waiting?.reason === configError ? [`container ${name} is waiting: ${configError}: ${state.waiting.message ?? ''}`] : [],
@@ -104,9 +104,9 @@ async function keysOf(cluster: ClusterView, { metadata }: Pod, name: string): Pr
 }
 
 /** The doctor does not read the contents of Secrets, so it relies on the kubelet's errors for variables and volumes. */
-function isNotComplainedOf({ metadata }: Pod, name: string, told: readonly string[]): (key: string) => boolean {
+function isNotReportedMissing({ metadata }: Pod, name: string, reported: readonly string[]): (key: string) => boolean {
   return (key) =>
-    !told.some(
+    !reported.some(
       (line) =>
         line.endsWith(`couldn't find key ${key} in Secret ${metadata.namespace}/${name}`) ||
         line.endsWith(`references non-existent secret key: ${key}`),
@@ -117,7 +117,7 @@ function findingOf(fault: readonly [Missing, ...Missing[]], owners: readonly str
   const [{ pod, kind, name, key, told }, ...others] = fault
   const namespace = pod.metadata.namespace ?? ''
   const object = `${kind === 'secret' ? 'Secret' : 'ConfigMap'} ${namespace}/${name}`
-  const who = `${owners.slice(0, ownersMost).join(', ')}${owners.length > ownersMost ? ` and ${owners.length - ownersMost} more` : ''}`
+  const who = `${owners.slice(0, ownersMax).join(', ')}${owners.length > ownersMax ? ` and ${owners.length - ownersMax} more` : ''}`
   return {
     cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}`}, so ${who} cannot start`,
     about: fault.map((each) => subjectOf('Pod', each.pod)),

@@ -5,9 +5,9 @@ import { sh } from '../../../base/shell-word.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
-import { type ContainerSeen, containersSeen, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
+import { type PodContainer, activeContainers, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
 import { shownLines } from '../../log-lines.js'
-import { containerEvents, containerText, isInit, portHint, probeAnswer, probeText } from './containers.js'
+import { containerEvents, containerText, isInit, portHint, probeError, probeText } from './containers.js'
 import { isCrashing } from './crash-loop.js'
 import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
@@ -16,7 +16,7 @@ const patienceMs = 60_000
 /** A container with a startup probe is expected to start slowly. */
 const startupPatienceMs = 5 * 60_000
 
-interface Unready extends ContainerSeen {
+interface Unready extends PodContainer {
   readonly name: string
   readonly kind: 'Readiness' | 'Startup'
   readonly probe: Probe | undefined
@@ -35,7 +35,7 @@ export const notReady: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const unready = (await containersSeen(cluster)).flatMap((seen): readonly Unready[] => {
+    const unready = (await activeContainers(cluster)).flatMap((seen): readonly Unready[] => {
       if (isStatic(seen.pod)) return []
       const isStarting = seen.container.startupProbe !== undefined && !seen.status?.started
       const probe = isStarting ? seen.container.startupProbe : seen.container.readinessProbe
@@ -51,7 +51,7 @@ export const notReady: Check = {
 }
 
 /** Returns undefined if the container is ready or does not need to be. */
-function unreadySinceMs(seen: ContainerSeen): number | undefined {
+function unreadySinceMs(seen: PodContainer): number | undefined {
   const { pod, status } = seen
   const startedAt = status?.state?.running?.startedAt
   if (!startedAt || status.ready || isInit(seen)) return undefined
@@ -62,7 +62,7 @@ function unreadySinceMs(seen: ContainerSeen): number | undefined {
 async function findingOf(cluster: ClusterView, fault: readonly [Unready, ...Unready[]]): Promise<Finding> {
   const [first, ...others] = fault
   const { pod, container, probe, kind, name, sinceMs } = first
-  const answer = probeAnswer(await containerEvents(cluster, first), kind)
+  const answer = probeError(await containerEvents(cluster, first), kind)
   const log = await cluster.lastLines(pod, container.name)
   const hint = probe && portHint(first, probe)
   const which = kind === 'Startup' ? 'has not passed its startup probe' : 'is not ready'

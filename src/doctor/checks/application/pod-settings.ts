@@ -13,7 +13,7 @@ import { specRules } from './logged-errors.js'
 import { specSubject } from './pod-spec.js'
 
 /** Earlier lines may be warnings that the application survived. */
-const linesMost = 15
+const linesMax = 15
 
 /** Explains failing pods whose log shows an error that a field of the pod causes. */
 export const podSettings: Check = {
@@ -67,7 +67,7 @@ async function findingsOf(
   for (const container of containers) {
     const lines = [...(await failingLog(cluster, pod, container.name)), ...runtimeErrors(pod, container)]
     const importedVariables = lines.length > 0 ? await importedBy(cluster, pod, container) : []
-    for (const line of lines.slice(-linesMost).reverse()) {
+    for (const line of lines.slice(-linesMax).reverse()) {
       const [verdict] = [...specRules, ...addressRules].flatMap((rule) => rule({ pod, container, services, importedVariables }, line) ?? [])
       if (!verdict) continue
       const finding: Finding = {

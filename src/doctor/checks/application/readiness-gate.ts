@@ -3,7 +3,7 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Check } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 
 /** Load balancers take a minute or two to register a new target. */
 const patienceMs = 3 * 60_000
@@ -28,7 +28,7 @@ export const readinessGate: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const gated = (await cluster.list(resources.pods)).filter(isToRun).flatMap((pod) => gatesOf(pod, cluster.nowMs))
+    const gated = (await cluster.list(resources.pods)).filter(isActivePod).flatMap((pod) => gatesOf(pod, cluster.nowMs))
     return grouped(gated, ({ pod, gate, says }) => `${subjectText(workload(pod))} ${gate} ${says === undefined}`).map((fault) => {
       const [{ pod, gate, says, waitsMs }, ...others] = fault
       return {

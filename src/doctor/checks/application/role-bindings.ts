@@ -4,7 +4,7 @@ import { ageMs, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText } from '../../workloads.js'
+import { grouped, isActivePod, podsText } from '../../workloads.js'
 import { permissionsSubject } from './access-denial.js'
 import { danglingRole, type Gap, type Grant, readPolicy, subjectAdvice } from './access-gap.js'
 
@@ -20,7 +20,7 @@ export const roleBindings: Check = {
   },
   async run(cluster) {
     const pods = (await cluster.list(resources.pods)).filter(
-      (pod) => isToRun(pod) && accountOf(pod).name !== 'default' && ageMs(cluster.nowMs, pod) > startMs,
+      (pod) => isActivePod(pod) && accountOf(pod).name !== 'default' && ageMs(cluster.nowMs, pod) > startMs,
     )
     if (pods.length === 0) return []
     const { grants } = await readPolicy(cluster)

@@ -7,7 +7,7 @@ import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { networkSubject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { adviceOn } from '../network/addons/repairs.js'
 
 /** On a new node, network setup fails a few times before the network add-on runs. */
@@ -38,7 +38,7 @@ export const sandboxFailed: Check = {
   async run(cluster) {
     const waiting = (await cluster.list(resources.pods)).filter(
       (pod) =>
-        isToRun(pod) &&
+        isActivePod(pod) &&
         pod.status?.phase === 'Pending' &&
         pod.spec?.nodeName &&
         msSince(cluster.nowMs, findCondition(pod, 'PodScheduled')?.lastTransitionTime) > graceMs,

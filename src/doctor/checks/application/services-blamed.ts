@@ -9,7 +9,7 @@ import { denialsIn, permissionsSubject } from './access-denial.js'
 import { failedPeerLookups } from './peer-lookups.js'
 
 /** Matches common connection errors, and the messages of scripts that wait for a server. */
-const complaint =
+const connectionError =
   /refused|time(?:d |-)?out|no such host|not found|notfound|not known|resol|unreachable|connect|wait|until|no route|deadline/i
 
 /** Matches lookups that got no answer. A name that does not exist is not a DNS failure. */
@@ -29,7 +29,7 @@ const unanswered = /time(?:d |-)?out|no route|unreachable|bad address|waiting fo
 export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: readonly string[]): Promise<readonly Subject[]> {
   const words = new Set(
     lines
-      .filter((line) => complaint.test(line) || unresolved.test(line))
+      .filter((line) => connectionError.test(line) || unresolved.test(line))
       .flatMap((line) => line.toLowerCase().match(/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g) ?? []),
   )
   const others = [...(denialsIn(lines).length > 0 ? [permissionsSubject(pod)] : []), ...failedPeerLookups(pod, lines)]

@@ -53,8 +53,8 @@ function stuckOf(pod: Pod, nodes: ReadonlyMap<string | undefined, Node>): Stuck 
   // The kubelet deletes a terminated pod again with no grace period. After that, only finalizers can hold it.
   const isOver = !name || deletionGracePeriodSeconds === 0 || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed'
   if (finalizers.length > 0 && isOver) return { pod, finalizers: finalizers.join(', '), lostNode: undefined, isNodeGone: false }
-  const isWell = isReady(nodes.get(name))
-  return { pod, finalizers: '', lostNode: isWell ? undefined : name, isNodeGone: !nodes.has(name) }
+  const isNodeReady = isReady(nodes.get(name))
+  return { pod, finalizers: '', lostNode: isNodeReady ? undefined : name, isNodeGone: !nodes.has(name) }
 }
 
 async function findingOf(cluster: ClusterView, fault: readonly [Stuck, ...Stuck[]], owner: Subject): Promise<Finding> {

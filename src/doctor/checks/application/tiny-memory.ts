@@ -1,7 +1,7 @@
 import { amountOf } from '../../../api/resource-usage/amount.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
-import { containersSeen, grouped, podsText, workloadOf } from '../../workloads.js'
+import { activeContainers, grouped, podsText, workloadOf } from '../../workloads.js'
 import { containerText } from './containers.js'
 import { specSubject } from './pod-spec.js'
 
@@ -20,7 +20,7 @@ export const tinyMemory: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const mistyped = (await containersSeen(cluster)).flatMap((seen) => {
+    const mistyped = (await activeContainers(cluster)).flatMap((seen) => {
       const { limits, requests } = seen.container.resources ?? {}
       const resource = isTiny(limits?.memory) || isTiny(requests?.memory) ? 'memory' : 'ephemeral-storage'
       const field = isTiny(limits?.[resource]) ? 'limits' : 'requests'

@@ -4,7 +4,7 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectText } from '../../subject.js'
-import { grouped, isStatic, isToRun, workloadOf } from '../../workloads.js'
+import { grouped, isStatic, isActivePod, workloadOf } from '../../workloads.js'
 import { failingLog, isFailing } from './containers.js'
 
 /** The pods of one workload that fail, or all its pods if none does. */
@@ -18,7 +18,7 @@ export interface WorkloadLog {
 }
 
 /** Bounds the log requests for ready pods on a large cluster. */
-const sampleMost = 40
+const sampleMax = 40
 const tolerated = /\b(?:optional|ignor|skipp|continuing|falling back|disabling)/i
 
 /** Returns every failing or ready workload, with the logs of all that fail and of a sample of the others. */
@@ -32,10 +32,10 @@ export async function workloadLogs(cluster: ClusterView): Promise<readonly Workl
   // Pods with a ServiceAccount of their own are the most likely to use the API.
   const rank = ([{ spec }]: WorkloadLog['pods']) => Number(spec?.serviceAccountName === 'default')
   const ready = all
-    .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isToRun(pods[0]) && !isStatic(pods[0]))
+    .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isActivePod(pods[0]) && !isStatic(pods[0]))
     .sort((a, b) => rank(a) - rank(b))
     .map(async (pods, index) => {
-      const containers = index < sampleMost ? (pods[0].spec?.containers ?? []) : []
+      const containers = index < sampleMax ? (pods[0].spec?.containers ?? []) : []
       const logs = await Promise.all(containers.map(({ name }) => cluster.lastLines(pods[0], name)))
       return { pods, owner: ownerOf(pods[0]), isReady: true, logs }
     })

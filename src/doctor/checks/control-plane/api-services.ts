@@ -24,12 +24,12 @@ export const unavailableApis: Check = {
   },
   async run(cluster) {
     const services = await cluster.list(resources.apiServices)
-    const ill = services.filter(
+    const unhealthy = services.filter(
       ({ metadata, status }) =>
         status?.conditions?.some(({ type, status: is }) => type === 'Available' && is === 'False') &&
         cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs,
     )
-    return Promise.all(ill.map((service) => findingOf(cluster, service)))
+    return Promise.all(unhealthy.map((service) => findingOf(cluster, service)))
   },
 }
 

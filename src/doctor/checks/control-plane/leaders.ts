@@ -6,7 +6,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { processSubject, type Subject, subjectOf } from '../../subject.js'
-import { isToRun, podsText } from '../../workloads.js'
+import { isActivePod, podsText } from '../../workloads.js'
 import { componentOf, controlPlaneNodes, staticPodOn, staticPods } from './components.js'
 import { leaseAges } from './leases.js'
 
@@ -15,8 +15,8 @@ const duties = {
   'kube-scheduler': 'new pods are not scheduled',
 }
 /** Within twice the lease duration, another candidate or the restarted leader acquires the Lease. */
-const termSecondsLeast = 15
-const termsMost = 2
+const termSecondsMin = 15
+const termsMax = 2
 
 /** Managed clusters (EKS, GKE) may lack these Leases, and clusters without leader election do not renew them. */
 export const leaders: Check = {
@@ -35,9 +35,9 @@ export const leaders: Check = {
       const candidates = pods.filter((pod) => componentOf(pod) === component)
       if (!lease || candidates.some(leadsAlone)) return []
       const ageMs = ageOf(lease)
-      const term = Math.max(lease.spec?.leaseDurationSeconds ?? 0, termSecondsLeast)
-      if (ageMs < term * termsMost * 1000) return []
-      const untouched = component === 'kube-scheduler' ? await neverLookedAt(cluster) : []
+      const term = Math.max(lease.spec?.leaseDurationSeconds ?? 0, termSecondsMin)
+      if (ageMs < term * termsMax * 1000) return []
+      const untouched = component === 'kube-scheduler' ? await unprocessedPods(cluster) : []
       const expected = controlPlaneNodes(pods).map((node) => staticPodOn(node, component))
       return [findingOf({ component, duty, lease, ageMs, candidates, expected, untouched })]
     })
@@ -50,8 +50,8 @@ function leadsAlone({ spec }: Pod): boolean {
 }
 
 /** A working scheduler sets the PodScheduled condition on every pod that it cannot place. */
-async function neverLookedAt(cluster: ClusterView): Promise<readonly Pod[]> {
-  const pods = (await cluster.list(resources.pods)).filter(isToRun)
+async function unprocessedPods(cluster: ClusterView): Promise<readonly Pod[]> {
+  const pods = (await cluster.list(resources.pods)).filter(isActivePod)
   return pods.filter(
     ({ spec, status }) =>
       !spec?.nodeName &&

@@ -7,7 +7,7 @@ import { etcdMemberSubject, type Subject, subjectOf } from '../../subject.js'
 import { componentOf, controlPlaneNodes, staticPods } from './components.js'
 
 /** A cluster of one or two nodes is not expected to tolerate a node failure. */
-const workersLeast = 2
+const workersMin = 2
 
 /** Checks the failure tolerance of the control plane and etcd. Managed and external control planes are not evaluated. */
 export const redundancy: Check = {
@@ -23,7 +23,7 @@ export const redundancy: Check = {
     const [pods, nodes] = await Promise.all([staticPods(cluster), cluster.list(resources.nodes)])
     const planes = controlPlaneNodes(pods)
     const [only] = planes
-    if (only !== undefined && planes.length === 1) return nodes.length - 1 < workersLeast ? [] : [singlePlane(only, nodes.length)]
+    if (only !== undefined && planes.length === 1) return nodes.length - 1 < workersMin ? [] : [singlePlane(only, nodes.length)]
     return etcdRisk(pods.filter((pod) => componentOf(pod) === 'etcd'))
   },
 }

@@ -13,7 +13,7 @@ const consequences: Readonly<Record<string, string>> = {
 }
 /** A running approver responds within seconds. */
 const usualMs = 300_000
-const evidenceMost = 4
+const evidenceMax = 4
 
 export const signingRequests: Check = {
   id: 'signing-requests',
@@ -51,7 +51,7 @@ function findingOf(group: readonly [CertificateSigningRequest, ...CertificateSig
     about: group.map((request) => subjectOf('CertificateSigningRequest', request)),
     because: approved ? [{ kind: 'Lease', namespace: 'kube-system', name: 'kube-controller-manager' }, signerSubject] : [],
     evidence: group
-      .slice(0, evidenceMost)
+      .slice(0, evidenceMax)
       .map(
         ({ metadata, spec }) =>
           `CertificateSigningRequest ${metadata.name} from ${spec.username}, created at ${metadata.creationTimestamp}`,

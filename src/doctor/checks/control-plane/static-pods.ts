@@ -3,13 +3,13 @@ import { humanDuration } from '../../../api/tables/human-duration.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { shownLines, tellingLine } from '../../log-lines.js'
+import { shownLines, errorLine } from '../../log-lines.js'
 import { componentSubject, etcdMemberSubject, processSubject, type Subject, subjectOf } from '../../subject.js'
-import { isToRun } from '../../workloads.js'
+import { isActivePod } from '../../workloads.js'
 import { staticPods } from './components.js'
 
 /** The image-pull check covers images that cannot be pulled. */
-const waitingForGood: ReadonlySet<string> = new Set([
+const failingReasons: ReadonlySet<string> = new Set([
   'CrashLoopBackOff',
   'CreateContainerConfigError',
   'CreateContainerError',
@@ -29,18 +29,18 @@ export const staticPodCrashes: Check = {
     commands: ['kubectl get pods -n kube-system -l tier=control-plane', 'kubectl logs POD -n NAMESPACE --previous'],
   },
   async run(cluster) {
-    const pods = (await staticPods(cluster)).filter(isToRun)
+    const pods = (await staticPods(cluster)).filter(isActivePod)
     const findings = pods.flatMap((pod) =>
       (pod.status?.containerStatuses ?? [])
-        .filter((status) => isIll(status, cluster.nowMs))
+        .filter((status) => isUnhealthy(status, cluster.nowMs))
         .map((status) => findingOf(cluster, pod, status)),
     )
     return Promise.all(findings)
   },
 }
 
-function isIll({ state = {}, lastState, ready }: ContainerStatus, nowMs: number): boolean {
-  if (state.waiting) return waitingForGood.has(state.waiting.reason ?? '')
+function isUnhealthy({ state = {}, lastState, ready }: ContainerStatus, nowMs: number): boolean {
+  if (state.waiting) return failingReasons.has(state.waiting.reason ?? '')
   // A component that was restarted on purpose exits with code 0. If that repeats, it ends up in CrashLoopBackOff.
   if (state.terminated) return state.terminated.exitCode !== 0
   if (!state.running || ready) return false
@@ -52,7 +52,7 @@ async function findingOf(cluster: ClusterView, pod: Pod, status: ContainerStatus
   const ended = state.terminated ?? lastState?.terminated
   // Between two runs the log that counts is the one of the container that ended last.
   const lines = await cluster.lastLines(pod, name, { previous: Boolean(state.running && ended) })
-  const said = tellingLine(ended?.message?.split('\n') ?? []) ?? tellingLine(lines) ?? (ended ? lines.at(-1) : state.waiting?.message)
+  const said = errorLine(ended?.message?.split('\n') ?? []) ?? errorLine(lines) ?? (ended ? lines.at(-1) : state.waiting?.message)
   const probe = (await cluster.eventsOf(subjectOf('Pod', pod))).find(({ reason }) => reason === 'Unhealthy')
   const node = pod.spec?.nodeName ?? ''
   const what =

@@ -29,18 +29,18 @@ export const terminatingNamespaces: Check = {
 
 async function findingOf(cluster: ClusterView, namespace: Namespace): Promise<Finding> {
   const name = namespace.metadata.name ?? ''
-  const told = (namespace.status?.conditions ?? []).filter(({ status }) => status === 'True')
+  const reported = (namespace.status?.conditions ?? []).filter(({ status }) => status === 'True')
   const { why, because, ...advice } = await obstacleOf(
     cluster,
     namespace,
-    (type) => told.find((condition) => condition.type === type)?.message,
+    (type) => reported.find((condition) => condition.type === type)?.message,
   )
   const age = humanDuration(cluster.nowMs - Date.parse(namespace.metadata.deletionTimestamp ?? ''))
   return {
     cause: `namespace ${name} has been terminating for ${age}: ${why}`,
     about: [subjectOf('Namespace', namespace)],
     because,
-    evidence: told.map(({ type, message = '' }) => `${type}: ${message}`),
+    evidence: reported.map(({ type, message = '' }) => `${type}: ${message}`),
     ...advice,
   }
 }
@@ -54,11 +54,11 @@ interface Obstacle extends Advice {
 async function obstacleOf(
   cluster: ClusterView,
   { metadata, spec }: Namespace,
-  told: (type: string) => string | undefined,
+  reported: (type: string) => string | undefined,
 ): Promise<Obstacle> {
   const name = metadata.name ?? ''
   const find = sh`kubectl get "$(kubectl api-resources --verbs=list --namespaced -o name | paste -sd, -)" -n ${name} --ignore-not-found`
-  const finalizers = told('NamespaceFinalizersRemaining')
+  const finalizers = reported('NamespaceFinalizersRemaining')
   if (finalizers) {
     const why = `objects in it still have finalizers: ${afterColon(finalizers)}`
     const held = (await heldObjects(cluster)).find(({ subject }) => subject.namespace === name)
@@ -73,7 +73,7 @@ async function obstacleOf(
       commands: [find],
     }
   }
-  const discovery = told('NamespaceDeletionDiscoveryFailure')
+  const discovery = reported('NamespaceDeletionDiscoveryFailure')
   if (discovery) {
     const remedy = 'Restore the unavailable API, or delete its APIService if the add-on was uninstalled.'
     return {
@@ -83,7 +83,7 @@ async function obstacleOf(
       commands: ['kubectl get apiservices'],
     }
   }
-  const remaining = told('NamespaceContentRemaining') ?? told('NamespaceDeletionContentFailure')
+  const remaining = reported('NamespaceContentRemaining') ?? reported('NamespaceDeletionContentFailure')
   if (remaining)
     return {
       why: `it still contains objects: ${afterColon(remaining)}`,

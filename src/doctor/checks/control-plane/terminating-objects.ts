@@ -92,11 +92,11 @@ async function unlistedKinds(cluster: ClusterView): Promise<readonly Unlisted[]>
   return results.flat()
 }
 
-const namesMost = 4
+const namesMax = 4
 
 function namesOf(unlisted: readonly Unlisted[]): string {
-  const names = unlisted.slice(0, namesMost).map(({ name }) => name)
-  return `${names.join(', ')}${unlisted.length > namesMost ? ` and ${unlisted.length - namesMost} more kinds` : ''}`
+  const names = unlisted.slice(0, namesMax).map(({ name }) => name)
+  return `${names.join(', ')}${unlisted.length > namesMax ? ` and ${unlisted.length - namesMax} more kinds` : ''}`
 }
 
 async function kindsOf(cluster: ClusterView): Promise<readonly Kind[]> {

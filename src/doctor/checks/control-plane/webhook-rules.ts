@@ -6,7 +6,7 @@ import type { Namespace } from '../../../api/types/core-v1.js'
 
 export type Webhook = MutatingWebhook | ValidatingWebhook
 
-const namesMost = 4
+const namesMax = 4
 
 /** Returns a description such as "CREATE, UPDATE requests for pods, deployments". */
 export function matchedText(webhooks: readonly Webhook[]): string {
@@ -14,7 +14,7 @@ export function matchedText(webhooks: readonly Webhook[]): string {
   const list = (names: readonly string[], all: string) => {
     const unique = [...new Set(names)]
     if (unique.includes('*') || unique.includes('*/*')) return all
-    return `${unique.slice(0, namesMost).join(', ')}${unique.length > namesMost ? ' ...' : ''}`
+    return `${unique.slice(0, namesMax).join(', ')}${unique.length > namesMax ? ' ...' : ''}`
   }
   const operations = rules.flatMap((rule) => rule.operations ?? [])
   return `${list(operations, 'all')} requests for ${list(
@@ -32,13 +32,13 @@ export function namespacesText({ namespaceSelector }: Webhook): string {
 /** Returns whether the webhook matches new pods in its own namespace, so that its own pods cannot be recreated while it is down. */
 export function guardsItself(webhook: Webhook, home: Namespace | undefined): boolean {
   const { rules = [], namespaceSelector, objectSelector, matchConditions = [] } = webhook
-  const judgesPods = rules.some(
+  const matchesPods = rules.some(
     ({ operations = [], resources = [], apiGroups = [] }) =>
       operations.some((operation) => operation === '*' || operation === 'CREATE') &&
       resources.some((resource) => ['*', '*/*', 'pods'].includes(resource)) &&
       apiGroups.some((group) => group === '' || group === '*'),
   )
-  return judgesPods && home !== undefined && matchConditions.length === 0 && isEmpty(objectSelector) && selects(namespaceSelector, home)
+  return matchesPods && home !== undefined && matchConditions.length === 0 && isEmpty(objectSelector) && selects(namespaceSelector, home)
 }
 
 /** Returns a strategic merge patch that exempts a namespace from the webhooks. */

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { Service } from '../../../api/types/core-v1.js'
-import { createAuthority } from '../../../pki/certificates.js'
+import { createCa } from '../../../pki/certificates.js'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { checks } from '../checks.js'
 import { webhooks } from './webhooks.js'
@@ -15,7 +15,7 @@ const yearMs = 365 * 24 * 3600 * 1000
 const server = createServer((socket) => socket.destroy())
 let patient: Patient
 let caBundle: string
-const authority = async (nowMs: number) => Buffer.from((await createAuthority('ca', { nowMs, days: 360 })).cert).toString('base64')
+const authority = async (nowMs: number) => Buffer.from((await createCa('ca', { nowMs, days: 360 })).cert).toString('base64')
 beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   patient = await startPatient()

@@ -9,7 +9,7 @@ import { clipped } from '../../text.js'
 import { grouped } from '../../workloads.js'
 import { noConnection } from '../network/client-targets.js'
 import { policiesAgainstApiServer } from '../network/network-policy-api.js'
-import { authorityFault } from './authority.js'
+import { caBundleProblem } from './ca-bundle.js'
 import { type Backend, backendOf } from './backend.js'
 import { isSimulatedBackend, isSkippedBackend, simulationProblem } from './simulated-backend.js'
 import { certificateProblem, type FailedCall, failedCalls, loggedRejection } from './webhook-calls.js'
@@ -18,8 +18,8 @@ import { exemptionPatch, guardsItself, matchedText, namespacesText, subresourceW
 const defaultPort = 443
 /** An add-on that was just installed is still starting its server. */
 const youngMs = 120_000
-const evidenceMost = 4
-const loggedFault = 'its server logs that its certificate is rejected, so caBundle probably lacks the CA that signed it'
+const evidenceMax = 4
+const loggedProblem = 'its server logs that its certificate is rejected, so caBundle probably lacks the CA that signed it'
 const caBundleRemedy =
   "Set clientConfig.caBundle to the current CA of the webhook's serving certificate, or repair the controller that injects it."
 const simulatedInjectorRemedy = `${caBundleRemedy} The webhook's pods are simulated, and a simulated controller injects nothing. ${blockedBySimulationAdvice}`
@@ -33,7 +33,7 @@ interface Configured {
   readonly isYoung: boolean
 }
 
-interface Ill extends Configured {
+interface Unhealthy extends Configured {
   readonly fault: string
   readonly because: readonly Subject[]
   readonly remedy?: string
@@ -61,8 +61,11 @@ export const webhooks: Check = {
     ],
   },
   async run(cluster) {
-    const ill = await illOf(cluster, await configured(cluster))
-    const together = grouped(ill, ({ configuration, webhook, fault }) => `${subjectText(configuration)} ${webhook.failurePolicy} ${fault}`)
+    const unhealthy = await unhealthyOf(cluster, await configured(cluster))
+    const together = grouped(
+      unhealthy,
+      ({ configuration, webhook, fault }) => `${subjectText(configuration)} ${webhook.failurePolicy} ${fault}`,
+    )
     return Promise.all(together.map((group) => findingOf(cluster, group)))
   },
 }
@@ -88,13 +91,13 @@ async function configured(cluster: ClusterView): Promise<readonly Configured[]> 
   )
 }
 
-function rejectedCertificate(each: Configured): readonly Ill[] {
+function rejectedCertificate(each: Configured): readonly Unhealthy[] {
   const problem = each.call && certificateProblem(each.call.error)
   return problem ? [{ ...each, ...problem, because: [], isFromEvent: true }] : []
 }
 
 /** A policy does not apply to an API server on the pod's own node, so only a failed call is proof. */
-async function isolated(cluster: ClusterView, each: Configured, { because }: Backend): Promise<readonly Ill[]> {
+async function isolated(cluster: ClusterView, each: Configured, { because }: Backend): Promise<readonly Unhealthy[]> {
   const server = because.find(({ kind }) => kind === 'Pod')
   const pod = (await cluster.list(resources.pods)).find(
     ({ metadata }) => metadata.name === server?.name && metadata.namespace === server?.namespace,
@@ -106,9 +109,9 @@ async function isolated(cluster: ClusterView, each: Configured, { because }: Bac
   return [{ ...each, fault: `no ingress rule of ${policies} admits the API server`, because: [], remedy, isDoubtful }]
 }
 
-async function illOf(cluster: ClusterView, all: readonly Configured[]): Promise<readonly Ill[]> {
+async function unhealthyOf(cluster: ClusterView, all: readonly Configured[]): Promise<readonly Unhealthy[]> {
   const backends = new Map<string, Promise<Backend>>()
-  const ill = all.map(async (each): Promise<readonly Ill[]> => {
+  const unhealthy = all.map(async (each): Promise<readonly Unhealthy[]> => {
     const { service } = each.webhook.clientConfig
     if (!each.webhook.rules?.length) return []
     // The doctor cannot inspect the server behind a URL.
@@ -127,24 +130,24 @@ async function illOf(cluster: ClusterView, all: readonly Configured[]): Promise<
     const fault = each.webhook.clientConfig.caBundle ? simulated.fault : `its caBundle is empty, ${simulated.fault}`
     return [{ ...each, ...simulated, fault, because: [], isLasting: true }]
   })
-  return (await Promise.all(ill)).flat()
+  return (await Promise.all(unhealthy)).flat()
 }
 
-async function problemsOf(cluster: ClusterView, each: Configured, backend: Backend): Promise<readonly Ill[]> {
+async function problemsOf(cluster: ClusterView, each: Configured, backend: Backend): Promise<readonly Unhealthy[]> {
   if (backend.fault) return [{ ...each, fault: backend.fault, because: backend.because }]
   const { caBundle } = each.webhook.clientConfig
-  const fault = authorityFault(caBundle, cluster.nowMs)
+  const fault = caBundleProblem(caBundle, cluster.nowMs)
   if (fault) {
     const isSimulated = !caBundle && backend.leadsToPods && (await isSimulatedBackend(cluster, backend))
     return [{ ...each, fault, because: [], remedy: isSimulated ? simulatedInjectorRemedy : caBundleRemedy }]
   }
   const rejected = rejectedCertificate(each)
   const logged = rejected.length > 0 ? undefined : await loggedRejection(cluster, backend.because, each.changed)
-  if (logged) return [{ ...each, fault: loggedFault, because: [], remedy: caBundleRemedy, logged, isDoubtful: true }]
+  if (logged) return [{ ...each, fault: loggedProblem, because: [], remedy: caBundleRemedy, logged, isDoubtful: true }]
   return rejected.length > 0 ? rejected : isolated(cluster, each, backend)
 }
 
-async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]): Promise<Finding> {
+async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Unhealthy[]]): Promise<Finding> {
   const [{ configuration, webhook, fault, because, remedy, call, logged, isYoung, isFromEvent, isDoubtful, isLasting }] = group
   const namespaces = await cluster.list(resources.namespaces)
   const home = namespaces.find(({ metadata }) => metadata.name === webhook.clientConfig.service?.namespace)
@@ -163,7 +166,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]]):
     because: because.filter(({ kind }) => !isDeadlock || kind !== 'Deployment'),
     evidence: [
       ...group
-        .slice(0, evidenceMost)
+        .slice(0, evidenceMax)
         .map(
           ({ webhook: each }) =>
             `webhook ${each.name} (failurePolicy ${each.failurePolicy ?? 'Fail'}): ${matchedText([each])} ${namespacesText(each)}`,

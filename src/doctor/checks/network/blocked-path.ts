@@ -7,13 +7,13 @@ import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
-import type { Verdict } from '../workload/verdict.js'
+import type { Conclusion } from '../workload/conclusion.js'
 import { admits } from './peer-selectors.js'
 import { allowedTrafficSubject, coversPort, type Direction, policiesFor, policiesText } from './policies.js'
-import { labelsText, type ServiceSeen } from './services.js'
+import { labelsText, type ServiceWithPods } from './services.js'
 
 /** Returns a verdict if policies keep the client from every pod of the Service. Without a port, any port of the Service counts. */
-export type BlockedPath = (client: Pod, server: ServiceSeen, port?: number) => Verdict | undefined
+export type BlockedPath = (client: Pod, server: ServiceWithPods, port?: number) => Conclusion | undefined
 
 /** Labels that controllers add to each pod or revision do not identify a workload. */
 const generated = /hash$|pod-name$|pod-index$|generation$|controller-uid$/

@@ -7,7 +7,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
-import { isToRun, podsText, workloadOf } from '../../workloads.js'
+import { isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { unreadyReasons } from '../node/lost-nodes.js'
 import { addonsOf, dnsServiceSubject, needsAddons } from './addons/addons.js'
 import { reinstallAdvice } from './addons/repairs.js'
@@ -38,7 +38,7 @@ export const dns: Check = {
     if (!service) return (nodes.length > 0 || addons.length > 0) && isMissing(services, pods) ? [await missing(cluster)] : []
     // Without a selector, another server responds, such as one on every node.
     if (!selectsPods(service)) return []
-    const [first, ...others] = podsByService(pods.filter(isToRun))(service)
+    const [first, ...others] = podsByService(pods.filter(isActivePod))(service)
     if (!first) return withoutPods(cluster, service, nodes.length > 0)
     const own = [first, ...others] as const
     if (ageMs(cluster.nowMs, service) < startMs) return []

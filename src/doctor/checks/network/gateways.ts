@@ -6,7 +6,7 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import type { Verdict } from '../workload/verdict.js'
+import type { Conclusion } from '../workload/conclusion.js'
 import { type Gateway, type GatewayClass, gatewayGroup, gatewayObjects, isGranted, type RouteCondition } from './gateway-api.js'
 
 /** Finds Gateways that serve no traffic on at least one listener. A load balancer or certificate may take a few minutes to appear. */
@@ -44,7 +44,7 @@ export const gateways: Check = {
   },
 }
 
-function classProblem({ spec, status }: Gateway, classes: readonly GatewayClass[]): Verdict | undefined {
+function classProblem({ spec, status }: Gateway, classes: readonly GatewayClass[]): Conclusion | undefined {
   if (status?.conditions?.some((each) => each.status === 'True')) return undefined
   const name = spec?.gatewayClassName
   const found = classes.find(({ metadata }) => metadata.name === name)
@@ -69,7 +69,7 @@ function classProblem({ spec, status }: Gateway, classes: readonly GatewayClass[
   }
 }
 
-async function certificateProblem(cluster: ClusterView, { metadata, spec }: Gateway): Promise<Verdict | undefined> {
+async function certificateProblem(cluster: ClusterView, { metadata, spec }: Gateway): Promise<Conclusion | undefined> {
   const home = metadata.namespace ?? ''
   for (const listener of spec?.listeners ?? []) {
     if (listener.tls?.mode === 'Passthrough') continue
@@ -109,7 +109,7 @@ function failedConditions({ metadata, status }: Gateway): readonly string[] {
   ]
 }
 
-function reportedProblem(gateway: Gateway): Verdict | undefined {
+function reportedProblem(gateway: Gateway): Conclusion | undefined {
   const [why] = failedConditions(gateway)
   if (!why) return undefined
   const { namespace = '', name } = gateway.metadata

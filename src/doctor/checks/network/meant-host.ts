@@ -11,7 +11,7 @@ import { subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { declared } from './container-ports.js'
-import { isMisspelt } from './nearest-workload.js'
+import { isMisspelled } from './nearest-workload.js'
 import { selectsPod } from './services.js'
 import { templatesOf } from './templates.js'
 
@@ -33,7 +33,7 @@ export async function meantHost(cluster: ClusterView, key: string): Promise<Advi
   const services = all.filter(({ metadata }) => metadata.namespace === namespace)
   const named = templates.find(({ workload }) => workload.namespace === namespace && workload.name === name)
   // Charts put the name of their release before a name, and people put "-service" after it.
-  const isNear = (own: string) => isMisspelt(own, name) || own.endsWith(`-${name}`) || bare(own) === bare(name)
+  const isNear = (own: string) => isMisspelled(own, name) || own.endsWith(`-${name}`) || bare(own) === bare(name)
   const near = services.filter((each) => isNear(each.metadata.name ?? '') || (named && selectsPod(each, named.pod)))
   const names = near.map(({ metadata }) => metadata.name ?? '')
   if (names.length > 0) return use(names, `the existing Service in namespace ${namespace}`)
@@ -58,7 +58,7 @@ async function namesakes(cluster: ClusterView, name: string): Promise<readonly S
 export async function similarServiceText(cluster: ClusterView, namespace: string, name: string): Promise<string> {
   const near = (await visible(cluster, resources.services)).find(
     ({ metadata: { name: own = '', namespace: home } }) =>
-      home === namespace && (own.endsWith(`-${name}`) || name.endsWith(`-${own}`) || isMisspelt(own, name)),
+      home === namespace && (own.endsWith(`-${name}`) || name.endsWith(`-${own}`) || isMisspelled(own, name)),
   )
   // An invalid name would make the field selector invalid.
   const similar = near ?? (/^[a-z0-9-]+$/.test(name) ? (await namesakes(cluster, name))[0] : undefined)

@@ -18,7 +18,7 @@ export function nearestWorkload(service: Service, templates: readonly Template[]
   const near = templates
     .filter(({ workload }) => workload.namespace === namespace)
     .map((template) => differenceOf(service, template))
-    .filter((each) => (each.template.workload.name === name || isSlip(service, each)) && !isLabelledLater(each, pods))
+    .filter((each) => (each.template.workload.name === name || isLikelyTypo(service, each)) && !isLabeledLater(each, pods))
   const rank = ({ template, asked }: Near) => (template.workload.name === name ? 0 : 100) + Object.keys(asked).length
   return near.sort((a, b) => rank(a) - rank(b))[0]
 }
@@ -38,13 +38,13 @@ function differenceOf(service: Service, template: Template): Near {
 /**
  * Returns whether each differing label is misspelled, has its value under another key, or is surplus for pods that are clearly intended.
  */
-function isSlip(service: Service, { template, asked }: Near): boolean {
+function isLikelyTypo(service: Service, { template, asked }: Near): boolean {
   const labels = template.pod.metadata.labels ?? {}
   const own = Object.entries(template.selector?.matchLabels ?? {})
   const isMeant = own.length > 0 && own.every(([key, value]) => service.spec?.selector?.[key] === value)
   return Object.entries(asked).every(([key, value]) => {
     const found = labels[key]
-    return found === undefined ? isMeant || Object.values(labels).includes(value) : isMisspelt(value, found)
+    return found === undefined ? isMeant || Object.values(labels).includes(value) : isMisspelled(value, found)
   })
 }
 
@@ -52,7 +52,7 @@ function isSlip(service: Service, { template, asked }: Near): boolean {
  * Operators add labels such as "role=primary" to running pods, so a Service for standbys may correctly be empty. Without running pods, this
  * cannot be ruled out.
  */
-function isLabelledLater({ template, asked }: Near, pods: readonly Pod[]): boolean {
+function isLabeledLater({ template, asked }: Near, pods: readonly Pod[]): boolean {
   const labels = template.pod.metadata.labels ?? {}
   const unknown = Object.keys(asked).filter((key) => labels[key] === undefined)
   if (unknown.length === 0) return false
@@ -62,7 +62,7 @@ function isLabelledLater({ template, asked }: Near, pods: readonly Pod[]): boole
 }
 
 /** Returns true for "webb" and "web", but not for deliberate differences such as "api" and "app", "v1" and "v2", or "db-0" and "db-1". */
-export function isMisspelt(a: string, b: string): boolean {
+export function isMisspelled(a: string, b: string): boolean {
   const withoutNumbers = (text: string) => text.replaceAll(/\d+/g, '')
   if (withoutNumbers(a) === withoutNumbers(b)) return false
   const length = Math.max(a.length, b.length)

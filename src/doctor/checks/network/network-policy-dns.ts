@@ -8,7 +8,7 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { jsonPatch } from '../../kubectl.js'
 import { lookupsSubject, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { isDnsService } from './dns-services.js'
 import { coversPort, policiesFor, policiesText } from './policies.js'
 import { podsByService } from './services.js'
@@ -27,7 +27,7 @@ export const networkPolicyDns: Check = {
   async run(cluster) {
     const policiesOf = await policiesFor(cluster, 'Egress')
     const bound = (await cluster.list(resources.pods)).flatMap((pod) => {
-      const policies = isToRun(pod) && usesClusterDns(pod) ? policiesOf(pod) : []
+      const policies = isActivePod(pod) && usesClusterDns(pod) ? policiesOf(pod) : []
       return policies.length > 0 ? [{ pod, policies, isShutIn: !isMeantToTalk(policies) }] : []
     })
     if (bound.length === 0) return []

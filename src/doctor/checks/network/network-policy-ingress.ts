@@ -5,7 +5,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { readObject } from '../../read-object.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText } from '../../workloads.js'
+import { grouped, isActivePod, podsText } from '../../workloads.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { blockedPaths } from './blocked-path.js'
 import { backendsOf } from './ingresses.js'
@@ -33,7 +33,7 @@ export const networkPolicyIngress: Check = {
     if (ingresses.length === 0 || policies.length === 0) return []
     // The controller is usually outside a view of one namespace.
     const found = await unlessForbidden(readObject<{ readonly items?: readonly Pod[] }>(cluster, controllersPath))
-    const proxies = (found?.items ?? []).filter((pod) => isToRun(pod) && pod.spec?.containers.some(({ ports }) => ports?.length))
+    const proxies = (found?.items ?? []).filter((pod) => isActivePod(pod) && pod.spec?.containers.some(({ ports }) => ports?.length))
     const servers = new Map((await servicesWithPods(cluster)).map((each) => [keyOf(each.service), each]))
     const blockedPath = await blockedPaths(cluster)
     const blocked = ingresses.flatMap((ingress) => {

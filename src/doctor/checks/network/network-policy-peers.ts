@@ -7,7 +7,7 @@ import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
-import { grouped, isToRun } from '../../workloads.js'
+import { grouped, isActivePod } from '../../workloads.js'
 import { admits, matchesNothing, nearMissOf, type Population } from './peer-selectors.js'
 import { type Direction, type PoliciesOf, policiesFor, policiesText } from './policies.js'
 import { labelsText } from './services.js'
@@ -39,7 +39,7 @@ export const networkPolicyPeers: Check = {
       policiesFor(cluster, 'Ingress'),
       policiesFor(cluster, 'Egress'),
     ])
-    const all = [...pods.filter(isToRun), ...templates.map(({ pod }) => pod)]
+    const all = [...pods.filter(isActivePod), ...templates.map(({ pod }) => pod)]
     const distinct = grouped(all, ({ metadata }) => `${metadata.namespace} ${labelsText(metadata.labels ?? {})}`).map(([pod]) => pod)
     const population = {
       namespaces,

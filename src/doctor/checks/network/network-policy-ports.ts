@@ -7,14 +7,14 @@ import type { Check, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
-import { isToRun } from '../../workloads.js'
+import { isActivePod } from '../../workloads.js'
 import { isDnsService } from './dns-services.js'
 import { admits } from './peer-selectors.js'
 import { allowedTrafficSubject, coversPort, type Direction, type PoliciesOf, policiesFor } from './policies.js'
-import { type ServiceSeen, servicesWithPods } from './services.js'
+import { type ServiceWithPods, servicesWithPods } from './services.js'
 
 interface Scene {
-  readonly services: readonly ServiceSeen[]
+  readonly services: readonly ServiceWithPods[]
   readonly pods: readonly Pod[]
   readonly namespaces: readonly Namespace[]
 }
@@ -40,7 +40,7 @@ export const networkPolicyPorts: Check = {
       policiesFor(cluster, 'Egress'),
     ])
     // The check of DNS policies covers the DNS Service.
-    const scene = { services: services.filter(({ service }) => !isDnsService(service)), pods: pods.filter(isToRun), namespaces }
+    const scene = { services: services.filter(({ service }) => !isDnsService(service)), pods: pods.filter(isActivePod), namespaces }
     return policies.flatMap((policy) => findingOf(policy, 'Ingress', ingress, scene) ?? findingOf(policy, 'Egress', egress, scene) ?? [])
   },
 }

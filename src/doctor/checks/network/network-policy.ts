@@ -5,7 +5,7 @@ import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { allowedTrafficSubject, coversPort, type PoliciesOf, policiesFor, policiesText } from './policies.js'
-import { type ServiceSeen, servicesWithPods } from './services.js'
+import { type ServiceWithPods, servicesWithPods } from './services.js'
 
 /** Finds Services whose pods are blocked by NetworkPolicies on every port of the Service. */
 export const networkPolicy: Check = {
@@ -26,7 +26,7 @@ export const networkPolicy: Check = {
   },
 }
 
-function isClosed({ service, pods }: ServiceSeen, policiesOf: PoliciesOf): boolean {
+function isClosed({ service, pods }: ServiceWithPods, policiesOf: PoliciesOf): boolean {
   const { ports = [] } = service.spec ?? {}
   return pods.every((pod) => {
     const policies = policiesOf(pod)
@@ -39,7 +39,7 @@ function isClosed({ service, pods }: ServiceSeen, policiesOf: PoliciesOf): boole
   })
 }
 
-interface Closed extends ServiceSeen {
+interface Closed extends ServiceWithPods {
   readonly policies: readonly NetworkPolicy[]
 }
 

@@ -4,7 +4,7 @@ import { resources } from '../../../client/resources.js'
 import { targetNode } from '../../../controllers/daemonset/daemon-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { machineSubject, networkSubject, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { ageMs } from '../../age.js'
 import { specSubject } from '../application/pod-spec.js'
 import { bringsNetwork, servedBy } from './addons/addons.js'
@@ -26,12 +26,12 @@ export const nodeNetwork: Check = {
   async run(cluster) {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const workload = await workloadOf(cluster)
-    const ill = pods.filter(
-      (pod) => isToRun(pod) && !isReady(pod) && ageMs(cluster.nowMs, pod) > startMs && workload(pod).kind === 'DaemonSet',
+    const unhealthy = pods.filter(
+      (pod) => isActivePod(pod) && !isReady(pod) && ageMs(cluster.nowMs, pod) > startMs && workload(pod).kind === 'DaemonSet',
     )
-    const providers = ill.filter((pod) => isProxy(pod) || providesNetwork(pod))
+    const providers = unhealthy.filter((pod) => isProxy(pod) || providesNetwork(pod))
     const silent = nodes.flatMap((node) => {
-      const complaint = complaintOf(node, cluster.nowMs)
+      const complaint = networkErrorOf(node, cluster.nowMs)
       return complaint
         ? [{ node, complaint, pods: providers.filter((pod) => providesNetwork(pod) && targetNode(pod) === node.metadata.name) }]
         : []
@@ -48,7 +48,7 @@ export const nodeNetwork: Check = {
 }
 
 /** Returns the network error from the kubelet or the route controller. The kubelet reports it only in a message, not as a reason. */
-function complaintOf(node: Node, nowMs: number): string | undefined {
+function networkErrorOf(node: Node, nowMs: number): string | undefined {
   const [unavailable, ready] = [findCondition(node, 'NetworkUnavailable'), findCondition(node, 'Ready')]
   const isOld = (condition: NodeCondition) => !condition.lastTransitionTime || nowMs - Date.parse(condition.lastTransitionTime) > startMs
   if (unavailable?.status === 'True' && isOld(unavailable)) return unavailable.message || unavailable.reason || 'NetworkUnavailable'

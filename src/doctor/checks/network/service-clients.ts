@@ -6,18 +6,18 @@ import { ageMs, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { jsonPatch } from '../../kubectl.js'
-import { tellingLine } from '../../log-lines.js'
+import { errorLine } from '../../log-lines.js'
 import { lookupsSubject, subjectOf } from '../../subject.js'
 import { isStatic, podsText } from '../../workloads.js'
 import { specSubject } from '../application/pod-spec.js'
 import { missingServiceOf, serviceKeyOf, unresolvedHosts } from '../application/unknown-service.js'
 import { currentLines, type WorkloadLog, workloadLogs } from '../application/workload-logs.js'
-import type { Verdict } from '../workload/verdict.js'
+import type { Conclusion } from '../workload/conclusion.js'
 import { type BlockedPath, blockedPaths } from './blocked-path.js'
 import { connectionsSubject, noConnection, type Target, targetsInConfigMaps, targetsInEnv, targetsInLog } from './client-targets.js'
 import { containersOf, declared } from './container-ports.js'
 import { meantHost } from './meant-host.js'
-import { type ServiceSeen, selectsPod, servicesWithPods } from './services.js'
+import { type ServiceWithPods, selectsPod, servicesWithPods } from './services.js'
 
 /** A ready pod has recovered from an error that more lines have followed. */
 const recentLines = 3
@@ -26,10 +26,10 @@ interface Scene {
   readonly cluster: ClusterView
   /** Services by "namespace/name" and by cluster IP. */
   readonly services: ReadonlyMap<string | undefined, Service>
-  readonly servers: ReadonlyMap<string, ServiceSeen>
+  readonly servers: ReadonlyMap<string, ServiceWithPods>
   readonly blockedPath: BlockedPath
   /** The verdicts on unknown names, by namespace and host. Many workloads have the same optional address. */
-  readonly missing: Map<string, Promise<Verdict | undefined>>
+  readonly missing: Map<string, Promise<Conclusion | undefined>>
 }
 
 /** Follows each address that a workload uses to its Service, and reports the first one that cannot work. */
@@ -83,7 +83,7 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
       (hasError ? ownPod(pod, target, lines, scene) : undefined) ??
       (isReady || !unresolved.includes(target.host) ? await missingService(pod, target, scene) : undefined)
     if (!verdict) continue
-    const error = tellingLine(lines)
+    const error = errorLine(lines)
     const finding: Finding = {
       cause: `${owner} cannot reach ${target.host}${target.port ? `:${target.port}` : ''}${target.setting ? ` (${target.setting})` : ''}: ${verdict.why}`,
       about: pods.flatMap((each) => [connectionsSubject(each), ...(isReady ? [] : [subjectOf('Pod', each)])]),
@@ -100,7 +100,7 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
   return []
 }
 
-function existingService(pod: Pod, { host, port }: Target, { services, servers, blockedPath }: Scene): Verdict | undefined {
+function existingService(pod: Pod, { host, port }: Target, { services, servers, blockedPath }: Scene): Conclusion | undefined {
   const service = services.get(serviceKeyOf(pod, host) ?? host)
   if (!service?.spec?.clusterIP || selectsPod(service, pod)) return undefined
   const ports = (service.spec.ports ?? []).map((each) => each.port)
@@ -117,7 +117,7 @@ function existingService(pod: Pod, { host, port }: Target, { services, servers, 
   return blocked && { ...blocked, because: [...because, ...(blocked.because ?? [])] }
 }
 
-function withoutLocalEndpoint(pods: WorkloadLog['pods'], { host }: Target, { services, servers }: Scene): Verdict | undefined {
+function withoutLocalEndpoint(pods: WorkloadLog['pods'], { host }: Target, { services, servers }: Scene): Conclusion | undefined {
   const service = services.get(serviceKeyOf(pods[0], host) ?? host)
   if (service?.spec?.internalTrafficPolicy !== 'Local' || isHeadless(service)) return undefined
   const nodes = new Set(servers.get(keyOf(service))?.pods.map(({ spec }) => spec?.nodeName))
@@ -133,7 +133,7 @@ function withoutLocalEndpoint(pods: WorkloadLog['pods'], { host }: Target, { ser
 }
 
 /** Explains a refused connection to localhost in a pod that has no other container. */
-function ownPod(pod: Pod, target: Target, lines: readonly string[], { servers }: Scene): Verdict | undefined {
+function ownPod(pod: Pod, target: Target, lines: readonly string[], { servers }: Scene): Conclusion | undefined {
   const isLocal = /^(?:localhost|127\.0\.0\.1)$/.test(target.host) && containersOf(pod).length === 1 && !pod.spec?.hostNetwork
   if (!isLocal) return undefined
   const isRefused = (port: number) =>
@@ -151,7 +151,7 @@ function ownPod(pod: Pod, target: Target, lines: readonly string[], { servers }:
 }
 
 /** Many applications have addresses of optional servers, so a name counts only if something nearly has it. */
-async function missingService(pod: Pod, { host }: Target, { cluster, services, missing }: Scene): Promise<Verdict | undefined> {
+async function missingService(pod: Pod, { host }: Target, { cluster, services, missing }: Scene): Promise<Conclusion | undefined> {
   const key = serviceKeyOf(pod, host)
   const aliases = [pod.spec?.hostname, pod.metadata.name, ...(pod.spec?.hostAliases ?? []).flatMap(({ hostnames = [] }) => hostnames)]
   if (!key || services.has(key) || aliases.includes(host) || pod.spec?.dnsConfig?.searches) return undefined

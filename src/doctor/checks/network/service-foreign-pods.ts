@@ -6,7 +6,7 @@ import type { Check, Finding } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
-import { labelsText, type ServiceSeen, servicesWithPods } from './services.js'
+import { labelsText, type ServiceWithPods, servicesWithPods } from './services.js'
 
 /** Finds Services that send a share of their requests to another application. Stable and canary versions of one application are fine. */
 export const serviceForeignPods: Check = {
@@ -24,7 +24,7 @@ export const serviceForeignPods: Check = {
   },
 }
 
-function findingsOf({ service, pods }: ServiceSeen, ownerOf: WorkloadOf): readonly Finding[] {
+function findingsOf({ service, pods }: ServiceWithPods, ownerOf: WorkloadOf): readonly Finding[] {
   // A pod that lacks a named port gets no traffic for it.
   const targets = (service.spec?.ports ?? []).filter(({ targetPort }) => typeof targetPort !== 'string').map(numberOf)
   const workloads = grouped(pods.filter(isReady), (pod) => subjectText(ownerOf(pod)))

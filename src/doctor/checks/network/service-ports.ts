@@ -7,7 +7,7 @@ import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
-import { type ServiceSeen, servicesWithPods } from './services.js'
+import { type ServiceWithPods, servicesWithPods } from './services.js'
 
 /**
  * Finds target ports that no pod has. A named port must be declared, or it has no endpoints. A number is reported only if the pod does not
@@ -41,14 +41,14 @@ export const servicePorts: Check = {
   },
 }
 
-const portsServed = ({ service, pods }: ServiceSeen) =>
+const portsServed = ({ service, pods }: ServiceWithPods) =>
   (service.spec?.ports ?? []).flatMap((port) => pods.map((pod) => `${keyOf(pod)} ${targetPort(pod, port)}`))
 
-const protocolsServed = ({ service, pods }: ServiceSeen): readonly string[] =>
+const protocolsServed = ({ service, pods }: ServiceWithPods): readonly string[] =>
   (service.spec?.ports ?? []).flatMap((port) => pods.map((pod) => `${keyOf(pod)} ${targetPort(pod, port)}/${port.protocol ?? 'TCP'}`))
 
 /** Returns the only protocol with which the pods declare the target. A server that is also exposed with that protocol may speak both. */
-function otherProtocol({ pods }: ServiceSeen, port: ServicePort, carried: ReadonlySet<string>): string | undefined {
+function otherProtocol({ pods }: ServiceWithPods, port: ServicePort, carried: ReadonlySet<string>): string | undefined {
   const target = numberOf(port)
   const protocols = pods.flatMap(declared).flatMap(({ containerPort, protocol = 'TCP' }) => (containerPort === target ? [protocol] : []))
   // A container port without a protocol defaults to TCP, so TCP is no evidence against a Service that asks for UDP.
@@ -58,7 +58,7 @@ function otherProtocol({ pods }: ServiceSeen, port: ServicePort, carried: Readon
 
 /** Ports for metrics, health and a mesh often have no Service, unless the Service has a port of the same name. */
 const isSpare =
-  ({ pods }: ServiceSeen, port: ServicePort, served: ReadonlySet<string>) =>
+  ({ pods }: ServiceWithPods, port: ServicePort, served: ReadonlySet<string>) =>
   ({ name = '', containerPort }: ContainerPort) =>
     !served.has(`${keyOf(pods[0])} ${containerPort}`) &&
     (name === port.name || !/metric|prom|health|probe|live|ready|admin|debug|status|linkerd/.test(name))
@@ -67,7 +67,7 @@ const isSpare =
 const mayListen = (pod: Pod, port: number): boolean =>
   containersOf(pod).some((container) => !container.ports?.length || mentions(container, port))
 
-function wrongProtocol({ service, pods }: ServiceSeen, port: ServicePort, protocol: string): Finding {
+function wrongProtocol({ service, pods }: ServiceWithPods, port: ServicePort, protocol: string): Finding {
   const { namespace, name } = service.metadata
   const patch = [{ op: 'replace', path: `/spec/ports/${service.spec?.ports?.indexOf(port)}/protocol`, value: protocol }]
   return {
@@ -79,7 +79,7 @@ function wrongProtocol({ service, pods }: ServiceSeen, port: ServicePort, protoc
   }
 }
 
-function unknownName({ service, pods }: ServiceSeen, port: ServicePort): Finding {
+function unknownName({ service, pods }: ServiceWithPods, port: ServicePort): Finding {
   const { namespace, name } = service.metadata
   const protocol = port.protocol ?? 'TCP'
   const names = declared(pods[0]).flatMap((each) => (each.name ? [`${each.name}/${each.protocol ?? 'TCP'}`] : []))
@@ -92,7 +92,7 @@ function unknownName({ service, pods }: ServiceSeen, port: ServicePort): Finding
   }
 }
 
-function doubtfulNumber({ service, pods }: ServiceSeen, port: ServicePort, spare: readonly ContainerPort[]): Finding {
+function doubtfulNumber({ service, pods }: ServiceWithPods, port: ServicePort, spare: readonly ContainerPort[]): Finding {
   const { namespace, name } = service.metadata
   return {
     cause: `port ${port.port} of Service ${namespace}/${name} targets port ${numberOf(port)}, but its pods declare ${spare.map(({ containerPort }) => containerPort).join(', ')}`,

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Service } from '../../../api/types/core-v1.js'
 import type { Ingress } from '../../../api/types/networking-v1.js'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
-import { isMisspelt } from './nearest-workload.js'
+import { isMisspelled } from './nearest-workload.js'
 import { serviceSelector } from './service-selector.js'
 import { ingressOf, serviceOf } from './testdata/objects.js'
 
@@ -73,4 +73,4 @@ test.each([
   ['api', 'app', false],
   ['shop-v1', 'shop-v2', false],
   ['blue', 'green', false],
-])('%s is a misspelling of %s: %s', (a, b, expected) => expect(isMisspelt(a, b)).toBe(expected))
+])('%s is a misspelling of %s: %s', (a, b, expected) => expect(isMisspelled(a, b)).toBe(expected))

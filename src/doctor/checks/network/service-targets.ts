@@ -7,7 +7,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import { readObject } from '../../read-object.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import type { Verdict } from '../workload/verdict.js'
+import type { Conclusion } from '../workload/conclusion.js'
 import { serviceUsers } from './service-users.js'
 import { selectsPods, slicesOf } from './services.js'
 
@@ -51,7 +51,7 @@ export const serviceTargets: Check = {
   },
 }
 
-async function brokenAlias(cluster: ClusterView, service: Service): Promise<Verdict | undefined> {
+async function brokenAlias(cluster: ClusterView, service: Service): Promise<Conclusion | undefined> {
   const host = service.spec?.externalName ?? ''
   // Ingress controllers read externalName themselves. They accept IP addresses, and apply their search domains.
   const isProxied = (await serviceUsers(cluster)).get(keyOf(service))?.some(({ kind }) => kind === 'Ingress' || kind.endsWith('Route'))
@@ -76,7 +76,7 @@ async function brokenAlias(cluster: ClusterView, service: Service): Promise<Verd
   }
 }
 
-async function unmatchedPort(cluster: ClusterView, service: Service): Promise<Verdict | undefined> {
+async function unmatchedPort(cluster: ClusterView, service: Service): Promise<Conclusion | undefined> {
   const { clusterIP, ports = [] } = service.spec ?? {}
   if (clusterIP === 'None') return undefined
   const offered = (await slicesOf(cluster, service)).flatMap((slice) => slice.ports ?? []).map((port) => port.name ?? '')

@@ -5,18 +5,18 @@ import { resources } from '../../../client/resources.js'
 import { selects } from '../../../controllers/common/service-pods.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { readObject } from '../../read-object.js'
-import { isToRun } from '../../workloads.js'
+import { isActivePod } from '../../workloads.js'
 
-export interface ServiceSeen {
+export interface ServiceWithPods {
   readonly service: Service
   /** The active pods, whether or not they are ready. */
   readonly pods: readonly [Pod, ...Pod[]]
 }
 
 /** Returns the Services that select at least one active pod. */
-export async function servicesWithPods(cluster: ClusterView): Promise<readonly ServiceSeen[]> {
+export async function servicesWithPods(cluster: ClusterView): Promise<readonly ServiceWithPods[]> {
   const [services, pods] = await Promise.all([cluster.list(resources.services), cluster.list(resources.pods)])
-  const podsOf = podsByService(pods.filter(isToRun))
+  const podsOf = podsByService(pods.filter(isActivePod))
   return services.filter(selectsPods).flatMap((service) => {
     const [first, ...others] = podsOf(service)
     return first ? [{ service, pods: [first, ...others] as const }] : []

@@ -1,11 +1,11 @@
 /** Helpers for the node checks. */
 import type { Node } from '../../../api/types/core-v1.js'
 
-const namesMost = 3
+const namesMax = 3
 
 /** Returns a description such as "Node a" or "5 nodes (a, b, c ...)". */
 export function nodesText(nodes: readonly Node[]): string {
   const names = nodes.map(({ metadata }) => metadata.name)
-  const first = names.slice(0, namesMost).join(', ')
-  return names.length === 1 ? `Node ${first}` : `${names.length} nodes (${first}${names.length > namesMost ? ' ...' : ''})`
+  const first = names.slice(0, namesMax).join(', ')
+  return names.length === 1 ? `Node ${first}` : `${names.length} nodes (${first}${names.length > namesMax ? ' ...' : ''})`
 }

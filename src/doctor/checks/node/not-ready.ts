@@ -10,7 +10,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { componentSubject, machineSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { leaseAges } from '../control-plane/leases.js'
-import { type KubeletFault, kubeletFaults, lacksOnlyNetwork, otherFault } from './kubelet-faults.js'
+import { type KubeletProblem, kubeletProblems, lacksOnlyNetwork, otherProblem } from './kubelet-problems.js'
 import { nodesText } from './nodes.js'
 import { onNode } from './on-node.js'
 
@@ -18,14 +18,14 @@ import { onNode } from './on-node.js'
 const youngMs = 120_000
 /** After this time, the controller manager has marked a node without heartbeats (--node-monitor-grace-period is 50 s). */
 const unmarkedMs = 90_000
-const evidenceMost = 5
-const separateMost = 3
+const evidenceMax = 5
+const separateMax = 3
 const silentRemedy = 'Check that the host is running and can reach the API server. Then check its kubelet.'
 
-interface Ill {
+interface Unhealthy {
   readonly node: Node
   /** Undefined if the kubelet has stopped reporting. */
-  readonly fault: KubeletFault | undefined
+  readonly fault: KubeletProblem | undefined
   readonly silentMs: number
   readonly seen: string
 }
@@ -43,10 +43,10 @@ export const nodeNotReady: Check = {
   async run(cluster) {
     const nodes = (await cluster.list(resources.nodes)).filter(({ metadata }) => !metadata.deletionTimestamp)
     const silence = await silences(cluster)
-    const ill = nodes.flatMap((node) => illnessOf(cluster, node, silence) ?? [])
+    const unhealthy = nodes.flatMap((node) => unhealthyOf(cluster, node, silence) ?? [])
     // A few nodes are reported separately, because their causes may differ. Many nodes, or several in one zone, probably share a cause.
-    const isOneByOne = (node: Node) => !zoneOf(node) && ill.length <= separateMost
-    const together = grouped(ill, ({ node, fault }) => `${fault?.says ?? ''} ${isOneByOne(node) ? node.metadata.name : zoneOf(node)}`)
+    const isOneByOne = (node: Node) => !zoneOf(node) && unhealthy.length <= separateMax
+    const together = grouped(unhealthy, ({ node, fault }) => `${fault?.says ?? ''} ${isOneByOne(node) ? node.metadata.name : zoneOf(node)}`)
     return together.map((group) => findingOf(cluster, group, nodes))
   },
 }
@@ -72,7 +72,7 @@ async function silences(cluster: ClusterView): Promise<Silence> {
   }
 }
 
-function illnessOf({ nowMs }: ClusterView, node: Node, { msOf, isUnwatched }: Silence): Ill | undefined {
+function unhealthyOf({ nowMs }: ClusterView, node: Node, { msOf, isUnwatched }: Silence): Unhealthy | undefined {
   const leaseMs = msOf(node)
   const ready = findCondition(node, 'Ready')
   const name = node.metadata.name
@@ -91,30 +91,30 @@ function illnessOf({ nowMs }: ClusterView, node: Node, { msOf, isUnwatched }: Si
   }
   const message = ready.message ?? ''
   if (isYoung || lacksOnlyNetwork.test(message)) return undefined
-  const fault = kubeletFaults.find(({ says }) => says.test(message)) ?? otherFault
+  const fault = kubeletProblems.find(({ says }) => says.test(message)) ?? otherProblem
   return { node, fault, silentMs: 0, seen: `Node ${name}: ${message || ready.reason || 'Ready is False'}` }
 }
 
-function findingOf(cluster: ClusterView, group: readonly [Ill, ...Ill[]], all: readonly Node[]): Finding {
+function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Unhealthy[]], all: readonly Node[]): Finding {
   const [{ node, fault, silentMs }] = group
-  const ill = group.map((each) => each.node)
-  const which = `${nodesText(ill)}${zoneText(ill, all)}`
+  const unhealthy = group.map((each) => each.node)
+  const which = `${nodesText(unhealthy)}${zoneText(unhealthy, all)}`
   return {
     cause: fault
       ? fault.cause(which)
-      : `${ill.length === 1 ? `${which} has not reported for ${humanDuration(silentMs)}` : `${which} have stopped reporting`}: the host is powered off, the network is down, or the kubelet has stopped`,
-    about: ill.map((each) => subjectOf('Node', each)),
+      : `${unhealthy.length === 1 ? `${which} has not reported for ${humanDuration(silentMs)}` : `${which} have stopped reporting`}: the host is powered off, the network is down, or the kubelet has stopped`,
+    about: unhealthy.map((each) => subjectOf('Node', each)),
     // A control plane node's kubelet reports to the local API server (kubeadm's ControlPlaneKubeletLocalMode).
-    because: ill.flatMap(({ metadata: { name: node = '' } }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
-    evidence: group.slice(0, evidenceMost).map(({ seen }) => seen),
+    because: unhealthy.flatMap(({ metadata: { name: node = '' } }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
+    evidence: group.slice(0, evidenceMax).map(({ seen }) => seen),
     ...onNode(cluster, node, fault?.remedy ?? silentRemedy, sh`journalctl -u ${fault?.service ?? 'kubelet'} -n 50 --no-pager`),
   }
 }
 
 /** The zone is mentioned only if several of its nodes fail together. */
-function zoneText(ill: readonly Node[], all: readonly Node[]): string {
-  const zone = ill[0] && zoneOf(ill[0])
-  if (!zone || ill.length === 1) return ''
+function zoneText(unhealthy: readonly Node[], all: readonly Node[]): string {
+  const zone = unhealthy[0] && zoneOf(unhealthy[0])
+  if (!zone || unhealthy.length === 1) return ''
   const there = all.filter((node) => zoneOf(node) === zone).length
-  return there === ill.length ? ` that make up zone ${zone}` : ` of the ${there} in zone ${zone}`
+  return there === unhealthy.length ? ` that make up zone ${zone}` : ` of the ${there} in zone ${zone}`
 }

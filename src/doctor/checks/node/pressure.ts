@@ -35,7 +35,7 @@ const troubles: readonly Trouble[] = [
     script: 'ps -eo nlwp,pid,comm --sort=-nlwp | head',
   },
 ]
-const evidenceMost = 4
+const evidenceMax = 4
 
 /** Conditions that a kubelet sets on a node that is Ready otherwise. */
 export const nodePressure: Check = {
@@ -51,17 +51,17 @@ export const nodePressure: Check = {
     const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
     const evictedFrom = ({ metadata }: Node) =>
       pods.filter(({ spec, status }) => status?.reason === 'Evicted' && spec?.nodeName === metadata.name).length
-    const ill = troubles.flatMap((trouble) =>
+    const unhealthy = troubles.flatMap((trouble) =>
       nodes.filter((node) => findCondition(node, trouble.type)?.status === 'True').map((node) => ({ trouble, node })),
     )
-    return grouped(ill, ({ trouble }) => trouble.type).map((group): Finding => {
+    return grouped(unhealthy, ({ trouble }) => trouble.type).map((group): Finding => {
       const [{ trouble, node }] = group
       const there = group.map(({ node }) => node)
       return {
         cause: `${nodesText(there)} ${there.length === 1 ? 'is' : 'are'} ${trouble.cause}`,
         about: there.map((node) => subjectOf('Node', node)),
         because: there.map(({ metadata }) => machineSubject(metadata.name ?? '')),
-        evidence: there.slice(0, evidenceMost).map((node) => {
+        evidence: there.slice(0, evidenceMax).map((node) => {
           const evicted = evictedFrom(node)
           const said = `Node ${node.metadata.name}: ${trouble.type}: ${findCondition(node, trouble.type)?.message ?? ''}`
           return evicted > 0 ? `${said} (evicted pods: ${evicted})` : said

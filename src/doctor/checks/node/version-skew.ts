@@ -4,7 +4,7 @@ import { grouped } from '../../workloads.js'
 import { nodesText } from './nodes.js'
 
 /** Kubernetes' version skew policy: a kubelet is never newer than the API server, and at most three minor versions older. */
-const minorsMost = 3
+const minorsMax = 3
 
 export const versionSkew: Check = {
   id: 'version-skew',
@@ -24,13 +24,13 @@ export const versionSkew: Check = {
     const versionOf = (node: (typeof nodes)[number]) => node.status?.nodeInfo?.kubeletVersion ?? ''
     const odd = nodes.filter((node) => {
       const minor = minorOf(versionOf(node))
-      return minor !== undefined && (minor > server || minor < server - minorsMost)
+      return minor !== undefined && (minor > server || minor < server - minorsMax)
     })
     return grouped(odd, versionOf).map((group): Finding => {
       const version = versionOf(group[0])
       const isNewer = (minorOf(version) ?? 0) > server
       return {
-        cause: `kubelet ${version} on ${nodesText(group)} is ${isNewer ? 'newer than' : `more than ${minorsMost} minor versions older than`} the API server (${gitVersion})`,
+        cause: `kubelet ${version} on ${nodesText(group)} is ${isNewer ? 'newer than' : `more than ${minorsMax} minor versions older than`} the API server (${gitVersion})`,
         // The finding has no subject, because version skew does not explain a node's other problems.
         about: [],
         evidence: [`API server ${gitVersion}, kubelet ${version}`],

@@ -4,7 +4,7 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun } from '../../workloads.js'
+import { grouped, isActivePod } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { claimProblem, type Problem } from './claim-problem.js'
 
@@ -27,7 +27,7 @@ export const claimPending: Check = {
     const pending = claims.filter(({ metadata, status }) => !metadata.deletionTimestamp && (status?.phase ?? 'Pending') === 'Pending')
     if (pending.length === 0) return [...failed, ...lost]
     const [classes, pods] = await Promise.all([cluster.list(resources.storageClasses), cluster.list(resources.pods)])
-    const users = pods.filter(isToRun)
+    const users = pods.filter(isActivePod)
     const placed = users.filter(({ spec }) => spec?.nodeName)
     const storage = { volumes, classes, used: new Set(users.flatMap(claimsOf)), placed: new Set(placed.flatMap(claimsOf)) }
     const isDue = ({ claim, isCertain }: Problem) => isCertain || msSince(cluster.nowMs, claim.metadata.creationTimestamp) > bindMs

@@ -5,7 +5,7 @@ import { resources } from '../../../client/resources.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, manifestSubjects, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, manifestSubjects, podsText, workloadOf } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
@@ -32,7 +32,7 @@ export const mountFailed: Check = {
   },
   async run(cluster) {
     const pods = await cluster.list(resources.pods)
-    const waiting = pods.filter((pod) => isToRun(pod) && pod.spec?.nodeName && pod.spec.volumes && !isStarted(pod))
+    const waiting = pods.filter((pod) => isActivePod(pod) && pod.spec?.nodeName && pod.spec.volumes && !isStarted(pod))
     const late = waiting.filter(
       (pod) => msSince(cluster.nowMs, findCondition(pod, 'PodScheduled')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > graceMs,
     )

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { createRefused } from './create-refused.js'
-import { refusalOf } from './refusal.js'
+import { rejectionOf } from './rejection.js'
 import { unavailable } from './unavailable.js'
 
 let patient: Patient
@@ -66,5 +66,5 @@ test.each([
   ],
   ['create Pod db-0 in StatefulSet db failed error: pods "db-0" is odd', 'pods "db-0" is odd'],
 ])('the source of the rejection is read from %s', (message, why) => {
-  expect(refusalOf(message, 'shop').why).toBe(why)
+  expect(rejectionOf(message, 'shop').why).toBe(why)
 })

@@ -9,7 +9,7 @@ import { grouped } from '../../workloads.js'
 import { changedAt, msSince } from '../../age.js'
 import { bytesOf, isTiny, unitRemedy } from '../application/tiny-memory.js'
 import { rangeWithBound, rangeWithDefault } from './limit-defaults.js'
-import { type Refusal, refusalOf } from './refusal.js'
+import { type Rejection, rejectionOf } from './rejection.js'
 import { visible } from '../../visible.js'
 
 /** In a new namespace the first attempts may come before its ServiceAccount. */
@@ -24,7 +24,7 @@ interface Short {
   readonly message?: string | undefined
 }
 
-interface Refused {
+interface Rejected {
   readonly workload: Subject
   /** The object that creates the pods, such as the ReplicaSet of a Deployment. */
   readonly creator: Subject
@@ -45,7 +45,7 @@ export const createRefused: Check = {
     const short = (await shortOfPods(cluster)).filter(
       ({ object, message = '' }) => lasting.test(message) || msSince(cluster.nowMs, changedAt(object)) > graceMs,
     )
-    const refused = await Promise.all(short.map((each) => refusedOf(cluster, each)))
+    const refused = await Promise.all(short.map((each) => rejectedOf(cluster, each)))
     return Promise.all(grouped(refused.flat(), ({ workload }) => subjectText(workload)).map(([first]) => findingOf(cluster, first)))
   },
 }
@@ -76,7 +76,7 @@ async function shortOfPods(cluster: ClusterView): Promise<readonly Short[]> {
 
 const isOver = ({ type, status }: { type: string; status: string }) => status === 'True' && (type === 'Failed' || type === 'Complete')
 
-async function refusedOf(cluster: ClusterView, { kind, object, message }: Short): Promise<readonly Refused[]> {
+async function rejectedOf(cluster: ClusterView, { kind, object, message }: Short): Promise<readonly Rejected[]> {
   const subject = subjectOf(kind, object)
   const last = (await cluster.eventsOf(subject)).find(({ reason }) => reason === 'FailedCreate' || reason === 'SuccessfulCreate')
   const said = message ?? (last?.reason === 'FailedCreate' ? last.message : undefined)
@@ -92,14 +92,14 @@ async function refusedOf(cluster: ClusterView, { kind, object, message }: Short)
     : []
 }
 
-async function findingOf(cluster: ClusterView, { workload, creator, message }: Refused): Promise<Finding> {
+async function findingOf(cluster: ClusterView, { workload, creator, message }: Rejected): Promise<Finding> {
   const {
     why,
     remedy,
     commands,
     webhook,
     because = [],
-  } = (await limitRangeRefusal(cluster, message, workload.namespace)) ?? refusalOf(message, workload.namespace)
+  } = (await limitRangeRejection(cluster, message, workload.namespace)) ?? rejectionOf(message, workload.namespace)
   const bound = mistypedBound(message)
   const configurations = webhook ? await configurationsOf(cluster, webhook) : []
   return {
@@ -120,7 +120,7 @@ const mistypedBound = (message: string): string | undefined =>
     .find(isTiny)
 
 /** The API server's errors do not name the LimitRange. A default limit below the request even looks like an error in the template. */
-async function limitRangeRefusal(cluster: ClusterView, message: string, namespace: string): Promise<Refusal | undefined> {
+async function limitRangeRejection(cluster: ClusterView, message: string, namespace: string): Promise<Rejection | undefined> {
   const [, request, resource = '', limit = ''] = /"([^"]+)": must be less than or equal to (\S+) limit of ([\w.]+)/.exec(message) ?? []
   const range = await (request ? rangeWithDefault(cluster, namespace, resource, limit) : rangeWithBound(cluster, namespace, message))
   if (!range) return undefined

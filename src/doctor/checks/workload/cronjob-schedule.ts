@@ -7,7 +7,7 @@ import type { Check, Finding } from '../../check.js'
 import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { controlledPods } from './controlled-pods.js'
-import type { Verdict } from './verdict.js'
+import type { Conclusion } from './conclusion.js'
 
 /** The controller creates a Job well within this time of its schedule. */
 const graceMs = 30_000
@@ -16,9 +16,9 @@ const missedOnceMs = 30 * 60_000
 /** Kubernetes documents that a shorter deadline may prevent every run. */
 const safeDeadlineSeconds = 10
 /** A CronJob that has succeeded before may have a few slow runs. */
-const replacedRunsMost = 3
+const replacedRunsMax = 3
 /** Slow runs may overlap on purpose. */
-const piledUpMost = 5
+const piledUpMax = 5
 
 /** Finds CronJobs whose own settings keep them from completing a run. */
 export const cronJobSchedule: Check = {
@@ -68,7 +68,7 @@ function scheduleOf({ spec }: CronJob): Schedule | undefined {
   }
 }
 
-function verdictOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], nowMs: number): Verdict | undefined {
+function verdictOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], nowMs: number): Conclusion | undefined {
   const { spec, status } = cronJob
   /** Returns when the `count`th run was due after the given time and the last change to the spec. */
   const dueMs = (count: number, since = '') => {
@@ -89,13 +89,13 @@ function verdictOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], n
   const active = status?.active?.length ?? 0
   // A CronJob may keep no finished Jobs, so its own status also counts.
   const hasSucceeded = runs.some((job) => job.status?.succeeded || (job.metadata.creationTimestamp ?? '') < (lastSuccessfulTime ?? ''))
-  if (active > piledUpMost && !hasSucceeded)
+  if (active > piledUpMax && !hasSucceeded)
     return {
       why: `has ${active} Jobs running at once, and none has finished: concurrencyPolicy is Allow, so they pile up`,
       remedy: 'Find out why the Jobs hang. Set concurrencyPolicy: Forbid, and activeDeadlineSeconds in the jobTemplate.',
     }
   const isReplacing = spec?.concurrencyPolicy === 'Replace' && runs.some((job) => job.status?.active)
-  const isReplaced = dueMs(lastSuccessfulTime ? replacedRunsMost + 2 : 2, lastSuccessfulTime) <= Date.parse(lastScheduleTime ?? '')
+  const isReplaced = dueMs(lastSuccessfulTime ? replacedRunsMax + 2 : 2, lastSuccessfulTime) <= Date.parse(lastScheduleTime ?? '')
   if (!isReplacing || !isReplaced || runs.some((job) => job.status?.failed)) return undefined
   return {
     why: 'completes no run: concurrencyPolicy is Replace, and each Job is still running when the next one is due',

@@ -8,7 +8,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { msSince } from '../../age.js'
-import { shownLines, tellingLine } from '../../log-lines.js'
+import { shownLines, errorLine } from '../../log-lines.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
 
 const recentMs = dayMs
@@ -55,7 +55,7 @@ async function findingOf(cluster: ClusterView, job: Job, count: number): Promise
   const owner = ownerOf(job)
   const limit = job.spec?.activeDeadlineSeconds
   const log = pod && exit ? await cluster.lastLines(pod, exit.container) : []
-  const said = tellingLine(log)
+  const said = errorLine(log)
   const sidecar = sidecarOf(job)
   const why =
     reason === 'DeadlineExceeded'

@@ -7,7 +7,7 @@ import { ageMs, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { type ClusterView, seenAt } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
 import { controlledPods } from './controlled-pods.js'
 
@@ -63,7 +63,7 @@ function lingeringSidecars(pod: Pod, nowMs: number): readonly string[] {
     const exit = states.get(name)?.terminated
     return exit?.exitCode === 0 && msSince(nowMs, exit.finishedAt) > sidecarGraceMs
   })
-  const isHeld = isToRun(pod) && done.length > 0 && done.length + running.length === containers.length && running.every(isLikeSidecar)
+  const isHeld = isActivePod(pod) && done.length > 0 && done.length + running.length === containers.length && running.every(isLikeSidecar)
   return isHeld ? running.map(({ name }) => name) : []
 }
 

@@ -8,7 +8,7 @@ import { unschedulableTaint } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Advice } from '../../check.js'
 import { missingLabelText } from './missing-label.js'
-import { askedBy, fits, hostPortsOf, type NodeRoom, shortageText } from './room.js'
+import { requestsOf, fits, hostPortsOf, type NodeRoom, shortageText } from './room.js'
 
 export interface Misfit extends Advice {
   /** The phrase that follows "Deployment shop/web cannot be scheduled: ". */
@@ -83,7 +83,7 @@ function nearTolerationText({ tolerations = [] }: PodSpec, taints: readonly (Tai
 }
 
 function misfitInSize(pod: Pod, open: readonly NodeRoom[]): Misfit | undefined {
-  const asked = askedBy(pod)
+  const asked = requestsOf(pod)
   const large = open.filter(({ allocatable }) => fits(asked, allocatable))
   if (large.length === 0) {
     const sizes = open.map(({ allocatable }) => allocatable)

@@ -4,10 +4,10 @@ import type { Deployment } from '../../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { hostPortsOf } from './room.js'
-import type { Verdict } from './verdict.js'
+import type { Conclusion } from './conclusion.js'
 
 /** Returns a verdict if a required rule of the pod has a topologyKey that no node has as a label. */
-export function missingTopology({ spec }: Pod, nodes: readonly Node[]): Verdict | undefined {
+export function missingTopology({ spec }: Pod, nodes: readonly Node[]): Conclusion | undefined {
   const spread = (spec?.topologySpreadConstraints ?? []).filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule')
   const affinity = spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
   const isMissing = ({ topologyKey }: { readonly topologyKey: string }) =>
@@ -22,7 +22,7 @@ export function missingTopology({ spec }: Pod, nodes: readonly Node[]): Verdict 
 }
 
 /** Returns a verdict if the pod's affinity rules it out and a required term matches no scheduled pod. */
-export function missingCompanion(pod: Pod, message: string, pods: readonly Pod[]): Verdict | undefined {
+export function missingCompanion(pod: Pod, message: string, pods: readonly Pod[]): Conclusion | undefined {
   if (!message.includes('match pod affinity rules')) return undefined
   for (const term of pod.spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) {
     if (term.namespaces?.length || term.namespaceSelector) continue
@@ -50,7 +50,7 @@ function conflictOf(pod: Pod, message: string): string | undefined {
 }
 
 /** Returns a verdict if the old pods of a Deployment keep the new pod off every node, and the strategy never removes one first. */
-export function rolloutDeadlock(pod: Pod, message: string, deployment: Deployment | undefined): Verdict | undefined {
+export function rolloutDeadlock(pod: Pod, message: string, deployment: Deployment | undefined): Conclusion | undefined {
   const conflict = conflictOf(pod, message)
   if (!deployment || !conflict) return undefined
   const { metadata, spec, status } = deployment

@@ -4,13 +4,13 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
-import type { Verdict } from './verdict.js'
+import type { Conclusion } from './conclusion.js'
 
 export interface PodClaims {
   /** An unbound PVC that blocks scheduling. */
-  readonly unbound?: Verdict | undefined
+  readonly unbound?: Conclusion | undefined
   /** A claim that is bound once the pod has a node. */
-  readonly boundLater?: Verdict | undefined
+  readonly boundLater?: Conclusion | undefined
   readonly volumes: readonly PersistentVolume[]
 }
 
@@ -38,7 +38,7 @@ export async function podClaims(cluster: ClusterView): Promise<(pod: Pod) => Pod
   }
 }
 
-function missingClaim(namespace: string, name: string): Verdict {
+function missingClaim(namespace: string, name: string): Conclusion {
   return {
     why: `its PersistentVolumeClaim ${namespace}/${name} does not exist`,
     remedy: 'Create the PersistentVolumeClaim, or correct its name in the pod spec. List the existing PVCs.',
@@ -46,7 +46,7 @@ function missingClaim(namespace: string, name: string): Verdict {
   }
 }
 
-function openClaim(claim: PersistentVolumeClaim | undefined): Verdict | undefined {
+function openClaim(claim: PersistentVolumeClaim | undefined): Conclusion | undefined {
   if (!claim) return undefined
   const { namespace, name } = claim.metadata
   return {

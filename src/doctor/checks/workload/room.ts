@@ -29,7 +29,7 @@ export function roomOf(nodes: readonly Node[], pods: readonly Pod[]): readonly N
     if (!node || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') continue
     const sum = held.get(node) ?? new Map<string, Amount>()
     held.set(node, sum)
-    for (const [name, amount] of askedBy(pod)) sum.set(name, addAmounts(sum.get(name) ?? zero, amount))
+    for (const [name, amount] of requestsOf(pod)) sum.set(name, addAmounts(sum.get(name) ?? zero, amount))
     ports.set(node, new Set([...(ports.get(node) ?? []), ...hostPortsOf(pod)]))
   }
   return nodes.map((node) => {
@@ -43,7 +43,7 @@ export function roomOf(nodes: readonly Node[], pods: readonly Pod[]): readonly N
 }
 
 /** Returns the pod's requests, including one unit of the "pods" resource. */
-export function askedBy(pod: Pod): Amounts {
+export function requestsOf(pod: Pod): Amounts {
   return new Map([...podUsage(pod, 'requests')].filter(([, { nanos }]) => nanos > 0n)).set('pods', countAmount(1))
 }
 

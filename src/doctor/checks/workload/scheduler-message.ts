@@ -1,4 +1,4 @@
-import type { Verdict } from './verdict.js'
+import type { Conclusion } from './conclusion.js'
 
 /** The reasons that only the scheduler can determine, matched by its plugins' messages, which have been stable for years. */
 const reasons: readonly (readonly [RegExp, string, string])[] = [
@@ -27,7 +27,7 @@ const reasons: readonly (readonly [RegExp, string, string])[] = [
   [/Insufficient (\S+?)[,.]/, 'no node has enough $1 available', 'Add a node, or lower the resource requests.'],
 ]
 
-export function saidByScheduler(message: string): Verdict | undefined {
+export function saidByScheduler(message: string): Conclusion | undefined {
   for (const [pattern, why, remedy] of reasons) {
     const match = pattern.exec(message)
     if (match) return { why: why.replace('$1', match[1] ?? ''), remedy }

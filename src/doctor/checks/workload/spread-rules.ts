@@ -2,15 +2,15 @@
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import { requiredNodeMatcher, untoleratedTaint } from '../../../api/selectors/node.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
-import { isToRun } from '../../workloads.js'
-import type { Verdict } from './verdict.js'
+import { isActivePod } from '../../workloads.js'
+import type { Conclusion } from './conclusion.js'
 
 const domainsOf = (nodes: readonly Node[], key: string): readonly string[] => [
   ...new Set(nodes.flatMap(({ metadata }) => metadata.labels?.[key] ?? [])),
 ]
 
 /** Returns a verdict if minDomains, or a domain that the pod cannot use, holds the minimum of a spread constraint at zero. */
-export function unreachableSpread({ spec = { containers: [] } }: Pod, message: string, nodes: readonly Node[]): Verdict | undefined {
+export function unreachableSpread({ spec = { containers: [] } }: Pod, message: string, nodes: readonly Node[]): Conclusion | undefined {
   if (!message.includes('match pod topology spread constraints')) return undefined
   const selected = nodes.filter(requiredNodeMatcher(spec))
   const usable = selected.filter((node) => !untoleratedTaint(node.spec?.taints, spec.tolerations, ['NoSchedule', 'NoExecute']))
@@ -38,13 +38,13 @@ export function unreachableSpread({ spec = { containers: [] } }: Pod, message: s
 }
 
 /** Returns a verdict that names the required anti-affinity term, of this pod or of a running one, that excludes the pod. */
-export function excludingTerm(pod: Pod, message: string, pods: readonly Pod[]): Verdict | undefined {
+export function excludingTerm(pod: Pod, message: string, pods: readonly Pod[]): Conclusion | undefined {
   if (!message.includes('anti-affinity rules')) return undefined
   const termAgainst = (owner: Pod, other: Pod) =>
     owner.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.find(({ labelSelector }) =>
       labelSelectorOf(labelSelector).matches(other.metadata.labels),
     )
-  const running = pods.filter((each) => each.metadata.namespace === pod.metadata.namespace && each.spec?.nodeName && isToRun(each))
+  const running = pods.filter((each) => each.metadata.namespace === pod.metadata.namespace && each.spec?.nodeName && isActivePod(each))
   for (const other of running) {
     const own = termAgainst(pod, other)
     const term = own ?? termAgainst(other, pod)

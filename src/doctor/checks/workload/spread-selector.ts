@@ -4,7 +4,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { kubectlOn } from '../../kubectl.js'
 import { subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { labelsText } from '../network/services.js'
 
 /** Finds topology spread constraints that count no pod. The scheduler accepts them, and they have no effect. */
@@ -19,7 +19,7 @@ export const spreadSelector: Check = {
   },
   async run(cluster) {
     const [pods, workload] = await Promise.all([cluster.list(resources.pods), workloadOf(cluster)])
-    const constrained = pods.filter((pod) => isToRun(pod) && pod.spec?.topologySpreadConstraints?.length)
+    const constrained = pods.filter((pod) => isActivePod(pod) && pod.spec?.topologySpreadConstraints?.length)
     return grouped(constrained, (pod) => subjectText(workload(pod))).flatMap((group): Finding[] => {
       const [pod] = group
       const idle = pod.spec?.topologySpreadConstraints?.find((each) => !countsPods(each, pod, pods))

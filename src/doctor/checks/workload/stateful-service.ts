@@ -14,7 +14,7 @@ import { failedPeerLookups, podNamesSubject } from '../application/peer-lookups.
 import { specSubject } from '../application/pod-spec.js'
 import { selectsPod } from '../network/services.js'
 import { controlledPods } from './controlled-pods.js'
-import type { Verdict } from './verdict.js'
+import type { Conclusion } from './conclusion.js'
 
 /** A StatefulSet is often applied shortly before its Service. */
 const graceMs = 60_000
@@ -63,7 +63,7 @@ export const statefulService: Check = {
   },
 }
 
-function orderFinding(set: Subject, pods: readonly Pod[], { why, remedy }: Verdict): Finding {
+function orderFinding(set: Subject, pods: readonly Pod[], { why, remedy }: Conclusion): Finding {
   return {
     cause: `${subjectText(set)} cannot start: ${why}`,
     about: [podNamesSubject(set.namespace, set.name), ...pods.map((pod) => specSubject(subjectOf('Pod', pod)))],
@@ -91,7 +91,7 @@ function isAddressed({ metadata, spec }: StatefulSet, services: readonly Service
 }
 
 /** Returns a verdict if a pod that is not ready logs the name of a peer that ordered startup has not created. */
-async function awaitedPeer(cluster: ClusterView, { metadata, spec }: StatefulSet, pods: readonly Pod[]): Promise<Verdict | undefined> {
+async function awaitedPeer(cluster: ClusterView, { metadata, spec }: StatefulSet, pods: readonly Pod[]): Promise<Conclusion | undefined> {
   const unready = pods.find((pod) => !isReady(pod))
   if (!unready || spec?.podManagementPolicy === 'Parallel') return undefined
   const words = new Set(
@@ -108,7 +108,7 @@ async function awaitedPeer(cluster: ClusterView, { metadata, spec }: StatefulSet
   }
 }
 
-function missingService(set: StatefulSet, services: readonly Service[]): Verdict {
+function missingService(set: StatefulSet, services: readonly Service[]): Conclusion {
   const name = set.spec?.serviceName
   const why = name ? `its serviceName is ${name}, and no such Service exists` : 'it has no serviceName'
   const other = services.find((service) => isHeadless(service) && selects(service, set))?.metadata.name
@@ -120,7 +120,12 @@ function missingService(set: StatefulSet, services: readonly Service[]): Verdict
     : { why, remedy: "Create a Service with clusterIP: None that selects the pods. Its name must be the StatefulSet's serviceName." }
 }
 
-async function wrongService(cluster: ClusterView, set: StatefulSet, service: Service, pods: readonly Pod[]): Promise<Verdict | undefined> {
+async function wrongService(
+  cluster: ClusterView,
+  set: StatefulSet,
+  service: Service,
+  pods: readonly Pod[],
+): Promise<Conclusion | undefined> {
   const { name, namespace } = service.metadata
   const named = `Service ${name}, its serviceName,`
   if (!isHeadless(service))

@@ -6,7 +6,7 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
 import { controllerManagerSubjects, type Subject, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { changedAt, msSince, startMs } from '../../age.js'
 import { unreadyReasons } from '../node/lost-nodes.js'
 
@@ -38,7 +38,7 @@ export const unavailable: Check = {
     const podsOf = new Map(grouped(pods, (pod) => subjectText(owner(pod))).map((group) => [subjectText(owner(group[0])), group]))
     const short = (await workloadsOf(cluster)).flatMap((workload) => {
       const own = podsOf.get(subjectText(workload.subject)) ?? []
-      return isShort(cluster.nowMs, workload, own) ? [{ workload, unready: own.filter((pod) => isToRun(pod) && !isReady(pod)) }] : []
+      return isShort(cluster.nowMs, workload, own) ? [{ workload, unready: own.filter((pod) => isActivePod(pod) && !isReady(pod)) }] : []
     })
     if (short.length === 0) return []
     const reasonsOf = await unreadyReasons(cluster)
@@ -79,12 +79,12 @@ async function workloadsOf(cluster: ClusterView): Promise<readonly Workload[]> {
 function isShort(nowMs: number, { object, wanted, ready, stuck }: Workload, pods: readonly Pod[]): boolean {
   if (stuck !== undefined) return true
   if (ready >= wanted) return false
-  if (pods.some((pod) => isToRun(pod) && !isReady(pod) && (isHeldUp(pod) || isLate(nowMs, pod)))) return true
+  if (pods.some((pod) => isActivePod(pod) && !isReady(pod) && (isBlocked(pod) || isLate(nowMs, pod)))) return true
   // Detect pods that are missing entirely, as opposed to starting or being replaced.
-  return pods.length < wanted && pods.every((pod) => isToRun(pod) && isReady(pod)) && msSince(nowMs, changedAt(object)) > startMs
+  return pods.length < wanted && pods.every((pod) => isActivePod(pod) && isReady(pod)) && msSince(nowMs, changedAt(object)) > startMs
 }
 
-function isHeldUp({ status }: Pod): boolean {
+function isBlocked({ status }: Pod): boolean {
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
   return containers.some(({ state }) => state?.waiting?.reason && !starting.has(state.waiting.reason))
 }

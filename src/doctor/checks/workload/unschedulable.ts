@@ -5,7 +5,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isToRun, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
 import { hopelessPods } from './hopeless-pods.js'
 import { misfitOf } from './node-fit.js'
@@ -16,7 +16,7 @@ import { saidByScheduler } from './scheduler-message.js'
 import { excludingTerm, unreachableSpread } from './spread-rules.js'
 import { unlessForbidden } from './unless-forbidden.js'
 import { unseenFindings } from './unseen-pods.js'
-import type { Verdict } from './verdict.js'
+import type { Conclusion } from './conclusion.js'
 
 /** PVC binding and preemption finish within this time. */
 const graceMs = 30_000
@@ -25,7 +25,7 @@ const unseenMs = 60_000
 /** How long a gate may hold pods back, and a new node may take to join. */
 const patienceMs = 10 * 60_000
 /** The events with which the Cluster Autoscaler and Karpenter announce a new node. */
-const helpComes: ReadonlySet<string> = new Set(['TriggeredScaleUp', 'Nominated'])
+const scaleUpReasons: ReadonlySet<string> = new Set(['TriggeredScaleUp', 'Nominated'])
 
 type Waiting = Pod & { spec: PodSpec }
 
@@ -41,7 +41,7 @@ export const unschedulable: Check = {
   },
   async run(cluster) {
     const pods = await cluster.list(resources.pods)
-    const waiting = pods.filter((pod): pod is Waiting => isToRun(pod) && pod.spec !== undefined && !pod.spec.nodeName)
+    const waiting = pods.filter((pod): pod is Waiting => isActivePod(pod) && pod.spec !== undefined && !pod.spec.nodeName)
     const isHopeless = await hopelessPods(cluster, waiting)
     const held = (await Promise.all(waiting.map(async (pod) => isHopeless(pod) || isOverdue(cluster, pod)))).flatMap((is, i) =>
       is ? (waiting[i] ?? []) : [],
@@ -58,7 +58,7 @@ export const unschedulable: Check = {
     const deployments = new Map(
       (await cluster.list(resources.deployments)).map((each) => [subjectText(subjectOf('Deployment', each)), each]),
     )
-    const ruleOf = (pod: Pod): Verdict | undefined => {
+    const ruleOf = (pod: Pod): Conclusion | undefined => {
       const message = findCondition(pod, 'PodScheduled')?.message ?? ''
       return (
         missingTopology(pod, nodes) ??
@@ -67,7 +67,7 @@ export const unschedulable: Check = {
         excludingTerm(pod, message, pods)
       )
     }
-    const explained = (pod: Waiting): Verdict =>
+    const explained = (pod: Waiting): Conclusion =>
       rolloutDeadlock(pod, findCondition(pod, 'PodScheduled')?.message ?? '', deployments.get(subjectText(owner(pod)))) ??
       verdictOf(pod, room, claimsOf(pod), ruleOf)
     const groups = grouped(
@@ -106,15 +106,15 @@ async function isOverdue(cluster: ClusterView, pod: Waiting): Promise<boolean> {
   if (status === undefined) return ms > unseenMs
   if (reason === 'SchedulingGated') return ms > patienceMs
   if (ms < graceMs || ms > patienceMs) return ms > patienceMs
-  return !(await cluster.eventsOf(subjectOf('Pod', pod))).some((event) => helpComes.has(event.reason ?? ''))
+  return !(await cluster.eventsOf(subjectOf('Pod', pod))).some((event) => scaleUpReasons.has(event.reason ?? ''))
 }
 
 function verdictOf(
   pod: Waiting,
   room: readonly NodeRoom[],
   { unbound, boundLater, volumes }: PodClaims,
-  ruleOf: (pod: Pod) => Verdict | undefined,
-): Verdict {
+  ruleOf: (pod: Pod) => Conclusion | undefined,
+): Conclusion {
   const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name)
   if (gates.length > 0)
     return {
@@ -136,7 +136,7 @@ function verdictOf(
   )
 }
 
-function findingOf(group: readonly [Waiting, ...Waiting[]], owner: string, { why, remedy, commands, because }: Verdict): Finding {
+function findingOf(group: readonly [Waiting, ...Waiting[]], owner: string, { why, remedy, commands, because }: Conclusion): Finding {
   const message = findCondition(group[0], 'PodScheduled')?.message
   return {
     cause: `${owner} cannot be scheduled: ${why}`,

@@ -1,18 +1,18 @@
 /** Checks that the runtime can run every plugin that the CNI configuration names. */
 import { sh } from '../../../base/shell-word.js'
 import type { Finding } from '../../check.js'
-import { isMisspelt } from '../../checks/network/nearest-workload.js'
+import { isMisspelled } from '../../checks/network/nearest-workload.js'
 import { replaceMatch, replaceText, sedLiteral } from '../scripts.js'
 import { containerdConfig } from '../worker/containerd.js'
 import { binariesOf, type CniFile, type CniSetup } from './cni-setup.js'
 import type { NodeContext } from './node-context.js'
 
-export type CniFault = Omit<Finding, 'about'>
+export type CniProblem = Omit<Finding, 'about'>
 
 /** The places where the upstream archive, Debian and Fedora put the plugins. */
 const usualBinDirs = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
 
-export async function binaryFault(context: NodeContext, setup: CniSetup, file: CniFile): Promise<CniFault | undefined> {
+export async function binaryProblem(context: NodeContext, setup: CniSetup, file: CniFile): Promise<CniProblem | undefined> {
   const { name, view } = context
   const { binDirs } = setup
   const filesIn = async (directory: string) =>
@@ -45,7 +45,7 @@ export async function binaryFault(context: NodeContext, setup: CniSetup, file: C
       remedy: `Set bin_dir to ${complete}, and restart containerd.`,
       commands: await setDirectoryCommands(context, binDir, complete),
     }
-  const meant = installed.find((each) => isMisspelt(each.name, first) && !each.name.startsWith(`${first}.`))?.name
+  const meant = installed.find((each) => isMisspelled(each.name, first) && !each.name.startsWith(`${first}.`))?.name
   if (meant && file.text.includes(`"${first}"`))
     return {
       cause: `${file.path} on ${name} names the unknown CNI plugin type "${first}"`,

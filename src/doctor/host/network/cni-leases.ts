@@ -3,12 +3,12 @@ import { contains, parseCidr, parseIp } from '../../../api/ip.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { visible } from '../../visible.js'
-import { isToRun } from '../../workloads.js'
-import type { CniFault } from './cni-binaries.js'
+import { isActivePod } from '../../workloads.js'
+import type { CniProblem } from './cni-binaries.js'
 import type { CniFile } from './cni-setup.js'
 import { type NodeContext, podCidrOf } from './node-context.js'
 
-export async function leaseFault({ name, view, node, api }: NodeContext, file: CniFile): Promise<CniFault | undefined> {
+export async function leaseProblem({ name, view, node, api }: NodeContext, file: CniFile): Promise<CniProblem | undefined> {
   const plugin = file.plugins.find(({ type, ipam }) => ipam?.type === 'host-local' || type === 'flannel')
   const ranges = plugin?.ipam?.ranges?.[0] ?? [plugin?.ipam ?? {}]
   const [range] = ranges
@@ -24,7 +24,7 @@ export async function leaseFault({ name, view, node, api }: NodeContext, file: C
     parseIp(range?.rangeEnd ?? '')?.value ?? cidr.last - 1n,
   ]
   if (BigInt(leases.length) <= last - first) return undefined
-  const pods = (api ? await visible(api, resources.pods) : []).filter((pod) => pod.spec?.nodeName === name && isToRun(pod))
+  const pods = (api ? await visible(api, resources.pods) : []).filter((pod) => pod.spec?.nodeName === name && isActivePod(pod))
   const used = new Set(pods.flatMap(({ status }) => (status?.podIPs ?? []).map(({ ip }) => ip)))
   const stale = leases.filter((lease) => !used.has(lease.name))
   const cause = `the pod addresses of ${name} are exhausted: ${directory} has a lease for all ${leases.length} addresses of ${subnet}`

@@ -6,8 +6,8 @@ import { podOn, productOf } from '../../checks/network/addons/addons.js'
 import { kubectlOn } from '../../kubectl.js'
 import { networkSubject, subjectOf } from '../../subject.js'
 import type { Hosts } from '../host.js'
-import { binaryFault, type CniFault, setDirectoryCommands } from './cni-binaries.js'
-import { leaseFault } from './cni-leases.js'
+import { binaryProblem, type CniProblem, setDirectoryCommands } from './cni-binaries.js'
+import { leaseProblem } from './cni-leases.js'
 import { type CniFile, type CniSetup, cniSetup, configurationsIn, defaultConfDir } from './cni-setup.js'
 import { type NodeContext, perNode } from './node-context.js'
 
@@ -30,11 +30,11 @@ export const cni: Check<Hosts> = {
   }),
 }
 
-async function faultOf(context: NodeContext, setup: CniSetup): Promise<CniFault | undefined> {
+async function faultOf(context: NodeContext, setup: CniSetup): Promise<CniProblem | undefined> {
   const { active } = setup
   if (!active) return withoutConfiguration(context, setup)
-  const broken = active.error ? invalid(context, active) : await binaryFault(context, setup, active)
-  return stray(context, setup, active, broken) ?? broken ?? leaseFault(context, active)
+  const broken = active.error ? invalid(context, active) : await binaryProblem(context, setup, active)
+  return stray(context, setup, active, broken) ?? broken ?? leaseProblem(context, active)
 }
 
 /** An add-on writes its configuration when its pod starts. */
@@ -43,7 +43,7 @@ function restartAddon({ networks, name }: NodeContext): readonly string[] {
   return pods.map((pod) => kubectlOn('delete', subjectOf('Pod', pod)))
 }
 
-async function withoutConfiguration(context: NodeContext, { confDir }: CniSetup): Promise<CniFault | undefined> {
+async function withoutConfiguration(context: NodeContext, { confDir }: CniSetup): Promise<CniProblem | undefined> {
   const { name, view, node, nowMs, networks } = context
   const [elsewhere] = await configurationsIn(context, defaultConfDir)
   if (elsewhere)
@@ -76,7 +76,7 @@ async function withoutConfiguration(context: NodeContext, { confDir }: CniSetup)
   }
 }
 
-function invalid(context: NodeContext, { path, error }: CniFile): CniFault {
+function invalid(context: NodeContext, { path, error }: CniFile): CniProblem {
   const restart = restartAddon(context)
   return {
     cause: `the CNI configuration ${path} on ${context.name} is invalid: ${error}`,
@@ -89,7 +89,7 @@ function invalid(context: NodeContext, { path, error }: CniFile): CniFault {
 const disable = ({ view }: NodeContext, path: string): string => view.command(sh`mv ${path} ${`${path}.disabled`}`)
 
 /** A file is stray if it belongs to none of the node's add-ons, or if it is unusable and hides another one. */
-function stray(context: NodeContext, { ignored }: CniSetup, file: CniFile, broken: CniFault | undefined): CniFault | undefined {
+function stray(context: NodeContext, { ignored }: CniSetup, file: CniFile, broken: CniProblem | undefined): CniProblem | undefined {
   const running = context.networks.filter((addon) => podOn(addon, context.name))
   const names = running.flatMap((addon) => [productOf(addon) ?? [], addon.subject.name.split('-')].flat())
   const content = `${posix.basename(file.path)} ${file.text}`

@@ -3,7 +3,7 @@
  * so that file is left out.
  */
 import type { KeyObject } from 'node:crypto'
-import { succeeds } from '../../../pki/key-pair-store.js'
+import { isRenewalOf } from '../../../pki/key-pair-store.js'
 import { type Instance, instancesOn, pathOnHost } from '../control-plane/instances.js'
 import type { ComponentName } from '../control-plane/manifests.js'
 import type { Hosts } from '../host.js'
@@ -145,7 +145,7 @@ async function credentialIn(view: HostView, kubeconfig: Kubeconfig, isQuorate: b
   // Quorate's kubelet prefers a certificate that it has rotated. The Kubernetes kubelet also needs the one in its kubeconfig to start.
   const rotated = await readPem(view, rotatedPair)
   const [own, next] = [pair.certificate.certificates[0], rotated.certificates[0]]
-  const isRotated = own && next && succeeds(next.toString(), own.toString(), kubeconfig.ca?.certificates.join('\n'))
+  const isRotated = own && next && isRenewalOf(next.toString(), own.toString(), kubeconfig.ca?.certificates.join('\n'))
   return isRotated ? { ...credential, certificate: rotated, key: rotated } : credential
 }
 

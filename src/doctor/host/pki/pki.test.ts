@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
-import { createAuthority, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from '../../../pki/certificates.js'
+import { createCa, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from '../../../pki/certificates.js'
 import { createClusterPki, etcdMemberFiles } from '../../../pki/cluster-pki.js'
 import { diagnoseHosts, fakeHost } from '../../testdata/fake-view.js'
 import { components } from '../components.js'
@@ -14,7 +14,7 @@ const healthy: Record<string, Files> = {
   'cp-3': await controlPlane(3),
   'worker-1': await worker('worker-1'),
 }
-const [otherCa, otherKeys] = [await createAuthority('kubernetes', { nowMs }), await createSigningKey()]
+const [otherCa, otherKeys] = [await createCa('kubernetes', { nowMs }), await createSigningKey()]
 const longAgo = nowMs - 400 * dayMs
 const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml'
 const scheduler = '/etc/kubernetes/scheduler.conf'
@@ -207,7 +207,7 @@ test('a certificate that expires soon is a risk', async () => {
 
 test('an expired CA is the cause, and not the certificates that it signed', async () => {
   const createdMs = nowMs - 3_700 * dayMs
-  const files = await controlPlane(1, { ...cas, ca: await createAuthority('kubernetes', { nowMs: createdMs }) }, nowMs - 100 * dayMs)
+  const files = await controlPlane(1, { ...cas, ca: await createCa('kubernetes', { nowMs: createdMs }) }, nowMs - 100 * dayMs)
   expect((await onlyCause({ 'cp-1': files }, ['cp-1']))?.cause).toBe(`the CA certificate ${pki}/ca.crt on cp-1 has expired`)
 })
 

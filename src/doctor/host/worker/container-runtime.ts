@@ -1,12 +1,12 @@
 /** Checks the container runtime that each kubelet uses, and the settings on which the two must agree. */
 import { sh } from '../../../base/shell-word.js'
 import type { Check } from '../../check.js'
-import { tellingLine } from '../../log-lines.js'
+import { errorLine } from '../../log-lines.js'
 import { machineSubject } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { Hosts } from '../host.js'
 import { replaceText } from '../scripts.js'
-import { type HostFault, serviceRisks, stateText, stopped, unstartable } from '../service-fault.js'
+import { type HostProblem, serviceRisks, stateText, stopped, unstartable } from '../service-problem.js'
 import { failureJournalOf, type Unit, unitOn } from '../systemd.js'
 import { cgroupDriver, configOf, containerdConfig, criPlugin, restartBoth } from './containerd.js'
 import { type Kubelet, perKubelet, setField, settingText } from './kubelet.js'
@@ -39,7 +39,7 @@ export const containerRuntime: Check<Hosts> = {
   }),
 }
 
-async function faultsOf(kubelet: Kubelet, socket: string): Promise<readonly HostFault[]> {
+async function faultsOf(kubelet: Kubelet, socket: string): Promise<readonly HostProblem[]> {
   const name = Object.keys(sockets).find((each) => sockets[each] === socket)
   const [unit, hasSocket] = await Promise.all([name ? unitOn(kubelet.view, name) : undefined, isSocket(kubelet, socket)])
   const isInstalled = unit !== undefined && unit.loadState !== 'not-found'
@@ -53,14 +53,14 @@ async function faultsOf(kubelet: Kubelet, socket: string): Promise<readonly Host
 
 const isSocket = async ({ view }: Kubelet, path: string): Promise<boolean> => (await view.run(['test', '-S', path])).code === 0
 
-async function serviceDown(kubelet: Kubelet, unit: Unit): Promise<HostFault> {
+async function serviceDown(kubelet: Kubelet, unit: Unit): Promise<HostProblem> {
   const { node, view } = kubelet
   const fault = (await unstartable(kubelet, unit)) ?? (unit.isStopped ? stopped(kubelet, unit) : undefined)
   if (fault) return fault
   const journal = await failureJournalOf(view, unit)
   const error =
     journal.findLast((line) => line.startsWith(`${unit.name}: `))?.slice(unit.name.length + 2) ??
-    tellingLine(journal.filter((line) => !/level=(info|warn)/.test(line)))
+    errorLine(journal.filter((line) => !/level=(info|warn)/.test(line)))
   const isConfig = unit.name === 'containerd' && /toml|config|plugin/i.test(error ?? '')
   return {
     cause: `${unit.name} on ${node} ${!error && unit.state === 'activating/start' ? 'has not finished starting' : 'fails to start'}${isConfig ? ` with ${containerdConfig}` : ''}${error ? `: ${clipped(error)}` : ''}`,
@@ -70,7 +70,7 @@ async function serviceDown(kubelet: Kubelet, unit: Unit): Promise<HostFault> {
   }
 }
 
-async function wrongSocket(kubelet: Kubelet, socket: string): Promise<HostFault> {
+async function wrongSocket(kubelet: Kubelet, socket: string): Promise<HostProblem> {
   const { node, view, setup } = kubelet
   const settings = await configOf(kubelet)
   const configured = settings('address', 'grpc').find((value) => typeof value === 'string')

@@ -1,7 +1,7 @@
 /** Checks the settings of a running containerd that a kubelet depends on. */
 import { clipped } from '../../text.js'
 import { replaceMatch } from '../scripts.js'
-import type { HostFault } from '../service-fault.js'
+import type { HostProblem } from '../service-problem.js'
 import { journalOf, type Unit } from '../systemd.js'
 import { tomlSettings, type TomlSettings } from '../toml-settings.js'
 import { type Kubelet, setField, settingText } from './kubelet.js'
@@ -15,7 +15,7 @@ export async function configOf({ view }: Kubelet): Promise<TomlSettings> {
   return tomlSettings((await view.file(containerdConfig)) ?? '')
 }
 
-export async function criPlugin(kubelet: Kubelet, unit: Unit): Promise<HostFault | undefined> {
+export async function criPlugin(kubelet: Kubelet, unit: Unit): Promise<HostProblem | undefined> {
   const { node, view } = kubelet
   const { code, stdout } = await view.run(['ctr', 'plugins', 'ls'])
   const isLoaded = /^io\.containerd\.grpc\.v1\s+cri\s.*\bok\s*$/m.test(stdout)
@@ -40,7 +40,7 @@ export async function criPlugin(kubelet: Kubelet, unit: Unit): Promise<HostFault
   }
 }
 
-export async function cgroupDriver(kubelet: Kubelet): Promise<HostFault | undefined> {
+export async function cgroupDriver(kubelet: Kubelet): Promise<HostProblem | undefined> {
   const { node, view, setup } = kubelet
   // Quorate's kubelet always takes the driver from the runtime.
   if (!isUpstream(setup)) return undefined

@@ -7,7 +7,7 @@ import { visible } from '../../visible.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
 import { replaceText } from '../scripts.js'
-import type { HostFault } from '../service-fault.js'
+import type { HostProblem } from '../service-problem.js'
 import { request } from '../sockets.js'
 import { journalOf } from '../systemd.js'
 import { publishedServers } from './published-servers.js'
@@ -63,7 +63,7 @@ function linksOf({ node, role }: Kubelet, { api, hosts }: Hosts): { about: reado
 }
 
 /** An address is wrong if the cluster does not publish it, and another one works from the same host. */
-async function wrongServer(kubelet: Kubelet, server: string, all: Hosts): Promise<HostFault | undefined> {
+async function wrongServer(kubelet: Kubelet, server: string, all: Hosts): Promise<HostProblem | undefined> {
   const { node, view, setup } = kubelet
   const published = await publishedServers(view, all)
   if (published.map(versionUrl).includes(versionUrl(server)) || (await isOwnServer(kubelet, server))) return undefined

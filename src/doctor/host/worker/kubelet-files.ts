@@ -2,7 +2,7 @@
 import { sh } from '../../../base/shell-word.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
-import type { HostFault } from '../service-fault.js'
+import type { HostProblem } from '../service-problem.js'
 import { publishedServers } from './published-servers.js'
 import { parsedKubeconfig, serverIn } from './kubeconfig.js'
 import { change, type Kubelet, settingText, thenRestart } from './kubelet.js'
@@ -16,12 +16,12 @@ const fileFields: Readonly<Record<string, string>> = {
   tlsPrivateKeyFile: '/var/lib/kubelet/pki/kubelet.key',
 }
 
-export async function fileFault(kubelet: Kubelet, all: Hosts): Promise<HostFault | undefined> {
-  return (await configFault(kubelet)) ?? (await kubeconfigFault(kubelet, all)) ?? (await fieldFault(kubelet))
+export async function fileProblem(kubelet: Kubelet, all: Hosts): Promise<HostProblem | undefined> {
+  return (await configProblem(kubelet)) ?? (await kubeconfigProblem(kubelet, all)) ?? (await fieldProblem(kubelet))
 }
 
 /** Returns the advice for a configuration file that is damaged. kubeadm writes only its own path, and needs a valid file there. */
-export function configAdvice(kubelet: Kubelet, path: string): Pick<HostFault, 'remedy' | 'commands'> {
+export function configAdvice(kubelet: Kubelet, path: string): Pick<HostProblem, 'remedy' | 'commands'> {
   if (path !== kubeadmPaths.config)
     return { remedy: 'Correct the file, and restart the kubelet.', commands: [kubelet.view.command(sh`cat -n ${path}`)] }
   const program = isUpstream(kubelet.setup) ? 'kubeadm' : 'quorate'
@@ -34,7 +34,7 @@ export function configAdvice(kubelet: Kubelet, path: string): Pick<HostFault, 'r
   }
 }
 
-async function configFault(kubelet: Kubelet): Promise<HostFault | undefined> {
+async function configProblem(kubelet: Kubelet): Promise<HostProblem | undefined> {
   const { node, setup } = kubelet
   const broken = setup.configFiles.find(({ document }) => !document)
   if (!broken) return undefined
@@ -49,7 +49,7 @@ async function configFault(kubelet: Kubelet): Promise<HostFault | undefined> {
   )
 }
 
-async function kubeconfigFault(kubelet: Kubelet, all: Hosts): Promise<HostFault | undefined> {
+async function kubeconfigProblem(kubelet: Kubelet, all: Hosts): Promise<HostProblem | undefined> {
   const { node, view, setup } = kubelet
   const path = setup.kubeconfigPath
   if (!path) return undefined
@@ -69,7 +69,7 @@ async function kubeconfigFault(kubelet: Kubelet, all: Hosts): Promise<HostFault 
   }
 }
 
-async function kubeconfigAdvice(kubelet: Kubelet, path: string, all: Hosts): Promise<Pick<HostFault, 'remedy' | 'commands'>> {
+async function kubeconfigAdvice(kubelet: Kubelet, path: string, all: Hosts): Promise<Pick<HostProblem, 'remedy' | 'commands'>> {
   const [[server], certificate] = await Promise.all([publishedServers(kubelet.view, all), kubelet.view.file(rotatedCertificate)])
   if (!server || !certificate) return { remedy: 'Restore the file from a backup, or reset the node and join it again.' }
   const lines = [
@@ -86,7 +86,7 @@ async function kubeconfigAdvice(kubelet: Kubelet, path: string, all: Hosts): Pro
   }
 }
 
-async function fieldFault(kubelet: Kubelet): Promise<HostFault | undefined> {
+async function fieldProblem(kubelet: Kubelet): Promise<HostProblem | undefined> {
   for (const [field, usual] of Object.entries(fileFields)) {
     const setting = kubelet.setup.setting(field)
     if (!setting?.value.startsWith('/') || (await kubelet.view.file(setting.value)) !== undefined) continue
@@ -106,7 +106,7 @@ const missingText = (kubelet: Kubelet, setting: Setting): string =>
   `${settingText(kubelet, setting)} is ${setting.value}, which does not exist`
 
 /** Blames the path of a missing file if the file exists in its usual place. */
-async function wrongPath(kubelet: Kubelet, setting: Setting | undefined, usual: string): Promise<HostFault | undefined> {
+async function wrongPath(kubelet: Kubelet, setting: Setting | undefined, usual: string): Promise<HostProblem | undefined> {
   if (!setting || (await kubelet.view.file(usual)) === undefined) return undefined
   return {
     cause: missingText(kubelet, setting),

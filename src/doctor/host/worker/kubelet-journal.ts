@@ -1,9 +1,9 @@
 /** Traces the error with which a kubelet exits to the flag, field or condition that causes it. */
 import { sh } from '../../../base/shell-word.js'
-import { tellingLine } from '../../log-lines.js'
+import { errorLine } from '../../log-lines.js'
 import { clipped } from '../../text.js'
 import { replaceMatch, sedLiteral } from '../scripts.js'
-import type { HostFault } from '../service-fault.js'
+import type { HostProblem } from '../service-problem.js'
 import { type Kubelet, settingText, thenRestart } from './kubelet.js'
 import { configAdvice } from './kubelet-files.js'
 import { isUpstream } from './kubelet-setup.js'
@@ -11,18 +11,18 @@ import { isUpstream } from './kubelet-setup.js'
 /** Returns the error that ended a run, without the logger's prefixes, or else the last complaint. */
 export function decisiveLine(journal: readonly string[]): string | undefined {
   const fatal = journal.findLast((line) => /^(?:quorate: |Error: |F\d{4} |panic: )|"command failed"/.test(line))
-  if (!fatal) return tellingLine(journal.filter((line) => !/^[IW]\d{4} /.test(line)))
+  if (!fatal) return errorLine(journal.filter((line) => !/^[IW]\d{4} /.test(line)))
   const quoted = /"command failed" err="(.*)"/.exec(fatal)?.[1]?.replaceAll('\\"', '"')
   return clipped(quoted ?? fatal.replace(/^(?:quorate: |Error: |F\d{4} [^\]]*\] )/, ''))
 }
 
-export async function journalFault(kubelet: Kubelet, journal: readonly string[]): Promise<HostFault | undefined> {
+export async function journalProblem(kubelet: Kubelet, journal: readonly string[]): Promise<HostProblem | undefined> {
   const error = decisiveLine(journal) ?? ''
-  if (/running with swap on/i.test(error)) return swapFault(kubelet)
-  return flagFault(kubelet, error) ?? configFault(kubelet, error)
+  if (/running with swap on/i.test(error)) return swapProblem(kubelet)
+  return flagProblem(kubelet, error) ?? configProblem(kubelet, error)
 }
 
-function flagFault(kubelet: Kubelet, error: string): HostFault | undefined {
+function flagProblem(kubelet: Kubelet, error: string): HostProblem | undefined {
   const [, unknown, invalid] = /unknown flag: --([\w.-]+)|(?:for "|cannot use |needs an argument: )--([\w.-]+)/.exec(error) ?? []
   // The flag is absent if the user has removed it since the kubelet last started.
   const flag = kubelet.setup.flags.get(unknown ?? invalid ?? '')
@@ -38,7 +38,7 @@ function flagFault(kubelet: Kubelet, error: string): HostFault | undefined {
   }
 }
 
-function configFault(kubelet: Kubelet, error: string): HostFault | undefined {
+function configProblem(kubelet: Kubelet, error: string): HostProblem | undefined {
   const { configFiles, flags } = kubelet.setup
   if (
     !/failed to (?:load|validate|merge) kubelet (?:config|drop-?in)|invalid configuration: (?!no configuration|\[?unable to read)/i.test(
@@ -68,7 +68,7 @@ function configFault(kubelet: Kubelet, error: string): HostFault | undefined {
 }
 
 /** Only the Kubernetes kubelet enforces failSwapOn, which defaults to true. */
-export async function swapFault({ node, view, setup }: Kubelet): Promise<HostFault | undefined> {
+export async function swapProblem({ node, view, setup }: Kubelet): Promise<HostProblem | undefined> {
   if (!isUpstream(setup) || setup.setting('failSwapOn')?.value === 'false') return undefined
   const [, ...areas] = ((await view.file('/proc/swaps')) ?? '').trim().split('\n')
   if (areas.length === 0) return undefined

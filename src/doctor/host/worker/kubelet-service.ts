@@ -6,12 +6,12 @@ import { machineSubject } from '../../subject.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
 import { isUnreadable, perHost, type VisibleHost } from '../per-host.js'
-import { type HostFault, notReloaded, serviceRisks, stateText, stopped, unstartable } from '../service-fault.js'
+import { type HostProblem, notReloaded, serviceRisks, stateText, stopped, unstartable } from '../service-problem.js'
 import { failureJournalOf, unitOn } from '../systemd.js'
 import { unreadable } from '../view.js'
 import { type Kubelet, kubeletOn, thenRestart } from './kubelet.js'
-import { fileFault } from './kubelet-files.js'
-import { decisiveLine, journalFault, swapFault } from './kubelet-journal.js'
+import { fileProblem } from './kubelet-files.js'
+import { decisiveLine, journalProblem, swapProblem } from './kubelet-journal.js'
 import { isUpstream, kubeadmPaths } from './kubelet-setup.js'
 
 export const kubeletService: Check<Hosts> = {
@@ -45,7 +45,7 @@ async function risksOf(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[]
   const { unit } = kubelet.setup
   const standalone = await lostKubeconfig(kubelet)
   if (standalone) return [{ ...standalone, about: [machineSubject(kubelet.node)] }]
-  const atRestart = (await fileFault(kubelet, all)) ?? (await swapFault(kubelet))
+  const atRestart = (await fileProblem(kubelet, all)) ?? (await swapProblem(kubelet))
   return [
     ...(atRestart ? [{ ...atRestart, evidence: [...atRestart.evidence, 'the kubelet is running, but will fail when it restarts'] }] : []),
     ...(unit ? serviceRisks(kubelet, unit) : []),
@@ -53,7 +53,7 @@ async function risksOf(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[]
 }
 
 /** Without kubeadm's drop-in, the kubelet starts without flags and never contacts the API server. */
-async function lostKubeconfig({ node, view, setup }: Kubelet): Promise<HostFault | undefined> {
+async function lostKubeconfig({ node, view, setup }: Kubelet): Promise<HostProblem | undefined> {
   // A host without a kubeconfig runs a standalone kubelet on purpose.
   if (setup.kubeconfigPath || (await view.file(kubeadmPaths.kubeconfig)) === undefined) return undefined
   return {
@@ -73,8 +73,8 @@ async function failureOf(kubelet: Kubelet, all: Hosts): Promise<Finding> {
   const journal = unit && !unit.isStopped ? await failureJournalOf(view, unit) : []
   const error = decisiveLine(journal)
   const fault =
-    (await fileFault(kubelet, all)) ??
-    (await journalFault(kubelet, journal)) ??
+    (await fileProblem(kubelet, all)) ??
+    (await journalProblem(kubelet, journal)) ??
     (await portTaken(kubelet)) ??
     (await lostKubeconfig(kubelet)) ??
     (unit?.isStopped ? stopped(kubelet, unit) : undefined) ??
@@ -84,7 +84,7 @@ async function failureOf(kubelet: Kubelet, all: Hosts): Promise<Finding> {
   return { ...fault, about, evidence: [...new Set([...fault.evidence, ...seen])] }
 }
 
-async function portTaken(kubelet: Kubelet): Promise<HostFault | undefined> {
+async function portTaken(kubelet: Kubelet): Promise<HostProblem | undefined> {
   const { node, view, port, rival } = kubelet
   if (!rival) return undefined
   // A process that a user started can be in the cgroup of a service such as sshd, which must keep running.
@@ -98,7 +98,7 @@ async function portTaken(kubelet: Kubelet): Promise<HostFault | undefined> {
 }
 
 /** Any other finding about the host or its certificates is a better explanation. */
-function unexplained(host: VisibleHost, problem: string): HostFault {
+function unexplained(host: VisibleHost, problem: string): HostProblem {
   return {
     cause: `the kubelet on ${host.node} ${problem}`,
     because: [machineSubject(host.node), certificatesSubject(host)],

@@ -4,11 +4,11 @@ import { sh } from '../../../base/shell-word.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, isVisible, type VisibleHost } from '../per-host.js'
 import { replaceMatch, sedLiteral } from '../scripts.js'
-import type { HostFault } from '../service-fault.js'
+import type { HostProblem } from '../service-problem.js'
 import type { HostView } from '../view.js'
 import { addressOf } from '../../../client/https/address.js'
 
-export async function obstacleTo(host: VisibleHost, server: string, all: Hosts): Promise<HostFault | undefined> {
+export async function obstacleTo(host: VisibleHost, server: string, all: Hosts): Promise<HostProblem | undefined> {
   if (!URL.canParse(server)) return undefined
   const url = addressOf(new URL(server))
   const [name, port] = [url.host, String(url.port)]
@@ -31,7 +31,12 @@ async function resolve(view: HostView, name: string): Promise<string | undefined
 }
 
 /** Compares the address with the one that the other hosts get. A control plane node can map the name to itself. */
-async function wrongAddress({ node, view }: VisibleHost, name: string, ip: string | undefined, all: Hosts): Promise<HostFault | undefined> {
+async function wrongAddress(
+  { node, view }: VisibleHost,
+  name: string,
+  ip: string | undefined,
+  all: Hosts,
+): Promise<HostProblem | undefined> {
   const others = all.hosts.filter(isVisible).filter((host) => host.node !== node && host.view.canRun)
   const answers = (await Promise.all(others.map((host) => ifReadable(resolve(host.view, name))))).filter((each) => each !== undefined)
   const right = answers.find((each) => !/^(127\.|::1$)/.test(each))

@@ -1,7 +1,7 @@
 /** Drills for mistakes in the manifest of kube-apiserver. */
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { editFile, writeFile } from '../host-files.js'
 import {
   brokenManifest,
@@ -56,9 +56,9 @@ rules:
 `
 
 export const logbook: Drill = {
-  ...stoppedBy(component, async (bench, node) => {
-    await writeFile(bench, node, policyFile, policy)
-    await editFile(bench, node, manifestOf(component), (text) =>
+  ...stoppedBy(component, async (context, node) => {
+    await writeFile(context, node, policyFile, policy)
+    await editFile(context, node, manifestOf(component), (text) =>
       withFlags(
         `--audit-policy-file=${policyFile}`,
         `--audit-log-path=${logDirectory}/audit.log`,
@@ -83,21 +83,21 @@ export const logbook: Drill = {
     find: ['crictl ps -a --name kube-apiserver', 'grep -e audit -e mountPath /etc/kubernetes/manifests/kube-apiserver.yaml'],
     mend: [`In /etc/kubernetes/manifests/kube-apiserver.yaml, add a hostPath volume for ${policyFile}, and mount it at the same path.`],
   },
-  async faults(bench) {
-    const down = await unhealthy(bench, component)
+  async faults(context) {
+    const down = await unhealthy(context, component)
     if (down.length > 0) return down
-    const node = lastControlPlane(bench.cluster)
+    const node = lastControlPlane(context.cluster)
     // The API server also logs a request that it denies.
-    const path = `/api/v1/namespaces/default/secrets/logbook-${bench.clock.now()}`
+    const path = `/api/v1/namespaces/default/secrets/logbook-${context.clock.now()}`
     const script = sh`curl -sk --noproxy '*' ${`https://127.0.0.1:6443${path}`}; for i in 1 2 3 4 5; do grep -qF ${path} ${logDirectory}/audit.log && break; sleep 1; done; grep -qF ${path} ${logDirectory}/audit.log`
-    return (await succeeds(bench, node, script)) ? [] : [`a request for a Secret does not appear in ${logDirectory}/audit.log on ${node}`]
+    return (await succeeds(context, node, script)) ? [] : [`a request for a Secret does not appear in ${logDirectory}/audit.log on ${node}`]
   },
 }
 
 const otherIssuer = 'https://login.shop.example'
 
 /** Returns a token that the API server on this node has issued. */
-function tokenFrom({ cluster, namespace }: Bench, node: string): Promise<string> {
+function tokenFrom({ cluster, namespace }: DrillContext, node: string): Promise<string> {
   const local = '--kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --tls-server-name kubernetes'
   return cluster.node(node).shell(`${sh`kubectl create token turnstile -n ${namespace} --duration 720h`} ${local}`)
 }
@@ -121,21 +121,21 @@ export const turnstile: Drill = {
     mend: ['On the node that differs, set --service-account-issuer to the value that the other nodes have.'],
   },
   unfit: ({ controlPlanes }) => (controlPlanes.length < 2 ? 'it needs at least two control plane nodes' : undefined),
-  async inject(bench) {
-    const node = lastControlPlane(bench.cluster)
-    await bench.client.resource(resources.serviceAccounts).create({ metadata: { name: 'turnstile', namespace: bench.namespace } })
-    bench.notes.set('token', await tokenFrom(bench, node))
-    await restartWith(bench, node, component, withValue('service-account-issuer', otherIssuer), otherIssuer)
+  async inject(context) {
+    const node = lastControlPlane(context.cluster)
+    await context.client.resource(resources.serviceAccounts).create({ metadata: { name: 'turnstile', namespace: context.namespace } })
+    context.notes.set('token', await tokenFrom(context, node))
+    await restartWith(context, node, component, withValue('service-account-issuer', otherIssuer), otherIssuer)
   },
-  async faults(bench) {
-    const down = await unhealthy(bench, component)
+  async faults(context) {
+    const down = await unhealthy(context, component)
     if (down.length > 0) return down
-    const { controlPlanes } = bench.cluster
-    const tokens = [bench.notes.get('token') ?? '', ...(await Promise.all(controlPlanes.map((node) => tokenFrom(bench, node))))]
+    const { controlPlanes } = context.cluster
+    const tokens = [context.notes.get('token') ?? '', ...(await Promise.all(controlPlanes.map((node) => tokenFrom(context, node))))]
     const accepts = (node: string, token: string) =>
-      succeeds(bench, node, "curl -fsk --noproxy '*' --header @- https://127.0.0.1:6443/api", `Authorization: Bearer ${token.trim()}`)
+      succeeds(context, node, "curl -fsk --noproxy '*' --header @- https://127.0.0.1:6443/api", `Authorization: Bearer ${token.trim()}`)
     const results = await Promise.all(controlPlanes.flatMap((node) => tokens.map((token) => accepts(node, token))))
     return results.includes(false) ? ['an API server rejects a token of the ServiceAccount turnstile'] : []
   },
-  undo: (bench) => restore(bench, component),
+  undo: (context) => restore(context, component),
 }

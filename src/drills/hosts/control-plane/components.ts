@@ -1,8 +1,8 @@
 /** Breaks the manifests of a lab's control plane, and probes its components on their own hosts. */
 import { sh } from '../../../base/shell-word.js'
 import type { LocalCluster } from '../../../local/cluster.js'
-import type { Bench, Fault } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Fault } from '../../drill.js'
+import { until } from '../../checks.js'
 import { editFile, restoreFiles } from '../host-files.js'
 
 const healthUrls = {
@@ -34,57 +34,57 @@ export const withValue =
     text.replace(new RegExp(`--${flag}=.*`), `--${flag}=${value}`)
 
 /** Runs a script on a host, and returns whether it succeeds. */
-export async function succeeds({ cluster }: Bench, node: string, script: string, stdin?: string): Promise<boolean> {
+export async function succeeds({ cluster }: DrillContext, node: string, script: string, stdin?: string): Promise<boolean> {
   return (
     cluster.isOn(node) && (await cluster.node(node).shell(`if { ${script}; } >/dev/null 2>&1; then echo yes; fi`, stdin)).includes('yes')
   )
 }
 
-export const isHealthy = (bench: Bench, node: string, component: Component): Promise<boolean> =>
-  succeeds(bench, node, sh`curl -fsk --noproxy '*' --max-time 3 ${healthUrls[component]}`)
+export const isHealthy = (context: DrillContext, node: string, component: Component): Promise<boolean> =>
+  succeeds(context, node, sh`curl -fsk --noproxy '*' --max-time 3 ${healthUrls[component]}`)
 
 /** Returns a symptom for each control plane node on which the component is not healthy. */
-export async function unhealthy(bench: Bench, component: Component): Promise<readonly string[]> {
-  const { controlPlanes } = bench.cluster
-  const health = await Promise.all(controlPlanes.map((node) => isHealthy(bench, node, component)))
+export async function unhealthy(context: DrillContext, component: Component): Promise<readonly string[]> {
+  const { controlPlanes } = context.cluster
+  const health = await Promise.all(controlPlanes.map((node) => isHealthy(context, node, component)))
   return controlPlanes.filter((_, at) => !health[at]).map((node) => `${component} on ${node} is not healthy`)
 }
 
 /** Restores the changed files, and waits until the component and the API work on all nodes. */
-export async function restore(bench: Bench, component: Component): Promise<void> {
-  await restoreFiles(bench)
-  const isBack = async () => [...(await unhealthy(bench, component)), ...(await unhealthy(bench, 'kube-apiserver'))].length === 0
-  await until(bench, `start ${component} again`, isBack, restartMs)
+export async function restore(context: DrillContext, component: Component): Promise<void> {
+  await restoreFiles(context)
+  const isBack = async () => [...(await unhealthy(context, component)), ...(await unhealthy(context, 'kube-apiserver'))].length === 0
+  await until(context, `start ${component} again`, isBack, restartMs)
 }
 
 /** Changes a manifest, and waits until a container with the new command line runs. `word` is a part of that command line. */
 export async function restartWith(
-  bench: Bench,
+  context: DrillContext,
   node: string,
   component: Component,
   change: (text: string) => string,
   word: string,
 ): Promise<void> {
-  await editFile(bench, node, manifestOf(component), change)
-  const runs = () => succeeds(bench, node, 'cat > /run/drill-word; cat /proc/[0-9]*/cmdline | grep -aqFf /run/drill-word', word)
-  await until(bench, `restart ${component} on ${node}`, async () => (await runs()) && isHealthy(bench, node, component), restartMs)
+  await editFile(context, node, manifestOf(component), change)
+  const runs = () => succeeds(context, node, 'cat > /run/drill-word; cat /proc/[0-9]*/cmdline | grep -aqFf /run/drill-word', word)
+  await until(context, `restart ${component} on ${node}`, async () => (await runs()) && isHealthy(context, node, component), restartMs)
 }
 
 /** Returns a fault that stops a component on the last control plane node. */
-export function stoppedBy(component: Component, change: (bench: Bench, node: string) => Promise<unknown>): Fault {
+export function stoppedBy(component: Component, change: (context: DrillContext, node: string) => Promise<unknown>): Fault {
   return {
     isClusterWide: true,
-    async inject(bench) {
-      const node = lastControlPlane(bench.cluster)
-      await change(bench, node)
-      await until(bench, `stop ${component} on ${node}`, async () => !(await isHealthy(bench, node, component)), restartMs)
+    async inject(context) {
+      const node = lastControlPlane(context.cluster)
+      await change(context, node)
+      await until(context, `stop ${component} on ${node}`, async () => !(await isHealthy(context, node, component)), restartMs)
     },
-    faults: (bench) => unhealthy(bench, component),
-    undo: (bench) => restore(bench, component),
+    faults: (context) => unhealthy(context, component),
+    undo: (context) => restore(context, component),
   }
 }
 
 /** Returns a fault in a manifest that stops its component on the last control plane node. */
 export function brokenManifest(component: Component, change: (text: string) => string): Fault {
-  return stoppedBy(component, (bench, node) => editFile(bench, node, manifestOf(component), change))
+  return stoppedBy(component, (context, node) => editFile(context, node, manifestOf(component), change))
 }

@@ -1,8 +1,8 @@
 /** Drills in which the API works, but the scheduler or a controller does not act. Each check creates a new object and watches for a reaction. */
 import { pollUntil } from '../../../base/poll.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Drill } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Drill } from '../../drill.js'
+import { until } from '../../checks.js'
 import { editFile } from '../host-files.js'
 import { manifestOf, restartMs, restartWith, restore, unhealthy, withValue } from './components.js'
 
@@ -11,7 +11,7 @@ const pollMs = 250
 /** No node matches, so the pod never starts. */
 const podSpec = { nodeSelector: { 'drill.quorate.dev/none': 'true' }, containers: [{ name: 'main', image: 'localhost/quorate-demo:1' }] }
 
-function happensSoon({ clock }: Bench, hasHappened: () => Promise<boolean>): Promise<boolean> {
+function happensSoon({ clock }: DrillContext, hasHappened: () => Promise<boolean>): Promise<boolean> {
   return pollUntil({ clock, timeoutMs: reactionMs, intervalMs: pollMs }, hasHappened)
 }
 
@@ -33,29 +33,29 @@ export const sorting: Drill = {
     find: ['kubectl get pods -n kube-system', 'kubectl describe pods -n kube-system -l component=kube-scheduler'],
     mend: ["On each control plane node: sed -i 's/kube-schedular/kube-scheduler/' /etc/kubernetes/manifests/kube-scheduler.yaml"],
   },
-  async inject(bench) {
-    const { controlPlanes } = bench.cluster
+  async inject(context) {
+    const { controlPlanes } = context.cluster
     for (const node of controlPlanes)
-      await editFile(bench, node, manifestOf('kube-scheduler'), (text) => text.replace('- kube-scheduler\n', '- kube-schedular\n'))
+      await editFile(context, node, manifestOf('kube-scheduler'), (text) => text.replace('- kube-scheduler\n', '- kube-schedular\n'))
     await until(
-      bench,
+      context,
       'stop its schedulers',
-      async () => (await unhealthy(bench, 'kube-scheduler')).length === controlPlanes.length,
+      async () => (await unhealthy(context, 'kube-scheduler')).length === controlPlanes.length,
       restartMs,
     )
   },
-  async faults(bench) {
-    const { client, namespace } = bench
+  async faults(context) {
+    const { client, namespace } = context
     const pods = client.resource(resources.pods)
     const { name = '' } = (await pods.create({ metadata: { generateName: 'check-', namespace }, spec: podSpec })).metadata
     const isSeen = await happensSoon(
-      bench,
+      context,
       async () => (await pods.get(namespace, name)).status?.conditions?.some(({ type }) => type === 'PodScheduled') ?? false,
     )
     await pods.delete(namespace, name)
-    return isSeen ? unhealthy(bench, 'kube-scheduler') : ['no scheduler processes new pods']
+    return isSeen ? unhealthy(context, 'kube-scheduler') : ['no scheduler processes new pods']
   },
-  undo: (bench) => restore(bench, 'kube-scheduler'),
+  undo: (context) => restore(context, 'kube-scheduler'),
 }
 
 const component = 'kube-controller-manager'
@@ -78,12 +78,12 @@ export const restock: Drill = {
     find: ['kubectl get deployments,replicasets -A', 'grep controllers= /etc/kubernetes/manifests/kube-controller-manager.yaml'],
     mend: ["On each control plane node: sed -i 's/,-replicaset//' /etc/kubernetes/manifests/kube-controller-manager.yaml"],
   },
-  async inject(bench) {
-    for (const node of bench.cluster.controlPlanes)
-      await restartWith(bench, node, component, withValue('controllers', '*,bootstrapsigner,tokencleaner,-replicaset'), ',-replicaset')
+  async inject(context) {
+    for (const node of context.cluster.controlPlanes)
+      await restartWith(context, node, component, withValue('controllers', '*,bootstrapsigner,tokencleaner,-replicaset'), ',-replicaset')
   },
-  async faults(bench) {
-    const { client, namespace, clock } = bench
+  async faults(context) {
+    const { client, namespace, clock } = context
     const name = `check-${clock.now()}`
     const labels = { app: name }
     const deployments = client.resource(resources.deployments)
@@ -92,11 +92,11 @@ export const restock: Drill = {
       spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podSpec } },
     })
     const hasPod = await happensSoon(
-      bench,
+      context,
       async () => (await client.resource(resources.pods).list({ namespace, labelSelector: `app=${name}` })).items.length > 0,
     )
     await deployments.delete(namespace, name)
-    return hasPod ? unhealthy(bench, component) : ['a new Deployment gets no pods']
+    return hasPod ? unhealthy(context, component) : ['a new Deployment gets no pods']
   },
-  undo: (bench) => restore(bench, component),
+  undo: (context) => restore(context, component),
 }

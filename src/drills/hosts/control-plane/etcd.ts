@@ -3,8 +3,8 @@ import { StatusError } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Drill } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Drill } from '../../drill.js'
+import { until } from '../../checks.js'
 import { editFile, restoreFiles, saveFile } from '../host-files.js'
 import {
   lastControlPlane,
@@ -22,16 +22,16 @@ const pki = '/etc/kubernetes/pki/etcd'
 /** The start of an etcdctl command for the member on the same host. */
 export const etcdctl = sh`etcdctl --endpoints https://127.0.0.1:2379 --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`
 
-const firstControlPlane = ({ cluster }: Bench): string => cluster.controlPlanes[0] ?? ''
+const firstControlPlane = ({ cluster }: DrillContext): string => cluster.controlPlanes[0] ?? ''
 
-async function requireStackedEtcd(bench: Bench): Promise<void> {
-  if (!(await succeeds(bench, firstControlPlane(bench), sh`test -f ${manifestOf('etcd')}`)))
+async function requireStackedEtcd(context: DrillContext): Promise<void> {
+  if (!(await succeeds(context, firstControlPlane(context), sh`test -f ${manifestOf('etcd')}`)))
     throw new QuorateError('DrillUnfit', 'the drill needs etcd on the control plane nodes', {
       remedy: 'Create a lab without --etcd external.',
     })
 }
 
-async function acceptsWrites({ client }: Bench): Promise<boolean> {
+async function acceptsWrites({ client }: DrillContext): Promise<boolean> {
   const configMaps = client.resource(resources.configMaps)
   try {
     const { metadata } = await configMaps.create({ metadata: { generateName: 'drill-check-', namespace: 'default' } })
@@ -65,29 +65,29 @@ export const backlog: Drill = {
     mend: ["sed -i '/--quota-backend-bytes/d' /etc/kubernetes/manifests/etcd.yaml", 'After etcd has restarted: quorate etcd alarm disarm'],
   },
   isClusterWide: true,
-  async inject(bench) {
-    await requireStackedEtcd(bench)
-    const node = lastControlPlane(bench.cluster)
-    await editFile(bench, node, manifestOf('etcd'), withFlags(smallQuota))
-    await until(bench, 'raise an alarm', () => succeeds(bench, node, `${etcdctl} alarm list | grep NOSPACE`), restartMs)
+  async inject(context) {
+    await requireStackedEtcd(context)
+    const node = lastControlPlane(context.cluster)
+    await editFile(context, node, manifestOf('etcd'), withFlags(smallQuota))
+    await until(context, 'raise an alarm', () => succeeds(context, node, `${etcdctl} alarm list | grep NOSPACE`), restartMs)
   },
-  async faults(bench) {
+  async faults(context) {
     // A member over its quota raises the alarm again at the next write, so one successful write proves nothing.
-    return (await acceptsWrites(bench)) && (await acceptsWrites(bench)) ? unhealthy(bench, 'etcd') : ['the API rejects writes']
+    return (await acceptsWrites(context)) && (await acceptsWrites(context)) ? unhealthy(context, 'etcd') : ['the API rejects writes']
   },
-  async undo(bench) {
-    await restoreFiles(bench)
+  async undo(context) {
+    await restoreFiles(context)
     const disarm = `! curl -s --noproxy '*' http://127.0.0.1:2381/metrics | grep '^etcd_server_quota_backend_bytes 100000$' && ${etcdctl} alarm disarm`
-    await until(bench, 'disarm the alarm', () => succeeds(bench, lastControlPlane(bench.cluster), disarm), restartMs)
-    await restore(bench, 'etcd')
+    await until(context, 'disarm the alarm', () => succeeds(context, lastControlPlane(context.cluster), disarm), restartMs)
+    await restore(context, 'etcd')
   },
 }
 
 const newDirectory = '/var/lib/etcd-ssd'
-const relocated = stoppedBy('etcd', async (bench, node) => {
-  await requireStackedEtcd(bench)
-  await saveFile(bench, node, newDirectory)
-  await editFile(bench, node, manifestOf('etcd'), (text) => text.replace(' path: /var/lib/etcd\n', ` path: ${newDirectory}\n`))
+const relocated = stoppedBy('etcd', async (context, node) => {
+  await requireStackedEtcd(context)
+  await saveFile(context, node, newDirectory)
+  await editFile(context, node, manifestOf('etcd'), (text) => text.replace(' path: /var/lib/etcd\n', ` path: ${newDirectory}\n`))
 })
 
 export const relocation: Drill = {
@@ -110,19 +110,19 @@ export const relocation: Drill = {
     mend: [sh`sed -i ${`s|${newDirectory}|/var/lib/etcd|`} /etc/kubernetes/manifests/etcd.yaml`],
   },
   unfit: needsThreeNodes,
-  faults: async (bench) => [...(await unhealthy(bench, 'etcd')), ...(await membershipFaults(bench))],
+  faults: async (context) => [...(await unhealthy(context, 'etcd')), ...(await membershipSymptoms(context))],
 }
 
 /** Returns the ID and the status of each member, such as "started". */
-async function membersOn(bench: Bench, node: string): Promise<readonly { id: string; status: string }[]> {
-  const lines = (await bench.cluster.node(node).shell(`${etcdctl} member list || true`)).split('\n').filter(Boolean)
+async function membersOn(context: DrillContext, node: string): Promise<readonly { id: string; status: string }[]> {
+  const lines = (await context.cluster.node(node).shell(`${etcdctl} member list || true`)).split('\n').filter(Boolean)
   return lines.map((line) => line.split(', ')).map(([id = '', status = '']) => ({ id, status }))
 }
 
 /** Each node must list one started member for each node. That excludes a member that was removed or runs a cluster of its own. */
-async function membershipFaults(bench: Bench): Promise<readonly string[]> {
-  const { controlPlanes } = bench.cluster
-  const lists = await Promise.all(controlPlanes.map((node) => membersOn(bench, node)))
+async function membershipSymptoms(context: DrillContext): Promise<readonly string[]> {
+  const { controlPlanes } = context.cluster
+  const lists = await Promise.all(controlPlanes.map((node) => membersOn(context, node)))
   const isComplete = lists.every(
     (members) => members.length === controlPlanes.length && members.every(({ status }) => status === 'started'),
   )
@@ -148,17 +148,17 @@ export const expansion: Drill = {
     mend: ['quorate etcd member remove ID'],
   },
   isClusterWide: true,
-  async inject(bench) {
-    await requireStackedEtcd(bench)
+  async inject(context) {
+    await requireStackedEtcd(context)
     // etcd rejects a new member until all members have been connected for some seconds.
     const add = `${etcdctl} member add lost --learner --peer-urls https://10.89.0.19:2380`
-    await until(bench, 'add a member to etcd', () => succeeds(bench, firstControlPlane(bench), add))
+    await until(context, 'add a member to etcd', () => succeeds(context, firstControlPlane(context), add))
   },
-  faults: membershipFaults,
-  async undo(bench) {
-    const node = firstControlPlane(bench)
-    await bench.cluster.start(node)
-    for (const { id } of (await membersOn(bench, node)).filter(({ status }) => status === 'unstarted'))
-      await bench.cluster.node(node).shell(`${etcdctl} ${sh`member remove ${id}`}`)
+  faults: membershipSymptoms,
+  async undo(context) {
+    const node = firstControlPlane(context)
+    await context.cluster.start(node)
+    for (const { id } of (await membersOn(context, node)).filter(({ status }) => status === 'unstarted'))
+      await context.cluster.node(node).shell(`${etcdctl} ${sh`member remove ${id}`}`)
   },
 }

@@ -1,6 +1,6 @@
 /** Drills in which a node cannot connect new pods. */
 import { sh } from '../../../base/shell-word.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { editFile, writeFile } from '../host-files.js'
 import { networkFault, onHosts } from './network-fault.js'
 
@@ -8,9 +8,9 @@ const strayFile = '/etc/cni/net.d/05-trial.conflist'
 const leases = '/run/quorate-network/leases/quorate'
 
 /** containerd ignores a file that is only moved into its directory, and reloads the directory after a write. */
-export async function addCniFile(bench: Bench, node: string, path: string, text: string): Promise<void> {
-  await writeFile(bench, node, path, text)
-  await bench.cluster.node(node).shell(sh`echo >> ${path}`)
+export async function addCniFile(context: DrillContext, node: string, path: string, text: string): Promise<void> {
+  await writeFile(context, node, path, text)
+  await context.cluster.node(node).shell(sh`echo >> ${path}`)
 }
 
 export const couriers: Drill = {
@@ -31,8 +31,8 @@ export const couriers: Drill = {
     mend: [sh`quorate ssh worker-1 -- rm ${strayFile}`, 'kubectl rollout restart daemonset quorate-network -n kube-system'],
   },
   ...networkFault({
-    apply: (bench, node) =>
-      addCniFile(bench, node, strayFile, JSON.stringify({ cniVersion: '1.0.0', name: 'trial', plugins: [{ type: 'meshnet' }] })),
+    apply: (context, node) =>
+      addCniFile(context, node, strayFile, JSON.stringify({ cniVersion: '1.0.0', name: 'trial', plugins: [{ type: 'meshnet' }] })),
     restarts: 'quorate-network',
   }),
 }
@@ -61,11 +61,11 @@ export const engraving: Drill = {
     ],
   },
   ...networkFault({
-    async apply(bench, node) {
-      await editFile(bench, node, '/etc/containerd/config.toml', (text) =>
+    async apply(context, node) {
+      await editFile(context, node, '/etc/containerd/config.toml', (text) =>
         text.replace(/(bin_dirs? = \[?)"[^"]*"/, '$1"/usr/local/cni/bin"'),
       )
-      await bench.cluster.node(node).shell('systemctl restart containerd')
+      await context.cluster.node(node).shell('systemctl restart containerd')
     },
     undoScript: 'systemctl restart containerd',
   }),

@@ -8,7 +8,7 @@ const readLog = 'kubectl logs -n kube-system -l k8s-app=kube-dns'
 const restart = 'kubectl rollout restart deployment coredns -n kube-system'
 
 export function corefileFault(change: (text: string) => string): Fault {
-  return networkFault({ apply: (bench) => editConfig(bench, 'coredns', 'Corefile', change), restarts: 'kube-dns' })
+  return networkFault({ apply: (context) => editConfig(context, 'coredns', 'Corefile', change), restarts: 'kube-dns' })
 }
 
 export const brands: Drill = {
@@ -72,5 +72,5 @@ export const wholesale: Drill = {
     ],
     mend: ['kubectl set selector service kube-dns k8s-app=kube-dns -n kube-system'],
   },
-  ...networkFault({ apply: (bench) => patchObject(bench, 'services', 'kube-dns', { spec: { selector: { 'k8s-app': 'coredns' } } }) }),
+  ...networkFault({ apply: (context) => patchObject(context, 'services', 'kube-dns', { spec: { selector: { 'k8s-app': 'coredns' } } }) }),
 }

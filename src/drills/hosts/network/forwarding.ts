@@ -22,9 +22,9 @@ export const popups: Drill = {
     mend: ['Set --config=/var/lib/kube-proxy/config.conf: kubectl edit daemonset kube-proxy -n kube-system'],
   },
   ...networkFault({
-    apply(bench) {
+    apply(context) {
       const command = ['/usr/local/bin/kube-proxy', '--config=/var/lib/kube-proxy/proxy.yaml', '--hostname-override=$(NODE_NAME)']
-      return patchObject(bench, 'daemonSets', 'kube-proxy', {
+      return patchObject(context, 'daemonSets', 'kube-proxy', {
         spec: { template: { spec: { containers: [{ name: 'kube-proxy', command }] } } },
       })
     },

@@ -1,6 +1,6 @@
 import { sh } from '../../../base/shell-word.js'
-import type { Bench, Fault } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Fault } from '../../drill.js'
+import { until } from '../../checks.js'
 import { restoreFiles, writeFile } from '../host-files.js'
 import { type AddonLabel, replacePods, restoreObjects, reviveAddon } from './system-objects.js'
 import { forwardingSymptoms, frontNode, startServers, trafficSymptoms } from './traffic.js'
@@ -9,7 +9,7 @@ const sysctlFile = '/etc/sysctl.d/99-server-baseline.conf'
 
 export interface Breakage {
   /** `node` is the node from which the graded traffic starts. */
-  apply(bench: Bench, node: string): Promise<unknown>
+  apply(context: DrillContext, node: string): Promise<unknown>
   /** The add-on whose pods are replaced after the change and after its reversal, because they read their configuration once. */
   readonly restarts?: AddonLabel
   /** The script that completes the reversal on the node, after saved files are restored. */
@@ -22,19 +22,19 @@ export interface Breakage {
 export function networkFault({ apply, restarts, undoScript, symptoms = trafficSymptoms }: Breakage): Fault {
   return {
     unfit: ({ workers }) => (workers.length === 0 ? 'it needs a worker' : undefined),
-    async inject(bench) {
-      await startServers(bench)
-      await apply(bench, frontNode(bench.cluster))
-      if (restarts) await replacePods(bench, restarts)
-      await until(bench, 'show the symptom', async () => (await symptoms(bench)).length > 0)
+    async inject(context) {
+      await startServers(context)
+      await apply(context, frontNode(context.cluster))
+      if (restarts) await replacePods(context, restarts)
+      await until(context, 'show the symptom', async () => (await symptoms(context)).length > 0)
     },
     faults: symptoms,
-    async undo(bench) {
-      await restoreFiles(bench)
-      if (undoScript) await bench.cluster.node(frontNode(bench.cluster)).shell(undoScript)
-      await restoreObjects(bench)
-      if (restarts) await replacePods(bench, restarts)
-      for (const addon of ['quorate-network', 'kube-proxy', 'kube-dns'] as const) await reviveAddon(bench, addon)
+    async undo(context) {
+      await restoreFiles(context)
+      if (undoScript) await context.cluster.node(frontNode(context.cluster)).shell(undoScript)
+      await restoreObjects(context)
+      if (restarts) await replacePods(context, restarts)
+      for (const addon of ['quorate-network', 'kube-proxy', 'kube-dns'] as const) await reviveAddon(context, addon)
     },
   }
 }
@@ -42,20 +42,20 @@ export function networkFault({ apply, restarts, undoScript, symptoms = trafficSy
 /** Returns a fault that sets a kernel parameter to 0, both now and at boot. A repair that would not survive a reboot fails. */
 export function sysctlFault(key: string): Fault {
   const fault = networkFault({
-    async apply(bench, node) {
-      await writeFile(bench, node, sysctlFile, `# Baseline for all servers\n${key} = 0\n`)
-      await bench.cluster.node(node).shell(sh`chmod 644 ${sysctlFile}; sysctl -w ${key}=0`)
+    async apply(context, node) {
+      await writeFile(context, node, sysctlFile, `# Baseline for all servers\n${key} = 0\n`)
+      await context.cluster.node(node).shell(sh`chmod 644 ${sysctlFile}; sysctl -w ${key}=0`)
     },
     undoScript: sh`sysctl -w ${key}=1`,
     symptoms: forwardingSymptoms,
   })
   return {
     ...fault,
-    async faults(bench) {
-      const symptoms = await fault.faults(bench)
+    async faults(context) {
+      const symptoms = await fault.faults(context)
       if (symptoms.length > 0) return symptoms
-      const node = frontNode(bench.cluster)
-      const atBoot = await bench.cluster
+      const node = frontNode(context.cluster)
+      const atBoot = await context.cluster
         .node(node)
         .shell(sh`cat /etc/sysctl.d/*.conf 2>/dev/null | tr -d ' ' | grep ${`^${key}=`} | tail -n 1`)
       return atBoot.trim() === `${key}=0` ? [`the problem would return when ${node} reboots`] : []

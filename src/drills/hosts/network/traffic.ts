@@ -6,8 +6,8 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { LocalCluster } from '../../../local/cluster.js'
 import { demoImage } from '../../../manifests/images.js'
-import type { Bench } from '../../drill.js'
-import { replicasMissing, until } from '../../judge.js'
+import type { DrillContext } from '../../drill.js'
+import { replicasMissing, until } from '../../checks.js'
 import { app, create } from '../../objects.js'
 
 const servers = ['frontend', 'backend'] as const
@@ -17,23 +17,23 @@ const probeMs = 25_000
 export const frontNode = ({ workers }: LocalCluster): string => workers[0] ?? ''
 
 /** Starts a frontend and a backend on different nodes. */
-export async function startServers(bench: Bench): Promise<void> {
-  const { workers, controlPlanes } = bench.cluster
+export async function startServers(context: DrillContext): Promise<void> {
+  const { workers, controlPlanes } = context.cluster
   const nodes = [...workers, ...controlPlanes]
   const apps = servers.map((name, at) => app({ name, replicas: 1, pod: { nodeName: nodes[at] ?? '', terminationGracePeriodSeconds: 1 } }))
-  await create(bench, ...apps)
-  await until(bench, 'start the frontend and the backend', async () => (await serversMissing(bench)).length === 0)
+  await create(context, ...apps)
+  await until(context, 'start the frontend and the backend', async () => (await serversMissing(context)).length === 0)
 }
 
-async function serversMissing(bench: Bench): Promise<readonly string[]> {
-  return (await Promise.all(servers.map((name) => replicasMissing(bench, name, 1)))).flat()
+async function serversMissing(context: DrillContext): Promise<readonly string[]> {
+  return (await Promise.all(servers.map((name) => replicasMissing(context, name, 1)))).flat()
 }
 
 /** Returns the symptoms that a new pod on the frontend's node has. */
-export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> {
-  const missing = await serversMissing(bench)
+export async function trafficSymptoms(context: DrillContext): Promise<readonly string[]> {
+  const missing = await serversMissing(context)
   if (missing.length > 0) return missing
-  const { client, namespace, cluster } = bench
+  const { client, namespace, cluster } = context
   const [pods, services] = [client.resource(resources.pods), client.resource(resources.services)]
   const metadata = { generateName: 'check-', namespace }
   const [near, far] = await Promise.all(
@@ -54,7 +54,7 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
   const containers = [{ name: 'check', image: demoImage, command: ['sh', '-c', `${script.join(' ')} wait`] }]
   const probe = await pods.create({ metadata, spec: { nodeName: frontNode(cluster), restartPolicy: 'Never', containers } })
   try {
-    return await resultOf(bench, probe)
+    return await resultOf(context, probe)
   } finally {
     await ignoreNotFound(pods.delete(namespace, probe.metadata.name ?? '', { gracePeriodSeconds: 0 }))
     await Promise.all([near, far].map((service) => ignoreNotFound(services.delete(namespace, service?.metadata.name ?? ''))))
@@ -62,17 +62,17 @@ export async function trafficSymptoms(bench: Bench): Promise<readonly string[]> 
 }
 
 /** Tests the running frontend before it starts a new pod, because the CNI bridge plugin turns IP forwarding on for each new pod. */
-export async function forwardingSymptoms(bench: Bench): Promise<readonly string[]> {
-  const { client, namespace, cluster } = bench
+export async function forwardingSymptoms(context: DrillContext): Promise<readonly string[]> {
+  const { client, namespace, cluster } = context
   const { items } = await client.resource(resources.pods).list({ namespace })
   const [frontend, backend] = servers.map((name) => items.find((pod) => pod.metadata.labels?.app === name && isReady(pod)))
   const container = frontend?.status?.containerStatuses?.[0]?.containerID?.split('//')[1]
-  if (container === undefined || !backend) return trafficSymptoms(bench)
+  if (container === undefined || !backend) return trafficSymptoms(context)
   const script = sh`crictl exec ${container} timeout 3 wget -qO- ${backend.status?.podIP} >/dev/null 2>&1 || echo failed`
-  return (await cluster.node(frontNode(cluster)).shell(script)) ? ['the frontend cannot reach the backend'] : trafficSymptoms(bench)
+  return (await cluster.node(frontNode(cluster)).shell(script)) ? ['the frontend cannot reach the backend'] : trafficSymptoms(context)
 }
 
-async function resultOf({ client, clock, namespace }: Bench, { metadata: { name = '' }, spec }: Pod): Promise<readonly string[]> {
+async function resultOf({ client, clock, namespace }: DrillContext, { metadata: { name = '' }, spec }: Pod): Promise<readonly string[]> {
   const deadline = clock.monotonic() + probeMs
   while (clock.monotonic() < deadline) {
     const { status } = await client.resource(resources.pods).get(namespace, name)

@@ -1,5 +1,5 @@
 import { dayMs } from '../../../base/duration.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { firstCertificate, pki, readCa, readFile, replacePair, servedCertificate } from './credentials.js'
 import { notReady, restartPods, restorePods, untilReady } from './restarts.js'
 
@@ -33,32 +33,32 @@ export const anniversary: Drill = {
     mend: ['On each control plane node, one at a time: quorate certs renew all && quorate restart-components'],
   },
   isClusterWide: true,
-  async inject(bench) {
-    const { controlPlanes } = bench.cluster
-    const changes = { nowMs: bench.clock.now() - (365 - daysLeft) * dayMs }
+  async inject(context) {
+    const { controlPlanes } = context.cluster
+    const changes = { nowMs: context.clock.now() - (365 - daysLeft) * dayMs }
     for (const { name, ca } of aged) {
-      const issuer = await readCa(bench, ca)
-      bench.notes.set(ca, issuer.cert)
-      for (const node of controlPlanes) await replacePair(bench, node, name, issuer, changes)
+      const issuer = await readCa(context, ca)
+      context.notes.set(ca, issuer.cert)
+      for (const node of controlPlanes) await replacePair(context, node, name, issuer, changes)
     }
-    await restartPods(bench, controlPlanes, 'kube-apiserver')
-    await untilReady(bench, 'kube-apiserver')
+    await restartPods(context, controlPlanes, 'kube-apiserver')
+    await untilReady(context, 'kube-apiserver')
   },
-  async faults(bench) {
-    const symptoms = await Promise.all(bench.cluster.controlPlanes.flatMap((node) => aged.map((each) => symptomsOf(bench, node, each))))
-    return [...symptoms.flat(), ...(await notReady(bench, 'kube-apiserver'))]
+  async faults(context) {
+    const symptoms = await Promise.all(context.cluster.controlPlanes.flatMap((node) => aged.map((each) => symptomsOf(context, node, each))))
+    return [...symptoms.flat(), ...(await notReady(context, 'kube-apiserver'))]
   },
-  undo: (bench) => restorePods(bench, bench.cluster.controlPlanes, 'kube-apiserver'),
+  undo: (context) => restorePods(context, context.cluster.controlPlanes, 'kube-apiserver'),
 }
 
-async function symptomsOf(bench: Bench, node: string, { name, ca, server, port }: (typeof aged)[number]): Promise<string[]> {
+async function symptomsOf(context: DrillContext, node: string, { name, ca, server, port }: (typeof aged)[number]): Promise<string[]> {
   const certificate = port
-    ? await servedCertificate(bench, node, port)
-    : firstCertificate(await readFile(bench, node, `${pki}/${name}.crt`))
+    ? await servedCertificate(context, node, port)
+    : firstCertificate(await readFile(context, node, `${pki}/${name}.crt`))
   const subject = server ? `the certificate that ${server} presents on ${node}` : `${name}.crt on ${node}`
-  const issuer = firstCertificate(bench.notes.get(ca) ?? '')
+  const issuer = firstCertificate(context.notes.get(ca) ?? '')
   if (!certificate) return [`${subject} cannot be read`]
   if (!issuer || !certificate.verify(issuer.publicKey)) return [`${subject} is not signed by the original CA`]
-  const days = Math.floor((Date.parse(certificate.validTo) - bench.clock.now()) / dayMs)
+  const days = Math.floor((Date.parse(certificate.validTo) - context.clock.now()) / dayMs)
   return days < daysWanted ? [`${subject} expires in ${days} days`] : []
 }

@@ -32,30 +32,30 @@ export const badge: Drill = {
   },
   isClusterWide: true,
   unfit: needsWorker,
-  async inject(bench) {
-    bench.notes.set('ca', (await readCa(bench)).cert)
+  async inject(context) {
+    context.notes.set('ca', (await readCa(context)).cert)
     for (const path of [
       '/var/lib/kubelet/config.yaml',
       '/var/lib/kubelet/kubeadm-flags.env',
       '/etc/default/kubelet',
       '/var/lib/kubelet/pki',
     ])
-      await saveFile(bench, firstWorker(bench), path)
+      await saveFile(context, firstWorker(context), path)
   },
-  async faults(bench) {
-    const node = firstWorker(bench)
-    const [served, ca] = [await servedCertificate(bench, node, 10_250), firstCertificate(bench.notes.get('ca') ?? '')]
+  async faults(context) {
+    const node = firstWorker(context)
+    const [served, ca] = [await servedCertificate(context, node, 10_250), firstCertificate(context.notes.get('ca') ?? '')]
     if (!served || !ca || !served.verify(ca.publicKey)) return [`the kubelet on ${node} presents no certificate from the cluster's CA`]
     // The cluster deletes a request an hour after it is signed, so the kubelet's own store is the evidence.
-    const stored = await readFile(bench, node, '/var/lib/kubelet/pki/kubelet-server-current.pem')
+    const stored = await readFile(context, node, '/var/lib/kubelet/pki/kubelet-server-current.pem')
     return firstCertificate(stored)?.fingerprint256 === served.fingerprint256
       ? []
       : [`the kubelet on ${node} did not request its certificate, so it cannot renew it`]
   },
-  async undo(bench) {
-    const node = firstWorker(bench)
-    await restoreKubelet(bench, node)
-    const requests = bench.client.resource(resources.certificateSigningRequests)
+  async undo(context) {
+    const node = firstWorker(context)
+    await restoreKubelet(context, node)
+    const requests = context.client.resource(resources.certificateSigningRequests)
     for (const { metadata, spec } of (await requests.list()).items)
       if (spec.signerName === signerName && spec.username === `system:node:${node}`) await requests.delete('', metadata.name ?? '')
   },

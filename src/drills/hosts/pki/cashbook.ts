@@ -30,20 +30,20 @@ export const cashbook: Drill = {
     mend: ["quorate ssh NODE -- 'quorate certs renew apiserver-etcd-client && quorate restart-components'"],
   },
   isClusterWide: true,
-  async inject(bench) {
-    const node = lastControlPlane(bench)
+  async inject(context) {
+    const node = lastControlPlane(context)
     // The repair needs this key, which a lab with external etcd does not have.
-    await readCa(bench, 'etcd/ca')
-    await saveFile(bench, node, `${pki}/etcd/ca.crt`)
-    await replacePair(bench, node, 'apiserver-etcd-client', await readCa(bench))
-    await restartPods(bench, [node], component)
+    await readCa(context, 'etcd/ca')
+    await saveFile(context, node, `${pki}/etcd/ca.crt`)
+    await replacePair(context, node, 'apiserver-etcd-client', await readCa(context))
+    await restartPods(context, [node], component)
   },
-  async faults(bench) {
-    const down = await notReady(bench, component)
+  async faults(context) {
+    const down = await notReady(context, component)
     if (down.length > 0) return down
     const request = sh`curl -sk -m 10 --cert ${client}.crt --key ${client}.key https://127.0.0.1:2379/version || true`
-    const isOpen = (await bench.cluster.node(lastControlPlane(bench)).shell(request)).includes('etcdserver')
+    const isOpen = (await context.cluster.node(lastControlPlane(context)).shell(request)).includes('etcdserver')
     return isOpen ? ['etcd accepts client certificates from the Kubernetes CA, so every kubelet could read all data'] : []
   },
-  undo: (bench) => restorePods(bench, [lastControlPlane(bench)], 'etcd', component),
+  undo: (context) => restorePods(context, [lastControlPlane(context)], 'etcd', component),
 }

@@ -1,5 +1,5 @@
 import type { Drill } from '../../drill.js'
-import { replicasMissing } from '../../judge.js'
+import { replicasMissing } from '../../checks.js'
 import { app, create } from '../../objects.js'
 import { editFile } from '../host-files.js'
 import { hasIdentity } from './credentials.js'
@@ -27,20 +27,20 @@ export const freight: Drill = {
     find: ['quorate logs kube-scheduler/cp-1 --tail 5', `quorate ssh cp-1 -- grep server: ${kubeconfig}`],
     mend: [`On each control plane node: sed -i 's/:8443$/:6443/' ${kubeconfig} && quorate restart-components`],
   },
-  async inject(bench) {
-    const { controlPlanes } = bench.cluster
-    for (const node of controlPlanes) await editFile(bench, node, kubeconfig, (text) => text.replace(/(server: .*):6443/, '$1:8443'))
-    await restartPods(bench, controlPlanes, component)
-    await create(bench, app({ name: 'freight', replicas: 1 }))
+  async inject(context) {
+    const { controlPlanes } = context.cluster
+    for (const node of controlPlanes) await editFile(context, node, kubeconfig, (text) => text.replace(/(server: .*):6443/, '$1:8443'))
+    await restartPods(context, controlPlanes, component)
+    await create(context, app({ name: 'freight', replicas: 1 }))
   },
-  async faults(bench) {
+  async faults(context) {
     const identity = { commonName: 'system:kube-scheduler', organizations: [] }
     const borrowed = await Promise.all(
-      bench.cluster.controlPlanes.map(async (node) =>
-        (await hasIdentity(bench, node, kubeconfig, identity)) ? [] : [`the scheduler on ${node} does not use its own identity`],
+      context.cluster.controlPlanes.map(async (node) =>
+        (await hasIdentity(context, node, kubeconfig, identity)) ? [] : [`the scheduler on ${node} does not use its own identity`],
       ),
     )
-    return [...(await replicasMissing(bench, 'freight', 1)), ...(await notReady(bench, component)), ...borrowed.flat()]
+    return [...(await replicasMissing(context, 'freight', 1)), ...(await notReady(context, component)), ...borrowed.flat()]
   },
-  undo: (bench) => restorePods(bench, bench.cluster.controlPlanes, component),
+  undo: (context) => restorePods(context, context.cluster.controlPlanes, component),
 }

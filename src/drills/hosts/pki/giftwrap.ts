@@ -1,27 +1,30 @@
 import { dayMs } from '../../../base/duration.js'
 import type { KeyPair } from '../../../pki/certificates.js'
-import type { Bench, Drill, Fault } from '../../drill.js'
+import type { DrillContext, Drill, Fault } from '../../drill.js'
 import { type Changes, hasIdentity, readCa, replaceKubeletPair } from './credentials.js'
 import { firstWorker, hasReported, needsWorker, restartKubelet, restoreKubelet } from './restarts.js'
 
 /** Returns a fault in the client certificate of the first worker's kubelet. */
-export function kubeletCertificateFault(changesOf: (bench: Bench) => Changes, caOf: (bench: Bench) => Promise<KeyPair> = readCa): Fault {
+export function kubeletCertificateFault(
+  changesOf: (context: DrillContext) => Changes,
+  caOf: (context: DrillContext) => Promise<KeyPair> = readCa,
+): Fault {
   return {
     isClusterWide: true,
     unfit: needsWorker,
-    async inject(bench) {
-      await replaceKubeletPair(bench, firstWorker(bench), await caOf(bench), changesOf(bench))
-      await restartKubelet(bench, firstWorker(bench))
+    async inject(context) {
+      await replaceKubeletPair(context, firstWorker(context), await caOf(context), changesOf(context))
+      await restartKubelet(context, firstWorker(context))
     },
-    async faults(bench) {
-      const node = firstWorker(bench)
-      if (!(await hasReported(bench, node))) return [`${node} does not report to the control plane`]
+    async faults(context) {
+      const node = firstWorker(context)
+      if (!(await hasReported(context, node))) return [`${node} does not report to the control plane`]
       const identity = { commonName: `system:node:${node}`, organizations: ['system:nodes'] }
-      return (await hasIdentity(bench, node, '/etc/kubernetes/kubelet.conf', identity))
+      return (await hasIdentity(context, node, '/etc/kubernetes/kubelet.conf', identity))
         ? []
         : [`the kubelet on ${node} does not use its own identity`]
     },
-    undo: (bench) => restoreKubelet(bench, firstWorker(bench)),
+    undo: (context) => restoreKubelet(context, firstWorker(context)),
   }
 }
 

@@ -1,6 +1,6 @@
 import { sh } from '../../../base/shell-word.js'
 import { readCertificateNames } from '../../../pki/certificate-names.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { saveFile } from '../host-files.js'
 import { firstCertificate, pki, readCa, readFile, servedCertificate } from './credentials.js'
 import { notReady, restorePods } from './restarts.js'
@@ -31,23 +31,23 @@ export const nameplate: Drill = {
     ],
   },
   isClusterWide: true,
-  async inject(bench) {
-    bench.notes.set('ca', (await readCa(bench)).cert)
-    for (const node of bench.cluster.controlPlanes) {
-      bench.notes.set(node, await readFile(bench, node, `${pki}/apiserver.crt`))
-      for (const extension of ['crt', 'key']) await saveFile(bench, node, `${pki}/apiserver.${extension}`)
+  async inject(context) {
+    context.notes.set('ca', (await readCa(context)).cert)
+    for (const node of context.cluster.controlPlanes) {
+      context.notes.set(node, await readFile(context, node, `${pki}/apiserver.crt`))
+      for (const extension of ['crt', 'key']) await saveFile(context, node, `${pki}/apiserver.${extension}`)
     }
   },
-  async faults(bench) {
-    const symptoms = await Promise.all(bench.cluster.controlPlanes.map((node) => symptomsOf(bench, node)))
-    return [...symptoms.flat(), ...(await notReady(bench, 'kube-apiserver'))]
+  async faults(context) {
+    const symptoms = await Promise.all(context.cluster.controlPlanes.map((node) => symptomsOf(context, node)))
+    return [...symptoms.flat(), ...(await notReady(context, 'kube-apiserver'))]
   },
-  undo: (bench) => restorePods(bench, bench.cluster.controlPlanes, 'kube-apiserver'),
+  undo: (context) => restorePods(context, context.cluster.controlPlanes, 'kube-apiserver'),
 }
 
-async function symptomsOf(bench: Bench, node: string): Promise<string[]> {
-  const served = await servedCertificate(bench, node, 6443)
-  const [original, ca] = [node, 'ca'].map((key) => firstCertificate(bench.notes.get(key) ?? ''))
+async function symptomsOf(context: DrillContext, node: string): Promise<string[]> {
+  const served = await servedCertificate(context, node, 6443)
+  const [original, ca] = [node, 'ca'].map((key) => firstCertificate(context.notes.get(key) ?? ''))
   if (!served || !original || !ca || !served.verify(ca.publicKey))
     return [`the API server on ${node} presents no certificate from the cluster's CA`]
   const { dnsNames, ipAddresses } = readCertificateNames(original)

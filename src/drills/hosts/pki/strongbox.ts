@@ -1,6 +1,6 @@
 import type { Secret } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { create } from '../../objects.js'
 import { pki, readCa } from './credentials.js'
 import { encryptionFile, removeEncryption, saveUnencrypted, storedValues } from './encryption.js'
@@ -31,30 +31,30 @@ export const strongbox: Drill = {
       'kubectl get secrets -A -o json | kubectl replace -f -',
     ],
   },
-  async inject(bench) {
+  async inject(context) {
     // The check reads a stacked etcd member.
-    await readCa(bench, 'etcd/ca')
-    await saveUnencrypted(bench)
-    await create(bench, secret)
+    await readCa(context, 'etcd/ca')
+    await saveUnencrypted(context)
+    await create(context, secret)
   },
-  async faults(bench) {
-    const plain = (await storedValues(bench, '/registry/secrets/')).filter(({ isEncrypted }) => !isEncrypted)
+  async faults(context) {
+    const plain = (await storedValues(context, '/registry/secrets/')).filter(({ isEncrypted }) => !isEncrypted)
     if (plain[0]) return [`etcd has ${plain.length} unencrypted ${plain.length === 1 ? 'Secret' : 'Secrets'}, such as ${plain[0].key}`]
-    return (await Promise.all(bench.cluster.controlPlanes.map((node) => symptomsOf(bench, node)))).flat()
+    return (await Promise.all(context.cluster.controlPlanes.map((node) => symptomsOf(context, node)))).flat()
   },
   undo: removeEncryption,
 }
 
 /** Calls one API server directly, because the load balancer would hide one that is configured differently. */
-async function symptomsOf(bench: Bench, node: string): Promise<string[]> {
-  const { cluster, namespace } = bench
+async function symptomsOf(context: DrillContext, node: string): Promise<string[]> {
+  const { cluster, namespace } = context
   const [client, url] = [`${pki}/apiserver-kubelet-client`, `https://127.0.0.1:6443/api/v1/namespaces/${namespace}/secrets`]
   const curl = (args: string) => cluster.node(node).shell(`${sh`curl -sk -m 10 --cert ${client}.crt --key ${client}.key`} ${args} || true`)
   if (!(await curl(sh`${url}/${secret.metadata.name}`)).includes(secret.data?.account ?? ''))
     return [`the API server on ${node} does not return the contents of the Secret ${secret.metadata.name}`]
   const name = `written-by-${node}`
   await curl(sh`-H 'Content-Type: application/json' -d ${JSON.stringify({ metadata: { name } })} ${url}`)
-  const [written] = await storedValues(bench, `/registry/secrets/${namespace}/${name}`)
+  const [written] = await storedValues(context, `/registry/secrets/${namespace}/${name}`)
   await curl(sh`-X DELETE ${url}/${name}`)
   return written?.isEncrypted ? [] : [`the API server on ${node} does not encrypt new Secrets`]
 }

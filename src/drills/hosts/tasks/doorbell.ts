@@ -33,17 +33,17 @@ export const doorbell: Drill = {
     ],
   },
   unfit: (cluster) => lacks(cluster, worker),
-  async inject(bench) {
-    for (const path of [manifests, kubeletConfig]) await saveFile(bench, worker, path)
+  async inject(context) {
+    for (const path of [manifests, kubeletConfig]) await saveFile(context, worker, path)
   },
-  async faults(bench) {
-    const pod = await lookUp(bench, resources.pods, mirrorName)
+  async faults(context) {
+    const pod = await lookUp(context, resources.pods, mirrorName)
     if (!pod) return [`the namespace has no mirror pod for a static pod doorbell on ${worker}`]
     if (!pod.metadata.annotations?.[configMirrorAnnotation]) return [`pod ${mirrorName} is an ordinary pod, not a static pod`]
     if (!pod.spec?.containers.some(({ image }) => image === demoImage)) return [`pod ${mirrorName} does not use the image ${demoImage}`]
     // Any client can create a mirror pod, but the kubelet runs only the pods of its files.
-    const runs = sh`crictl pods -q --state ready --namespace ${bench.namespace} --name ${mirrorName} | grep .`
-    return isReady(pod) && (await succeeds(bench, worker, runs)) ? [] : [`pod ${mirrorName} is not running and ready on ${worker}`]
+    const runs = sh`crictl pods -q --state ready --namespace ${context.namespace} --name ${mirrorName} | grep .`
+    return isReady(pod) && (await succeeds(context, worker, runs)) ? [] : [`pod ${mirrorName} is not running and ready on ${worker}`]
   },
-  undo: (bench) => restoreKubelet(bench, worker),
+  undo: (context) => restoreKubelet(context, worker),
 }

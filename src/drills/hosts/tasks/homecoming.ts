@@ -3,8 +3,8 @@ import { ignoreNotFound } from '../../../api/status.js'
 import { assert } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Drill } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Drill } from '../../drill.js'
+import { until } from '../../checks.js'
 import { removeGlobal } from '../../lookup.js'
 import { controlPlane, hostTask, joinSymptoms, joinWorker, lacks, worker } from './nodes.js'
 
@@ -25,30 +25,30 @@ export const homecoming: Drill = {
   },
   isClusterWide: true,
   unfit: (cluster) => lacks(cluster, controlPlane, worker),
-  async inject(bench) {
-    await removeWorker(bench)
-    const secrets = bench.client.resource(resources.secrets)
+  async inject(context) {
+    await removeWorker(context)
+    const secrets = context.client.resource(resources.secrets)
     const { items } = await secrets.list({ namespace: 'kube-system', fieldSelector: 'type=bootstrap.kubernetes.io/token' })
     for (const { metadata } of items) await ignoreNotFound(secrets.delete('kube-system', metadata.name ?? ''))
   },
-  faults: (bench) => joinSymptoms(bench, worker),
-  async undo(bench) {
-    for (const node of [controlPlane, worker]) await bench.cluster.start(node)
-    const hasJoined = async () => (await joinSymptoms(bench, worker)).length === 0
+  faults: (context) => joinSymptoms(context, worker),
+  async undo(context) {
+    for (const node of [controlPlane, worker]) await context.cluster.start(node)
+    const hasJoined = async () => (await joinSymptoms(context, worker)).length === 0
     if (await hasJoined()) return
-    await removeWorker(bench)
-    await join(bench)
-    await until(bench, `bring ${worker} back`, hasJoined)
+    await removeWorker(context)
+    await join(context)
+    await until(context, `bring ${worker} back`, hasJoined)
   },
 }
 
-async function removeWorker(bench: Bench): Promise<void> {
-  await bench.cluster.node(worker).shell('quorate reset --force')
-  await removeGlobal(bench, resources.nodes, worker)
+async function removeWorker(context: DrillContext): Promise<void> {
+  await context.cluster.node(worker).shell('quorate reset --force')
+  await removeGlobal(context, resources.nodes, worker)
 }
 
 /** The token goes into a file, because every user of this machine can read the hosts' command lines. */
-async function join({ cluster }: Bench): Promise<void> {
+async function join({ cluster }: DrillContext): Promise<void> {
   const printed = await cluster.node(controlPlane).shell('quorate token create --ttl 10m --print-join-command')
   const [, apiServerEndpoint, token, hash] = /join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)/.exec(printed) ?? []
   assert(hash, 'the output of quorate token create contains no join command')

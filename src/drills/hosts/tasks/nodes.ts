@@ -1,7 +1,7 @@
 /** The nodes that the build tasks name, and the test of whether a host has joined the cluster. */
 import { sh } from '../../../base/shell-word.js'
 import type { LocalCluster } from '../../../local/cluster.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { succeeds } from '../control-plane/components.js'
 import { nodeSymptoms } from '../worker/worker-fault.js'
 
@@ -20,10 +20,10 @@ export function lacks({ controlPlanes, workers }: LocalCluster, ...nodes: readon
 }
 
 /** Returns no symptom if the node works and its kubelet has its own identity, not a copy of an administrator's kubeconfig. */
-export async function joinSymptoms(bench: Bench, node: string): Promise<readonly string[]> {
-  const symptoms = await nodeSymptoms(bench, node)
+export async function joinSymptoms(context: DrillContext, node: string): Promise<readonly string[]> {
+  const symptoms = await nodeSymptoms(context, node)
   if (symptoms.length > 0) return symptoms
   const user = `system:node:${node}`
-  const isOwn = await succeeds(bench, node, sh`kubectl --kubeconfig /etc/kubernetes/kubelet.conf auth whoami | grep -wF ${user}`)
+  const isOwn = await succeeds(context, node, sh`kubectl --kubeconfig /etc/kubernetes/kubelet.conf auth whoami | grep -wF ${user}`)
   return isOwn ? [] : [`the kubelet of ${node} does not authenticate as ${user}`]
 }

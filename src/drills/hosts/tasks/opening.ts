@@ -1,7 +1,7 @@
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Drill } from '../../drill.js'
+import type { DrillContext, Drill } from '../../drill.js'
 import { lookUpGlobal } from '../../lookup.js'
 import { controlPlane, hostTask, joinSymptoms, joinWorker, lacks, worker } from './nodes.js'
 
@@ -10,7 +10,7 @@ const podNetwork = `${podPrefix}0.0/16`
 const wereEmpty = 'wereEmpty'
 const listClusterFiles = 'find /etc/kubernetes /var/lib/etcd -type f 2>/dev/null || true'
 
-const hostsOf = ({ cluster }: Bench): readonly string[] => [...cluster.workers, ...cluster.controlPlanes]
+const hostsOf = ({ cluster }: DrillContext): readonly string[] => [...cluster.workers, ...cluster.controlPlanes]
 
 export const opening: Drill = {
   ...hostTask,
@@ -36,28 +36,28 @@ export const opening: Drill = {
   isClusterWide: true,
   needsEmptyHosts: true,
   unfit: (cluster) => lacks(cluster, controlPlane, worker),
-  async inject(bench) {
+  async inject(context) {
     // A cluster whose API is down looks like no cluster from the outside, and `undo` would destroy it.
-    for (const host of hostsOf(bench))
-      if (/\.(conf|key|yaml|wal)$/m.test(await bench.cluster.node(host).shell(listClusterFiles)))
+    for (const host of hostsOf(context))
+      if (/\.(conf|key|yaml|wal)$/m.test(await context.cluster.node(host).shell(listClusterFiles)))
         throw new QuorateError('DrillUnfit', `the drill needs empty hosts, but ${host} has the files of a cluster`, {
           remedy: 'If you no longer need that cluster, run `quorate reset` on each host. Otherwise, create another lab with --no-init.',
         })
-    bench.notes.set(wereEmpty, 'true')
+    context.notes.set(wereEmpty, 'true')
   },
-  faults: async (bench) => (await Promise.all([controlPlane, worker].map((node) => symptomsOf(bench, node)))).flat(),
-  async undo(bench) {
-    if (!bench.notes.get(wereEmpty)) return
-    for (const host of hostsOf(bench)) {
-      await bench.cluster.start(host)
-      await bench.cluster.node(host).shell('quorate reset --force')
+  faults: async (context) => (await Promise.all([controlPlane, worker].map((node) => symptomsOf(context, node)))).flat(),
+  async undo(context) {
+    if (!context.notes.get(wereEmpty)) return
+    for (const host of hostsOf(context)) {
+      await context.cluster.start(host)
+      await context.cluster.node(host).shell('quorate reset --force')
     }
   },
 }
 
-async function symptomsOf(bench: Bench, node: string): Promise<readonly string[]> {
-  const symptoms = await joinSymptoms(bench, node)
+async function symptomsOf(context: DrillContext, node: string): Promise<readonly string[]> {
+  const symptoms = await joinSymptoms(context, node)
   if (symptoms.length > 0) return symptoms
-  const range = (await lookUpGlobal(bench, resources.nodes, node))?.spec?.podCIDR
+  const range = (await lookUpGlobal(context, resources.nodes, node))?.spec?.podCIDR
   return range?.startsWith(podPrefix) ? [] : [`the pods on ${node} do not get addresses from ${podNetwork}`]
 }

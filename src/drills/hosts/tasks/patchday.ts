@@ -4,8 +4,8 @@ import { controlPlaneLabel } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
-import type { Bench, Drill } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Drill } from '../../drill.js'
+import { until } from '../../checks.js'
 import { lookUp, lookUpGlobal } from '../../lookup.js'
 import { graded, type Requirement } from '../../task.js'
 import { manifestOf, restartMs, succeeds, unhealthy } from '../control-plane/components.js'
@@ -29,7 +29,7 @@ ${oldCommand} version | grep -F ${`quorate.${oldVersion}`}`
 /** Switches a node to the version of this command, even if that version is older or the cluster is unhealthy. */
 const switchTo = (command: string): string => sh`${command} upgrade node --ignore-preflight-errors=all --certificate-renewal=false`
 
-const nodesOf = ({ cluster }: Bench): readonly string[] => [...cluster.controlPlanes, ...cluster.workers]
+const nodesOf = ({ cluster }: DrillContext): readonly string[] => [...cluster.controlPlanes, ...cluster.workers]
 
 export const patchday: Drill = {
   ...hostTask,
@@ -55,67 +55,67 @@ export const patchday: Drill = {
     ],
   },
   unfit: (cluster) => lacks(cluster, controlPlane),
-  async inject(bench) {
-    const { client, cluster, namespace, notes } = bench
+  async inject(context) {
+    const { client, cluster, namespace, notes } = context
     const { metadata } = await client
       .resource(resources.configMaps)
       .create({ metadata: { name: orders, namespace }, data: { open: '412' } })
     notes.set(orders, metadata.uid ?? '')
-    for (const node of nodesOf(bench).toReversed()) {
+    for (const node of nodesOf(context).toReversed()) {
       await cluster.node(node).shell(installOldPackage)
       await cluster.node(node).shell(switchTo(oldCommand))
-      await until(bench, `start the old release on ${node}`, async () => (await kubeletVersionOf(bench, node)) !== gitVersion)
+      await until(context, `start the old release on ${node}`, async () => (await kubeletVersionOf(context, node)) !== gitVersion)
     }
   },
-  ...graded(async (bench) => {
-    const upgraded = await Promise.all(nodesOf(bench).map((node) => isUpgraded(bench, node)))
-    const found = await lookUp(bench, resources.configMaps, orders)
+  ...graded(async (context) => {
+    const upgraded = await Promise.all(nodesOf(context).map((node) => isUpgraded(context, node)))
+    const found = await lookUp(context, resources.configMaps, orders)
     return {
-      goals: [...upgraded, await hasNewAddons(bench)],
+      goals: [...upgraded, await hasNewAddons(context)],
       rules: [
-        [found?.metadata.uid === bench.notes.get(orders), `the original ConfigMap ${orders} is lost`],
-        ...(await clusterSymptoms(bench)).map((symptom): Requirement => [false, symptom]),
+        [found?.metadata.uid === context.notes.get(orders), `the original ConfigMap ${orders} is lost`],
+        ...(await clusterSymptoms(context)).map((symptom): Requirement => [false, symptom]),
       ],
     }
   }),
-  async undo(bench) {
-    const { client, cluster } = bench
-    for (const node of nodesOf(bench)) await cluster.start(node)
-    await until(bench, 'start its API servers', async () => (await unhealthy(bench, 'kube-apiserver')).length === 0, restartMs)
-    for (const node of nodesOf(bench)) {
-      if (!(await succeeds(bench, node, sh`test -d ${oldPackage}`))) continue
-      const [isNodeDone] = await isUpgraded(bench, node)
-      const [areAddonsDone] = await hasNewAddons(bench)
+  async undo(context) {
+    const { client, cluster } = context
+    for (const node of nodesOf(context)) await cluster.start(node)
+    await until(context, 'start its API servers', async () => (await unhealthy(context, 'kube-apiserver')).length === 0, restartMs)
+    for (const node of nodesOf(context)) {
+      if (!(await succeeds(context, node, sh`test -d ${oldPackage}`))) continue
+      const [isNodeDone] = await isUpgraded(context, node)
+      const [areAddonsDone] = await hasNewAddons(context)
       if (!isNodeDone || !areAddonsDone) await cluster.node(node).shell(switchTo('quorate'))
-      await until(bench, `upgrade ${node}`, async () => (await kubeletVersionOf(bench, node)) === gitVersion)
+      await until(context, `upgrade ${node}`, async () => (await kubeletVersionOf(context, node)) === gitVersion)
       await ignoreNotFound(client.resource(resources.nodes).patch('', node, { type: 'merge', body: { spec: { unschedulable: null } } }))
       await cluster.node(node).shell(sh`rm -rf ${oldPackage}`)
     }
   },
 }
 
-async function kubeletVersionOf(bench: Bench, node: string): Promise<string | undefined> {
-  return (await lookUpGlobal(bench, resources.nodes, node))?.status?.nodeInfo?.kubeletVersion
+async function kubeletVersionOf(context: DrillContext, node: string): Promise<string | undefined> {
+  return (await lookUpGlobal(context, resources.nodes, node))?.status?.nodeInfo?.kubeletVersion
 }
 
 /** Replacing only the kubelet of a control plane node is not enough. */
-async function isUpgraded(bench: Bench, node: string): Promise<Requirement> {
-  if ((await kubeletVersionOf(bench, node)) !== gitVersion) return [false, `the kubelet of ${node} does not run ${gitVersion}`]
-  const staticPods = bench.cluster.controlPlanes.includes(node) ? components : []
-  const areNew = await Promise.all(staticPods.map((name) => succeeds(bench, node, sh`grep -F ${nativeTag} ${manifestOf(name)}`)))
+async function isUpgraded(context: DrillContext, node: string): Promise<Requirement> {
+  if ((await kubeletVersionOf(context, node)) !== gitVersion) return [false, `the kubelet of ${node} does not run ${gitVersion}`]
+  const staticPods = context.cluster.controlPlanes.includes(node) ? components : []
+  const areNew = await Promise.all(staticPods.map((name) => succeeds(context, node, sh`grep -F ${nativeTag} ${manifestOf(name)}`)))
   return [areNew.every(Boolean), `the static pods of ${node} are those of the old release`]
 }
 
-async function hasNewAddons({ client }: Bench): Promise<Requirement> {
+async function hasNewAddons({ client }: DrillContext): Promise<Requirement> {
   const found = await ignoreNotFound(client.resource(resources.daemonSets).get('kube-system', 'kube-proxy'))
   return [found?.spec?.template.spec?.containers[0]?.image === nativeImage('kube-proxy'), 'kube-proxy is not that of the new release']
 }
 
-async function clusterSymptoms(bench: Bench): Promise<readonly string[]> {
-  const { items } = await bench.client.resource(resources.nodes).list()
+async function clusterSymptoms(context: DrillContext): Promise<readonly string[]> {
+  const { items } = await context.client.resource(resources.nodes).list()
   const symptoms = await Promise.all([
-    ...components.map((component) => unhealthy(bench, component)),
-    ...nodesOf(bench).map((node) => nodeSymptoms(bench, node)),
+    ...components.map((component) => unhealthy(context, component)),
+    ...nodesOf(context).map((node) => nodeSymptoms(context, node)),
   ])
   return [...symptoms.flat(), ...items.filter(({ spec }) => spec?.unschedulable).map(({ metadata }) => `${metadata.name} accepts no pods`)]
 }

@@ -1,7 +1,7 @@
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Bench, Drill } from '../../drill.js'
-import { until } from '../../judge.js'
+import type { DrillContext, Drill } from '../../drill.js'
+import { until } from '../../checks.js'
 import { lookUp } from '../../lookup.js'
 import { graded, type Requirement } from '../../task.js'
 import { restartMs, succeeds, unhealthy } from '../control-plane/components.js'
@@ -47,34 +47,34 @@ export const pricelists: Drill = {
     await cluster.node(controlPlane).shell(copies)
     for (const name of Object.keys(priceLists)) await configMaps.delete(namespace, name)
   },
-  ...graded(async (bench) => ({
-    rules: (await controlPlaneSymptoms(bench)).map((symptom) => [false, symptom]),
-    goals: await Promise.all(Object.keys(priceLists).map((name) => isOriginal(bench, name))),
+  ...graded(async (context) => ({
+    rules: (await controlPlaneSymptoms(context)).map((symptom) => [false, symptom]),
+    goals: await Promise.all(Object.keys(priceLists).map((name) => isOriginal(context, name))),
   })),
-  async undo(bench) {
-    await bench.cluster.start(controlPlane)
+  async undo(context) {
+    await context.cluster.start(controlPlane)
     // A working cluster stays as it is, because the user's restore may have moved etcd to another directory.
-    if (!(await works(bench)) && (await succeeds(bench, controlPlane, sh`test -f ${rescue}/snapshot.db`))) {
+    if (!(await works(context)) && (await succeeds(context, controlPlane, sh`test -f ${rescue}/snapshot.db`))) {
       const restore = sh`mkdir -p ${manifests}; cp -a ${rescue}/manifests/. ${manifests}; systemctl start containerd kubelet; quorate etcd snapshot restore ${rescue}/snapshot.db --force`
-      await bench.cluster.node(controlPlane).shell(restore)
-      await until(bench, 'start the control plane again', () => works(bench), restartMs)
+      await context.cluster.node(controlPlane).shell(restore)
+      await until(context, 'start the control plane again', () => works(context), restartMs)
     }
-    await bench.cluster.node(controlPlane).shell(sh`rm -rf ${rescue} ${file}`)
+    await context.cluster.node(controlPlane).shell(sh`rm -rf ${rescue} ${file}`)
   },
 }
 
-async function isOriginal(bench: Bench, name: string): Promise<Requirement> {
-  const found = await lookUp(bench, resources.configMaps, name)
+async function isOriginal(context: DrillContext, name: string): Promise<Requirement> {
+  const found = await lookUp(context, resources.configMaps, name)
   if (!found) return [false, `ConfigMap ${name} does not exist`]
-  return [found.metadata.uid === bench.notes.get(name), `ConfigMap ${name} is a new object, not the original`]
+  return [found.metadata.uid === context.notes.get(name), `ConfigMap ${name} is a new object, not the original`]
 }
 
-async function controlPlaneSymptoms(bench: Bench): Promise<readonly string[]> {
-  return (await Promise.all(components.map((component) => unhealthy(bench, component)))).flat()
+async function controlPlaneSymptoms(context: DrillContext): Promise<readonly string[]> {
+  return (await Promise.all(components.map((component) => unhealthy(context, component)))).flat()
 }
 
 /** All components are also healthy on an empty data directory, but the cluster's objects are then missing. */
-async function works(bench: Bench): Promise<boolean> {
+async function works(context: DrillContext): Promise<boolean> {
   const hasData = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 5s get configmap kubeadm-config -n kube-system'
-  return (await controlPlaneSymptoms(bench)).length === 0 && succeeds(bench, controlPlane, hasData)
+  return (await controlPlaneSymptoms(context)).length === 0 && succeeds(context, controlPlane, hasData)
 }

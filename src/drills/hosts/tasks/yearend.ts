@@ -28,24 +28,24 @@ export const yearend: Drill = {
   },
   isClusterWide: true,
   unfit: (cluster) => lacks(cluster, controlPlane),
-  async inject(bench) {
-    await saveFile(bench, controlPlane, file)
-    await bench.cluster.node(controlPlane).shell('mkdir -p /var/backups')
-    const { metadata } = await bench.client
+  async inject(context) {
+    await saveFile(context, controlPlane, file)
+    await context.cluster.node(controlPlane).shell('mkdir -p /var/backups')
+    const { metadata } = await context.client
       .resource(resources.configMaps)
       .create({ metadata: { generateName: 'drill-yearend-', namespace: 'default' } })
-    bench.notes.set(marker, metadata.name ?? '')
+    context.notes.set(marker, metadata.name ?? '')
   },
-  async faults(bench) {
-    const holds = (script: string) => succeeds(bench, controlPlane, script)
+  async faults(context) {
+    const holds = (script: string) => succeeds(context, controlPlane, script)
     if (!(await holds(sh`test -f ${file}`))) return [`${file} does not exist on ${controlPlane}`]
     if (!(await holds(sh`quorate etcd snapshot status ${file}`))) return [`${file} is not a snapshot with a valid checksum`]
-    const isCurrent = await holds(sh`grep -aqF ${`/configmaps/default/${bench.notes.get(marker)}`} ${file}`)
+    const isCurrent = await holds(sh`grep -aqF ${`/configmaps/default/${context.notes.get(marker)}`} ${file}`)
     return isCurrent ? [] : [`${file} is older than this task, or is a snapshot of another cluster`]
   },
-  async undo(bench) {
-    await restoreFiles(bench)
-    const name = bench.notes.get(marker)
-    if (name) await ignoreNotFound(bench.client.resource(resources.configMaps).delete('default', name))
+  async undo(context) {
+    await restoreFiles(context)
+    const name = context.notes.get(marker)
+    if (name) await ignoreNotFound(context.client.resource(resources.configMaps).delete('default', name))
   },
 }

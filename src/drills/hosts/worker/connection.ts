@@ -22,8 +22,8 @@ export const courier: Drill = {
     mend: [`quorate ssh worker-1 -- sed -i s/:6433/:6443/ ${kubeletKubeconfig}`, 'quorate ssh worker-1 -- systemctl restart kubelet'],
   },
   ...workerFault({
-    async damage(bench, node) {
-      await editFile(bench, node, kubeletKubeconfig, (text) => text.replace(':6443', ':6433'))
+    async damage(context, node) {
+      await editFile(context, node, kubeletKubeconfig, (text) => text.replace(':6443', ':6433'))
       return restart('kubelet')
     },
   }),

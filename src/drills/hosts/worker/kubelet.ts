@@ -43,11 +43,11 @@ export const parcels: Drill = {
     ],
   },
   ...workerFault({
-    async damage(bench, node) {
-      const line = await bench.cluster.node(node).shell('systemctl cat kubelet | grep ^ExecStart= | tail -n 1')
-      await saveFile(bench, node, kubeletDropIns)
-      await bench.cluster.node(node).shell(sh`mkdir -p ${kubeletDropIns}`)
-      await writeFile(bench, node, `${kubeletDropIns}/20-paths.conf`, `[Service]\nExecStart=\n${line.replace(/=\S*\//, '=/opt/bin/')}\n`)
+    async damage(context, node) {
+      const line = await context.cluster.node(node).shell('systemctl cat kubelet | grep ^ExecStart= | tail -n 1')
+      await saveFile(context, node, kubeletDropIns)
+      await context.cluster.node(node).shell(sh`mkdir -p ${kubeletDropIns}`)
+      await writeFile(context, node, `${kubeletDropIns}/20-paths.conf`, `[Service]\nExecStart=\n${line.replace(/=\S*\//, '=/opt/bin/')}\n`)
       return restart('kubelet')
     },
   }),
@@ -67,8 +67,8 @@ export const barcodes: Drill = {
     mend: [sh`quorate ssh worker-1 -- sed -i s/--network-plugin=cni// ${kubeletFlags}`, restartKubelet],
   },
   ...workerFault({
-    async damage(bench, node) {
-      await editFile(bench, node, kubeletFlags, (text) => text.replace('="', '="--network-plugin=cni '))
+    async damage(context, node) {
+      await editFile(context, node, kubeletFlags, (text) => text.replace('="', '="--network-plugin=cni '))
       return restart('kubelet')
     },
   }),
@@ -88,8 +88,8 @@ export const packing: Drill = {
     mend: [sh`quorate ssh worker-1 -- sed -i s/cluster-ca.crt/ca.crt/ ${kubeletConfig}`, restartKubelet],
   },
   ...workerFault({
-    async damage(bench, node) {
-      await editFile(bench, node, kubeletConfig, (text) => text.replace('/pki/ca.crt', '/pki/cluster-ca.crt'))
+    async damage(context, node) {
+      await editFile(context, node, kubeletConfig, (text) => text.replace('/pki/ca.crt', '/pki/cluster-ca.crt'))
       return restart('kubelet')
     },
   }),
@@ -109,8 +109,8 @@ export const scales: Drill = {
     mend: [sh`quorate ssh worker-1 -- sed -i s/^..maxPods/maxPods/ ${kubeletConfig}`, restartKubelet],
   },
   ...workerFault({
-    async damage(bench, node) {
-      await editFile(bench, node, kubeletConfig, (text) => text.replace(/^kind: .*$/m, '$&\n  maxPods: 150'))
+    async damage(context, node) {
+      await editFile(context, node, kubeletConfig, (text) => text.replace(/^kind: .*$/m, '$&\n  maxPods: 150'))
       return restart('kubelet')
     },
   }),

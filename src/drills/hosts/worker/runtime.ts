@@ -42,8 +42,8 @@ export const pallets: Drill = {
     ],
   },
   ...workerFault({
-    async damage(bench, node) {
-      await editFile(bench, node, containerdConfig, (text) => text.replace('disabled_plugins = [', '$&"io.containerd.grpc.v1.cri", '))
+    async damage(context, node) {
+      await editFile(context, node, containerdConfig, (text) => text.replace('disabled_plugins = [', '$&"io.containerd.grpc.v1.cri", '))
       return restart('containerd')
     },
   }),

@@ -7,7 +7,7 @@ import { GrpcClient } from '../../../base/node/grpc/client.js'
 import { GrpcError, grpcCode } from '../../../base/node/grpc/status.js'
 import { ProtoReader, ProtoWriter, wire } from '../../../base/protowire.js'
 import { expand } from '../../environment/expansion.js'
-import { NoVerdict, type ProbeTarget } from '../../probes/prober.js'
+import { ProbeUnavailableError, type ProbeTarget } from '../../probes/prober.js'
 import type { Runtime } from '../../runtime.js'
 
 export interface ContainerProbeOptions {
@@ -24,8 +24,8 @@ const serving = 1
 export function containerProbe({ clock, runtime, network }: ContainerProbeOptions): (target: ProbeTarget) => Promise<string | void> {
   return async (target) => {
     const { exec, grpc } = target.probe
-    if (exec) return askByCommand(runtime, target, commandOf(target.container, exec.command ?? []))
-    if (grpc) return askByGrpc(clock, target, grpc.port ?? 0, grpc.service ?? '')
+    if (exec) return runExecProbe(runtime, target, commandOf(target.container, exec.command ?? []))
+    if (grpc) return runGrpcProbe(clock, target, grpc.port ?? 0, grpc.service ?? '')
     return network(target)
   }
 }
@@ -36,18 +36,18 @@ function commandOf({ env = [] }: Container, command: readonly string[]): string[
   return command.map((word) => expand(word, (name) => known.get(name)))
 }
 
-async function askByCommand(runtime: Pick<Runtime, 'execSync'>, target: ProbeTarget, command: readonly string[]): Promise<void> {
+async function runExecProbe(runtime: Pick<Runtime, 'execSync'>, target: ProbeTarget, command: readonly string[]): Promise<void> {
   const { uid, container, timeoutMs } = target
   const answer = await runtime.execSync?.(uid, container.name, command, timeoutMs).catch((error: unknown) => {
     if (error instanceof GrpcError && error.code === grpcCode.deadlineExceeded)
       throw new Error(`command timed out: ${JSON.stringify(command.join(' '))} timed out after ${Math.ceil(timeoutMs / 1000)}s`)
-    throw new NoVerdict(messageOf(error), { cause: error })
+    throw new ProbeUnavailableError(messageOf(error), { cause: error })
   })
   if (!answer || answer.exitCode === 0) return
   throw new Error(Buffer.concat([answer.stdout, answer.stderr]).subarray(0, outputMax).toString('utf8'))
 }
 
-async function askByGrpc(clock: Clock, { podIp, timeoutMs }: ProbeTarget, port: number, service: string): Promise<void> {
+async function runGrpcProbe(clock: Clock, { podIp, timeoutMs }: ProbeTarget, port: number, service: string): Promise<void> {
   const client = new GrpcClient({ clock, address: { host: podIp, port } })
   try {
     const writer = new ProtoWriter()

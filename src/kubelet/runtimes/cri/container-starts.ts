@@ -46,17 +46,17 @@ export interface ContainerStartsOptions {
   grantsOf?(pod: Pod, container: AnyContainer): Promise<readonly DeviceGrant[]>
 }
 
-interface Surroundings {
+interface StartDeps {
   readonly images: Images
   readonly sandboxes: Sandboxes
   readonly poller: Pick<Poller, 'entryOf'>
   recordEvent(uid: string, notice: Notice): void
 }
 
-type Tell = (reason: string, message: string, warning: boolean) => void
+type RecordEvent = (reason: string, message: string, warning: boolean) => void
 
 /** Returns the runtime's message without the gRPC prefix, as upstream reports it. */
-function wordsOf(error: unknown): string {
+function runtimeMessage(error: unknown): string {
   return error instanceof GrpcError ? error.description : messageOf(error)
 }
 
@@ -66,12 +66,12 @@ const hookMsMax = 600_000
 
 export class ContainerStarts {
   readonly #options: ContainerStartsOptions
-  readonly #around: Surroundings
+  readonly #deps: StartDeps
   readonly #pending = new Set<{ readonly uid: string; readonly canceling: AbortController }>()
 
-  constructor(options: ContainerStartsOptions, around: Surroundings) {
+  constructor(options: ContainerStartsOptions, deps: StartDeps) {
     this.#options = options
-    this.#around = around
+    this.#deps = deps
   }
 
   async start(pod: Pod, container: AnyContainer, attempt: number): Promise<void> {
@@ -96,13 +96,13 @@ export class ContainerStarts {
     const sandbox = entry?.sandboxes[0]
     if (!entry || !sandbox?.ready) throw new RuntimeError('CreateContainerError', 'the pod has no sandbox')
     if (entry.containers.some(({ view }) => view.name === container.name && view.attempt === attempt)) return
-    const recordEvent: Tell = (reason, message, warning) =>
-      this.#around.recordEvent(uid, { container: container.name, reason, message, warning })
-    const sandboxConfig = await this.#around.sandboxes.configOf(pod, sandbox.attempt)
+    const recordEvent: RecordEvent = (reason, message, warning) =>
+      this.#deps.recordEvent(uid, { container: container.name, reason, message, warning })
+    const sandboxConfig = await this.#deps.sandboxes.configOf(pod, sandbox.attempt)
     const component = this.#componentOf(container)
     const ensured = component
       ? this.#rootImage(container, sandbox.id)
-      : this.#around.images.ensure(pod, container, sandboxConfig, recordEvent)
+      : this.#deps.images.ensure(pod, container, sandboxConfig, recordEvent)
     const { image, message } = await untilAborted(ensured, canceled)
     recordEvent('Pulled', message, false)
     const criId = await this.#create(entry, sandbox.id, { pod, container, attempt, image, sandboxConfig, component })
@@ -163,7 +163,7 @@ export class ContainerStarts {
     try {
       return await client.createContainer(sandboxId, component ? withComponent(config, component) : config, sandboxConfig)
     } catch (error) {
-      throw new RuntimeError('CreateContainerError', wordsOf(error), { cause: error })
+      throw new RuntimeError('CreateContainerError', runtimeMessage(error), { cause: error })
     }
   }
 
@@ -183,9 +183,9 @@ export class ContainerStarts {
     await client.startContainer(criId).catch((error: unknown) => {
       failure = error
     })
-    const made = this.#around.poller.entryOf(entry, await client.containerStatus(criId), sandboxId)
+    const made = this.#deps.poller.entryOf(entry, await client.containerStatus(criId), sandboxId)
     cache.put(entry, made)
-    cache.show(entry)
+    cache.updateView(entry)
     try {
       linkLog(logLinksDir, { pod: entry.name, namespace: entry.namespace, container: name, id: criId }, made.logPath)
     } catch (error) {
@@ -194,14 +194,14 @@ export class ContainerStarts {
     await this.#dropOld(entry, name)
     if (failure === undefined) return
     logger.warn('Failed to start a container', { pod: entry.name, container: name, error: messageOf(failure) })
-    throw new RuntimeError('RunContainerError', wordsOf(failure), { cause: failure })
+    throw new RuntimeError('RunContainerError', runtimeMessage(failure), { cause: failure })
   }
 
   async #postStart(
     entry: PodEntry,
     criId: string,
     { pod, container }: { pod: Pod; container: AnyContainer },
-    recordEvent: Tell,
+    recordEvent: RecordEvent,
   ): Promise<void> {
     const hook = container.lifecycle?.postStart
     if (!hook) return
@@ -236,6 +236,6 @@ export class ContainerStarts {
     unlinkLog(logLinksDir, { pod: entry.name, namespace: entry.namespace, container: view.name, id: criId })
     removeLog(logPath)
     entry.containers = entry.containers.filter((known) => known.criId !== criId)
-    cache.show(entry)
+    cache.updateView(entry)
   }
 }

@@ -60,7 +60,7 @@ export class ContainerStops {
     }
     const stop: Stop = { uid, entry, deadlineMs, hook: 'open', hurry: new AbortController() }
     this.#stops.set(entry.criId, stop)
-    void this.#carryOut(stop, name)
+    void this.#killContainer(stop, name)
   }
 
   /** Drops the pod's pending stops whose containers have exited. */
@@ -73,7 +73,7 @@ export class ContainerStops {
     for (const [id, stop] of this.#stops) if (stop.uid === uid) this.#stops.delete(id)
   }
 
-  async #carryOut(stop: Stop, name: string): Promise<void> {
+  async #killContainer(stop: Stop, name: string): Promise<void> {
     const { clock, logger, specOf, recordEvent } = this.#options
     const hook = specOf(stop.uid, name)?.lifecycle?.preStop
     if (hook && stop.deadlineMs > clock.monotonic()) {

@@ -305,7 +305,7 @@ export class CriRuntime implements Runtime {
         await this.#options.client.removeContainer(criId)
         if (!entry) continue
         entry.containers = entry.containers.filter((known) => known.criId !== criId)
-        this.#cache.show(entry)
+        this.#cache.updateView(entry)
       }
   }
 
@@ -319,7 +319,7 @@ export class CriRuntime implements Runtime {
 
   /** A kubelet that crashed can leave a container that was created but never started. Stopping it does not make it exit. */
   async #afterStop(uid: string, entry: ContainerEntry): Promise<void> {
-    await this.#lookAgain(uid, entry)
+    await this.#refreshContainer(uid, entry)
     const current = this.#current(uid, entry.view.name)
     if (current?.criId !== entry.criId || current.view.state !== 'created') return
     await this.forgetContainers(uid, [entry.view.name])
@@ -327,12 +327,12 @@ export class CriRuntime implements Runtime {
   }
 
   /** Refreshes a container's status without waiting for the next relist. */
-  async #lookAgain(uid: string, { criId, sandboxId }: ContainerEntry): Promise<void> {
+  async #refreshContainer(uid: string, { criId, sandboxId }: ContainerEntry): Promise<void> {
     const entry = this.#cache.get(uid)
     if (!entry) return
     const status = await this.#options.client.containerStatus(criId)
     if (!this.#cache.put(entry, this.#poller.entryOf(entry, status, sandboxId))) return
-    this.#cache.show(entry)
+    this.#cache.updateView(entry)
     this.#changed(uid)
   }
 

@@ -8,9 +8,9 @@ import type { RuntimeCondition, RuntimeStatus } from './api/types.js'
  * Monitors the runtime and its network for the Ready condition, with upstream's messages. It polls every five seconds, and reports the
  * runtime down after 30 seconds without a response. A new problem is polled faster, because a new node's pods wait only for the network.
  */
-const askMs = 5_000
-const amissAskMs = 200
-const amissShare = 0.1
+const pollMs = 5_000
+const unhealthyPollMs = 200
+const unhealthyPollFactor = 0.1
 const silenceMs = 30_000
 const relistSilenceMs = 180_000
 
@@ -26,12 +26,12 @@ export class HealthWatch {
   readonly #options: HealthOptions
   #cancel: Cancel = () => undefined
   #stopped = false
-  #askedMs: number | undefined
+  #respondedMs: number | undefined
   #runtime: string | undefined
   #network: string | undefined = 'container runtime status check may not have completed yet'
   #shown = ''
   /** The time at which the runtime became unhealthy, or undefined if it is healthy. */
-  #amissSinceMs: number | undefined
+  #unhealthySinceMs: number | undefined
   /** The runtime's last reported status. */
   status: RuntimeStatus | undefined
 
@@ -39,14 +39,14 @@ export class HealthWatch {
     this.#options = options
   }
 
-  async ask(): Promise<void> {
+  async check(): Promise<void> {
     const { client, clock } = this.#options
     try {
       this.status = await client.status()
       const { conditions } = this.status
-      this.#askedMs = clock.now()
-      this.#runtime = faultOf('container runtime not ready', 'RuntimeReady', conditions)
-      this.#network = faultOf('container runtime network not ready', 'NetworkReady', conditions)
+      this.#respondedMs = clock.now()
+      this.#runtime = conditionError('container runtime not ready', 'RuntimeReady', conditions)
+      this.#network = conditionError('container runtime network not ready', 'NetworkReady', conditions)
     } catch {
       // The last status applies until `silenceMs` has passed.
     }
@@ -54,7 +54,7 @@ export class HealthWatch {
   }
 
   async run(): Promise<void> {
-    await this.ask()
+    await this.check()
     if (this.#stopped) return
     this.#cancel = this.#options.clock.timer(this.#pauseMs(), () => void this.run())
   }
@@ -62,9 +62,9 @@ export class HealthWatch {
   #pauseMs(): number {
     const { runtime, network } = this.now()
     const nowMs = this.#options.clock.monotonic()
-    this.#amissSinceMs = runtime.length === 0 && network === undefined ? undefined : (this.#amissSinceMs ?? nowMs)
-    if (this.#amissSinceMs === undefined) return askMs
-    return Math.min(askMs, Math.max(amissAskMs, (nowMs - this.#amissSinceMs) * amissShare))
+    this.#unhealthySinceMs = runtime.length === 0 && network === undefined ? undefined : (this.#unhealthySinceMs ?? nowMs)
+    if (this.#unhealthySinceMs === undefined) return pollMs
+    return Math.min(pollMs, Math.max(unhealthyPollMs, (nowMs - this.#unhealthySinceMs) * unhealthyPollFactor))
   }
 
   stop(): void {
@@ -75,8 +75,8 @@ export class HealthWatch {
   now(): RuntimeHealth {
     const nowMs = this.#options.clock.now()
     const runtime: string[] = []
-    if (this.#askedMs === undefined) runtime.push('container runtime status check may not have completed yet')
-    else if (this.#askedMs + silenceMs <= nowMs) runtime.push('container runtime is down')
+    if (this.#respondedMs === undefined) runtime.push('container runtime status check may not have completed yet')
+    else if (this.#respondedMs + silenceMs <= nowMs) runtime.push('container runtime is down')
     const silentMs = nowMs - this.#options.relistedMs()
     if (Number.isFinite(silentMs) && silentMs > relistSilenceMs)
       runtime.push(`PLEG is not healthy: pleg was last seen active ${goDuration(silentMs)} ago; threshold is 3m0s`)
@@ -93,7 +93,7 @@ export class HealthWatch {
   }
 }
 
-function faultOf(what: string, type: string, conditions: readonly RuntimeCondition[]): string | undefined {
+function conditionError(what: string, type: string, conditions: readonly RuntimeCondition[]): string | undefined {
   const found = conditions.find((condition) => condition.type === type)
   if (found?.status) return undefined
   return `${what}: ${type}=false reason:${found?.reason ?? ''} message:${found?.message ?? ''}`

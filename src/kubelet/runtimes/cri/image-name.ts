@@ -22,17 +22,17 @@ export function parseImageName(image: string): ImageName {
   const { registry, path } = split(image)
   const [remote = ''] = path.split(':')
   const match = reference.exec(image)
-  const fault = identifier.test(image)
+  const problem = identifier.test(image)
     ? `invalid repository name (${image}), cannot specify 64-byte hexadecimal strings`
     : remote !== remote.toLowerCase()
       ? `invalid reference format: repository name (${remote}) must be lowercase`
       : match
         ? undefined
         : 'invalid reference format'
-  if (!match || fault)
+  if (!match || problem)
     throw new RuntimeError(
       'InvalidImageName',
-      `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${fault}`,
+      `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${problem}`,
     )
   const [, name = '', tag, digest] = match
   const own = split(name)
@@ -44,7 +44,7 @@ export function parseImageName(image: string): ImageName {
 }
 
 /** Returns the error for an invalid image name, or undefined if it is valid. */
-export function imageNameFault(image: string): RuntimeError | undefined {
+export function imageNameError(image: string): RuntimeError | undefined {
   try {
     parseImageName(image)
   } catch (error) {

@@ -55,19 +55,19 @@ export class Images {
     recordEvent: (reason: string, message: string, warning: boolean) => void,
   ): Promise<EnsuredImage> {
     const { service } = this.#options
-    const { image: asked = '' } = container
-    const name = this.#nameOf(asked, recordEvent)
+    const { image: requested = '' } = container
+    const name = this.#nameOf(requested, recordEvent)
     const policy = container.imagePullPolicy ?? (name.full.endsWith(':latest') ? 'Always' : 'IfNotPresent')
     const present = policy === 'Always' ? undefined : await service.imageStatus(name.full)
     if (present && !(await this.#mustPull(pod, name, present)))
-      return { image: present, message: `Container image "${asked}" already present on machine and can be accessed by the pod` }
+      return { image: present, message: `Container image "${requested}" already present on machine and can be accessed by the pod` }
     if (policy === 'Never') {
       // An image that the pod may not use gets the same message, which hides that it is present.
-      const message = `Container image "${asked}" is not present with pull policy of Never`
+      const message = `Container image "${requested}" is not present with pull policy of Never`
       recordEvent('ErrImageNeverPull', message, true)
       throw new RuntimeError('ErrImageNeverPull', message)
     }
-    return this.#pull(pod, asked, name, sandbox, recordEvent)
+    return this.#pull(pod, requested, name, sandbox, recordEvent)
   }
 
   async #mustPull(pod: Pod, name: ImageName, { id }: CriImage): Promise<boolean> {
@@ -76,9 +76,9 @@ export class Images {
     return (await records?.mustPull(name.full, id, secrets)) ?? false
   }
 
-  #nameOf(asked: string, recordEvent: (reason: string, message: string, warning: boolean) => void): ImageName {
+  #nameOf(requested: string, recordEvent: (reason: string, message: string, warning: boolean) => void): ImageName {
     try {
-      return parseImageName(asked)
+      return parseImageName(requested)
     } catch (error) {
       recordEvent('InspectFailed', messageOf(error), true)
       throw error
@@ -87,16 +87,16 @@ export class Images {
 
   async #pull(
     pod: Pod,
-    asked: string,
+    requested: string,
     name: ImageName,
     sandbox: PodSandboxConfig,
     recordEvent: (reason: string, message: string, warning: boolean) => void,
   ): Promise<EnsuredImage> {
     const { clock, service, pullSecrets, nodeCredentials, records, serialize = true } = this.#options
-    recordEvent('Pulling', `Pulling image "${asked}"`, false)
-    const askedMs = clock.monotonic()
+    recordEvent('Pulling', `Pulling image "${requested}"`, false)
+    const requestedMs = clock.monotonic()
     const credentials = [(await pullSecrets?.(pod)) ?? [], nodeCredentials?.() ?? []].flatMap((source) => credentialsFor(name, source))
-    let beganMs = askedMs
+    let beganMs = requestedMs
     const pull = async () => {
       beganMs = clock.monotonic()
       records?.begin(name.full)
@@ -113,12 +113,12 @@ export class Images {
     const image = await turn.catch((error: unknown) => {
       throw new RuntimeError('ErrImagePull', messageOf(error), { cause: error })
     })
-    if (!image) throw new RuntimeError('ErrImagePull', `the container runtime cannot find image "${asked}" after pulling it`)
+    if (!image) throw new RuntimeError('ErrImagePull', `the container runtime cannot find image "${requested}" after pulling it`)
     const nowMs = clock.monotonic()
-    const [took, waited] = [seconds(nowMs - beganMs), seconds(nowMs - askedMs)]
+    const [took, waited] = [seconds(nowMs - beganMs), seconds(nowMs - requestedMs)]
     const { size: sizeBytes = 0 } = image
-    this.#options.onPulled?.(pod.metadata.uid ?? '', { sizeBytes, fromMs: askedMs, toMs: nowMs })
-    const message = `Successfully pulled image "${asked}" in ${took} (${waited} including waiting). Image size: ${sizeBytes} bytes.`
+    this.#options.onPulled?.(pod.metadata.uid ?? '', { sizeBytes, fromMs: requestedMs, toMs: nowMs })
+    const message = `Successfully pulled image "${requested}" in ${took} (${waited} including waiting). Image size: ${sizeBytes} bytes.`
     return { image, message }
   }
 

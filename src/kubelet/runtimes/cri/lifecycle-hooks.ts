@@ -33,7 +33,7 @@ export async function runHook(handler: LifecycleHandler, target: HookTarget, clo
   if (exec)
     await runCommand(exec.command ?? [], target, timeoutMs).catch(failed(`Exec lifecycle hook ([${(exec.command ?? []).join(' ')}])`))
   else if (httpGet)
-    await ask(httpGet, target, Math.min(timeoutMs, httpTimeoutMs)).catch(failed(`HTTP lifecycle hook (${httpGet.path ?? ''})`))
+    await runHttpHook(httpGet, target, Math.min(timeoutMs, httpTimeoutMs)).catch(failed(`HTTP lifecycle hook (${httpGet.path ?? ''})`))
   else if (sleep) await clock.sleep(Math.min((sleep.seconds ?? 0) * 1000, timeoutMs))
 }
 
@@ -46,7 +46,7 @@ async function runCommand(command: readonly string[], target: HookTarget, timeou
   throw new Error(`command '${command.join(' ')}' exited with ${exitCode}: ${wrong}, message: ${JSON.stringify(all)}`)
 }
 
-function ask(
+function runHttpHook(
   { host, port, path = '/', scheme, httpHeaders = [] }: HTTPGetAction,
   { container, podIp }: HookTarget,
   timeoutMs: number,
@@ -62,14 +62,14 @@ function ask(
       headers: { 'user-agent': `kube-lifecycle/1.${kubernetesMinor}`, ...headers },
       timeout: timeoutMs,
     }
-    const asked = send({ ...options, rejectUnauthorized: false }, (response) => {
+    const outgoing = send({ ...options, rejectUnauthorized: false }, (response) => {
       response.resume()
       const status = response.statusCode ?? 0
       if (status >= 200 && status < 400) resolve()
       else reject(new Error(`response status code ${status}`))
     })
-    asked.once('timeout', () => asked.destroy(new Error('i/o timeout')))
-    asked.once('error', reject)
-    asked.end()
+    outgoing.once('timeout', () => outgoing.destroy(new Error('i/o timeout')))
+    outgoing.once('error', reject)
+    outgoing.end()
   })
 }

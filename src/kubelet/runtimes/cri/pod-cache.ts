@@ -75,7 +75,7 @@ export class PodCache {
   }
 
   /** Returns whether a list requested at `since` is still current for this pod. */
-  believes(uid: string, since: number): boolean {
+  isListCurrent(uid: string, since: number): boolean {
     return !this.#held.has(uid) && (this.#pods.get(uid)?.changedAt ?? 0) <= since
   }
 
@@ -93,7 +93,7 @@ export class PodCache {
   }
 
   /** Rebuilds the pod's view after a change. `own` marks a local change, which takes precedence over lists in flight. */
-  show(entry: PodEntry, own = true): void {
+  updateView(entry: PodEntry, own = true): void {
     if (own) entry.changedAt = ++this.#count
     const current = entry.sandboxes[0]
     const lost = !current?.ready

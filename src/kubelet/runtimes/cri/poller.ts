@@ -69,8 +69,8 @@ export class Poller {
       this.lastSeenMs = clock.now()
       this.#failing = false
       const listed = listedPods(sandboxes, containers)
-      for (const { uid } of [...cache.values()]) if (!listed.has(uid) && cache.believes(uid, since)) this.#vanished(uid)
-      await Promise.all([...listed.values()].map((pod) => this.#take(pod, since)))
+      for (const { uid } of [...cache.values()]) if (!listed.has(uid) && cache.isListCurrent(uid, since)) this.#removePod(uid)
+      await Promise.all([...listed.values()].map((pod) => this.#updateCache(pod, since)))
     } catch (error) {
       if (!this.#failing) logger.error('Failed to list pods from the container runtime', { error: messageOf(error) })
       this.#failing = true
@@ -78,37 +78,37 @@ export class Poller {
     }
   }
 
-  #vanished(uid: string): void {
+  #removePod(uid: string): void {
     this.#options.cache.delete(uid)
     this.#options.onChange(uid)
   }
 
-  async #take(pod: ListedPod, since: number): Promise<void> {
+  async #updateCache(pod: ListedPod, since: number): Promise<void> {
     const { cache } = this.#options
-    if (!cache.believes(pod.uid, since)) return
+    if (!cache.isListCurrent(pod.uid, since)) return
     const known = cache.get(pod.uid)
     if (known && isSame(known, pod)) return
-    const news = await this.#lookAt(pod, known)
-    if (!cache.believes(pod.uid, since)) return
+    const news = await this.#fetchStatuses(pod, known)
+    if (!cache.isListCurrent(pod.uid, since)) return
     const entry = known ?? cache.make(pod)
     entry.sandboxes = pod.sandboxes
     if (news.ips) entry.ips = news.ips
     const ids = new Set(pod.containers.map(({ id }) => id))
     entry.containers = entry.containers.filter(({ criId }) => ids.has(criId))
     for (const container of news.containers) cache.put(entry, container)
-    cache.show(entry, false)
+    cache.updateView(entry, false)
     entry.changedAt = Math.min(entry.changedAt, since)
     this.#options.onChange(pod.uid)
   }
 
-  async #lookAt(pod: ListedPod, known: PodEntry | undefined) {
+  async #fetchStatuses(pod: ListedPod, known: PodEntry | undefined) {
     const { client } = this.#options
     const sandbox = pod.sandboxes[0]
     const before = known?.sandboxes[0]
     const isNew = sandbox?.ready && (before?.id !== sandbox.id || !before.ready)
     const changed = pod.containers.filter(({ id, state }) => {
       const entry = known?.containers.find(({ criId }) => criId === id)
-      return !entry || isNews(entry, state)
+      return !entry || needsStatus(entry, state)
     })
     const [ips, containers] = await Promise.all([
       sandbox && isNew ? client.podSandboxStatus(sandbox.id).then((status) => this.ipsOf(status.network)) : undefined,
@@ -182,12 +182,12 @@ function isSame(known: PodEntry, listed: ListedPod): boolean {
     listed.sandboxes.every(({ id, ready }, at) => known.sandboxes[at]?.id === id && known.sandboxes[at].ready === ready) &&
     listed.containers.every(({ id, state }) => {
       const entry = known.containers.find(({ criId }) => criId === id)
-      return entry && !isNews(entry, state)
+      return entry && !needsStatus(entry, state)
     })
   )
 }
 
 /** Returns whether the container's status must be fetched again. */
-function isNews({ view, isUnexplained }: ContainerEntry, state: number | undefined): boolean {
+function needsStatus({ view, isUnexplained }: ContainerEntry, state: number | undefined): boolean {
   return view.state !== stateName(state) || isUnexplained === true
 }

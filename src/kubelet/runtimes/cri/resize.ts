@@ -1,6 +1,6 @@
 import { sameJson } from '../../../api/same-json.js'
 import type { Container, Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
-import { resizableContainers, withGiven } from '../../resize/given.js'
+import { resizableContainers, withAllocation } from '../../resize/allocation.js'
 import { RuntimeError } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import { type NodeResources, resourcesOf } from './resources.js'
@@ -23,7 +23,7 @@ export interface ResizeOptions {
 
 export async function resizeContainers(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>, options: ResizeOptions): Promise<void> {
   const { client, node, running, memoryOf, widen, settle } = options
-  const podBefore = withGiven(pod, had, new Map())
+  const podBefore = withAllocation(pod, had, new Map())
   const before = new Map(resizableContainers(podBefore).map((container) => [container.name, resourcesOf(podBefore, container, node)]))
   // Compare the effective limits, because pod-level limits apply to containers without their own.
   const changed = resizableContainers(pod).flatMap((container) => {
@@ -31,14 +31,14 @@ export async function resizeContainers(pod: Pod, had: ReadonlyMap<string, Resour
     const id = sameJson(linux, before.get(container.name)) ? undefined : running(container.name)
     return id === undefined ? [] : [{ id, container, linux }]
   })
-  for (const { id, container, linux } of changed) refuseTooLittle(container, linux.memoryLimitInBytes, memoryOf(id))
+  for (const { id, container, linux } of changed) checkMemoryLimit(container, linux.memoryLimitInBytes, memoryOf(id))
   await widen?.(podBefore, pod)
   for (const { id, linux } of changed) await client.updateContainerResources(id, linux)
   await settle?.(pod)
 }
 
 /** A limit below the usage would cause an OOM kill or a partly applied resize. */
-function refuseTooLittle({ name }: Container, limit: number | undefined, used: number | undefined): void {
+function checkMemoryLimit({ name }: Container, limit: number | undefined, used: number | undefined): void {
   if (limit !== undefined && used !== undefined && used >= limit)
     throw new RuntimeError('ResizeError', `attempting to set container "${name}" memory limit (${limit}) below current usage (${used})`)
 }

@@ -58,15 +58,15 @@ export function oomScoreOf(pod: Pod, container: AnyContainer, memoryBytes: numbe
   if (qos === 'Guaranteed') return guaranteedScore
   if (qos === 'BestEffort') return bestEffortScore
   const { containers = [], initContainers = [] } = pod.spec ?? {}
-  const own = 'resources' in container ? memoryAsked(container) : 0
+  const own = 'resources' in container ? memoryRequest(container) : 0
   const serves = initContainers.some((each) => each.name === container.name && isSidecar(each))
-  const served = serves ? Math.min(...containers.map(memoryAsked)) : 0
-  const asked = Math.max(own, served) + shareOfWhole(pod)
-  const score = memoryBytes > 0 ? bestEffortScore - Math.floor((1000 * asked) / memoryBytes) : bestEffortScore - 1
+  const served = serves ? Math.min(...containers.map(memoryRequest)) : 0
+  const requested = Math.max(own, served) + shareOfWhole(pod)
+  const score = memoryBytes > 0 ? bestEffortScore - Math.floor((1000 * requested) / memoryBytes) : bestEffortScore - 1
   return Math.min(Math.max(score, bestEffortScore + guaranteedScore), bestEffortScore - 1)
 }
 
-function memoryAsked({ resources }: Container): number {
+function memoryRequest({ resources }: Container): number {
   return quantityValue(resources?.requests?.memory)
 }
 

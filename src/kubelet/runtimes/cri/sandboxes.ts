@@ -41,7 +41,7 @@ export interface SandboxesOptions {
   readonly importPauseImage?: (name: string) => Promise<void>
 }
 
-interface Surroundings {
+interface SandboxDeps {
   readonly poller: Pick<Poller, 'ipsOf'>
   /** Returns the runtime's handlers and their features. */
   handlers(): RuntimeStatus['runtimeHandlers'] | undefined
@@ -51,15 +51,15 @@ interface Surroundings {
 
 export class Sandboxes {
   readonly #options: SandboxesOptions
-  readonly #around: Surroundings
+  readonly #deps: SandboxDeps
   /** The last queued operation, by pod UID. */
   readonly #turns = new Map<string, Promise<void>>()
   /** The runtime handler of each sandbox, by pod UID. */
   readonly #handlers = new Map<string, string>()
 
-  constructor(options: SandboxesOptions, around: Surroundings) {
+  constructor(options: SandboxesOptions, deps: SandboxDeps) {
     this.#options = options
-    this.#around = around
+    this.#deps = deps
   }
 
   run(pod: Pod): Promise<void> {
@@ -77,7 +77,7 @@ export class Sandboxes {
   /** Returns the sandbox configuration, which is also sent with each container. Throws RuntimeError. */
   async configOf(pod: Pod, attempt: number): Promise<PodSandboxConfig> {
     const { sandbox, userNamespaces } = this.#options
-    return sandboxConfigOf(pod, attempt, sandbox, userNamespaces.of(pod, await this.#handlerOf(pod), this.#around.handlers()))
+    return sandboxConfigOf(pod, attempt, sandbox, userNamespaces.of(pod, await this.#handlerOf(pod), this.#deps.handlers()))
   }
 
   async #handlerOf(pod: Pod): Promise<string> {
@@ -109,7 +109,7 @@ export class Sandboxes {
     try {
       const before = cache.get(uid)?.sandboxes ?? []
       if (before.length > 0)
-        this.#around.recordEvent(uid, {
+        this.#deps.recordEvent(uid, {
           reason: 'SandboxChanged',
           message: 'Pod sandbox changed, it will be killed and re-created.',
           warning: false,
@@ -123,15 +123,15 @@ export class Sandboxes {
       const { network, createdAt = 0 } = await client.podSandboxStatus(id)
       const entry = cache.make({ uid, namespace, name })
       entry.sandboxes = [{ id, ready: true, attempt, createdAt }, ...before.map((sandbox) => ({ ...sandbox, ready: false }))]
-      entry.ips = pod.spec?.hostNetwork ? hostIps() : this.#around.poller.ipsOf(network)
-      cache.show(entry)
+      entry.ips = pod.spec?.hostNetwork ? hostIps() : this.#deps.poller.ipsOf(network)
+      cache.updateView(entry)
     } catch (error) {
       if (error instanceof RuntimeError) throw error
       throw new RuntimeError('FailedCreatePodSandBox', messageOf(error), { cause: error })
     } finally {
       release()
     }
-    this.#around.changed(uid)
+    this.#deps.changed(uid)
   }
 
   async #create(pod: Pod, config: PodSandboxConfig): Promise<string> {
@@ -147,7 +147,7 @@ export class Sandboxes {
     for (const { id, ready } of entry?.sandboxes ?? []) if (ready) await client.stopPodSandbox(id)
     if (entry) {
       entry.sandboxes = entry.sandboxes.map((sandbox) => ({ ...sandbox, ready: false }))
-      cache.show(entry)
+      cache.updateView(entry)
     }
     await resources.tearDown(uid)
     await release?.(uid)

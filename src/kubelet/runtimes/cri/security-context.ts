@@ -128,14 +128,13 @@ function checkNonRoot({ pod, container, image }: SecurityContextInput, user: num
   if (!nonRoot) return
   const { name = '', namespace = '', uid = '' } = pod.metadata
   const where = `(pod: "${name}_${namespace}(${uid})", container: ${container.name})`
-  const refuse = (why: string) => {
+  const fail = (why: string) => {
     throw new RuntimeError('CreateContainerConfigError', `${why} ${where}`)
   }
-  if (user === 0) refuse("container's runAsUser breaks non-root policy")
+  if (user === 0) fail("container's runAsUser breaks non-root policy")
   if (user !== undefined) return
-  if (image.username)
-    refuse(`container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root`)
-  if ((image.uid?.value ?? 0) === 0) refuse('container has runAsNonRoot and image will run as root')
+  if (image.username) fail(`container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root`)
+  if ((image.uid?.value ?? 0) === 0) fail('container has runAsNonRoot and image will run as root')
 }
 
 function selinuxOf({ user = '', role = '', type = '', level = '' }: SELinuxOptions): SelinuxOption {

@@ -41,10 +41,10 @@ export function networkProbe({ route = (host) => host, hosted }: NetworkProbeOpt
         const scheme = httpGet.scheme === 'HTTPS' ? 'HTTPS' : 'HTTP'
         const target = { host: route(httpGet.host || podIp), port: portOf(httpGet.port, container) }
         const here = kind === 'Readiness' ? hosted?.(`${target.host}:${target.port}`) : undefined
-        if (here) return judge(await inTime(here(httpGet.path ?? '/'), timeoutMs))
-        return ask({ scheme, ...target, path: httpGet.path ?? '/' }, headersOf(httpGet), agents, timeoutMs)
+        if (here) return checkStatusCode(await inTime(here(httpGet.path ?? '/'), timeoutMs))
+        return runHttpProbe({ scheme, ...target, path: httpGet.path ?? '/' }, headersOf(httpGet), agents, timeoutMs)
       }
-      if (tcpSocket) await knock(route(tcpSocket.host || podIp), portOf(tcpSocket.port, container), timeoutMs)
+      if (tcpSocket) await runTcpProbe(route(tcpSocket.host || podIp), portOf(tcpSocket.port, container), timeoutMs)
     },
     close() {
       agents.HTTP.destroy()
@@ -63,20 +63,20 @@ function headersOf({ httpHeaders = [] }: HTTPGetAction): Record<string, string> 
   return { 'user-agent': `kube-probe/1.${kubernetesMinor}`, accept: '*/*', ...own }
 }
 
-const tooLate = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
+const timeoutMessage = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
 
 function inTime<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(tooLate)), timeoutMs)
+    const timer = setTimeout(() => reject(new Error(timeoutMessage)), timeoutMs)
     promise.then(resolve, reject).finally(() => clearTimeout(timer))
   })
 }
 
-function judge(statusCode: number): void {
+function checkStatusCode(statusCode: number): void {
   if (statusCode < 200 || statusCode >= 400) throw new Error(`HTTP probe failed with statuscode: ${statusCode}`)
 }
 
-interface Place {
+interface HttpTarget {
   readonly scheme: Scheme
   readonly host: string
   readonly port: number
@@ -87,14 +87,19 @@ const redirections: ReadonlySet<number> = new Set([301, 302, 303, 307, 308])
 const redirectsMax = 10
 
 /** Runs an HTTP probe and follows redirects on the same host. A redirect to another host is a success with a warning. */
-async function ask(first: Place, headers: Readonly<Record<string, string>>, agents: Agents, timeoutMs: number): Promise<string | void> {
+async function runHttpProbe(
+  first: HttpTarget,
+  headers: Readonly<Record<string, string>>,
+  agents: Agents,
+  timeoutMs: number,
+): Promise<string | void> {
   const signal = AbortSignal.timeout(timeoutMs)
   let place = first
   for (let redirects = 0; redirects < redirectsMax; redirects++) {
     const { status, location, body } = await get(place, headers, agents, signal)
     const next = location !== undefined && redirections.has(status) ? new URL(location, urlOf(place)) : undefined
     if (!next || next.hostname !== new URL(urlOf(first)).hostname) {
-      judge(status)
+      checkStatusCode(status)
       return status < 300 ? undefined : `Probe terminated redirects, Response body: ${body}`
     }
     const scheme = next.protocol === 'https:' ? 'HTTPS' : 'HTTP'
@@ -103,11 +108,11 @@ async function ask(first: Place, headers: Readonly<Record<string, string>>, agen
   throw new Error(`Get "${place.path}": stopped after ${redirectsMax} redirects`)
 }
 
-function urlOf({ scheme, host, port, path }: Place): string {
+function urlOf({ scheme, host, port, path }: HttpTarget): string {
   return `${scheme.toLowerCase()}://${addressText({ host, port })}${path}`
 }
 
-function get(place: Place, headers: Readonly<Record<string, string>>, agents: Agents, signal: AbortSignal) {
+function get(place: HttpTarget, headers: Readonly<Record<string, string>>, agents: Agents, signal: AbortSignal) {
   const { scheme, host, port, path } = place
   return new Promise<{ status: number; location: string | undefined; body: string }>((resolve, reject) => {
     const send = scheme === 'HTTPS' ? httpsRequest : httpRequest
@@ -122,7 +127,7 @@ function get(place: Place, headers: Readonly<Record<string, string>>, agents: Ag
         answer('')
       }
     })
-    sent.once('error', (error) => reject(new Error(`Get "${urlOf(place)}": ${signal.aborted ? tooLate : dialText(error, place)}`)))
+    sent.once('error', (error) => reject(new Error(`Get "${urlOf(place)}": ${signal.aborted ? timeoutMessage : dialText(error, place)}`)))
     sent.end()
   })
 }
@@ -139,7 +144,7 @@ async function firstOf(body: AsyncIterable<Buffer>): Promise<string> {
   return Buffer.concat(parts).subarray(0, bodyBytesMax).toString('utf8')
 }
 
-function knock(host: string, port: number, timeoutMs: number): Promise<void> {
+function runTcpProbe(host: string, port: number, timeoutMs: number): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, timeout: timeoutMs })
     const end = (error?: Error) => {

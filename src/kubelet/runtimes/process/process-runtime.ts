@@ -8,14 +8,14 @@ import { join, resolve } from 'node:path'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import type { ComponentDeps } from '../../../base/component.js'
-import { accountDirectory, accountKubeconfig } from '../../../pki/kubeconfig.js'
+import { accountDirectory, serviceAccountKubeconfig } from '../../../pki/kubeconfig.js'
 import { type CommandResult, type ExecRequest, type ExitStatus, RuntimeError, type SandboxOptions, type Streams } from '../../runtime.js'
 import { podDirectory, type PodResources } from '../../volumes/pod-resources.js'
 import { run } from '../native/host-process.js'
 import { NativeRuntime } from '../native/native-runtime.js'
 import { feed } from '../native/port-forward.js'
 import type { Program } from '../native/program.js'
-import { argumentsOfProcess, environmentOfProcess, type PathMap, pathMap } from './surroundings.js'
+import { argumentsOfProcess, environmentOfProcess, type PathMap, pathMap } from './process-context.js'
 
 export interface ProcessRuntimeOptions extends ComponentDeps {
   readonly version: string
@@ -28,7 +28,7 @@ export interface ProcessRuntimeOptions extends ComponentDeps {
   readonly server: string
 }
 
-interface Surroundings {
+interface ProcessContext {
   readonly env: Readonly<Record<string, string>>
   readonly cwd: string
   readonly map: PathMap
@@ -37,7 +37,7 @@ interface Surroundings {
 export class ProcessRuntime extends NativeRuntime {
   readonly #options: ProcessRuntimeOptions
   /** The context of each container by "UID/NAME", which exec commands reuse. */
-  readonly #surroundings = new Map<string, Surroundings>()
+  readonly #contexts = new Map<string, ProcessContext>()
 
   constructor(options: ProcessRuntimeOptions) {
     super({
@@ -61,8 +61,8 @@ export class ProcessRuntime extends NativeRuntime {
 
   async #program(pod: Pod, container: Container): Promise<Program> {
     const [command] = container.command ?? []
-    refuseImpossible(pod, container)
-    const { env, cwd, map } = await this.#surround(pod, container)
+    rejectUnsupported(pod, container)
+    const { env, cwd, map } = await this.#createContext(pod, container)
     const [file = ''] = argumentsOfProcess([command ?? ''], env, map)
     if (!isExecutable(file, env.PATH ?? '', cwd))
       throw new RuntimeError(
@@ -75,7 +75,7 @@ export class ProcessRuntime extends NativeRuntime {
     }
   }
 
-  async #surround(pod: Pod, container: Container): Promise<Surroundings> {
+  async #createContext(pod: Pod, container: Container): Promise<ProcessContext> {
     const { resources, rootDir, hostIps, server } = this.#options
     const uid = pod.metadata.uid ?? ''
     const ips = this.pod(uid)?.ips ?? []
@@ -87,7 +87,7 @@ export class ProcessRuntime extends NativeRuntime {
     const kubeconfig = account === undefined ? undefined : join(own, 'kubeconfig')
     if (kubeconfig !== undefined) {
       const { namespace } = pod.metadata
-      const config = accountKubeconfig(server, { ...(account ? { directory: account } : {}), ...(namespace ? { namespace } : {}) })
+      const config = serviceAccountKubeconfig(server, { ...(account ? { directory: account } : {}), ...(namespace ? { namespace } : {}) })
       writeFileSync(kubeconfig, writeYaml(config), { mode: 0o600 })
     }
     const env = environmentOfProcess({ own: process.env, declared, map, kubeconfig, server: new URL(server) })
@@ -98,7 +98,7 @@ export class ProcessRuntime extends NativeRuntime {
         `failed to start container "${container.name}": chdir to cwd ("${cwd}") failed: no such directory`,
       )
     const found = { env, cwd, map }
-    this.#surroundings.set(`${uid}/${container.name}`, found)
+    this.#contexts.set(`${uid}/${container.name}`, found)
     return found
   }
 
@@ -109,7 +109,7 @@ export class ProcessRuntime extends NativeRuntime {
 
   override async removePod(uid: string): Promise<void> {
     await super.removePod(uid)
-    for (const key of this.#surroundings.keys()) if (key.startsWith(`${uid}/`)) this.#surroundings.delete(key)
+    for (const key of this.#contexts.keys()) if (key.startsWith(`${uid}/`)) this.#contexts.delete(key)
     await this.#options.resources.remove(uid)
   }
 
@@ -132,7 +132,7 @@ export class ProcessRuntime extends NativeRuntime {
   #command(uid: string, container: string, command: readonly string[], streams: Streams): Promise<ExitStatus> {
     const { signal } = streams
     const running = this.pod(uid)?.containers.findLast(({ name }) => name === container)?.state === 'running'
-    const around = this.#surroundings.get(`${uid}/${container}`)
+    const around = this.#contexts.get(`${uid}/${container}`)
     if (!running || !around) return Promise.reject(new RuntimeError('ContainerNotRunning', `container not found ("${container}")`))
     const [file = '', ...args] = command.map(around.map)
     return new Promise((resolve) => {
@@ -167,8 +167,9 @@ function isExecutable(file: string, path: string, cwd: string): boolean {
 }
 
 /** Rejects a container that needs an image, another user, privileges or block devices, instead of silently ignoring that. */
-function refuseImpossible({ spec }: Pod, { name, image, command, securityContext, volumeDevices }: Container): void {
-  const refuse = (why: string) => new RuntimeError('CreateContainerConfigError', `container "${name}" cannot run as a host process: ${why}`)
+function rejectUnsupported({ spec }: Pod, { name, image, command, securityContext, volumeDevices }: Container): void {
+  const unsupported = (why: string) =>
+    new RuntimeError('CreateContainerConfigError', `container "${name}" cannot run as a host process: ${why}`)
   if (!command?.length)
     throw new RuntimeError(
       'ErrImagePull',
@@ -177,7 +178,9 @@ function refuseImpossible({ spec }: Pod, { name, image, command, securityContext
   const user = securityContext?.runAsUser ?? spec?.securityContext?.runAsUser
   const own = process.getuid?.()
   if (user !== undefined && user !== own)
-    throw refuse(`runAsUser is ${user}, but this node runs all containers as ${own === undefined ? 'the current user' : `user ${own}`}`)
-  if (securityContext?.privileged) throw refuse('privileged containers are not supported')
-  if (volumeDevices?.length) throw refuse('block devices (volumeDevices) are not supported')
+    throw unsupported(
+      `runAsUser is ${user}, but this node runs all containers as ${own === undefined ? 'the current user' : `user ${own}`}`,
+    )
+  if (securityContext?.privileged) throw unsupported('privileged containers are not supported')
+  if (volumeDevices?.length) throw unsupported('block devices (volumeDevices) are not supported')
 }

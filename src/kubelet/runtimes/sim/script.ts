@@ -47,7 +47,7 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
   const code = integerOf(ownText('exit-code'))
   const failures = integerOf(ownText('failures'))
   const exits = oom || code !== undefined || failures !== undefined
-  const runsToEnd = init ? !isSidecar(container) : !isEphemeral && endsByItself(pod)
+  const runsToEnd = init ? !isSidecar(container) : !isEphemeral && runsToCompletion(pod)
   const exitAfterMs = timeOf(ownText('exit-after')) ?? (runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? 1_000 : undefined)
   const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
   return {
@@ -136,7 +136,7 @@ export function exitCodeAtDetach({ spec }: Pod): number | undefined {
 const hookAnnotations = ['helm.sh/hook', 'argocd.argoproj.io/hook']
 
 /** Returns whether the pod belongs to a Job or is a deployment hook. */
-export function endsByItself({ metadata, spec }: Pod): boolean {
+export function runsToCompletion({ metadata, spec }: Pod): boolean {
   if (metadata.ownerReferences?.some((owner) => owner.kind === 'Job' && owner.controller === true)) return true
   return spec?.restartPolicy === 'Never' && hookAnnotations.some((name) => metadata.annotations?.[name] !== undefined)
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
-import { Agenda } from '../../agenda.js'
+import { TimerQueue } from '../../timer-queue.js'
 import { ephemeralContainers, isSidecar } from '../../pods/containers.js'
 import {
   type ByteStream,
@@ -18,14 +18,14 @@ import {
   type SandboxOptions,
   type Streams,
 } from '../../runtime.js'
-import { imageNameFault } from '../cri/image-name.js'
+import { imageNameError } from '../cri/image-name.js'
 import { PodAddresses } from './addresses.js'
 import { simLogs, simulationNotice } from './logs.js'
 import { digest, fullImageName, imageIdOf } from './names.js'
 import {
   type ContainerScript,
   cannotRun,
-  endsByItself,
+  runsToCompletion,
   exitCodeAtDetach,
   exitOf,
   scriptOf,
@@ -84,7 +84,7 @@ export class SimRuntime implements Runtime {
   readonly #fallbackCidr: string
   readonly #pods = new Map<string, SimPod>()
   readonly #addresses = new PodAddresses()
-  readonly #agenda: Agenda<SimContainer>
+  readonly #timers: TimerQueue<SimContainer>
   readonly #images = new Set<string>()
   #handler: (uid: string) => void = () => undefined
   #notice: (uid: string, notice: Notice) => void = () => undefined
@@ -94,7 +94,7 @@ export class SimRuntime implements Runtime {
     this.#clock = clock
     this.#defaults = { startDelayMs, jobDurationMs }
     this.#fallbackCidr = fallbackCidr
-    this.#agenda = new Agenda(clock, (container) => this.#due(container))
+    this.#timers = new TimerQueue(clock, (container) => this.#due(container))
   }
 
   pod(uid: string): RuntimePod | undefined {
@@ -117,7 +117,7 @@ export class SimRuntime implements Runtime {
   }
 
   stop(): void {
-    this.#agenda.stop()
+    this.#timers.stop()
   }
 
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void> {
@@ -186,7 +186,7 @@ export class SimRuntime implements Runtime {
     if (owner.containers.some((known) => known.name === container.name && known.attempt === attempt)) return done
     const init = pod.spec?.initContainers?.some(({ name }) => name === container.name) ?? false
     const made = this.#container(owner, pod, container, attempt, init)
-    const invalid = this.#images.has(made.image) ? undefined : imageNameFault(container.image ?? '')
+    const invalid = this.#images.has(made.image) ? undefined : imageNameError(container.image ?? '')
     if (invalid) return Promise.reject(invalid)
     if (made.script.imagePullError !== undefined) {
       const why = made.script.imagePullError || `failed to resolve reference "${made.image}": not found`
@@ -212,7 +212,7 @@ export class SimRuntime implements Runtime {
       specImage: container.image,
       attempt,
       name: container.name,
-      exit: exitOf(script, attempt, init ? !isSidecar(container) : endsByItself(pod)),
+      exit: exitOf(script, attempt, init ? !isSidecar(container) : runsToCompletion(pod)),
       exitCodeAtDetach: exitCodeAtDetach(pod),
       stdinOnce: container.stdinOnce ?? false,
       startsAtMs: this.#clock.now() + script.startDelayMs,
@@ -244,7 +244,7 @@ export class SimRuntime implements Runtime {
   }
 
   #endNow(container: SimContainer, exitCode: number): void {
-    this.#agenda.delete(container)
+    this.#timers.delete(container)
     this.#end(container, this.#clock.now(), exitCode)
     this.#handler(container.pod.uid)
   }
@@ -258,7 +258,7 @@ export class SimRuntime implements Runtime {
   removePod(uid: string): Promise<void> {
     const pod = this.#pods.get(uid)
     if (!pod) return done
-    for (const container of pod.containers) this.#agenda.delete(container)
+    for (const container of pod.containers) this.#timers.delete(container)
     this.#releaseAddress(pod)
     this.#pods.delete(uid)
     return done
@@ -297,15 +297,15 @@ export class SimRuntime implements Runtime {
     container.started = false
     container.finishedAtMs = nowMs
     container.exitCode = exitCode
-    const asked = container.killedAtMs !== undefined
-    container.reason = !asked && container.script.oom ? 'OOMKilled' : exitCode === 0 ? 'Completed' : 'Error'
-    if (!asked && container.script.message !== undefined) container.message = container.script.message
+    const wasStopped = container.killedAtMs !== undefined
+    container.reason = !wasStopped && container.script.oom ? 'OOMKilled' : exitCode === 0 ? 'Completed' : 'Error'
+    if (!wasStopped && container.script.message !== undefined) container.message = container.script.message
   }
 
   #schedule(container: SimContainer): void {
     const atMs = nextOf(container)
-    if (atMs === undefined) this.#agenda.delete(container)
-    else this.#agenda.set(container, atMs)
+    if (atMs === undefined) this.#timers.delete(container)
+    else this.#timers.set(container, atMs)
   }
 
   #current(uid: string, name: string): SimContainer | undefined {

@@ -17,7 +17,7 @@ import { createSigningKey } from '../../../pki/certificates.js'
 import { RuntimeError } from '../../runtime.js'
 import { SimRuntime } from '../../runtimes/sim/sim-runtime.js'
 import { SimKubelet } from '../../testdata/sim-kubelet.js'
-import type { NodeVolumes } from '../node-volumes.js'
+import type { VolumeManager } from '../volume-manager.js'
 import { openPodResources } from '../open.js'
 import { FakeCsiDriver } from '../testdata/csi-driver.js'
 import { CsiNode } from './csi-node.js'
@@ -35,7 +35,7 @@ let api: TestApiServer
 let root: string
 let driver: FakeCsiDriver
 let drivers: CsiDrivers
-let volumes: NodeVolumes
+let volumes: VolumeManager
 let warnings: string[]
 
 beforeEach(async () => {

@@ -14,7 +14,7 @@ export interface EmptyDirOptions {
   readonly allocatable: () => Readonly<Record<string, string>>
 }
 
-const everybodys = 0o777
+const worldWritable = 0o777
 
 export function emptyDirVolume({ mounter, allocatable }: EmptyDirOptions): VolumeType {
   return {
@@ -27,7 +27,7 @@ export function emptyDirVolume({ mounter, allocatable }: EmptyDirOptions): Volum
       const mounted = mounter && (await mounter.mounts()).some(({ path }) => path === directory)
       if (medium !== '' && mounter && !mounted) await mounter.mount({ target: directory, ...fileSystemOf(pod, volume, allocatable()) })
       // A tmpfs is already world-writable, and skipping chmod keeps its sticky bit.
-      if (((await stat(directory)).mode & everybodys) !== everybodys) await chmod(directory, everybodys)
+      if (((await stat(directory)).mode & worldWritable) !== worldWritable) await chmod(directory, worldWritable)
       if (fsGroup) await setOwnership(directory, { fsGroup: fsGroup.id, policy: 'Always', readOnly: false })
       return { path: directory, selinuxRelabel: true }
     },

@@ -91,15 +91,15 @@ export class ObjectWatch {
   /** Returns undefined if the object does not exist. */
   async #get(kind: ObjectKind, namespace: string, name: string): Promise<Value | undefined> {
     const watched = this.#watched.get(`${kind}/${namespace}/${name}`)
-    if (!watched) return this.#ask(kind, namespace, name)
+    if (!watched) return this.#fetch(kind, namespace, name)
     if (watched.immutable) return watched.immutable
     const informer = watched.informer ?? this.#start(watched)
     if (await this.#synced(informer)) return watched.immutable ?? informer.lister.get(`${namespace}/${name}`)
     // The watch has not synced. A direct read returns the object or the real error.
-    return this.#ask(kind, namespace, name)
+    return this.#fetch(kind, namespace, name)
   }
 
-  #ask(kind: ObjectKind, namespace: string, name: string): Promise<Value | undefined> {
+  #fetch(kind: ObjectKind, namespace: string, name: string): Promise<Value | undefined> {
     return ignoreNotFound(this.#resource(kind).get(namespace, name))
   }
 
@@ -126,19 +126,19 @@ export class ObjectWatch {
       watched.immutable = object
       ending.abort(new Error('the object is immutable'))
     }
-    const told = (initial?: boolean) => {
+    const notify = (initial?: boolean) => {
       if (!initial) this.#options.onChange(watched.users)
     }
     informer.addHandler({
       onAdd: (object, initial) => {
         seen(object)
-        told(initial)
+        notify(initial)
       },
       onUpdate: (object, old) => {
         seen(object)
-        if (object.metadata.resourceVersion !== old.metadata.resourceVersion) told()
+        if (object.metadata.resourceVersion !== old.metadata.resourceVersion) notify()
       },
-      onDelete: () => told(),
+      onDelete: () => notify(),
     })
     const selection = { namespace, fieldSelector: `metadata.name=${name}` }
     const resource = this.#resource(kind)

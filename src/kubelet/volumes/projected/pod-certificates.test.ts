@@ -5,7 +5,7 @@ import { timestamp } from '../../../base/clock.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import { resources } from '../../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../../client/testdata/api-server.js'
-import { createAuthority, pem } from '../../../pki/certificates.js'
+import { createCa, pem } from '../../../pki/certificates.js'
 import { issueForRequest } from '../../../pki/signing-requests.js'
 import { PodCertificates } from './pod-certificates.js'
 
@@ -37,7 +37,7 @@ describe('pod certificates', () => {
     const stub = pem('CERTIFICATE REQUEST', Buffer.from(request.spec.stubPKCS10Request, 'base64'))
     const validity = { usages: ['client auth'], notBeforeMs: nowMs, notAfterMs: nowMs + lifetimeMs }
     const certificate = {
-      certificateChain: issueForRequest(await createAuthority('ca', { nowMs }), stub, validity),
+      certificateChain: issueForRequest(await createCa('ca', { nowMs }), stub, validity),
       notBefore: timestamp(nowMs),
       beginRefreshAt: timestamp(nowMs + lifetimeMs / 2),
       notAfter: timestamp(nowMs + lifetimeMs),

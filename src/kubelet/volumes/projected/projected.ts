@@ -32,16 +32,16 @@ export function projectedVolume(host: FileVolumeHost, sources: ProjectedSources)
       const { projected } = request.spec.volume
       const mode = projected?.defaultMode ?? defaultMode
       const files = new Map<string, FileEntry>()
-      const faults: string[] = []
+      const errors: string[] = []
       for (const [index, source] of (projected?.sources ?? []).entries()) {
         try {
           for (const [path, file] of await filesOf(source, index, request, mode, sources)) files.set(path, file)
         } catch (error) {
-          faults.push(error instanceof Error ? error.message : String(error))
+          errors.push(error instanceof Error ? error.message : String(error))
         }
       }
       // Match the format of upstream's aggregate errors.
-      const distinct = [...new Set(faults)]
+      const distinct = [...new Set(errors)]
       if (distinct.length > 0) throw new Error(distinct.length === 1 ? distinct[0] : `[${distinct.join(', ')}]`)
       return files
     },

@@ -8,7 +8,7 @@ import { seededRandom } from '../../../base/random.js'
 import { realClock } from '../../../base/real-clock.js'
 import type { Client } from '../../../client/client.js'
 import { systemMounter } from '../mounter.js'
-import { NodeVolumes } from '../node-volumes.js'
+import { VolumeManager } from '../volume-manager.js'
 import { ObjectWatch } from '../objects/object-watch.js'
 import { TokenManager } from '../tokens/token-manager.js'
 import { builtInTypes } from '../types.js'
@@ -22,12 +22,12 @@ const random = seededRandom(1)
 const client = { resource: () => ({}) } as unknown as Client
 const node = { allocatable: () => ({ memory: '1Gi' }), hostIps: () => [] }
 
-function open(): NodeVolumes {
+function open(): VolumeManager {
   const objects = new ObjectWatch({ client, clock, random, logger: silentLogger, onChange: () => undefined })
   const tokens = new TokenManager({ client, clock, random })
   const types = builtInTypes({ client, clock, rootDir, mounter, objects, tokens, node, resolve: (path) => path })
   const services = { synced: true, get: () => undefined, list: () => [] }
-  return new NodeVolumes({
+  return new VolumeManager({
     client, clock, logger: silentLogger, rootDir, clusterDomain: 'cluster.local', types, objects, tokens, node,
     services, mounter,
   })

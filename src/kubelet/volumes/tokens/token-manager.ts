@@ -9,7 +9,7 @@ import { resources } from '../../../client/resources.js'
  * Requests and caches ServiceAccount tokens for pods (KEP-1205). A token is refreshed after a day or 80% of its lifetime, whichever comes
  * first. If the refresh fails, the old token is used until it expires.
  */
-export interface TokenWanted {
+export interface TokenSpec {
   readonly namespace: string
   readonly serviceAccount: string
   readonly podName: string
@@ -39,13 +39,13 @@ export class TokenManager {
     this.#random = random
   }
 
-  async token(wanted: TokenWanted): Promise<Token> {
+  async token(wanted: TokenSpec): Promise<Token> {
     const key = JSON.stringify(wanted)
     const known = this.#tokens.get(key)
     const nowMs = this.#clock.now()
     if (known && nowMs < known.refreshAtMs) return known
     try {
-      const token = await this.#ask(wanted, nowMs)
+      const token = await this.#request(wanted, nowMs)
       this.#tokens.set(key, { ...token, podUid: wanted.podUid })
       return token
     } catch (error) {
@@ -59,7 +59,7 @@ export class TokenManager {
     for (const [key, token] of this.#tokens) if (token.podUid === podUid) this.#tokens.delete(key)
   }
 
-  async #ask({ namespace, serviceAccount, podName, podUid, audience, expirationSeconds }: TokenWanted, nowMs: number): Promise<Token> {
+  async #request({ namespace, serviceAccount, podName, podUid, audience, expirationSeconds }: TokenSpec, nowMs: number): Promise<Token> {
     const request: TokenRequest = {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenRequest',

@@ -30,7 +30,7 @@ export interface ContainerHostConfig {
 }
 
 /** The path inside the host of the node's `run` directory. It holds the sockets that connect the host with this machine. */
-export const meetingPlace = '/run/machine'
+export const socketDirectory = '/run/machine'
 
 /** The names of the sockets in that directory. */
 export const socketNames = {

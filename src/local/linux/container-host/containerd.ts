@@ -28,7 +28,7 @@ export interface Containerd {
 }
 
 const restartMs = 1_000
-const patienceMs = 60_000
+const timeoutMs = 60_000
 const pollMs = 50
 const wrapperFile = '/etc/containerd/runc-without-cgroups'
 
@@ -64,10 +64,10 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
 }
 
 async function importPause(socket: string, clock: Clock): Promise<void> {
-  const endMs = clock.monotonic() + patienceMs
+  const endMs = clock.monotonic() + timeoutMs
   while (!existsSync(socket)) {
     if (clock.monotonic() > endMs)
-      throw new QuorateError('RuntimeUnavailable', `containerd did not start within ${patienceMs / 1000} seconds`)
+      throw new QuorateError('RuntimeUnavailable', `containerd did not start within ${timeoutMs / 1000} seconds`)
     await clock.sleep(pollMs)
   }
   if (!hasPauseImage) return

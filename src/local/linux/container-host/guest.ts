@@ -4,11 +4,11 @@
  */
 import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
 import { QuorateError } from '../../../base/errors.js'
-import { writeFileWhole } from '../../../base/node/files.js'
+import { writeFileAtomically } from '../../../base/node/files.js'
 import { running } from '../../../component-base/components/component.js'
 import { startKubeletComponent } from '../../../components/kubelet/main.js'
 import { serveControl } from '../../home/control.js'
-import { type ContainerHostConfig, meetingPlace, socketNames } from './config.js'
+import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { startContainerd } from './containerd.js'
 import { relay } from './relay.js'
 import { serveTunnel } from './tunnel.js'
@@ -17,7 +17,7 @@ const proxyPort = 3_128
 
 export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): RunningComponent {
   const { name, address, kubeletPort, cniDir, cgroupRoot } = config
-  const place = (socket: string) => `${meetingPlace}/${socket}`
+  const place = (socket: string) => `${socketDirectory}/${socket}`
   const component = running(async (fail) => {
     const relays = await Promise.all([
       ...config.apiServers.map(({ host, port }) => relay({ host, port }, { path: place(socketNames.api(port)) })),
@@ -26,7 +26,7 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
       serveTunnel(place(socketNames.tunnel)),
       ...config.registries.map(({ port, socket }) => relay({ host: '127.0.0.1', port }, { path: place(socket) })),
     ])
-    for (const { path, content } of config.hostsFiles) writeFileWhole(path, content)
+    for (const { path, content } of config.hostsFiles) writeFileAtomically(path, content)
     const containerd = await startContainerd({
       ...deps,
       cniDir,

@@ -9,19 +9,19 @@ import { ownLibraries } from '../../../base/node/shared-libraries.js'
 import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { spawnBound } from '../../../base/node/bound-child.js'
-import { makeDirectory, remove, writeFileWhole } from '../../../base/node/files.js'
+import { makeDirectory, remove, writeFileAtomically } from '../../../base/node/files.js'
 import type { LossyWrite } from '../../../base/node/log-writer.js'
 import { untilAborted } from '../../../base/until-aborted.js'
 import { running } from '../../../component-base/components/component.js'
-import { askControl } from '../../home/control.js'
+import { sendControlRequest } from '../../home/control.js'
 import { bootScript } from './boot-script.js'
 import { recordVariable } from '../../home/run-record.js'
 import { fewArenas, kubeletHeap } from '../../../component-base/small-memory.js'
-import { type ContainerHostConfig, meetingPlace, socketNames } from './config.js'
+import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { serveHttpsProxy } from './https-proxy.js'
-import { firstProcess, giveIds } from './namespaces.js'
+import { firstProcess, mapUserIds } from './namespaces.js'
 import { type Relay, relay } from './relay.js'
-import { removeCgroups } from './remains.js'
+import { removeCgroups } from './cleanup.js'
 import { startServiceAccess } from '../../services/service-access.js'
 
 const configName = 'machine.json'
@@ -42,7 +42,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
     // Relative names keep the socket paths within the length limit.
     process.chdir(dir)
     for (const name of readdirSync('.')) remove(name)
-    writeFileWhole(configName, `${JSON.stringify({ ...config, kind: 'guest' })}\n`)
+    writeFileAtomically(configName, `${JSON.stringify({ ...config, kind: 'guest' })}\n`)
     const relays = await openRelays(config, deps)
     const services = await startServiceAccess(config.services, deps)
     const child = spawnBound('unshare', hostCommand(config, dir))
@@ -59,20 +59,20 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
     }, fail)
     const stop = async ({ crash = false } = {}) => {
       stopping = true
-      const asked = crash ? undefined : askControl(socketNames.control, { op: 'stop' }, stopMsMax).catch(() => undefined)
+      const asked = crash ? undefined : sendControlRequest(socketNames.control, { op: 'stop' }, stopMsMax).catch(() => undefined)
       await Promise.race([asked, ended])
       child.kill('SIGKILL')
       await ended
       await clear()
     }
     try {
-      writeFileWhole('resolv.conf', 'nameserver 10.0.2.3\n')
+      writeFileAtomically('resolv.conf', 'nameserver 10.0.2.3\n')
       const pid = child.pid as number
       if (process.getuid?.() !== 0) {
-        await giveIds(pid, deps.clock)
-        writeFileWhole(mappedName, '')
+        await mapUserIds(pid, deps.clock)
+        writeFileAtomically(mappedName, '')
       }
-      openWayOut(await firstProcess(pid, deps.clock), deps)
+      startEgress(await firstProcess(pid, deps.clock), deps)
       const failed = ended.then(() => Promise.reject(new Error("the node's container host exited")))
       await untilAborted(Promise.race([untilReady(deps), failed]), interrupted)
     } catch (error) {
@@ -101,7 +101,7 @@ function hostCommand({ root, name, address, apiServers, command, mounts }: Conta
     entry,
     'machine',
     '--config',
-    `${meetingPlace}/${configName}`,
+    `${socketDirectory}/${configName}`,
   ]
   const mountWords = mounts.flatMap(({ source, target, readOnly }) => [source, target, readOnly ? 'ro' : 'rw'])
   const paths = [String(binds.length), ...binds, String(mounts.length), ...mountWords]
@@ -129,7 +129,7 @@ async function untilReady({ clock }: ComponentDeps): Promise<void> {
   const endMs = clock.monotonic() + readyMsMax
   for (;;) {
     try {
-      return await askControl(socketNames.control, { op: 'ready' }, readyMsMax)
+      return await sendControlRequest(socketNames.control, { op: 'ready' }, readyMsMax)
     } catch (error) {
       if (clock.monotonic() > endMs || (error instanceof QuorateError && error.code !== 'Unreachable')) throw error
       await clock.sleep(pollMs)
@@ -138,7 +138,7 @@ async function untilReady({ clock }: ComponentDeps): Promise<void> {
 }
 
 /** Gives pods egress through user-mode networking. Without it, they reach only each other and the cluster. */
-function openWayOut(pid: number, { logger }: ComponentDeps): void {
+function startEgress(pid: number, { logger }: ComponentDeps): void {
   const child = spawnBound('slirp4netns', ['--configure', '--mtu=65520', '--disable-host-loopback', String(pid), 'tap0'])
   let words = ''
   child.stderr.setEncoding('utf8').on('data', (text: string) => (words = (words + text).slice(-1_000)))

@@ -27,10 +27,10 @@ describe('the egress of a container host', () => {
   /** Sends the text, and returns everything that the peer sends until it closes the connection. */
   function ask(path: string, text: string): Promise<string> {
     return new Promise((resolve, reject) => {
-      let heard = ''
+      let received = ''
       const socket = connect({ path, allowHalfOpen: true }, () => socket.end(text))
-      socket.setEncoding('utf8').on('data', (chunk: string) => (heard += chunk))
-      socket.once('end', () => resolve(heard))
+      socket.setEncoding('utf8').on('data', (chunk: string) => (received += chunk))
+      socket.once('end', () => resolve(received))
       socket.once('error', reject)
     })
   }

@@ -7,11 +7,11 @@ import { pollUntil } from '../../../base/poll.js'
 import { subordinateRange, writeIdMaps } from './id-maps.js'
 
 const pollMs = 10
-const patienceMs = 30_000
+const timeoutMs = 30_000
 
 /** Writes the ID maps of a process that was just started as `unshare --user`. */
-export async function giveIds(pid: number, clock: Clock): Promise<void> {
-  await until('timed out waiting for unshare to create the user namespace', clock, () => isApart(pid, 'user'))
+export async function mapUserIds(pid: number, clock: Clock): Promise<void> {
+  await until('timed out waiting for unshare to create the user namespace', clock, () => hasOwnNamespace(pid, 'user'))
   const { username: name, uid, gid } = userInfo()
   const users = subordinateRange(readFileSync('/etc/subuid', 'utf8'), { name, id: uid })
   const groups = subordinateRange(readFileSync('/etc/subgid', 'utf8'), { name, id: uid })
@@ -25,13 +25,13 @@ export async function firstProcess(unshare: number, clock: Clock): Promise<numbe
   let found = 0
   await until('timed out waiting for unshare to create the PID and network namespaces', clock, () => {
     const children = readFileSync(`/proc/${unshare}/task/${unshare}/children`, 'utf8').trim().split(' ').map(Number)
-    found = children.find((pid) => pid > 0 && isApart(pid, 'pid') && isApart(pid, 'net')) ?? 0
+    found = children.find((pid) => pid > 0 && hasOwnNamespace(pid, 'pid') && hasOwnNamespace(pid, 'net')) ?? 0
     return found > 0
   })
   return found
 }
 
-function isApart(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
+function hasOwnNamespace(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
   try {
     return readlinkSync(`/proc/${pid}/ns/${kind}`) !== readlinkSync(`/proc/self/ns/${kind}`)
   } catch {
@@ -40,5 +40,5 @@ function isApart(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
 }
 
 async function until(fault: string, clock: Clock, done: () => boolean): Promise<void> {
-  if (!(await pollUntil({ clock, timeoutMs: patienceMs, intervalMs: pollMs }, done))) throw new QuorateError('HostNotMade', fault)
+  if (!(await pollUntil({ clock, timeoutMs, intervalMs: pollMs }, done))) throw new QuorateError('HostNotMade', fault)
 }

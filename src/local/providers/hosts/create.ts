@@ -10,7 +10,7 @@ import type { ProviderOptions } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import { reservedBlocks } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
-import { busy, type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
+import { portInUse, type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
 import { packageLayer } from '../../linux/namespaces/package-layer.js'
 import { type HostRole, type LabHost, type LabState, planHosts } from './lab-state.js'
 import { Lab } from './lab.js'
@@ -38,7 +38,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   ]
   await checkPortMappings(options.layout)
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
-    throw busy(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
+    throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   const root = await chooseRoot(context, options)
   const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
   const lab = new Lab(context, {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { QuorateError } from '../../../base/errors.js'
-import { writeFileWhole } from '../../../base/node/files.js'
+import { writeFileAtomically } from '../../../base/node/files.js'
 import type { Client } from '../../../client/client.js'
 import { currentCluster, currentUser, parseKubeconfig } from '../../../client/kubeconfig/config.js'
 import { connectAsAdmin } from '../../api/api-access.js'
@@ -21,7 +21,7 @@ export async function refreshKubeconfig(lab: Lab): Promise<boolean> {
       .then((content) => outerKubeconfig(lab, content))
       .catch(() => undefined)
     if (text === undefined) continue
-    writeFileWhole(lab.paths.kubeconfig, text)
+    writeFileAtomically(lab.paths.kubeconfig, text)
     return true
   }
   return existsSync(lab.paths.kubeconfig)

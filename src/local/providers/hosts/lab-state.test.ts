@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { realClock } from '../../../base/real-clock.js'
 import type { LocalContext } from '../../context.js'
 import { clusterPaths } from '../../home/paths.js'
@@ -26,7 +26,7 @@ afterEach(() => rmSync(context.home, { recursive: true, force: true }))
 
 function save(text: string) {
   const paths = clusterPaths(context.home, 'lab')
-  writeFileWhole(paths.state, text)
+  writeFileAtomically(paths.state, text)
   return paths
 }
 

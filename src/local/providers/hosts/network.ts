@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
-import { remove, writeFileWhole } from '../../../base/node/files.js'
+import { remove, writeFileAtomically } from '../../../base/node/files.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
 import { registryRelays } from '../../config/layout/registries.js'
 import { servicesSocket } from '../../home/paths.js'
-import { becomesFree, busy, isPortFree } from '../../home/port-allotment.js'
+import { becomesFree, portInUse, isPortFree } from '../../home/port-allotment.js'
 import { programPath } from '../../linux/container-needs.js'
 import { mappingForwards } from '../../services/forwards.js'
 import { apiSocket, type InnerGatewayConfig, type OuterGatewayConfig, tunnelSocket } from './gateway.js'
@@ -47,7 +47,7 @@ export async function stopNetwork(lab: Lab): Promise<void> {
 async function startGateway(lab: Lab): Promise<void> {
   const { state, paths, context } = lab
   if (!(await becomesFree(() => isPortFree(state.apiPort), context.clock)))
-    throw busy(state.apiPort, 'the API', "Stop the process that listens on the port. The cluster's data is intact.")
+    throw portInUse(state.apiPort, 'the API', "Stop the process that listens on the port. The cluster's data is intact.")
   const socket = join(paths.run, apiSocket)
   remove(socket)
   const [command = '', ...args] = writeOuterConfig(lab)
@@ -93,6 +93,6 @@ function controlPlaneAddresses(): string[] {
 
 function writeConfig({ paths, context }: Lab, config: OuterGatewayConfig | InnerGatewayConfig): string[] {
   const file = join(paths.run, `${config.kind}.json`)
-  writeFileWhole(file, `${JSON.stringify(config)}\n`)
+  writeFileAtomically(file, `${JSON.stringify(config)}\n`)
   return [context.launcher.node, context.launcher.entry, 'machine', '--config', file]
 }

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
-import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
 import { kubeconfigText } from '../../../pki/kubeconfig.js'
@@ -19,7 +19,7 @@ import { controlPlanePorts, etcdMemberPorts, fleetPort, loadBalancerPort } from 
 import {
   type AdminConfigs,
   createAdminConfigs,
-  createAuthorities,
+  createCas,
   type Credentials,
   writeControlPlaneCredentials,
   writeEtcdMemberCredentials,
@@ -61,11 +61,11 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   makeDirectory(paths.dir)
   const nowMs = clock.now()
   const state = plan(context, { ...shape, etcdVersion }, nowMs)
-  const pki = await createAuthorities(paths, nowMs)
+  const pki = await createCas(paths, nowMs)
   const cluster: ProcessCluster = { state, paths, processes: processesOf(context, paths) }
   const credentials: Credentials = { state, paths, pki, nowMs }
   const admins = await createAdminConfigs(credentials)
-  writeFileWhole(paths.kubeconfig, kubeconfigText(admins.user))
+  writeFileAtomically(paths.kubeconfig, kubeconfigText(admins.user))
   await Promise.all([
     writeFleetCredentials(credentials),
     ...(state.realNode ? [writeRealNodeCredentials(credentials, state.realNode)] : []),
@@ -128,8 +128,8 @@ export async function writeControlPlane(credentials: Credentials, controlPlane: 
     loadBalancerCidr: loadBalancerCidr(realNode?.runtime ?? 'sim', portBlock),
     settings,
   })
-  for (const [file, text] of Object.entries(manifests)) writeFileWhole(join(root, 'etc/kubernetes/manifests', file), text)
-  writeFileWhole(join(root, 'var/lib/kubelet/config.yaml'), kubeletConfigText(settings, controlPlane.ports))
+  for (const [file, text] of Object.entries(manifests)) writeFileAtomically(join(root, 'etc/kubernetes/manifests', file), text)
+  writeFileAtomically(join(root, 'var/lib/kubelet/config.yaml'), kubeletConfigText(settings, controlPlane.ports))
   makeDirectory(join(root, 'var/log'))
   await writeControlPlaneCredentials(credentials, controlPlane, admins)
 }
@@ -154,7 +154,7 @@ function writeEtcdManifests({ state, paths }: ProcessCluster, version: EtcdVersi
       dataDir: '/var/lib/etcd',
       version,
     })
-    writeFileWhole(join(paths.node(name), 'etc/kubernetes/manifests/etcd.yaml'), manifestText(pod))
+    writeFileAtomically(join(paths.node(name), 'etc/kubernetes/manifests/etcd.yaml'), manifestText(pod))
     makeDirectory(join(paths.node(name), 'var/lib/etcd'))
   }
 }

@@ -1,6 +1,6 @@
 /** The files of the fleet, the process of all simulated workers. */
 import { join } from 'node:path'
-import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
+import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import type { ClusterState } from './state.js'
 
@@ -31,7 +31,7 @@ export function pausedWorkers(paths: ClusterPaths): string[] {
 
 /** Sets the workers that are paused, and notifies the fleet. */
 export function setPausedWorkers(cluster: { state: ClusterState; paths: ClusterPaths }, names: readonly string[]): void {
-  writeFileWhole(pausedWorkersFile(cluster.paths), names.join('\n'))
+  writeFileAtomically(pausedWorkersFile(cluster.paths), names.join('\n'))
   writeFleetNodes(cluster)
 }
 
@@ -51,5 +51,5 @@ export function writeFleetNodes({ state, paths }: { state: ClusterState; paths: 
       capacity,
       ...(stopped ? { stopped } : {}),
     }))
-  writeFileWhole(fleetFiles(paths).nodes, `${JSON.stringify({ nodes })}\n`)
+  writeFileAtomically(fleetFiles(paths).nodes, `${JSON.stringify({ nodes })}\n`)
 }

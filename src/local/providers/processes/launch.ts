@@ -1,7 +1,7 @@
 /** Starts the processes of a cluster after checking that their ports are free. */
 import type { LocalContext } from '../../context.js'
 import { reservedPorts } from '../../home/cluster-state.js'
-import { type ControlPlanePorts, isPortFree, loadBalancerPort, becomesFree, busy } from '../../home/port-allotment.js'
+import { type ControlPlanePorts, isPortFree, loadBalancerPort, becomesFree, portInUse } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
@@ -69,7 +69,7 @@ async function checkPorts(context: LocalContext, { state, processes }: ProcessCl
   processes.resume(name)
   await Promise.all(
     portsOf(state, name).map(async ({ port, use }) => {
-      if (!(await becomesFree(() => isPortFree(port), context.clock))) throw busy(port, use, busyRemedy(context, state, port))
+      if (!(await becomesFree(() => isPortFree(port), context.clock))) throw portInUse(port, use, busyRemedy(context, state, port))
     }),
   )
 }

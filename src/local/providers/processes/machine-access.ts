@@ -1,7 +1,7 @@
 /** The requests that commands send to a node process over its control socket. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { LocalContext } from '../../context.js'
-import { askControl } from '../../home/control.js'
+import { sendControlRequest } from '../../home/control.js'
 import type { ProcessCluster } from './process-cluster.js'
 
 /** The static pods of a node with their status, as its kubelet knows them. */
@@ -11,17 +11,17 @@ export function machinePods(
   node: string,
   timeoutMs: number,
 ): Promise<readonly Pod[]> {
-  return askControl(platform.socketAddress(paths.socket(node)), { op: 'pods' }, timeoutMs)
+  return sendControlRequest(platform.socketAddress(paths.socket(node)), { op: 'pods' }, timeoutMs)
 }
 
 /** Returns the error of each invalid static pod manifest, by file. */
-export function manifestFaults(
+export function manifestErrors(
   { platform }: LocalContext,
   { paths }: ProcessCluster,
   node: string,
   timeoutMs: number,
 ): Promise<Readonly<Record<string, string>>> {
-  return askControl(platform.socketAddress(paths.socket(node)), { op: 'faults' }, timeoutMs)
+  return sendControlRequest(platform.socketAddress(paths.socket(node)), { op: 'faults' }, timeoutMs)
 }
 
 /** Terminates a component as SIGKILL would. */
@@ -30,5 +30,5 @@ export async function killComponent(
   { paths }: ProcessCluster,
   { node, component, timeoutMs }: { node: string; component: string; timeoutMs: number },
 ): Promise<void> {
-  await askControl(platform.socketAddress(paths.socket(node)), { op: 'kill', component }, timeoutMs)
+  await sendControlRequest(platform.socketAddress(paths.socket(node)), { op: 'kill', component }, timeoutMs)
 }

@@ -11,7 +11,7 @@ import { controlPlanesMax } from '../../config/quorum.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { writeState } from '../../home/cluster-state.js'
 import type { StartedProcess } from '../../home/process-table.js'
-import { createAdminConfigs, readAuthorities } from './certificates/credentials.js'
+import { createAdminConfigs, readClusterPki } from './certificates/credentials.js'
 import { checkCas, dueCertificates } from './certificates/renewal.js'
 import { plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
 import { writeFleetNodes } from './fleet-nodes.js'
@@ -19,7 +19,7 @@ import { startProcess } from './launch.js'
 import { checkNotPaused, resumeIfPaused } from './pause.js'
 import { connectAsSuperAdmin, type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
-import { nodesReady } from './ready.js'
+import { waitForNodes } from './ready.js'
 import { failure, untilListening } from './started.js'
 import { type ClusterState, type ControlPlane, nodeNames } from './state.js'
 import { nodeUnknown } from './targets.js'
@@ -82,7 +82,7 @@ async function addControlPlanes(context: LocalContext, cluster: ProcessCluster, 
   const planned = freeNumbers(state.controlPlanes, 'cp-', count).map((number) => plannedControlPlane(state.portBlock, number - 1, settings))
   const added = inZones(planned, state.settings?.zones, state.controlPlanes)
   const after = { ...cluster, state: { ...state, controlPlanes: [...state.controlPlanes, ...added] } }
-  const credentials = { state: after.state, paths, pki: readAuthorities(paths), nowMs: context.clock.now() }
+  const credentials = { state: after.state, paths, pki: readClusterPki(paths), nowMs: context.clock.now() }
   const admins = await createAdminConfigs(credentials)
   for (const controlPlane of added) await writeControlPlane(credentials, controlPlane, admins)
   writeState(paths, after.state)
@@ -124,7 +124,7 @@ async function waitFor(
   const cancel = context.clock.timer(waitMs, () => late.abort())
   try {
     const wait = { signal: late.signal, forReady: true, onProgress: () => undefined }
-    await Promise.race([nodesReady(context, { ...cluster, state: only }, client, wait), ...started.map(failure)])
+    await Promise.race([waitForNodes(context, { ...cluster, state: only }, client, wait), ...started.map(failure)])
   } finally {
     late.abort()
     cancel()

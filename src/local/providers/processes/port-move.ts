@@ -1,7 +1,7 @@
 /** Keeps a stopped cluster startable when another program has taken its ports: the cluster moves to a free block. */
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { readIfPresent, writeFileWhole } from '../../../base/node/files.js'
+import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
 import { fieldValues, replaceField } from '../../api/kubeconfig-fields.js'
 import type { LocalContext } from '../../context.js'
@@ -98,7 +98,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
   for (const file of filesWithPorts(cluster)) {
     const text = readTextFileIfPresent(file) ?? ''
     const moved = withNewPorts(text, newPort)
-    if (moved !== text) writeFileWhole(file, moved, { durable: true })
+    if (moved !== text) writeFileAtomically(file, moved, { durable: true })
   }
   // The CA identifies this cluster's context, because a cluster of the same name in another home may have replaced it.
   const ca = Buffer.from(readIfPresent(join(cluster.paths.pki, 'ca.crt')) ?? '').toString('base64')

@@ -11,7 +11,7 @@ import type { LocalContext } from '../../context.js'
 import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
 import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
 import { pausedWorkers } from './fleet-nodes.js'
-import { machinePods, manifestFaults } from './machine-access.js'
+import { machinePods, manifestErrors } from './machine-access.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { fleetProcess, processNames, storeProcess } from './process-specs.js'
 import type { ControlPlane } from './state.js'
@@ -133,7 +133,7 @@ async function componentsOf(
   if (paused || pid === undefined) return names.map((name) => ({ name, node, state: paused ? 'Paused' : 'Off', ready: false, restarts: 0 }))
   const asked = await Promise.all([
     machinePods(context, cluster, node, timeoutMs),
-    manifestFaults(context, cluster, node, timeoutMs),
+    manifestErrors(context, cluster, node, timeoutMs),
   ]).catch(() => undefined)
   const [pods, faults = {}] = asked ?? []
   return names.map((name) => {

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { permissiveSimulation } from '../../../api/simulation.js'
 import { socketUrl } from '../../../base/local-socket.js'
-import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
 import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
@@ -47,9 +47,9 @@ export function processNames({ store, controlPlanes, etcdMembers, realNode }: Cl
 
 /** Returns the command, arguments and environment of a process. `name` must be one of `processNames`. */
 export function processSpec(context: LocalContext, cluster: ProcessCluster, name: string): ProcessSpec {
-  if (name === storeProcess) return withinCluster(storeSpec(context, cluster))
-  if (name === balancerProcess) return withinCluster(balancerSpec(context, cluster))
-  if (name === fleetProcess) return withinCluster(fleetSpec(context, cluster))
+  if (name === storeProcess) return withoutExtraCas(storeSpec(context, cluster))
+  if (name === balancerProcess) return withoutExtraCas(balancerSpec(context, cluster))
+  if (name === fleetProcess) return withoutExtraCas(fleetSpec(context, cluster))
   if (name === cluster.state.realNode?.name) return realNodeSpec(context, cluster, cluster.state.realNode)
   const member = cluster.state.etcdMembers.find((each) => each.name === name)
   return member ? etcdMemberSpec(context, cluster, member) : machineSpec(context, cluster, name)
@@ -70,7 +70,7 @@ function nodeCommand({ launcher }: LocalContext, name: string, flags: readonly s
  * Clears NODE_EXTRA_CA_CERTS for a process that trusts only the cluster's CAs. Node.js reads that file at startup, which costs each process
  * about 0.1 seconds of CPU time.
  */
-function withinCluster(spec: ProcessSpec): ProcessSpec {
+function withoutExtraCas(spec: ProcessSpec): ProcessSpec {
   return { ...spec, env: { ...spec.env, NODE_EXTRA_CA_CERTS: '' } }
 }
 
@@ -175,5 +175,5 @@ function writeMachineConfig(context: LocalContext, cluster: ProcessCluster, { na
       ...simulationFlags(state),
     ],
   }
-  writeFileWhole(machineConfigFile(paths.node(name)), `${JSON.stringify(config, null, 2)}\n`)
+  writeFileAtomically(machineConfigFile(paths.node(name)), `${JSON.stringify(config, null, 2)}\n`)
 }

@@ -12,7 +12,7 @@ import { resources } from '../../../client/resources.js'
 import { testApiServer } from '../../../client/testdata/api-server.js'
 import type { LocalContext } from '../../context.js'
 import type { ProcessCluster } from './process-cluster.js'
-import { makeUsable, nodesReady } from './ready.js'
+import { createBootstrapObjects, waitForNodes } from './ready.js'
 
 type Verb = 'create' | 'patch'
 
@@ -43,7 +43,7 @@ describe('the objects of a new cluster', () => {
     writeFileSync(join(pki, 'ca.crt'), 'a certificate')
     const state = { name: 'test', apiPort: 6443, realNode: { runtime: 'cri', name: 'node-1' } }
     const cluster = { state, paths: { pki } } as unknown as ProcessCluster
-    await makeUsable(context, cluster, losesFirst(client, resources.services, 'create', 'back'), AbortSignal.timeout(10_000))
+    await createBootstrapObjects(context, cluster, losesFirst(client, resources.services, 'create', 'back'), AbortSignal.timeout(10_000))
     expect((await client.resource(resources.services).get('kube-system', 'kube-dns')).metadata.name).toBe('kube-dns')
     rmSync(pki, { recursive: true })
     await stop()
@@ -57,7 +57,7 @@ describe('waiting for the nodes of a new cluster', () => {
     await client.resource<Node>(resources.nodes).create({ metadata: { name: 'a' }, status: { conditions } } as Node)
     const cluster = { state: { name: 'test', controlPlanes: [], workers: [{ name: 'a' }, { name: 'b' }] } } as unknown as ProcessCluster
     const late = new AbortController()
-    const waiting = nodesReady(context, cluster, client, { signal: late.signal, forReady: true, onProgress: () => late.abort() })
+    const waiting = waitForNodes(context, cluster, client, { signal: late.signal, forReady: true, onProgress: () => late.abort() })
     await expect(waiting).rejects.toThrow('a: the runtime is down\n  b: its kubelet has not registered it')
     await stop()
   })
@@ -67,7 +67,7 @@ describe('waiting for the nodes of a new cluster', () => {
     const nodes = client.resource<Node>(resources.nodes)
     await nodes.create({ metadata: { name: 'cp-1' } } as Node)
     const cluster = { state: { name: 'test', controlPlanes: [{ name: 'cp-1' }], workers: [] } } as unknown as ProcessCluster
-    await nodesReady(context, cluster, losesFirst(client, resources.nodes, 'patch', 'there'), {
+    await waitForNodes(context, cluster, losesFirst(client, resources.nodes, 'patch', 'there'), {
       signal: AbortSignal.timeout(10_000),
       forReady: false,
       onProgress: () => undefined,

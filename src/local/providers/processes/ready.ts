@@ -15,7 +15,7 @@ import { defaultStorageClass } from '../../../controllers/host-path-provisioner/
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
 import { bootstrapObjects } from '../../../manifests/bootstrap-objects.js'
 import { replaceField } from '../../api/kubeconfig-fields.js'
-import { addOnObjects, createObjects, insist } from '../../api/objects.js'
+import { addOnObjects, createObjects, retryUntilAborted } from '../../api/objects.js'
 import { commandOn, type LocalContext } from '../../context.js'
 import { apiUrl } from '../../home/cluster-state.js'
 import { quotedLines } from '../../logs/log-excerpt.js'
@@ -28,7 +28,12 @@ import { type ClusterState, nodeNames } from './state.js'
 const pollMs = 50
 
 /** Waits until the API responds through the load balancer, and creates kubeadm's objects. */
-export async function makeUsable(context: LocalContext, cluster: ProcessCluster, client: Client, signal: AbortSignal): Promise<void> {
+export async function createBootstrapObjects(
+  context: LocalContext,
+  cluster: ProcessCluster,
+  client: Client,
+  signal: AbortSignal,
+): Promise<void> {
   const caPem = readFileSync(join(cluster.paths.pki, 'ca.crt'), 'utf8')
   const objects: KubeObject[] = [
     ...bootstrapObjects({ serverUrl: apiUrl(cluster.state), caPem, kubeletConfig: kubeletConfigText(cluster.state.settings) }),
@@ -42,7 +47,7 @@ export async function makeUsable(context: LocalContext, cluster: ProcessCluster,
 /** Updates the API's address in the cluster-info ConfigMap after the cluster has moved to other ports. */
 export async function republishAddress(context: LocalContext, cluster: ProcessCluster, client: Client, signal: AbortSignal): Promise<void> {
   const configMaps = client.resource<ConfigMap>(resources.configMaps)
-  await insist(context, signal, async () => {
+  await retryUntilAborted(context, signal, async () => {
     const { data } = await configMaps.get('kube-public', 'cluster-info')
     const kubeconfig =
       data?.kubeconfig &&
@@ -52,8 +57,8 @@ export async function republishAddress(context: LocalContext, cluster: ProcessCl
 }
 
 /** Waits for the ServiceAccount of the default namespace, without which pods cannot be created there. */
-export async function podsWelcome(context: LocalContext, client: Client, signal: AbortSignal): Promise<void> {
-  await insist(context, signal, () => client.resource(resources.serviceAccounts).get('default', 'default'))
+export async function waitForDefaultServiceAccount(context: LocalContext, client: Client, signal: AbortSignal): Promise<void> {
+  await retryUntilAborted(context, signal, () => client.resource(resources.serviceAccounts).get('default', 'default'))
 }
 
 const controlPlaneLabels = {
@@ -78,7 +83,7 @@ export interface NodesWait {
 /**
  * Waits until all nodes are Ready. It labels the control plane nodes as they register, because a kubelet may not set these labels itself.
  */
-export async function nodesReady(
+export async function waitForNodes(
   { clock }: LocalContext,
   { state }: ProcessCluster,
   client: Client,

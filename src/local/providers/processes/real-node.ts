@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../api/object.js'
 import type { PodSpec } from '../../../api/types/core-v1.js'
 import { kubernetesVersion } from '../../../api/version.js'
 import { hostnameLabel } from '../../../api/well-known.js'
-import { makeDirectory, writeFileWhole } from '../../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { dnsManifests } from '../../../dns/manifests.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { networkManifests } from '../../../network/manifests.js'
@@ -18,8 +18,8 @@ import type { LocalContext } from '../../context.js'
 import { apiUrl } from '../../home/cluster-state.js'
 import { servicesSocket, tunnelSocket } from '../../home/paths.js'
 import { controlPlanePorts, realNodePort } from '../../home/port-allotment.js'
-import { type ContainerHostConfig, meetingPlace, socketNames } from '../../linux/container-host/config.js'
-import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/remains.js'
+import { type ContainerHostConfig, socketDirectory, socketNames } from '../../linux/container-host/config.js'
+import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/cleanup.js'
 import { cniDirectory } from '../../linux/container-needs.js'
 import { mappingForwards } from '../../services/forwards.js'
 import type { ServiceAccessConfig } from '../../services/service-access.js'
@@ -67,7 +67,7 @@ interface RealNodeFiles {
 export function writeRealNode(context: LocalContext, cluster: ProcessCluster, { node, file }: RealNodeFiles): void {
   const config = node.runtime === 'cri' ? containerHost(context, cluster, node) : processMachine(context, cluster, node)
   makeDirectory(join(cluster.paths.node(node.name), 'var/log'))
-  writeFileWhole(file, `${JSON.stringify(config, null, 2)}\n`)
+  writeFileAtomically(file, `${JSON.stringify(config, null, 2)}\n`)
 }
 
 function kubeletFlags({ name: node, address, settings }: RealNode): string[] {
@@ -85,7 +85,7 @@ function writeKubeletConfig(
   { name: node, kubeletPort: port }: RealNode,
   more: Omit<RealNodeKubelet, 'port'>,
 ): void {
-  writeFileWhole(join(paths.node(node), 'var/lib/kubelet/config.yaml'), realNodeConfigText(state.settings, { port, ...more }))
+  writeFileAtomically(join(paths.node(node), 'var/lib/kubelet/config.yaml'), realNodeConfigText(state.settings, { port, ...more }))
 }
 
 /**
@@ -115,7 +115,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     host: controlPlaneAddress(index),
     port: controlPlanePorts(state.portBlock, index).apiServer,
   }))
-  writeKubeletConfig(cluster, node, { endpoint: `unix://${meetingPlace}/${socketNames.containerd}`, address: '0.0.0.0', cgroupRoot })
+  writeKubeletConfig(cluster, node, { endpoint: `unix://${socketDirectory}/${socketNames.containerd}`, address: '0.0.0.0', cgroupRoot })
   return {
     kind: 'containers',
     name: node.name,

@@ -9,7 +9,7 @@ import { type UpOptions, type Progress, checkControlPlaneCount } from '../../con
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { reservedBlocks, apiUrl, runtimeKinds } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
-import { busy, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
+import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
 import { renewalMessage, renewCertificates } from './certificates/renewal.js'
@@ -20,7 +20,7 @@ import { resumeAll } from './pause.js'
 import { finishMove, securePorts } from './port-move.js'
 import { serves } from './probes.js'
 import { connectAsSuperAdmin, findProcessCluster, type ProcessCluster } from './process-cluster.js'
-import { makeUsable, nodesReady, podsWelcome, republishAddress } from './ready.js'
+import { createBootstrapObjects, waitForNodes, waitForDefaultServiceAccount, republishAddress } from './ready.js'
 import { failure, watchStaticPods, withLoggedProblems } from './started.js'
 import { type ControlPlane, nodeNames } from './state.js'
 
@@ -128,22 +128,22 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
   const client = connectAsSuperAdmin(context, cluster)
   const wait = async () => {
     progress.working('Waiting for the API')
-    await makeUsable(context, cluster, client, waiting)
+    await createBootstrapObjects(context, cluster, client, waiting)
     if (launched.hasMoved) await republishAddress(context, cluster, client, waiting)
     progress.done(`The API is available at ${apiUrl(cluster.state)}`)
-    await nodesReady(context, cluster, client, {
+    await waitForNodes(context, cluster, client, {
       signal: waiting,
       forReady: waitMs > 0,
       onProgress: ({ ready, of, missing }) =>
         progress.working(`${ready} of ${of} nodes are Ready, waiting for ${missing.join(', ') || 'the control plane'}`),
     })
-    if (waitMs > 0) await podsWelcome(context, client, waiting)
+    if (waitMs > 0) await waitForDefaultServiceAccount(context, client, waiting)
     await Promise.all(cluster.state.controlPlanes.map((each) => untilServing(context, cluster, each, waiting)))
     if (waitMs > 0) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
   }
   try {
     const crashed = watchStaticPods(context, cluster, started, waiting)
-    const usable = Promise.all([wait(), startDying(context, launched, waiting)])
+    const usable = Promise.all([wait(), restartJustKilled(context, launched, waiting)])
     await Promise.race([usable, crashed.then(() => usable), ...started.map(failure)])
   } catch (error) {
     const timedOut = late.signal.aborted
@@ -171,7 +171,7 @@ async function untilServing(
 }
 
 /** Starts the processes that were killed just before this command, and that still seemed to be running when it checked. */
-async function startDying(context: LocalContext, { cluster, started }: Launched, signal: AbortSignal): Promise<void> {
+async function restartJustKilled(context: LocalContext, { cluster, started }: Launched, signal: AbortSignal): Promise<void> {
   const own = new Set(started.map(({ name }) => name))
   await context.clock.sleep(dyingMs, signal).catch(() => undefined)
   if (signal.aborted || own.size === 0) return
@@ -181,7 +181,7 @@ async function startDying(context: LocalContext, { cluster, started }: Launched,
 async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<ProcessCluster> {
   const apiPort = options.apiPort ?? defaults.apiPort
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
-    throw busy(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
+    throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   await checkPortMappings(options.layout)
   const runtime = runtimeKinds.find((kind) => kind === options.runtime) ?? defaults.runtime
   const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))

@@ -30,7 +30,7 @@ const noVictims = unresolvable('DefaultPreemption', 'No preemption victims found
  * Returns a minimal set of victims that lets `pod` fit on the node, or the reason that preemption does not help. It restores the cache
  * afterward.
  */
-export function dryRun({ cycle, snapshot, pod, failure: { filters }, budgets }: DryRun, slot: number): Candidate | NodeStatus {
+export function selectVictimsOnNode({ cycle, snapshot, pod, failure: { filters }, budgets }: DryRun, slot: number): Candidate | NodeStatus {
   const { nodes } = snapshot
   const present = nodes.pods[slot] as PodInfo[]
   const lower = present.filter(({ priority }) => priority < pod.priority)
@@ -46,7 +46,7 @@ export function dryRun({ cycle, snapshot, pod, failure: { filters }, budgets }: 
     cycle.removePod(victim, slot, filters)
     gone.add(victim)
   }
-  const giveBack = (victim: PodInfo) => {
+  const restore = (victim: PodInfo) => {
     cycle.addPod(victim, slot, filters)
     gone.delete(victim)
   }
@@ -56,17 +56,17 @@ export function dryRun({ cycle, snapshot, pod, failure: { filters }, budgets }: 
   if (fitsAtAll) {
     const { breaking, allowed } = splitByBudgets(byImportance(lower), budgets)
     // Reprieve as many pods as possible, in order of importance and starting with those that a PDB protects.
-    const mustGo = (victim: PodInfo) => {
-      giveBack(victim)
+    const mustEvict = (victim: PodInfo) => {
+      restore(victim)
       if (fits()) return false
       take(victim)
       return true
     }
-    for (const victim of breaking) if (mustGo(victim)) violations++
-    for (const victim of allowed) mustGo(victim)
+    for (const victim of breaking) if (mustEvict(victim)) violations++
+    for (const victim of allowed) mustEvict(victim)
   }
   const victims = byImportance([...gone])
-  for (const victim of victims) giveBack(victim)
+  for (const victim of victims) restore(victim)
   // Restore the pod order, because it breaks ties between victims.
   present.splice(0, present.length, ...order)
   if (!fitsAtAll) return set.statuses[slot] as NodeStatus
@@ -98,7 +98,7 @@ function startedMs({ pod }: PodInfo, nowMs: number): number {
 }
 
 /** Returns the candidate with the lowest rank. On a tie, the first one wins. */
-export function leastLoss(candidates: readonly Candidate[], nowMs: number): Candidate | undefined {
+export function pickOneNodeForPreemption(candidates: readonly Candidate[], nowMs: number): Candidate | undefined {
   let best: Candidate | undefined
   let bestRank: readonly number[] = []
   for (const candidate of candidates) {

@@ -5,7 +5,7 @@ import { fitMessage } from '../../framework/fit-error.js'
 import type { PreemptionOptions } from '../../framework/profile.js'
 import { isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
 import type { Random } from '../../../base/random.js'
-import { type Candidate, type DryRun, dryRun, leastLoss } from './candidates.js'
+import { type Candidate, type DryRun, selectVictimsOnNode, pickOneNodeForPreemption } from './candidates.js'
 
 export type Preemption =
   | { readonly kind: 'preempt'; readonly candidate: Candidate }
@@ -21,15 +21,15 @@ export function findPreemption(run: DryRun, options: PreemptionOptions, random: 
   if (reason) return { kind: 'not eligible', message: `preemption: ${reason}` }
   const { failure, snapshot, nowMs } = run
   const potential = failure.preFilter ? [] : [...snapshot.nodes.order].filter((slot) => failure.statuses[slot]?.code === 'unschedulable')
-  const { candidates, statuses } = dryRuns(run, potential, options, random)
-  const candidate = leastLoss(candidates, nowMs)
+  const { candidates, statuses } = dryRunPreemption(run, potential, options, random)
+  const candidate = pickOneNodeForPreemption(candidates, nowMs)
   if (candidate) return { kind: 'preempt', candidate }
   const all = [...snapshot.nodes.order].map((slot) => statuses.get(slot) ?? notHelpful)
   return { kind: 'useless', message: `preemption: ${fitMessage({ nodeCount: all.length, statuses: all })}` }
 }
 
 /** Like upstream, searches from a random offset until it has enough candidates, including one that violates no PDB. */
-function dryRuns(run: DryRun, slots: readonly number[], options: PreemptionOptions, random: Random) {
+function dryRunPreemption(run: DryRun, slots: readonly number[], options: PreemptionOptions, random: Random) {
   const share = Math.floor((slots.length * options.minCandidateNodesPercentage) / 100)
   const enough = Math.min(slots.length, Math.max(share, options.minCandidateNodesAbsolute))
   const offset = Math.floor(random.next() * slots.length)
@@ -38,7 +38,7 @@ function dryRuns(run: DryRun, slots: readonly number[], options: PreemptionOptio
   let keepsBudgets = false
   for (let i = 0; i < slots.length && !(candidates.length >= enough && keepsBudgets); i++) {
     const slot = slots[(offset + i) % slots.length] as number
-    const found = dryRun(run, slot)
+    const found = selectVictimsOnNode(run, slot)
     if (isStatus(found)) statuses.set(slot, found)
     else {
       candidates.push(found)
@@ -54,13 +54,13 @@ function ineligibility({ pod, failure, snapshot }: DryRun, nominatedNode: string
   if (slot === undefined) return undefined
   // The nominated node can no longer fit the pod, so there is no reason to wait for its victims.
   if (failure.statuses[slot]?.code === 'unresolvable') return undefined
-  const leaving = snapshot.nodes.pods[slot]?.some((other) => other.priority < pod.priority && isLeavingForAnother(other))
+  const leaving = snapshot.nodes.pods[slot]?.some((other) => other.priority < pod.priority && isTerminatingByPreemption(other))
   return leaving ? 'not eligible due to a terminating pod on the nominated node.' : undefined
 }
 
 export const preemptedReason = 'PreemptionByScheduler'
 
-function isLeavingForAnother({ pod, isTerminating }: PodInfo): boolean {
+function isTerminatingByPreemption({ pod, isTerminating }: PodInfo): boolean {
   if (!isTerminating) return false
   const condition = findCondition(pod, 'DisruptionTarget')
   return condition?.status === 'True' && condition.reason === preemptedReason

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Device, DeviceClaim, ResourceClaim, ResourceSlice } from '../../../api/types/resource-v1.js'
 import { node } from '../../testdata/scheduler.js'
-import { allocate, type DeviceWorld } from './allocator.js'
+import { allocate, type DeviceSnapshot } from './allocator.js'
 
 const gpu = (name: string, model: string, more: Partial<Device> = {}): Device => ({
   name,
@@ -17,14 +17,18 @@ const wants = (count: number, expression?: string): ResourceClaim =>
   claim({
     requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', count, ...(expression ? { selectors: [{ cel: { expression } }] } : {}) } }],
   })
-const world = (slices: ResourceSlice[], allocated: string[] = [], shares: Record<string, Record<string, string>[]> = {}): DeviceWorld => ({
+const world = (
+  slices: ResourceSlice[],
+  allocated: string[] = [],
+  shares: Record<string, Record<string, string>[]> = {},
+): DeviceSnapshot => ({
   slices,
   allocated: new Set(allocated),
   shares: new Map(Object.entries(shares)),
   newShareId: () => 'share',
   classOf: (name) => (name === 'gpu' ? { metadata: { name }, spec: {} } : undefined),
 })
-const chosen = (of: ResourceClaim, on: DeviceWorld) =>
+const chosen = (of: ResourceClaim, on: DeviceSnapshot) =>
   allocate([of], node('a'), on)?.[0]?.devices?.results?.map(({ request, device }) => `${request}=${device}`)
 
 describe('devices for a claim', () => {

@@ -21,7 +21,7 @@ import { type Pool, type PooledDevice, poolsFor } from './pools.js'
 import { allocationOf, type ChosenDevice } from './result.js'
 import { isSelected } from './selectors.js'
 
-export interface DeviceWorld {
+export interface DeviceSnapshot {
   readonly slices: readonly ResourceSlice[]
   /** The IDs of the devices that are allocated exclusively. */
   readonly allocated: ReadonlySet<string>
@@ -36,24 +36,24 @@ const devicesMax = 32
 /** Limits the search on one node, because a ResourceClaim can force it to try every combination. */
 const stepsMax = 100_000
 
-interface Wanted extends ExactDeviceRequest {
+interface NamedRequest extends ExactDeviceRequest {
   readonly name: string
 }
 
 /** Returns a request's alternatives in order of preference. An `exactly` request has one. */
-export function wantedBy({ name, exactly, firstAvailable = [] }: DeviceRequest): Wanted[] {
+export function alternativesOf({ name, exactly, firstAvailable = [] }: DeviceRequest): NamedRequest[] {
   return exactly ? [{ ...exactly, name }] : firstAvailable.map((each) => ({ ...each, name: `${name}/${each.name}` }))
 }
 
 /** Returns the allocations, or undefined if the node cannot satisfy the claims. Throws if a ResourceClaim or DeviceClass is invalid. */
-export function allocate(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld): AllocationResult[] | undefined {
-  return new Allocation(claims, poolsFor(world.slices, node), world, node.metadata.name ?? '').run()
+export function allocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): AllocationResult[] | undefined {
+  return new Allocation(claims, poolsFor(snapshot.slices, node), snapshot, node.metadata.name ?? '').run()
 }
 
 class Allocation {
   readonly #claims: readonly ResourceClaim[]
   readonly #pools: readonly Pool[]
-  readonly #world: DeviceWorld
+  readonly #snapshot: DeviceSnapshot
   readonly #chosen: ChosenDevice[][]
   readonly #node: string
   readonly #devices: readonly PooledDevice[]
@@ -63,12 +63,12 @@ class Allocation {
   readonly #selected = new Map<string, boolean>()
   #steps = 0
 
-  constructor(claims: readonly ResourceClaim[], pools: readonly Pool[], world: DeviceWorld, node: string) {
+  constructor(claims: readonly ResourceClaim[], pools: readonly Pool[], snapshot: DeviceSnapshot, node: string) {
     this.#node = node
     this.#claims = claims
     this.#pools = pools
     this.#devices = pools.filter(({ trouble }) => !trouble).flatMap(({ devices }) => devices)
-    this.#world = world
+    this.#snapshot = snapshot
     this.#chosen = claims.map(() => [])
   }
 
@@ -82,12 +82,12 @@ class Allocation {
   #checkSize(claimIndex: number): void {
     let least = 0
     for (const request of this.#claims[claimIndex]?.spec.devices?.requests ?? [])
-      least += Math.min(...wantedBy(request).map((wanted) => this.#countOf(claimIndex, wanted)))
+      least += Math.min(...alternativesOf(request).map((wanted) => this.#countOf(claimIndex, wanted)))
     if (least > devicesMax)
       throw new Error(`${this.#nameOf(claimIndex)}: number of requested devices ${least} exceeds the claim limit of ${devicesMax}`)
   }
 
-  #countOf(claimIndex: number, wanted: Wanted): number {
+  #countOf(claimIndex: number, wanted: NamedRequest): number {
     if (wanted.allocationMode !== 'All') return wanted.count ?? 1
     const owner = `${this.#nameOf(claimIndex)}, request ${wanted.name.split('/').pop()}`
     const unusable = this.#pools.find(({ trouble }) => trouble)
@@ -108,18 +108,18 @@ class Allocation {
     const request = claim.spec.devices?.requests?.[requestIndex]
     if (!request) return this.#request(claimIndex + 1, 0)
     // Try the alternatives in order of preference.
-    return wantedBy(request).some((wanted) => this.#serve(claimIndex, wanted, () => this.#request(claimIndex, requestIndex + 1)))
+    return alternativesOf(request).some((wanted) => this.#serve(claimIndex, wanted, () => this.#request(claimIndex, requestIndex + 1)))
   }
 
-  #serve(claimIndex: number, wanted: Wanted, next: () => boolean): boolean {
+  #serve(claimIndex: number, wanted: NamedRequest, next: () => boolean): boolean {
     const all = this.#all.get(`${claimIndex}/${wanted.name}`)
     const count = all?.length ?? wanted.count ?? 1
     if (count === 0 || (this.#chosen[claimIndex] as ChosenDevice[]).length + count > devicesMax) return false
     return this.#take({ claimIndex, wanted, devices: all ?? this.#devices, all: all !== undefined, next }, count, 0)
   }
 
-  #classOf({ name, deviceClassName }: Wanted): DeviceClass {
-    const found = this.#world.classOf(deviceClassName)
+  #classOf({ name, deviceClassName }: NamedRequest): DeviceClass {
+    const found = this.#snapshot.classOf(deviceClassName)
     if (!found) throw new Error(`request ${name}: device class ${deviceClassName} does not exist`)
     return found
   }
@@ -128,7 +128,7 @@ class Allocation {
    * Returns whether the device matches the request's selectors and capacity. It is evaluated lazily, because an expression can fail on a
    * device that is not needed.
    */
-  #fits(claimIndex: number, candidate: PooledDevice, wanted: Wanted): boolean {
+  #fits(claimIndex: number, candidate: PooledDevice, wanted: NamedRequest): boolean {
     const key = `${claimIndex}/${wanted.name}/${candidate.id}`
     let selected = this.#selected.get(key)
     if (selected === undefined) {
@@ -141,7 +141,7 @@ class Allocation {
   }
 
   /** Allocates `count` more devices, starting at the index `from` to avoid trying permutations. */
-  #take(serving: Serving, count: number, from: number): boolean {
+  #take(serving: RequestSearch, count: number, from: number): boolean {
     const { claimIndex, wanted, devices, all, next } = serving
     if (count === 0) return next()
     const chosen = this.#chosen[claimIndex] as ChosenDevice[]
@@ -164,30 +164,30 @@ class Allocation {
   }
 
   /** Returns undefined if the device cannot be allocated to the claim. For a shareable device, the result includes the claim's share. */
-  #share(claimIndex: number, candidate: PooledDevice, wanted: Wanted): Pick<ChosenDevice, 'share'> | undefined {
+  #share(claimIndex: number, candidate: PooledDevice, wanted: NamedRequest): Pick<ChosenDevice, 'share'> | undefined {
     const { id, device } = candidate
     const own = this.#chosen[claimIndex] as ChosenDevice[]
     const has = (chosen: readonly ChosenDevice[]) => chosen.some((each) => each.id === id && !each.share)
     // Admin access can use devices that are allocated to others, but each only once per claim.
-    if (wanted.adminAccess ? has(own) : this.#world.allocated.has(id) || this.#chosen.some(has)) return undefined
+    if (wanted.adminAccess ? has(own) : this.#snapshot.allocated.has(id) || this.#chosen.some(has)) return undefined
     if (!this.#fits(claimIndex, candidate, wanted) || !isTolerated(device, wanted)) return undefined
     const shares = device.allowMultipleAllocations ? this.#sharesOf(id) : undefined
     // Only the first share of a device consumes its counters.
     if (!shares?.length && !this.#hasCounters(candidate)) return undefined
     const { constraints = [] } = this.#claims[claimIndex]?.spec.devices ?? {}
-    if (!constraints.every((constraint) => keepsConstraint(constraint, wanted.name, candidate, own))) {
+    if (!constraints.every((constraint) => satisfiesConstraint(constraint, wanted.name, candidate, own))) {
       if (wanted.allocationMode !== 'All') return undefined
       const owner = `${this.#nameOf(claimIndex)}, request ${wanted.name.split('/').pop()}`
       throw new Error(`${owner}: cannot add device ${id} because a claim constraint would not be satisfied`)
     }
     if (!shares) return {}
     const consumed = capacityFor(device, wanted.capacity?.requests, shares)
-    return consumed && { share: { id: this.#world.newShareId(), consumed } }
+    return consumed && { share: { id: this.#snapshot.newShareId(), consumed } }
   }
 
   #sharesOf(id: string): Capacities[] {
     const chosen = this.#chosen.flat().flatMap((each) => (each.id === id && each.share ? [each.share.consumed] : []))
-    return [...(this.#world.shares.get(id) ?? []), ...chosen]
+    return [...(this.#snapshot.shares.get(id) ?? []), ...chosen]
   }
 
   /** Returns whether the pool's shared counters have enough left for a partitioned device (KEP-4815). */
@@ -207,7 +207,7 @@ class Allocation {
     for (const { spec } of slices) {
       for (const device of spec.devices ?? []) {
         const id = `${key}/${device.name}`
-        if (!chosen.has(id) && !this.#world.allocated.has(id)) continue
+        if (!chosen.has(id) && !this.#snapshot.allocated.has(id)) continue
         for (const each of device.consumesCounters ?? [])
           if (each.counterSet === counterSet) sum += quantityValue(each.counters[name]?.value)
       }
@@ -216,20 +216,20 @@ class Allocation {
   }
 }
 
-function isTolerated({ taints = [] }: Device, { tolerations = [] }: Wanted): boolean {
+function isTolerated({ taints = [] }: Device, { tolerations = [] }: NamedRequest): boolean {
   return taints.every((taint) => taint.effect === 'None' || tolerations.some((each) => toleratesDeviceTaint(each, taint)))
 }
 
-interface Serving {
+interface RequestSearch {
   readonly claimIndex: number
-  readonly wanted: Wanted
+  readonly wanted: NamedRequest
   readonly devices: readonly PooledDevice[]
   readonly all: boolean
   readonly next: () => boolean
 }
 
 /** Returns whether adding the device satisfies a matchAttribute or distinctAttribute constraint. */
-function keepsConstraint(
+function satisfiesConstraint(
   { requests, matchAttribute, distinctAttribute }: DeviceConstraint,
   request: string,
   candidate: PooledDevice,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Condition } from '../../../api/types/meta-v1.js'
 import type { ResourceClaim } from '../../../api/types/resource-v1.js'
-import { isLost, isPrepared } from './binding-conditions.js'
+import { hasBindingFailed, isPrepared } from './binding-conditions.js'
 
 const device = { driver: 'gpu.test', pool: 'p', device: 'g0' }
 const claim = (...types: string[]): ResourceClaim => ({
@@ -24,9 +24,9 @@ describe('devices with binding conditions', () => {
   })
   it('are abandoned after a failure condition or a timeout', () => {
     const startMs = Date.parse('2026-01-01T00:00:00Z')
-    expect(isLost(claim(), startMs + 5, 10)).toBe(false)
-    expect(isLost(claim(), startMs + 15, 10)).toBe(true)
-    expect(isLost(claim('ready'), startMs + 15, 10)).toBe(false)
-    expect(isLost(claim('broken'), startMs, 10)).toBe(true)
+    expect(hasBindingFailed(claim(), startMs + 5, 10)).toBe(false)
+    expect(hasBindingFailed(claim(), startMs + 15, 10)).toBe(true)
+    expect(hasBindingFailed(claim('ready'), startMs + 15, 10)).toBe(false)
+    expect(hasBindingFailed(claim('broken'), startMs, 10)).toBe(true)
   })
 })

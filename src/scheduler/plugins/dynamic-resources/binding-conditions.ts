@@ -32,7 +32,7 @@ function isSame(
 }
 
 /** Returns whether device binding failed or timed out, so that the claim needs a new allocation. */
-export function isLost(claim: ResourceClaim, nowMs: number, timeoutMs: number): boolean {
+export function hasBindingFailed(claim: ResourceClaim, nowMs: number, timeoutMs: number): boolean {
   try {
     const since = claim.status?.allocation?.allocationTimestamp
     return !isPrepared(claim) && since !== undefined && Date.parse(since) + timeoutMs < nowMs

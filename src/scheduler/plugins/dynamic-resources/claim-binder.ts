@@ -6,7 +6,7 @@ import type { PodInfo } from '../../cache/pod-info.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import { until } from '../../framework/until.js'
 import { hasConditions, isPrepared } from './binding-conditions.js'
-import { createClaim, deleteClaim, tellPod, withdrawReservation, writeClaim } from './claim-writer.js'
+import { createClaim, deleteClaim, patchExtendedResourceClaimStatus, withdrawReservation, writeClaim } from './claim-writer.js'
 import type { Devices } from './devices.js'
 import type { ExtendedClaim } from './extended-claim.js'
 
@@ -42,7 +42,7 @@ export class ClaimBinder {
     this.#timeoutMs = timeoutMs
     devices.claims.addHandler({
       onUpdate: () => {
-        for (const look of this.#waiting) look()
+        for (const check of this.#waiting) check()
       },
     })
   }
@@ -103,7 +103,7 @@ export class ClaimBinder {
     // Record the claim now, so that `unreserve` deletes it if a later step fails.
     const place = written.push({ claim: created, isExtended: true }) - 1
     written[place] = { claim: await writeClaim(created, allocation, pod, this.#deps), isExtended: true }
-    await tellPod(pod, extended, created, client)
+    await patchExtendedResourceClaimStatus(pod, extended, created, client)
   }
 
   /** Creates the extended resource claim, and moves its assumed allocation to the UID that the API server assigned. */

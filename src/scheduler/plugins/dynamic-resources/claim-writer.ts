@@ -66,7 +66,12 @@ export async function createClaim({ claim }: ExtendedClaim, client: Client): Pro
 }
 
 /** Writes the mapping from containers to device requests to the pod's status, for the kubelet. */
-export async function tellPod(pod: PodInfo, { mappings }: ExtendedClaim, claim: ResourceClaim, client: Client): Promise<void> {
+export async function patchExtendedResourceClaimStatus(
+  pod: PodInfo,
+  { mappings }: ExtendedClaim,
+  claim: ResourceClaim,
+  client: Client,
+): Promise<void> {
   const extendedResourceClaimStatus = { requestMappings: mappings, resourceClaimName: claim.metadata.name }
   const body = { metadata: { uid: pod.uid }, status: { extendedResourceClaimStatus } }
   await client.resource<Pod>(resources.pods).patch(pod.namespace, pod.name, { type: 'strategic', body }, { subresource: 'status' })

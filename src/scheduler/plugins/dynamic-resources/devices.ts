@@ -8,7 +8,7 @@ import type { Node } from '../../../api/types/core-v1.js'
 import type { AllocationResult, DeviceClass, DeviceTaintRule, ResourceClaim, ResourceSlice } from '../../../api/types/resource-v1.js'
 import type { Random } from '../../../base/random.js'
 import type { Informer } from '../../../client/informer.js'
-import type { DeviceWorld } from './allocator.js'
+import type { DeviceSnapshot } from './allocator.js'
 import type { Capacities } from './capacity.js'
 import { type ClassOfResource, ownerOfExtendedClaim } from './extended-claim.js'
 import { deviceId, poolsFor } from './pools.js'
@@ -76,7 +76,7 @@ export class Devices {
   }
 
   /** Returns a snapshot of the devices and their allocations. */
-  world(): DeviceWorld {
+  snapshot(): DeviceSnapshot {
     const allocations = [...this.claims.lister.list().map(({ status }) => status?.allocation), ...this.#pending.values()]
     const results = allocations.flatMap((allocation) => allocation?.devices?.results ?? []).filter(({ adminAccess }) => !adminAccess)
     const allocated = new Set<string>()
@@ -99,7 +99,7 @@ export class Devices {
   counter(resource: string): ((node: Node) => DeviceCount) | undefined {
     const deviceClass = this.classOf(resource)
     if (!deviceClass) return undefined
-    const { slices, allocated, shares } = this.world()
+    const { slices, allocated, shares } = this.snapshot()
     const { metadata, spec } = deviceClass
     return (node) => {
       const devices = poolsFor(slices, node).flatMap((pool) => pool.devices)

@@ -12,11 +12,11 @@ import { messageOf } from '../../../base/errors.js'
 import type { Lister } from '../../../client/informer.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import type { PodInfo } from '../../cache/pod-info.js'
-import { aboutObject } from '../../framework/events.js'
+import { objectHint } from '../../framework/events.js'
 import { always, hints, normalize, type Plugin, skip } from '../../framework/plugin.js'
 import { failed, isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
-import { allocate, type DeviceWorld, wantedBy } from './allocator.js'
-import { isLost } from './binding-conditions.js'
+import { allocate, type DeviceSnapshot, alternativesOf } from './allocator.js'
+import { hasBindingFailed } from './binding-conditions.js'
 import { ClaimBinder } from './claim-binder.js'
 import { deallocate, deleteClaim } from './claim-writer.js'
 import type { Devices } from './devices.js'
@@ -37,7 +37,7 @@ export interface DynamicResourcesArgs {
 }
 
 /** A node's allocations for the pod's unallocated claims. The one for the extended resource claim comes last. */
-interface Offer {
+interface NodeAllocation {
   readonly allocations: readonly AllocationResult[]
   readonly extended: ExtendedClaim | undefined
 }
@@ -48,21 +48,21 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
   const binder = new ClaimBinder(devices, deps, timeoutMs)
   const claims = devices.claims.lister
   /** The allocations found in the current cycle, by slot. */
-  const found = new Map<number, Offer>()
+  const found = new Map<number, NodeAllocation>()
   const wantsDevices = ({ requests }: PodInfo) => requests.scalars !== undefined && [...requests.scalars.keys()].some(devices.classOf)
 
-  const faultOf = (claim: ResourceClaim, { uid }: PodInfo): string | undefined => {
+  const checkClaim = (claim: ResourceClaim, { uid }: PodInfo): string | undefined => {
     const { allocation, reservedFor = [] } = claim.status ?? {}
     if (allocation)
       return reservedFor.length >= consumersMax && !reservedFor.some((each) => each.uid === uid) ? 'resourceclaim in use' : undefined
     const { namespace, name: claimName } = claim.metadata
     if (devices.isPending(claim)) return `resource claim ${namespace}/${claimName} is in the process of being allocated`
-    const unknown = claim.spec.devices?.requests?.flatMap(wantedBy).find(({ deviceClassName }) => !devices.hasClass(deviceClassName))
+    const unknown = claim.spec.devices?.requests?.flatMap(alternativesOf).find(({ deviceClassName }) => !devices.hasClass(deviceClassName))
     return unknown && `request ${unknown.name}: device class ${unknown.deviceClassName} does not exist`
   }
 
   /** Requeue the pod if any claim was deallocated, or if one of its claims was created or changed status. */
-  const claimChanged = aboutObject<ResourceClaim>((pod, { metadata, status }, before) => {
+  const claimChanged = objectHint<ResourceClaim>((pod, { metadata, status }, before) => {
     const own = claimsOf(pod, claims)
     if (isStatus(own)) return false
     if (before?.status?.allocation && !status?.allocation) return true
@@ -83,7 +83,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       ResourceSliceUpdate: always,
       ResourceClaimAdd: claimChanged,
       ResourceClaimUpdate: claimChanged,
-      ResourceClaimDelete: aboutObject<ResourceClaim>((pod, claim) => ownerOfExtendedClaim(claim).includes(pod.uid)),
+      ResourceClaimDelete: objectHint<ResourceClaim>((pod, claim) => ownerOfExtendedClaim(claim).includes(pod.uid)),
       PodUpdate: (pod, event) =>
         event.kind === 'PodUpdate' &&
         !sameJson(event.pod.pod.status?.resourceClaimStatuses, event.old.pod.status?.resourceClaimStatuses) &&
@@ -100,8 +100,8 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       const own = claimsOf(pod, claims)
       if (isStatus(own)) return own
       for (const claim of own) {
-        const fault = faultOf(claim, pod)
-        if (fault) return unresolvable(name, fault)
+        const problem = checkClaim(claim, pod)
+        if (problem) return unresolvable(name, problem)
       }
       // An existing claim is left over from a failed attempt, possibly by another scheduler, and its allocation may be stale.
       if (isExtended && devices.extendedClaimOf(pod.uid)) return { filter: (set) => set.keep(() => staleClaim) }
@@ -110,9 +110,9 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
         const selector = status?.allocation?.nodeSelector
         return selector ? [nodeSelectorMatcher(selector)] : []
       })
-      const lost = own.some((claim) => claim.status?.allocation && isLost(claim, clock.now(), timeoutMs))
+      const lost = own.some((claim) => claim.status?.allocation && hasBindingFailed(claim, clock.now(), timeoutMs))
       const open = own.filter(({ status }) => !status?.allocation)
-      const world = devices.world()
+      const snapshot = devices.snapshot()
       return {
         filter: (set) =>
           set.keep((slot) => {
@@ -120,7 +120,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
             const extended = extendedOn?.(node)
             if (extended === 'lacking') return noResource
             const wanted = extended ? [...open, extended.claim] : open
-            const allocations = wanted.length > 0 ? tryAllocate(wanted, node, world) : []
+            const allocations = wanted.length > 0 ? tryAllocate(wanted, node, snapshot) : []
             if (isStatus(allocations)) return allocations
             found.set(slot, { allocations, extended })
             return lost || !places.every((matches) => matches(node)) ? notHere : undefined
@@ -169,9 +169,9 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
   }
 }
 
-function tryAllocate(claims: readonly ResourceClaim[], node: Node, world: DeviceWorld): AllocationResult[] | NodeStatus {
+function tryAllocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): AllocationResult[] | NodeStatus {
   try {
-    return allocate(claims, node, world) ?? noDevices
+    return allocate(claims, node, snapshot) ?? noDevices
   } catch (error) {
     return failed(name, messageOf(error))
   }

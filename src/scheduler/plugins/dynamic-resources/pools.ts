@@ -42,7 +42,7 @@ export function poolsFor(slices: readonly ResourceSlice[], node: Node): Pool[] {
     const devices: PooledDevice[] = []
     let isNear = own.some(({ spec }) => spec.sharedCounters?.length)
     const isWhole = own.length === own[0]?.spec.pool.resourceSliceCount
-    const trouble = !isWhole ? 'being updated' : agree(own) ? undefined : 'invalid'
+    const trouble = !isWhole ? 'being updated' : isValidPool(own) ? undefined : 'invalid'
     const pool: Pool = { key, trouble, slices: own, devices }
     for (const slice of own) {
       const { driver, pool: of, perDeviceNodeSelection } = slice.spec
@@ -61,7 +61,7 @@ export function poolsFor(slices: readonly ResourceSlice[], node: Node): Pool[] {
 }
 
 /** Returns whether device and counter set names are unique, and all referenced counters exist. */
-function agree(slices: readonly ResourceSlice[]): boolean {
+function isValidPool(slices: readonly ResourceSlice[]): boolean {
   const devices = slices.flatMap(({ spec }) => spec.devices ?? [])
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? [])
   const areUnique = (all: readonly { readonly name: string }[]) => new Set(all.map(({ name }) => name)).size === all.length

@@ -5,30 +5,34 @@
 import type { Node } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { type PodTerm, termMatches } from '../../cache/pod-term.js'
-import { aboutNode, isRelabelled } from '../../framework/events.js'
+import { nodeHint, isRelabeled } from '../../framework/events.js'
 import { hints, type Hint } from '../../framework/plugin.js'
 
 /** Returns whether the pod matches all terms. An empty list matches no pod. */
-function mean(terms: readonly PodTerm[], pod: PodInfo): boolean {
+function matchesAllTerms(terms: readonly PodTerm[], pod: PodInfo): boolean {
   return terms.length > 0 && terms.every((term) => termMatches(term, pod, () => undefined))
 }
 
 /** Requeues the pod when a new pod matches its affinity. */
-const joined: Hint = ({ terms }, event) => event.kind === 'AssignedPodAdd' && mean(terms.affinity, event.pod)
+const joined: Hint = ({ terms }, event) => event.kind === 'AssignedPodAdd' && matchesAllTerms(terms.affinity, event.pod)
 
 /** Requeues the pod when a deleted pod conflicted with it through either pod's anti-affinity. */
 const left: Hint = (pod, event) =>
-  event.kind === 'AssignedPodDelete' && (mean(pod.terms.antiAffinity, event.pod) || mean(event.pod.terms.antiAffinity, pod))
+  event.kind === 'AssignedPodDelete' &&
+  (matchesAllTerms(pod.terms.antiAffinity, event.pod) || matchesAllTerms(event.pod.terms.antiAffinity, pod))
 
 const relabelled: Hint = ({ terms }, event) => {
-  if (event.kind !== 'AssignedPodUpdate' || !isRelabelled(event)) return false
+  if (event.kind !== 'AssignedPodUpdate' || !isRelabeled(event)) return false
   const { pod, old } = event
-  return (!mean(terms.affinity, old) && mean(terms.affinity, pod)) || (mean(terms.antiAffinity, old) && !mean(terms.antiAffinity, pod))
+  return (
+    (!matchesAllTerms(terms.affinity, old) && matchesAllTerms(terms.affinity, pod)) ||
+    (matchesAllTerms(terms.antiAffinity, old) && !matchesAllTerms(terms.antiAffinity, pod))
+  )
 }
 
 const domainOf = (node: Node, { topologyKey }: PodTerm) => node.metadata.labels?.[topologyKey]
 
-const domains = aboutNode(({ terms: { affinity, antiAffinity } }, node, old) => {
+const domains = nodeHint(({ terms: { affinity, antiAffinity } }, node, old) => {
   if (!old) return antiAffinity.length > 0 || affinity.some((term) => domainOf(node, term) !== undefined)
   const moved = (term: PodTerm) => domainOf(node, term) !== domainOf(old, term)
   return (
@@ -43,5 +47,5 @@ export const affinityHints = hints({
   AssignedPodDelete: left,
   NodeAdd: domains,
   NodeUpdateNodeLabel: domains,
-  PodUpdate: (_, event) => isRelabelled(event),
+  PodUpdate: (_, event) => isRelabeled(event),
 })

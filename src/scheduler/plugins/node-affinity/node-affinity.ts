@@ -3,9 +3,9 @@ import { type NodeMatcher, termMatcher } from '../../../api/selectors/node.js'
 import type { Node, NodeAffinity } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { NodeClasses, requiredOf } from '../../framework/node-classes.js'
-import { NodeMemo, Recent } from '../../framework/node-memo.js'
+import { NodeMemo, LruMap } from '../../framework/node-memo.js'
 import { namedNodes, requiredNodes } from '../../framework/node-selector.js'
-import { aboutNode } from '../../framework/events.js'
+import { nodeHint } from '../../framework/events.js'
 import { hints, normalize, type Plugin, skip, type Snapshot } from '../../framework/plugin.js'
 import { unresolvable } from '../../framework/status.js'
 
@@ -29,13 +29,13 @@ interface Preference {
 
 export function nodeAffinity({ addedAffinity }: NodeAffinityArgs = {}): Plugin {
   const classes = new NodeClasses()
-  const preferred = new Recent<readonly Preference[]>(classesMax)
+  const preferred = new LruMap<readonly Preference[]>(classesMax)
   const added = requiredNodes(undefined, addedAffinity?.requiredDuringSchedulingIgnoredDuringExecution)
   const addedPreferences = compilePreferences(addedAffinity)
 
   const fits = ({ pod }: PodInfo, node: Node) =>
     (requiredNodes(pod.spec?.nodeSelector, requiredOf(pod.spec))?.(node) ?? true) && (added?.(node) ?? true)
-  const changed = aboutNode((pod, node, old) => fits(pod, node) && !(old && fits(pod, old)))
+  const changed = nodeHint((pod, node, old) => fits(pod, node) && !(old && fits(pod, old)))
   const preferencesOf = (pod: PodInfo): readonly Preference[] => {
     const terms = pod.pod.spec?.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution
     if (!terms?.length) return addedPreferences

@@ -6,7 +6,7 @@ import { amountOf } from '../../cache/requests.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { NodeTable, ResourceColumn } from '../../cache/node-table.js'
 import type { NodeSet } from '../../framework/node-set.js'
-import { aboutNode, aboutObject } from '../../framework/events.js'
+import { nodeHint, objectHint } from '../../framework/events.js'
 import { always, hints, type Plugin } from '../../framework/plugin.js'
 import { type NodeStatus, unresolvable, unschedulable } from '../../framework/status.js'
 import type { Devices } from '../dynamic-resources/devices.js'
@@ -40,12 +40,12 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs, devices: Pick<Devic
   }
   const scorer = strategyScorer(args.scoringStrategy)
   const statuses = new Map<string, NodeStatus>()
-  const statusOf = (lacking: readonly string[], hopeless: boolean) => {
-    const key = `${hopeless}${lacking.join()}`
+  const statusOf = (lacking: readonly string[], isUnresolvable: boolean) => {
+    const key = `${isUnresolvable}${lacking.join()}`
     let status = statuses.get(key)
     if (!status) {
       if (statuses.size > 1_000) statuses.clear()
-      statuses.set(key, (status = hopeless ? unresolvable(name, ...lacking) : unschedulable(name, ...lacking)))
+      statuses.set(key, (status = isUnresolvable ? unresolvable(name, ...lacking) : unschedulable(name, ...lacking)))
     }
     return status
   }
@@ -54,8 +54,8 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs, devices: Pick<Devic
     events: hints({
       NodeAdd: grown(classOf),
       NodeUpdateNodeAllocatable: grown(classOf),
-      DeviceClassAdd: givesWanted,
-      DeviceClassUpdate: givesWanted,
+      DeviceClassAdd: providesRequested,
+      DeviceClassUpdate: providesRequested,
       // Any deletion frees a pod slot, and often the missing resource too.
       AssignedPodDelete: always,
       AssignedPodUpdate: (pod, event) => event.kind === 'AssignedPodUpdate' && frees(event.pod, event.old, wantedBy(pod)),
@@ -88,12 +88,12 @@ function filterFit(
   set: NodeSet,
   nodes: NodeTable,
   demands: readonly Demand[],
-  statusOf: (lacking: readonly string[], hopeless: boolean) => NodeStatus,
+  statusOf: (lacking: readonly string[], isUnresolvable: boolean) => NodeStatus,
 ): void {
   const { podsAllocatable, pods } = nodes
   set.keep((slot) => {
     let lacking: string[] | undefined
-    let hopeless = false
+    let isUnresolvable = false
     if ((pods[slot] as PodInfo[]).length + 1 > (podsAllocatable[slot] as number)) (lacking ??= []).push('Too many pods')
     for (let i = 0; i < demands.length; i++) {
       const { resource, amount, column, mayBeDevices } = demands[i] as Demand
@@ -102,15 +102,15 @@ function filterFit(
       if (amount <= allocatable - requested || (mayBeDevices && allocatable === 0)) continue
       ;(lacking ??= []).push(`Insufficient ${resource}`)
       // The pod would not fit even on the empty node, so preemption cannot help.
-      if (amount > allocatable) hopeless = true
+      if (amount > allocatable) isUnresolvable = true
     }
-    return lacking && statusOf(lacking, hopeless)
+    return lacking && statusOf(lacking, isUnresolvable)
   })
 }
 
 /** Requeues the pod if a new or enlarged node could fit it when empty. The filter checks the actual free resources. */
 const grown = (classOf: ClassOfResource) =>
-  aboutNode((pod, node, old) => {
+  nodeHint((pod, node, old) => {
     const has = ({ status }: Node, resource: string) => amountOf(resource, status?.allocatable?.[resource] ?? '0')
     const mayHaveDevices = (resource: string) => has(node, resource) === 0 && classOf(resource) !== undefined
     const wanted = [...wantedBy(pod), ['pods', 1] as const]
@@ -121,7 +121,7 @@ const grown = (classOf: ClassOfResource) =>
   })
 
 /** Requeues the pod if a DeviceClass starts to provide a resource that the pod requests. */
-const givesWanted = aboutObject<DeviceClass>(({ requests }, now, before) => {
+const providesRequested = objectHint<DeviceClass>(({ requests }, now, before) => {
   const known = before ? resourcesOfClass(before) : []
   return resourcesOfClass(now).some((resource) => requests.scalars?.has(resource) && !known.includes(resource))
 })

@@ -1,10 +1,10 @@
 /** Keeps pods off nodes that can attach no more volumes of a CSI driver (CSINode's allocatable count), or that lack a required driver. */
 import type { CSINode, VolumeAttachment } from '../../../api/types/storage-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
-import { aboutObject } from '../../framework/events.js'
+import { objectHint } from '../../framework/events.js'
 import { always, hints, type Plugin, skip } from '../../framework/plugin.js'
 import { unschedulable } from '../../framework/status.js'
-import { aboutOwnClaim, claimNames, className, type StorageListers } from '../volume-binding/claims.js'
+import { ownClaimHint, claimNames, className, type StorageListers } from '../volume-binding/claims.js'
 
 const name = 'NodeVolumeLimits'
 const full = unschedulable(name, 'node(s) exceed max volume count')
@@ -30,7 +30,7 @@ export function nodeVolumeLimits(storage: StorageListers): Plugin {
       CSINodeUpdate: moreAllowed,
       CSIDriverUpdate: always,
       CSIDriverDelete: always,
-      PersistentVolumeClaimAdd: aboutOwnClaim,
+      PersistentVolumeClaimAdd: ownClaimHint,
       AssignedPodDelete: (_, event) => event.kind === 'AssignedPodDelete' && claimNames(event.pod).length > 0,
       VolumeAttachmentDelete: ({ pod }) => pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? false,
     }),
@@ -67,7 +67,7 @@ function handles(attachments: readonly Attachment[], driver: string): ReadonlySe
   return new Set(attachments.filter((each) => each.driver === driver).map(({ handle }) => handle))
 }
 
-const moreAllowed = aboutObject<CSINode>((_, now, before) => {
+const moreAllowed = objectHint<CSINode>((_, now, before) => {
   const countOf = (of: CSINode | undefined, driver: string) =>
     of?.spec.drivers.find((each) => each.name === driver)?.allocatable?.count ?? 0
   const isNew = (driver: string) => !before?.spec.drivers?.some((each) => each.name === driver)

@@ -2,7 +2,7 @@
 import { sameJson } from '../../../api/same-json.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
-import { aboutNode, isMoreTolerant, isRelabelled } from '../../framework/events.js'
+import { nodeHint, isMoreTolerant, isRelabeled } from '../../framework/events.js'
 import { type EventKind, hints, type Hint } from '../../framework/plugin.js'
 import type { Constraints } from './constraints.js'
 
@@ -16,12 +16,12 @@ export function spreadHints(constraints: Constraints): ReadonlyMap<EventKind, Hi
 
   const relabelled: Hint = (pod, event) =>
     (event.kind === 'AssignedPodUpdate' || event.kind === 'PodUpdate') &&
-    isRelabelled(event) &&
+    isRelabeled(event) &&
     event.pod.namespace === pod.namespace &&
     hard(pod).some(({ selector }) => selector.matches(event.pod.labels) !== selector.matches(event.old.labels))
 
   // Node deletions matter too, because they can remove the domain with the fewest pods.
-  const domains = aboutNode((pod, node, old) => {
+  const domains = nodeHint((pod, node, old) => {
     const keys = hard(pod).map(({ topologyKey }) => topologyKey)
     const takesPart = ({ metadata: { labels } }: Node) => keys.every((key) => labels?.[key] !== undefined)
     if (!old) return takesPart(node)

@@ -49,7 +49,7 @@ export function scoreBySpread({ pod, slots, snapshot, into, constraints, needsAl
       into[i] = (into[i] as number) + count * weight + (constraint.maxSkew - 1)
     }
   }
-  turnAround(into, slots.length)
+  normalizeScores(into, slots.length)
   return true
 }
 
@@ -88,7 +88,7 @@ function countDomains({ slots, into, topology, constraint, bySlot, lacks, snapsh
 }
 
 /** Inverts and normalizes the scores as 100 * (max + min - score) / max. */
-function turnAround(scores: Float64Array, count: number): void {
+function normalizeScores(scores: Float64Array, count: number): void {
   let min = Number.POSITIVE_INFINITY
   let max = 0
   for (let i = 0; i < count; i++) {

@@ -1,7 +1,7 @@
 /** Rejects nodes with untolerated taints, and prefers nodes with fewer untolerated PreferNoSchedule taints. */
 import type { Node, Taint } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
-import { aboutNode, isMoreTolerant } from '../../framework/events.js'
+import { nodeHint, isMoreTolerant } from '../../framework/events.js'
 import { hints, normalize, type Plugin } from '../../framework/plugin.js'
 import { type NodeStatus, unresolvable } from '../../framework/status.js'
 import { isTolerated } from '../../../api/selectors/node.js'
@@ -11,7 +11,7 @@ const notTolerated = unresolvable(name, 'node(s) had untolerated taint(s)')
 
 export function taintToleration(): Plugin {
   const takes = (pod: PodInfo, node: Node | undefined) => node !== undefined && !untolerated(pod, node.spec?.taints ?? [])
-  const opened = aboutNode((pod, node, old) => takes(pod, node) && !takes(pod, old))
+  const opened = nodeHint((pod, node, old) => takes(pod, node) && !takes(pod, old))
   return {
     name,
     events: hints({ NodeAdd: opened, NodeUpdateNodeTaint: opened, PodUpdate: (_, event) => isMoreTolerant(event) }),

@@ -34,7 +34,7 @@ export class VolumeBinder {
     this.#deps = deps
     this.#timeoutMs = timeoutMs
     const changed = () => {
-      for (const look of this.#waiting) look()
+      for (const check of this.#waiting) check()
     }
     storage.claims.addHandler({ onUpdate: changed, onDelete: changed })
   }

@@ -4,7 +4,7 @@ import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttach
 import { betaStorageClassAnnotation, bindCompletedAnnotation } from '../../../api/well-known.js'
 import type { Informer, Lister } from '../../../client/informer.js'
 import type { PodInfo } from '../../cache/pod-info.js'
-import { aboutObject } from '../../framework/events.js'
+import { objectHint } from '../../framework/events.js'
 
 export interface StorageListers {
   readonly volumes: Informer<PersistentVolume>
@@ -32,7 +32,7 @@ export function claimNames({ pod, name }: PodInfo): readonly string[] {
 }
 
 /** Requeues a pod when one of its PVCs is created or updated. */
-export const aboutOwnClaim = aboutObject<PersistentVolumeClaim>(
+export const ownClaimHint = objectHint<PersistentVolumeClaim>(
   (pod, { metadata }) => metadata.namespace === pod.namespace && claimNames(pod).includes(metadata.name ?? ''),
 )
 

@@ -9,11 +9,11 @@ import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../api
 import type { CSIStorageCapacity, StorageClass } from '../../../api/types/storage-v1.js'
 import { selectedNodeAnnotation } from '../../../api/well-known.js'
 import type { PodInfo } from '../../cache/pod-info.js'
-import { aboutObject } from '../../framework/events.js'
+import { objectHint } from '../../framework/events.js'
 import { always, hints, type Plugin, skip } from '../../framework/plugin.js'
 import { isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
 import { VolumeBinder } from './binder.js'
-import { aboutOwnClaim, claimKey, claimNames, className, isDelayed, isFullyBound, type StorageListers } from './claims.js'
+import { ownClaimHint, claimKey, claimNames, className, isDelayed, isFullyBound, type StorageListers } from './claims.js'
 import { findVolume, provisionsOn, reaches } from './matching.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import type { ShapePoint } from '../node-resources/scoring.js'
@@ -57,8 +57,8 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
     const waiting: PersistentVolumeClaim[] = []
     for (const each of claimNames(pod)) {
       const claim = binder.claim(`${pod.namespace}/${each}`)
-      const fault = claim ? (faultOf(claim) ?? ownerFault(claim, pod, each)) : missing(pod, each)
-      if (!claim || fault) return unresolvable(name, fault ?? '')
+      const problem = claim ? (checkClaim(claim) ?? checkClaimOwner(claim, pod, each)) : missing(pod, each)
+      if (!claim || problem) return unresolvable(name, problem ?? '')
       if (isFullyBound(claim)) bound.push(claim)
       else if (isDelayed(claim, storage.classes) && !claim.spec?.volumeName) waiting.push(claim)
       else return immediate
@@ -84,8 +84,8 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
         volumes.push({ claim, volume })
         continue
       }
-      const fault = provisionFault(claim, node, storage)
-      if (fault) return fault
+      const problem = checkVolumeProvision(claim, node, storage)
+      if (problem) return problem
       provision.push(claim)
     }
     return { volumes, provision }
@@ -98,8 +98,8 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
       NodeUpdateNodeLabel: always,
       PersistentVolumeAdd: always,
       PersistentVolumeUpdate: always,
-      PersistentVolumeClaimAdd: aboutOwnClaim,
-      PersistentVolumeClaimUpdate: aboutOwnClaim,
+      PersistentVolumeClaimAdd: ownClaimHint,
+      PersistentVolumeClaimUpdate: ownClaimHint,
       CSINodeAdd: always,
       StorageClassAdd: always,
       StorageClassUpdate: otherTopologies,
@@ -117,7 +117,7 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
           set.keep((slot) => {
             const node = nodes.nodes[slot] as Node
             const choice = waiting.length > 0 ? choose(waiting, node) : undefined
-            return both(boundFault(volumes, node), isStatus(choice) ? choice : undefined)
+            return both(checkBoundClaims(volumes, node), isStatus(choice) ? choice : undefined)
           }),
       }
     },
@@ -148,7 +148,7 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
 }
 
 /** Returns the status for the first PV that is missing or not accessible from the node. */
-function boundFault(volumes: readonly (PersistentVolume | undefined)[], node: Node): NodeStatus | undefined {
+function checkBoundClaims(volumes: readonly (PersistentVolume | undefined)[], node: Node): NodeStatus | undefined {
   const wrong = volumes.findIndex((volume) => !volume || !reaches(volume, node))
   if (wrong < 0) return undefined
   return volumes[wrong] ? cannotReach : volumeLost
@@ -158,15 +158,15 @@ function both(a: NodeStatus | undefined, b: NodeStatus | undefined): NodeStatus 
   return a && b ? unresolvable(name, ...a.reasons, ...b.reasons) : (a ?? b)
 }
 
-const otherTopologies = aboutObject<StorageClass>((_, now, before) => !sameJson(now.allowedTopologies, before?.allowedTopologies))
+const otherTopologies = objectHint<StorageClass>((_, now, before) => !sameJson(now.allowedTopologies, before?.allowedTopologies))
 
-const moreCapacity = aboutObject<CSIStorageCapacity>((_, now, before) => largestVolume(now) > (before ? largestVolume(before) : 0))
+const moreCapacity = objectHint<CSIStorageCapacity>((_, now, before) => largestVolume(now) > (before ? largestVolume(before) : 0))
 
 function largestVolume({ maximumVolumeSize, capacity }: CSIStorageCapacity): number {
   return quantityValue(maximumVolumeSize ?? capacity)
 }
 
-function faultOf({ metadata, spec, status }: PersistentVolumeClaim): string | undefined {
+function checkClaim({ metadata, spec, status }: PersistentVolumeClaim): string | undefined {
   if (status?.phase === 'Lost')
     return `persistentvolumeclaim "${metadata.name}" bound to non-existent persistentvolume "${spec?.volumeName}"`
   return metadata.deletionTimestamp ? `persistentvolumeclaim "${metadata.name}" is being deleted` : undefined
@@ -183,7 +183,7 @@ function missing(pod: PodInfo, claim: string): string {
 }
 
 /** Returns an error message if the pod does not own the PVC of its ephemeral volume. */
-function ownerFault({ metadata }: PersistentVolumeClaim, pod: PodInfo, claim: string): string | undefined {
+function checkClaimOwner({ metadata }: PersistentVolumeClaim, pod: PodInfo, claim: string): string | undefined {
   const { uid, key } = pod
   if (!isEphemeral(pod, claim) || metadata.ownerReferences?.some((owner) => owner.controller && owner.uid === uid)) return undefined
   return `PVC ${metadata.namespace}/${claim} was not created for pod ${key} (pod is not owner)`
@@ -193,7 +193,7 @@ function sizeOf({ spec }: PersistentVolumeClaim): number {
   return quantityValue(spec?.resources?.requests?.['storage'])
 }
 
-function provisionFault(claim: PersistentVolumeClaim, node: Node, storage: StorageListers): NodeStatus | undefined {
+function checkVolumeProvision(claim: PersistentVolumeClaim, node: Node, storage: StorageListers): NodeStatus | undefined {
   const storageClass = storage.classes.get(className(claim))
   if (!provisionsOn(storageClass, node)) return nothingToBind
   const driver = storage.csiDrivers.get(storageClass?.provisioner ?? '')

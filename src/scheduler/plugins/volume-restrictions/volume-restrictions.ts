@@ -3,7 +3,7 @@ import type { Volume } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { always, type Filter, hints, type Plugin, skip, type Snapshot } from '../../framework/plugin.js'
 import { unresolvable, unschedulable } from '../../framework/status.js'
-import { aboutOwnClaim, claimNames, type StorageListers } from '../volume-binding/claims.js'
+import { ownClaimHint, claimNames, type StorageListers } from '../volume-binding/claims.js'
 
 const name = 'VolumeRestrictions'
 const diskInUse = unschedulable(name, 'node(s) had no available disk')
@@ -24,7 +24,7 @@ export function volumeRestrictions(storage: StorageListers): Plugin {
     events: hints({
       AssignedPodDelete: (pod, event) => event.kind === 'AssignedPodDelete' && shares(pod, event.pod),
       NodeAdd: always,
-      PersistentVolumeClaimAdd: aboutOwnClaim,
+      PersistentVolumeClaimAdd: ownClaimHint,
     }),
     preFilter(pod, snapshot) {
       const missing = pod.pod.spec?.volumes?.find(

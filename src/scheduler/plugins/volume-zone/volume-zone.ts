@@ -2,10 +2,10 @@
 import { sameJson } from '../../../api/same-json.js'
 import type { Node, PersistentVolume } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
-import { aboutObject } from '../../framework/events.js'
+import { objectHint } from '../../framework/events.js'
 import { always, hints, type Plugin, skip } from '../../framework/plugin.js'
 import { unresolvable } from '../../framework/status.js'
-import { aboutOwnClaim, claimNames, type StorageListers } from '../volume-binding/claims.js'
+import { ownClaimHint, claimNames, type StorageListers } from '../volume-binding/claims.js'
 
 const name = 'VolumeZone'
 const elsewhere = unresolvable(name, 'node(s) had no available volume zone')
@@ -18,7 +18,7 @@ const keys: Readonly<Record<string, string>> = {
   'topology.kubernetes.io/region': 'topology.kubernetes.io/region',
 }
 
-interface Place {
+interface VolumeTopology {
   readonly key: string
   readonly values: readonly string[]
 }
@@ -30,13 +30,13 @@ export function volumeZone(storage: StorageListers): Plugin {
       NodeAdd: always,
       NodeUpdateNodeLabel: always,
       PersistentVolumeAdd: always,
-      PersistentVolumeClaimAdd: aboutOwnClaim,
-      PersistentVolumeClaimUpdate: aboutOwnClaim,
-      PersistentVolumeUpdate: aboutObject<PersistentVolume>((_, now, before) => !before || !sameJson(placesOf(now), placesOf(before))),
-      StorageClassAdd: aboutObject<StorageClass>((_, { volumeBindingMode }) => volumeBindingMode === 'WaitForFirstConsumer'),
+      PersistentVolumeClaimAdd: ownClaimHint,
+      PersistentVolumeClaimUpdate: ownClaimHint,
+      PersistentVolumeUpdate: objectHint<PersistentVolume>((_, now, before) => !before || !sameJson(placesOf(now), placesOf(before))),
+      StorageClassAdd: objectHint<StorageClass>((_, { volumeBindingMode }) => volumeBindingMode === 'WaitForFirstConsumer'),
     }),
     preFilter(pod, { nodes }) {
-      const places: Place[] = []
+      const places: VolumeTopology[] = []
       for (const claim of claimNames(pod)) {
         const volumeName = storage.claims.lister.get(`${pod.namespace}/${claim}`)?.spec?.volumeName
         if (!volumeName) continue
@@ -45,12 +45,12 @@ export function volumeZone(storage: StorageListers): Plugin {
         places.push(...placesOf(volume))
       }
       if (places.length === 0) return skip
-      return { filter: (set) => set.keep((slot) => (isThere(nodes.nodes[slot] as Node, places) ? undefined : elsewhere)) }
+      return { filter: (set) => set.keep((slot) => (matchesTopology(nodes.nodes[slot] as Node, places) ? undefined : elsewhere)) }
     },
   }
 }
 
-function placesOf({ metadata: { labels } }: PersistentVolume): Place[] {
+function placesOf({ metadata: { labels } }: PersistentVolume): VolumeTopology[] {
   return Object.keys(keys).flatMap((key) => {
     const value = labels?.[key]
     // Several zones are written as "a__b".
@@ -59,7 +59,7 @@ function placesOf({ metadata: { labels } }: PersistentVolume): Place[] {
 }
 
 /** Returns whether the node matches the PVs' labels. A node without topology labels always matches, as in a single-zone cluster. */
-function isThere({ metadata: { labels = {} } }: Node, places: readonly Place[]): boolean {
+function matchesTopology({ metadata: { labels = {} } }: Node, places: readonly VolumeTopology[]): boolean {
   if (!Object.keys(keys).some((key) => labels[key] !== undefined)) return true
   return places.every(({ key, values }) => {
     const value = labels[key] ?? labels[keys[key] as string]

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { StoreEvent } from '../../store.js'
 import { flip } from '../testdata/stores.js'
 import { decodeBatch, encodeBatch } from './batch.js'
-import { decodeLogHeader, encodeLogHeader, entriesAt, entryHeadBytes, entryTailBytes, scanLog, sealEntry, tagOf } from './log-file.js'
+import { decodeLogHeader, encodeLogHeader, entriesAt, entryHeadBytes, entryTailBytes, scanLog, frameEntry, tagOf } from './log-file.js'
 import { scanLogV1 } from './log-file-v1.js'
 import { decodeRecord, recordBytes, withChecksum, writeRecord } from './record.js'
 import { planReplay } from './replay.js'
@@ -84,7 +84,7 @@ describe('log files', () => {
     Buffer.concat(
       list.map((body, index) => {
         const entry = Buffer.concat([Buffer.alloc(entryHeadBytes), body, Buffer.alloc(entryTailBytes)])
-        sealEntry(entry, tagOf(storeId), first + index)
+        frameEntry(entry, tagOf(storeId), first + index)
         return entry
       }),
     )

@@ -78,7 +78,7 @@ export function tagOf(storeId: string): number {
 }
 
 /** Fills in the head and the tail around an entry's body. */
-export function sealEntry(entry: Buffer, tag: number, sequence: number): void {
+export function frameEntry(entry: Buffer, tag: number, sequence: number): void {
   const end = entry.length - entryTailBytes
   const length = end - entryHeadBytes
   entry.writeUInt32BE(tag, 0)

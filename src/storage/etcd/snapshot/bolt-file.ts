@@ -37,10 +37,10 @@ export class BoltFile {
     try {
       const head = this.#read(0, 4096)
       this.#pageBytes = head.readUInt32LE(pageHeaderBytes + 8)
-      if (this.#pageBytes < 512 || this.#pageBytes > 2 ** 20) throw this.#fault('its page size is invalid')
+      if (this.#pageBytes < 512 || this.#pageBytes > 2 ** 20) throw this.#invalidDatabase('its page size is invalid')
       const metas = [0, 1].flatMap((page) => this.#meta(page))
       const latest = metas.toSorted((a, b) => (a.transaction < b.transaction ? 1 : -1))[0]
-      if (!latest) throw this.#fault('it does not start with a valid bbolt meta page')
+      if (!latest) throw this.#invalidDatabase('it does not start with a valid bbolt meta page')
       this.#root = latest.root
       this.#metaPage = latest.page
     } catch (error) {
@@ -53,7 +53,7 @@ export class BoltFile {
   *entries(bucket: string): Generator<BoltEntry> {
     for (const { key, value, flags } of this.#walk(this.#page(this.#root), 0)) {
       if (!(flags & isBucket) || key.toString() !== bucket) continue
-      if (value.length < bucketHeaderBytes) throw this.#fault('a bucket has no header')
+      if (value.length < bucketHeaderBytes) throw this.#invalidDatabase('a bucket has no header')
       const root = Number(value.readBigUInt64LE(0))
       // A small bucket is stored inline.
       const page = root === 0 ? value.subarray(bucketHeaderBytes) : this.#page(root)
@@ -76,16 +76,17 @@ export class BoltFile {
   }
 
   *#walk(page: Buffer, depth: number, visited: Set<number> = new Set()): Generator<BoltEntry & { flags: number }> {
-    if (depth > depthMax) throw this.#fault('its page tree is too deep')
-    if (page.length < pageHeaderBytes) throw this.#fault('a page has no header')
+    if (depth > depthMax) throw this.#invalidDatabase('its page tree is too deep')
+    if (page.length < pageHeaderBytes) throw this.#invalidDatabase('a page has no header')
     const [kind, count] = [page.readUInt16LE(8), page.readUInt16LE(10)]
-    if (kind !== branchPage && kind !== leafPage) throw this.#fault(`expected a branch or leaf page, but found a page of type ${kind}`)
-    if (pageHeaderBytes + count * elementBytes > page.length) throw this.#fault('a page has more entries than it can hold')
+    if (kind !== branchPage && kind !== leafPage)
+      throw this.#invalidDatabase(`expected a branch or leaf page, but found a page of type ${kind}`)
+    if (pageHeaderBytes + count * elementBytes > page.length) throw this.#invalidDatabase('a page has more entries than it can hold')
     for (let index = 0; index < count; index++) {
       const at = pageHeaderBytes + index * elementBytes
       if (kind === branchPage) {
         const child = Number(page.readBigUInt64LE(at + 8))
-        if (visited.has(child)) throw this.#fault(`page ${child} is used twice`)
+        if (visited.has(child)) throw this.#invalidDatabase(`page ${child} is used twice`)
         visited.add(child)
         yield* this.#walk(this.#page(child), depth + 1, visited)
         continue
@@ -93,7 +94,7 @@ export class BoltFile {
       const keyAt = at + page.readUInt32LE(at + 4)
       const valueAt = keyAt + page.readUInt32LE(at + 8)
       const end = valueAt + page.readUInt32LE(at + 12)
-      if (end > page.length) throw this.#fault('an entry is longer than its page')
+      if (end > page.length) throw this.#invalidDatabase('an entry is longer than its page')
       yield { flags: page.readUInt32LE(at), key: page.subarray(keyAt, valueAt), value: page.subarray(valueAt, end) }
     }
   }
@@ -109,19 +110,19 @@ export class BoltFile {
     const at = id * this.#pageBytes
     const more = this.#read(at, pageHeaderBytes).readUInt32LE(12)
     const bytes = (more + 1) * this.#pageBytes
-    if (bytes > pageBytesMax) throw this.#fault('a page is too long')
+    if (bytes > pageBytesMax) throw this.#invalidDatabase('a page is too long')
     return this.#read(at, bytes)
   }
 
   #read(at: number, length: number): Buffer {
     // The length comes from the file, so check it before allocating.
-    if (at + length > fstatSync(this.#file).size) throw this.#fault('it is truncated')
+    if (at + length > fstatSync(this.#file).size) throw this.#invalidDatabase('it is truncated')
     const bytes = Buffer.alloc(length)
-    if (readSync(this.#file, bytes, 0, length, at) < length) throw this.#fault('it is truncated')
+    if (readSync(this.#file, bytes, 0, length, at) < length) throw this.#invalidDatabase('it is truncated')
     return bytes
   }
 
-  #fault(what: string): QuorateError {
+  #invalidDatabase(what: string): QuorateError {
     return new QuorateError('SnapshotUnusable', `${this.#path} is not a valid etcd database: ${what}`, {
       remedy: 'Specify a file created by "quorate etcd snapshot save" or "etcdctl snapshot save".',
     })

@@ -6,7 +6,7 @@ import { resources } from '../../../../client/resources.js'
 import { targetNode } from '../../../../controllers/daemonset/daemon-pods.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { networkSubject, type Subject, subjectOf, subjectText } from '../../../subject.js'
-import { isToRun, workloadOf } from '../../../workloads.js'
+import { isActivePod, workloadOf } from '../../../workloads.js'
 import { specSubject } from '../../application/pod-spec.js'
 
 export interface Addon {
@@ -46,7 +46,7 @@ async function findAddons(cluster: ClusterView): Promise<readonly Addon[]> {
     const role = spec && container && !object.metadata.deletionTimestamp ? roleOf(subject, spec, container) : undefined
     if (!spec || !container || !role) return []
     const isOwn = (pod: Pod) => pod.metadata.namespace === subject.namespace && subjectText(owner(pod)) === subjectText(subject)
-    return [{ role, subject, object, spec, container, pods: pods.filter((pod) => isToRun(pod) && isOwn(pod)) }]
+    return [{ role, subject, object, spec, container, pods: pods.filter((pod) => isActivePod(pod) && isOwn(pod)) }]
   })
 }
 

@@ -2,7 +2,7 @@
 import { implementedPlugins, knownPlugins } from '../../../../dns/plugins/registry.js'
 import type { Finding } from '../../../check.js'
 import { subjectText } from '../../../subject.js'
-import { isMisspelt } from '../nearest-workload.js'
+import { isMisspelled } from '../nearest-workload.js'
 import { type Addon, affectedBy, isQuorateImage } from './addons.js'
 import { type Corefile, directivesNamed, forwardsToResolvConf, oldPodsNote, withLine } from './corefile.js'
 import { rewriteCommands } from './mounted-file.js'
@@ -35,7 +35,7 @@ function unknownPlugin({ addon, corefile }: DnsSetup): Mistake | undefined {
   if (!directive) return undefined
   const { name, line, block } = directive
   // CoreDNS 1.5 replaced the proxy plugin with forward.
-  const meant = name === 'proxy' ? 'forward' : known.find((each) => isMisspelt(each, name))
+  const meant = name === 'proxy' ? 'forward' : known.find((each) => isMisspelled(each, name))
   const fixed = withLine(corefile, line, (old) => (meant ? old.replace(name, meant) : `# ${old}`))
   return {
     cause: `line ${line} of ${placeOf(corefile)} names the unknown plugin "${name}"`,
@@ -96,7 +96,7 @@ function withoutClusterDomain({ addon, corefile, domain: known, serviceIps }: Dn
   const zone = plugin.zones.find((each) => !each.endsWith('.arpa'))
   // A rewrite rule can map the cluster domain to the zone.
   const isMapped = directivesNamed(corefile, 'rewrite').some(({ args }) => args[1] === 'suffix' || args[1] === 'substring')
-  if (!zone || isMapped || plugins.some(({ zones }) => zones.includes(domain)) || (!known && !isMisspelt(zone, domain))) return undefined
+  if (!zone || isMapped || plugins.some(({ zones }) => zones.includes(domain)) || (!known && !isMisspelled(zone, domain))) return undefined
   const fixed = plugin.args.length > 0 ? withLine(corefile, plugin.line, (old) => old.replace(zone, domain)) : undefined
   return {
     cause: `the kubernetes plugin in ${placeOf(corefile)} serves ${zone}, but the cluster domain is ${domain}`,

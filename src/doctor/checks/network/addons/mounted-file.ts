@@ -6,7 +6,7 @@ import { corefile } from '../../../../dns/manifests.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { type Subject, subjectText } from '../../../subject.js'
-import { isMisspelt } from '../nearest-workload.js'
+import { isMisspelled } from '../nearest-workload.js'
 import { type Addon, affectedBy } from './addons.js'
 import { clusterSettings, readConfigMap } from './cluster-settings.js'
 import { editCommand, patchCommand, patchContainerCommand, patchPodsCommand, reinstallAdvice, restartCommand } from './repairs.js'
@@ -113,7 +113,7 @@ async function withoutConfigMap(cluster: ClusterView, addon: Addon, volume: Volu
 
 function withoutKey(addon: Addon, { name, configMap }: Volume, { metadata, data = {} }: ConfigMap, key: string): Finding {
   const keys = Object.keys(data)
-  const meant = keys.length === 1 ? keys[0] : keys.find((each) => isMisspelt(each, key))
+  const meant = keys.length === 1 ? keys[0] : keys.find((each) => isMisspelled(each, key))
   const items = configMap?.items?.map((item) => (item.key === key ? { ...item, key: meant } : item))
   const subject = { kind: 'ConfigMap', namespace: metadata.namespace ?? '', name: metadata.name ?? '' }
   return {

@@ -2,7 +2,7 @@
 import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
 import type { Finding } from '../../../check.js'
-import { shownLines, tellingLine } from '../../../log-lines.js'
+import { shownLines, errorLine } from '../../../log-lines.js'
 import { componentSubject, etcdMemberSubject, machineSubject, processSubject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
 import { ifReadable } from '../../per-host.js'
@@ -67,7 +67,7 @@ async function notServing({ name, answer, instance }: Seat): Promise<Explanation
   }
   const log = await logOf(instance)
   const shared = { evidence: shownLines(log), commands: unit ? [view.command('journalctl -u etcd -n 50 --no-pager')] : [] }
-  const error = unit?.isRunning === false ? tellingLine(log) : undefined
+  const error = unit?.isRunning === false ? errorLine(log) : undefined
   if (error) return { ...shared, cause: `etcd.service on ${name} fails: ${error}`, remedy: 'Read its journal, and fix the error.' }
   // A member that starts without a quorum serves no clients, so only its log names the other members.
   const peers = [...new Set(log.flatMap((line) => /dial tcp (\S+:\d+): (?:connect|i\/o timeout)/.exec(line)?.[1] ?? []))]

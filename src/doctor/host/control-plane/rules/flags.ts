@@ -5,7 +5,7 @@ import controllerManagerFlags from '../../../../component-base/flags/data/kube-c
 import schedulerFlags from '../../../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
 import { type FlagDefinition, FlagError, parseFlags } from '../../../../component-base/flags/flags.js'
 import { apiServerOwnFlags, controllerManagerOwnFlags } from '../../../../component-base/flags/own-flags.js'
-import { tellingLine } from '../../../log-lines.js'
+import { errorLine } from '../../../log-lines.js'
 import { nearestWord } from '../../../typos.js'
 import { replaceText } from '../edits.js'
 import { expectedFlag, isNodeSpecific } from '../expected.js'
@@ -94,7 +94,7 @@ const configurationFlag = /(^|-)(config|config-file|policy-file)$/
 
 /** Covers every other value that a component rejects, because its last error then names the flag or quotes the value. */
 export const rejectedFlag: Rule = (site) => {
-  const error = tellingLine(site.log)
+  const error = errorLine(site.log)
   if (error === undefined) return undefined
   const words = new Set(error.split(/[\s"'`,=[\]()\\]+/).map((word) => word.replace(/^--|[.:;]$/g, '')))
   const problems = unusualFlags(site).flatMap((name): Problem[] => {

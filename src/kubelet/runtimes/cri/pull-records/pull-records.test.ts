@@ -6,7 +6,7 @@ import { silentLogger } from '../../../../base/logger.js'
 import { realClock } from '../../../../base/real-clock.js'
 import { PullRecords, type PullSecret } from './pull-records.js'
 import { recordFiles } from './record-files.js'
-import { allowlistFault, mustVerify } from './verification.js'
+import { allowlistPatternError, mustVerify } from './verification.js'
 
 const image = 'reg.example.com/constructor:1'
 const ref = 'sha256:1'
@@ -74,7 +74,7 @@ it('matches allowlist entries by name and by prefix', () => {
   const open = ['localhost:5000/web:2', 'localhost:5000/web', 'reg.example.com/team/a/b@sha256:0']
   const shut = ['localhost:5000/web2', 'reg.example.com/teams/a', 'web']
   expect([...open, ...shut].filter((name) => !mustVerify(verification, name, true))).toEqual(open)
-  expect(['a/b', 'a/*', 'a:1', 'a*', '/*', ' a', ''].map((pattern) => allowlistFault(pattern) === undefined)).toEqual([
+  expect(['a/b', 'a/*', 'a:1', 'a*', '/*', ' a', ''].map((pattern) => allowlistPatternError(pattern) === undefined)).toEqual([
     true,
     true,
     false,

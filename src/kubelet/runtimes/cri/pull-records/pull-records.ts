@@ -54,18 +54,18 @@ export class PullRecords {
   /** The number of pulls in progress, by image. */
   readonly #pulling = new Map<string, number>()
   /** The images whose pull was interrupted by a kubelet restart. */
-  readonly #cutShort: Set<string>
+  readonly #interrupted: Set<string>
 
   constructor(options: PullRecordsOptions) {
     this.#options = options
-    this.#cutShort = new Set(options.store.intents())
+    this.#interrupted = new Set(options.store.intents())
   }
 
   /** Returns whether a pod must pull an image that is already present. `secrets` returns the pod's Secrets that match the image. */
   async mustPull(image: string, ref: string, secrets: () => Promise<readonly PullSecret[]>): Promise<boolean> {
     const { store, verification } = this.#options
     const record = store.pulled(ref)
-    const isPulled = record !== undefined || this.#pulling.has(image) || this.#cutShort.has(image)
+    const isPulled = record !== undefined || this.#pulling.has(image) || this.#interrupted.has(image)
     if (!mustVerify(verification, image, isPulled)) return false
     const { nodePodsAccessible, kubernetesSecrets: known = [] } = accessOf(record, image) ?? {}
     if (nodePodsAccessible) return false
@@ -87,7 +87,7 @@ export class PullRecords {
   pulled(image: string, ref: string, secret: PullSecret | undefined): void {
     try {
       this.#write(image, ref, secret ?? 'anybody')
-      this.#cutShort.delete(image)
+      this.#interrupted.delete(image)
       this.ended(image)
     } catch (error) {
       // The intent remains, so no pod can use the image without verification.
@@ -100,7 +100,7 @@ export class PullRecords {
     const left = (this.#pulling.get(image) ?? 1) - 1
     if (left > 0) return void this.#pulling.set(image, left)
     this.#pulling.delete(image)
-    if (!this.#cutShort.has(image)) this.#options.store.removeIntent(image)
+    if (!this.#interrupted.has(image)) this.#options.store.removeIntent(image)
   }
 
   /** Removes the records of images that no longer existed at `listedMs`. */

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeFileWhole } from '../../../../base/node/files.js'
+import { writeFileAtomically } from '../../../../base/node/files.js'
 import type { PulledRecord, RecordStore } from './pull-records.js'
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1'
@@ -12,7 +12,7 @@ export function recordFiles(directory: string): RecordStore {
   const file = (kind: 'pulling' | 'pulled', of: string) => join(directory, kind, `sha256-${createHash('sha256').update(of).digest('hex')}`)
   const all = <T>(kind: 'pulling' | 'pulled') => namesIn(join(directory, kind)).flatMap((name) => read<T>(join(directory, kind, name)))
   const write = (kind: 'pulling' | 'pulled', of: string, document: object) =>
-    writeFileWhole(file(kind, of), JSON.stringify(document), { durable: true })
+    writeFileAtomically(file(kind, of), JSON.stringify(document), { durable: true })
   return {
     pulled: (ref) => read<PulledRecord>(file('pulled', ref))[0],
     allPulled: () => all<PulledRecord>('pulled'),

@@ -21,7 +21,7 @@ export function withoutTag(image: string): string {
 }
 
 /** Returns upstream's message if an allowlist pattern is invalid. */
-export function allowlistFault(pattern: string): string | undefined {
+export function allowlistPatternError(pattern: string): string | undefined {
   if (pattern !== pattern.trim()) return `leading/trailing spaces are not allowed: ${pattern}`
   if (pattern === '') return 'the supplied pattern is too short: '
   if (pattern === '/*') return 'at least registry hostname is required'

@@ -15,14 +15,14 @@ export async function streamCommand(url: string, shape: CommandShape, streams: S
   if (streams.signal?.aborted) abort()
   streams.signal?.addEventListener('abort', abort, { once: true })
   try {
-    return await converse(connection, shape, streams)
+    return await runStreams(connection, shape, streams)
   } finally {
     streams.signal?.removeEventListener('abort', abort)
     connection.close()
   }
 }
 
-async function converse(connection: SpdyConnection, shape: CommandShape, streams: Streams): Promise<ExitStatus> {
+async function runStreams(connection: SpdyConnection, shape: CommandShape, streams: Streams): Promise<ExitStatus> {
   const statusChunks: Uint8Array[] = []
   const read = (streamtype: string, take: (chunk: Uint8Array) => void) =>
     new Promise<void>((resolve) => {
@@ -89,11 +89,14 @@ export async function joinConnection(url: string, { incoming, write, end }: Byte
 
 export async function streamPort(url: string, port: number, { incoming, write, end }: ByteStream): Promise<void> {
   const connection = await dialSpdy(url, ['portforward.k8s.io'])
-  const wrong: Uint8Array[] = []
+  const errorChunks: Uint8Array[] = []
   try {
     const headers = { port: String(port), requestid: '0' }
     const failed = new Promise<void>((resolve) => {
-      const error = connection.open({ ...headers, streamtype: 'error' }, { data: (chunk) => wrong.push(Buffer.from(chunk)), end: resolve })
+      const error = connection.open(
+        { ...headers, streamtype: 'error' },
+        { data: (chunk) => errorChunks.push(Buffer.from(chunk)), end: resolve },
+      )
       error.end()
     })
     const ended = new Promise<void>((resolve) => {
@@ -105,5 +108,5 @@ export async function streamPort(url: string, port: number, { incoming, write, e
     connection.close()
     end()
   }
-  if (wrong.length > 0) throw new Error(Buffer.concat(wrong).toString('utf8'))
+  if (errorChunks.length > 0) throw new Error(Buffer.concat(errorChunks).toString('utf8'))
 }

@@ -229,24 +229,24 @@ export async function dialSpdy(url: string, protocols: readonly string[]): Promi
 /** Upgrades a connection to a streaming URL. `protocols` lists the stream protocols in order of preference. */
 export function upgradeToSpdy(url: string, protocols: readonly string[]): Promise<{ socket: Duplex; head: Buffer }> {
   return new Promise((resolve, reject) => {
-    const asked = request(url, {
+    const outgoing = request(url, {
       method: 'POST',
       headers: { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': [...protocols], 'content-length': '0' },
       timeout: connectTimeoutMs,
     })
-    asked.once('upgrade', (_response, socket, head) => {
+    outgoing.once('upgrade', (_response, socket, head) => {
       socket.setTimeout(0)
       resolve({ socket, head })
     })
-    asked.once('response', (response) => {
+    outgoing.once('response', (response) => {
       let text = ''
       response.setEncoding('utf8').on('data', (part: string) => {
         text = (text + part).slice(0, 1024)
       })
       response.once('close', () => reject(new Error(text.trim() || `unable to upgrade connection: HTTP ${response.statusCode}`)))
     })
-    asked.once('timeout', () => asked.destroy(new Error('i/o timeout')))
-    asked.once('error', (error) => reject(new Error(`error dialing backend: ${messageOf(error)}`)))
-    asked.end()
+    outgoing.once('timeout', () => outgoing.destroy(new Error('i/o timeout')))
+    outgoing.once('error', (error) => reject(new Error(`error dialing backend: ${messageOf(error)}`)))
+    outgoing.end()
   })
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
-import { makeDirectory, writeFileWhole } from '../../../../base/node/files.js'
+import { makeDirectory, writeFileAtomically } from '../../../../base/node/files.js'
 import { createLeaf } from '../../../../pki/certificates.js'
 import {
   apiServerFiles,
@@ -29,14 +29,14 @@ export interface Credentials {
 }
 
 /** Creates the CAs of a new cluster and writes them to disk. */
-export async function createAuthorities(paths: ClusterPaths, nowMs: number): Promise<ClusterPki> {
+export async function createCas(paths: ClusterPaths, nowMs: number): Promise<ClusterPki> {
   const pki = await createClusterPki(nowMs)
   writeFiles(paths.pki, sharedFiles(pki))
   return pki
 }
 
 /** Reads the CAs of an existing cluster. */
-export function readAuthorities({ pki: dir }: ClusterPaths): ClusterPki {
+export function readClusterPki({ pki: dir }: ClusterPaths): ClusterPki {
   const read = (file: string) => readFileSync(join(dir, file), 'utf8')
   const pair = (name: string) => ({ cert: read(`${name}.crt`), key: read(`${name}.key`) })
   return {
@@ -96,7 +96,7 @@ export async function writeControlPlaneCredentials(
     'scheduler.conf': scheduler,
     'kubelet.conf': kubelet,
   }
-  for (const [file, config] of Object.entries(kubeconfigs)) writeFileWhole(join(dir, file), kubeconfigText(config))
+  for (const [file, config] of Object.entries(kubeconfigs)) writeFileAtomically(join(dir, file), kubeconfigText(config))
 }
 
 /**
@@ -109,9 +109,9 @@ export async function writeFleetCredentials({ state, paths, pki, nowMs }: Creden
     createKubeconfig({ ca: pki.ca, server: apiUrl(state), user: 'quorate:fleet', groups: ['system:masters'], nowMs }),
     createLeaf(pki.ca, { commonName: 'quorate:fleet', usages: ['server'], dnsNames: ['localhost'], ipAddresses: ['127.0.0.1'], nowMs }),
   ])
-  writeFileWhole(files.kubeconfig, kubeconfigText(config))
-  writeFileWhole(files.cert, serving.cert)
-  writeFileWhole(files.key, serving.key)
+  writeFileAtomically(files.kubeconfig, kubeconfigText(config))
+  writeFileAtomically(files.cert, serving.cert)
+  writeFileAtomically(files.key, serving.key)
 }
 
 /** Writes the kubelet's credentials for the node of `--runtime cri` or `--runtime process`. */
@@ -135,5 +135,5 @@ export async function writeEtcdMemberCredentials({ paths, pki, nowMs }: Credenti
 
 function writeFiles(dir: string, files: PkiFiles): void {
   makeDirectory(dir)
-  for (const [file, text] of Object.entries(files)) writeFileWhole(join(dir, file), text)
+  for (const [file, text] of Object.entries(files)) writeFileAtomically(join(dir, file), text)
 }

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { VirtualClock } from '../../../../base/virtual-clock.js'
-import { createAuthority, createLeaf } from '../../../../pki/certificates.js'
-import { keyPairFault } from '../../../../pki/key-pair.js'
+import { createCa, createLeaf } from '../../../../pki/certificates.js'
+import { keyPairError } from '../../../../pki/key-pair.js'
 import { writeContext } from '../../../api/user-kubeconfig.js'
 import type { LocalContext } from '../../../context.js'
 import { thisPlatform } from '../../../home/platform.js'
@@ -49,7 +49,7 @@ it('renews from 30 days before the expiry on, and keeps each key', async () => {
   const pem = read(onNode('pki/apiserver.crt'))
   expect(Date.parse(new X509Certificate(pem).validTo)).toBe(clock.now() + 365 * dayMs)
   expect(new X509Certificate(pem).checkIssued(new X509Certificate(read(onNode('pki/ca.crt'))))).toBe(true)
-  expect(keyPairFault(pem, read(onNode('pki/apiserver.key')))).toBeUndefined()
+  expect(keyPairError(pem, read(onNode('pki/apiserver.key')))).toBeUndefined()
   expect((await renew()).renewed).toEqual([])
 })
 
@@ -73,7 +73,7 @@ it('finishes a renewal that was interrupted', async () => {
 })
 
 it("leaves broken files, other CAs' certificates and the user's edits alone", async () => {
-  const otherCa = await createAuthority('kubernetes', { nowMs: clock.now() })
+  const otherCa = await createCa('kubernetes', { nowMs: clock.now() })
   const foreign = await createLeaf(otherCa, { commonName: 'kube-apiserver', usages: ['server'], nowMs: clock.now() })
   writeFileSync(onNode('pki/apiserver.crt'), foreign.cert)
   writeFileSync(onNode('pki/front-proxy-client.crt'), 'garbage')

@@ -6,9 +6,9 @@ import type { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { dayMs } from '../../../../base/duration.js'
 import { QuorateError } from '../../../../base/errors.js'
-import { readIfPresent, writeFileWhole } from '../../../../base/node/files.js'
+import { readIfPresent, writeFileAtomically } from '../../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
-import { keyPairFault } from '../../../../pki/key-pair.js'
+import { keyPairError } from '../../../../pki/key-pair.js'
 import { lifetimeMs, reissue } from '../../../../pki/reissue.js'
 import { commandOn, type LocalContext } from '../../../context.js'
 import { stopProcesses } from '../down.js'
@@ -65,7 +65,7 @@ export async function renewCertificates(context: LocalContext, cluster: ProcessC
 export async function replaceCertificates(cluster: ProcessCluster, due: readonly DueCertificate[]): Promise<string[]> {
   const files = due.map((each) => ({ path: each.path, text: each.renewedText() }))
   const stopped = await stopProcesses(cluster, (name) => due.some(({ process }) => process === name))
-  for (const { path, text } of files) writeFileWhole(path, text, { durable: true })
+  for (const { path, text } of files) writeFileAtomically(path, text, { durable: true })
   return stopped
 }
 
@@ -124,7 +124,7 @@ function renewerOf(certificate: X509Certificate, cas: readonly Ca[], nowMs: numb
 function sign(certificate: X509Certificate, ca: Ca, nowMs: number): string {
   const cert = ca.certificate.toString()
   const key = readIfPresent(`${ca.path}.key`)
-  const problem = key === undefined ? 'the file does not exist' : keyPairFault(cert, key)
+  const problem = key === undefined ? 'the file does not exist' : keyPairError(cert, key)
   if (key === undefined || problem !== undefined)
     throw new QuorateError('CaKeyUnusable', `certificates need renewal, but the CA key ${ca.path}.key cannot be used: ${problem}`, {
       remedy: 'Restore the file from etc/kubernetes/pki of a control plane node, then try again.',

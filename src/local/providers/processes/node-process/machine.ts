@@ -45,7 +45,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
   return running(async (fail) => {
     const kubelet = startKubeletComponent(config.kubeletFlags, hosted)
     kubelet.done.catch(fail)
-    const control = await serveControl(config.controlSocket, (request) => answer(kubelet, request))
+    const control = await serveControl(config.controlSocket, (request) => handleControlRequest(kubelet, request))
     const services = config.services && (await startServiceAccess(config.services, deps))
     await kubelet.ready
     return {
@@ -59,7 +59,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
 }
 
 /** Handles a request on the control socket. */
-function answer(kubelet: KubeletComponent, { op, component }: ControlRequest): unknown {
+function handleControlRequest(kubelet: KubeletComponent, { op, component }: ControlRequest): unknown {
   switch (op) {
     case 'pods':
       return kubelet.staticPods()

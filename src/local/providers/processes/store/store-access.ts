@@ -1,7 +1,7 @@
 /** How commands reach the embedded store of a cluster. */
 import { join } from 'node:path'
 import { socketUrl } from '../../../../base/local-socket.js'
-import { writeFileWhole } from '../../../../base/node/files.js'
+import { writeFileAtomically } from '../../../../base/node/files.js'
 import { creationPermitName } from '../../../../storage/embedded/data-files.js'
 import type { LocalContext } from '../../../context.js'
 import type { ClusterPaths } from '../../../home/paths.js'
@@ -13,5 +13,5 @@ export function maintenanceUrl({ platform }: LocalContext, paths: ClusterPaths):
 
 /** Lets the store of a new cluster start empty once. After that, missing files mean that data was lost. */
 export function permitStoreCreation(paths: ClusterPaths): void {
-  writeFileWhole(join(paths.store, creationPermitName), '')
+  writeFileAtomically(join(paths.store, creationPermitName), '')
 }

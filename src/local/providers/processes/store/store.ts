@@ -1,9 +1,9 @@
 /** Implements `LocalStore` for a cluster of local processes, whose members all listen on this machine. */
 import { join } from 'node:path'
 import { etcdAccess } from '../../../../adm/etcd/access.js'
-import { type MemberAnswer, clusterStateOf } from '../../../../adm/etcd/cluster-state.js'
+import { type MemberResponse, clusterStateOf } from '../../../../adm/etcd/cluster-state.js'
 import { saveSnapshot } from '../../../../adm/etcd/operations.js'
-import { ownDiskFault } from '../../../../adm/etcd/own-disk.js'
+import { localDiskError } from '../../../../adm/etcd/own-disk.js'
 import type { RestoreOptions } from '../../../../adm/etcd/restore.js'
 import { type SurveyOptions, surveyMembers } from '../../../../adm/etcd/survey.js'
 import { nodeFiles } from '../../../../adm/machine/node-files.js'
@@ -51,7 +51,7 @@ function accessTo(context: LocalContext, { state, paths, processes }: ProcessClu
   const { name } = state
   if (state.store !== 'embedded') {
     const files = nodeFiles(paths.node(state.controlPlanes[0]?.name ?? ''))
-    return { access: etcdAccess({}, files), clock, ownFault: () => ownDiskFault(files) }
+    return { access: etcdAccess({}, files), clock, ownFault: () => localDiskError(files) }
   }
   if (!processes.running(storeProcess))
     throw new QuorateError('EtcdUnreachable', `the store of cluster ${name} is not running`, {
@@ -71,7 +71,7 @@ async function restore(
   const isEmbedded = cluster.state.store === 'embedded'
   const info = readSnapshot(file, { checkDigest })
   assertSnapshotOf(isEmbedded ? 'embedded' : 'etcd', info, file)
-  const answers = isEmbedded ? [] : await surveyMembers(accessTo(context, cluster)).catch((): MemberAnswer[] => [])
+  const answers = isEmbedded ? [] : await surveyMembers(accessTo(context, cluster)).catch((): MemberResponse[] => [])
   const isServing = isEmbedded ? cluster.processes.running(storeProcess) : answers.length > 0 && clusterStateOf(answers).quorum.margin >= 0
   if (isServing && !force) throw clusterAlive(cluster.state.name, info.revision)
   progress.working('Stopping the cluster and restoring its store')

@@ -1,0 +1,71 @@
+import type { AllocatedDeviceStatus, ResourceClaim, ResourceClaimStatus } from '../../../api/types/resource-v1.js'
+import { jsonKey, sameJson } from '../../../api/same-json.js'
+import { invalid } from '../../../api/status.js'
+import { FieldErrors } from '../../../api/validation/field-errors.js'
+import type { UserInfo } from '../../authn/authenticator.js'
+import { boundNode } from '../../authn/service-account/claims.js'
+import type { Authorizer } from '../../authz/authorizer.js'
+import type { AdmissionPlugin } from '../admission.js'
+import { nameOf, on } from '../plugin.js'
+
+const group = 'resource.k8s.io'
+
+/**
+ * Authorizes changes to a ResourceClaim's status (KEP-4817). Changing the allocation or reservations needs the `binding` permission.
+ * Changing a device's status needs a permission for its driver, on the claim's node or on any node. This plugin cannot be disabled.
+ */
+export function claimStatusAuthorization(authorizer: Authorizer): AdmissionPlugin {
+  return {
+    name: 'ClaimStatusRights',
+    handles: on(['UPDATE'], `resourceclaims/status.${group}`),
+    async validate(request) {
+      const { user, namespace } = request
+      const [now = {}, before = {}] = [request.object, request.oldObject].map((claim) => (claim as unknown as ResourceClaim).status)
+      const verb = request.isPatch ? 'patch' : 'update'
+      const isAllowed = async (asked: string, of: { subresource: string; namespace: string; name: string }) =>
+        (await authorizer.authorize({ user, verb: asked, resource: { group, version: 'v1', resource: 'resourceclaims', ...of } }))
+          .verdict === 'allow'
+      const faults = new FieldErrors()
+      const isBound = !sameJson(now.allocation, before.allocation) || !sameJson(now.reservedFor, before.reservedFor)
+      if (isBound && !(await isAllowed(verb, { subresource: 'binding', namespace: '', name: '' })))
+        faults.forbidden(
+          'status.allocation',
+          `changing status.allocation or status.reservedFor requires "${verb}" on resourceclaims/binding`,
+        )
+      const verbs = [...(isOnNode(user, nodeOf(now)) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`]
+      for (const name of now.allocation ? changedDrivers(now.devices, before.devices) : []) {
+        let isDriver = false
+        for (const asked of verbs) isDriver ||= await isAllowed(asked, { subresource: 'driver', namespace, name })
+        if (!isDriver)
+          faults.forbidden(
+            'status.devices',
+            `changing status.devices of ${name} requires "${verbs.join('" or "')}" on resourceclaims/driver`,
+          )
+      }
+      if (faults.count > 0) throw invalid(request.kind, nameOf(request), faults.list)
+    },
+  }
+}
+
+/** Returns the drivers whose device statuses changed. */
+function changedDrivers(now: readonly AllocatedDeviceStatus[] = [], before: readonly AllocatedDeviceStatus[] = []): Set<string> {
+  const without = (all: readonly AllocatedDeviceStatus[], others: readonly AllocatedDeviceStatus[]) => {
+    const known = new Set(others.map(jsonKey))
+    return all.filter((device) => !known.has(jsonKey(device)))
+  }
+  return new Set([...without(now, before), ...without(before, now)].map(({ driver }) => driver).sort())
+}
+
+/** Returns the allocation's node, or undefined unless it selects exactly one node by name. */
+function nodeOf({ allocation }: ResourceClaimStatus): string | undefined {
+  const terms = allocation?.nodeSelector?.nodeSelectorTerms ?? []
+  const { matchExpressions = [], matchFields = [] } = terms[0] ?? {}
+  const { key, operator, values = [] } = matchFields[0] ?? {}
+  const isOne = terms.length === 1 && matchExpressions.length === 0 && matchFields.length === 1 && values.length === 1
+  return isOne && key === 'metadata.name' && operator === 'In' ? values[0] : undefined
+}
+
+/** Returns true if the user is a ServiceAccount whose token names this node. */
+function isOnNode({ name, extra }: UserInfo, node: string | undefined): boolean {
+  return node !== undefined && name.startsWith('system:serviceaccount:') && boundNode(extra) === node
+}

@@ -1,0 +1,187 @@
+/** Tests the validation rules of apiextensions.k8s.io/v1 CRDs one at a time. */
+import { describe, expect, it } from 'vitest'
+import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
+import { customResourceDefinitionStrategy } from './custom-resource-definition.js'
+import { validateCustomResourceDefinition } from './definition-validation.js'
+
+type Spec = CustomResourceDefinition['spec']
+type Version = Spec['versions'][number]
+
+const schemaOf = (spec: JSONSchemaProps): JSONSchemaProps => ({ type: 'object', properties: { spec } })
+const plain = schemaOf({ type: 'object', properties: { size: { type: 'integer' }, tags: { type: 'object' } } })
+
+function definition(version: Partial<Version> = {}, spec: Partial<Spec> = {}): CustomResourceDefinition {
+  const names = { plural: 'widgets', singular: 'widget', kind: 'Widget', listKind: 'WidgetList' }
+  const only = { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: plain }, ...version }
+  const status = { storedVersions: ['v1'] } as unknown as NonNullable<CustomResourceDefinition['status']>
+  const whole = { group: 'example.com', scope: 'Namespaced', names, versions: [only], ...spec }
+  return { metadata: { name: `widgets.${whole.group}` }, spec: whole, status }
+}
+
+const causes = (made: CustomResourceDefinition, old?: CustomResourceDefinition) =>
+  validateCustomResourceDefinition(made, old).map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
+
+describe('a CRD is rejected', () => {
+  const scale = { specReplicasPath: '.spec.size', statusReplicasPath: '.size' }
+  const set = (items: JSONSchemaProps) => schemaOf({ type: 'array', 'x-kubernetes-list-type': 'set', items })
+  it.each<[string, CustomResourceDefinition, string[]]>([
+    ['never, when it is right', definition(), []],
+    [
+      'for words that are there and say nothing',
+      definition({ schema: { openAPIV3Schema: schemaOf({ type: 'object', $ref: '', additionalItems: false }) } }),
+      ['additionalItems', '$ref'].map((word) => `Forbidden spec.validation.openAPIV3Schema.properties[spec].${word}`),
+    ],
+    [
+      'for what stands below a word that it may not have',
+      definition({ schema: { openAPIV3Schema: { type: 'object', definitions: { a: { type: 'text' } } } } }),
+      ['Forbidden spec.validation.openAPIV3Schema.definitions', 'NotSupported spec.validation.openAPIV3Schema.definitions[a].type'],
+    ],
+    [
+      'for a rule without an expression, also in a condition',
+      definition({ schema: { openAPIV3Schema: schemaOf({ type: 'object', not: { 'x-kubernetes-validations': [{ rule: ' ' }] } }) } }),
+      [
+        'Forbidden spec.validation.openAPIV3Schema.properties[spec].not.x-kubernetes-validations',
+        'Required spec.validation.openAPIV3Schema.properties[spec].not.x-kubernetes-validations[0].rule',
+      ],
+    ],
+    [
+      'for a prefix that is not its name',
+      { ...definition(), metadata: { name: 'widgets.example.com', generateName: 'w' } },
+      ['Invalid metadata.generateName'],
+    ],
+    [
+      'for a warning about a version that is not deprecated',
+      definition({ deprecationWarning: 'gone soon' }),
+      ['Invalid spec.versions[0].deprecationWarning'],
+    ],
+    [
+      'for a version that is there twice, and is not stored the second time',
+      definition({}, { versions: [1, 2].map(() => ({ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: plain } })) }),
+      ['Invalid spec.versions', 'Invalid spec.versions', 'Invalid status.storedVersions'],
+    ],
+    [
+      'for a column without a path from the root',
+      definition({ additionalPrinterColumns: [{ name: 'a', type: 'string', jsonPath: 'x' }] }),
+      ['Invalid spec.additionalPrinterColumns[0].JSONPath'],
+    ],
+    [
+      'for replicas that are told of outside status',
+      definition({ subresources: { scale } }),
+      ['Invalid spec.subresources.scale.statusReplicasPath'],
+    ],
+    [
+      'for a field to select by that is no scalar',
+      definition({ selectableFields: [{ jsonPath: '.spec.tags' }] }),
+      ['Invalid spec.selectableFields[0].jsonPath'],
+    ],
+    [
+      'for a field to select by that is not there',
+      definition({ selectableFields: [{ jsonPath: '.spec.colour' }] }),
+      ['Invalid spec.selectableFields[0].jsonPath'],
+    ],
+    [
+      'for a field that is given twice',
+      definition({ selectableFields: [{ jsonPath: '.spec.size' }, { jsonPath: '.spec.size' }] }),
+      ['Duplicate spec.selectableFields[1].jsonPath'],
+    ],
+    [
+      'for a set whose items have owners of their parts',
+      definition({ schema: { openAPIV3Schema: set({ type: 'object' }) } }),
+      ['Invalid spec.validation.openAPIV3Schema.properties[spec].items.x-kubernetes-map-type'],
+    ],
+    [
+      'for conditions on the whole object where status is apart',
+      definition({ subresources: { status: {} }, schema: { openAPIV3Schema: { ...plain, maxProperties: 5 } } }),
+      ['Invalid spec.validation.openAPIV3Schema'],
+    ],
+    [
+      'for a webhook that is reached in two ways',
+      definition({}, { conversion: { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig: {} } } }),
+      ['Required spec.conversion.webhookClientConfig'],
+    ],
+    [
+      'for a group of the community without approval',
+      definition({}, { group: 'x.k8s.io' }),
+      ['Required metadata.annotations[api-approved.kubernetes.io]'],
+    ],
+  ])('%s', (_, made, wanted) => expect(causes(made)).toEqual(wanted))
+
+  describe('for a default', () => {
+    const embedded = { type: 'object', 'x-kubernetes-embedded-resource': true } as JSONSchemaProps
+    const free: JSONSchemaProps = { ...embedded, 'x-kubernetes-preserve-unknown-fields': true }
+    const member = (schema: JSONSchemaProps) => definition({ schema: { openAPIV3Schema: schemaOf(schema) } })
+    const at = 'spec.validation.openAPIV3Schema.properties[spec]'
+    const pod = { apiVersion: 'v1', kind: 'Pod' }
+    it.each<[string, JSONSchemaProps, string[]]>([
+      ['never, when it is a sound resource', { ...free, default: { ...pod, metadata: { name: 'a', unknown: 1 } } }, []],
+      ['that is a resource without a kind', { ...free, default: { apiVersion: 'v1' } }, [`Required ${at}.default.kind`]],
+      ['whose metadata cannot be read', { ...free, default: { ...pod, metadata: { name: 5 } } }, [`Invalid ${at}.default.metadata`]],
+      [
+        'whose metadata is wrong',
+        { ...free, default: { ...pod, metadata: { namespace: 'A' } } },
+        [`Invalid ${at}.default.metadata.namespace`],
+      ],
+      [
+        'with such a resource in it',
+        { type: 'object', properties: { of: free }, default: { of: { apiVersion: 'v1' } } },
+        [`Required ${at}.default.of.kind`],
+      ],
+      [
+        'with members that nobody knows and others of the wrong type',
+        { type: 'object', properties: { a: { type: 'array', items: { type: 'string' } } }, default: { a: [1], b: 1 } },
+        [`Invalid ${at}.default`, `TypeInvalid ${at}.default.a[0]`],
+      ],
+      [
+        'that is a list, whose resources and other items are told of in two ways',
+        { type: 'array', items: { type: 'string' }, default: [1] },
+        [`TypeInvalid ${at}.default.[0]`],
+      ],
+      ['that is a list of resources', { type: 'array', items: free, default: [{ apiVersion: 'v1' }] }, [`Required ${at}.default[0].kind`]],
+      [
+        'that rules cannot look at',
+        { 'x-kubernetes-preserve-unknown-fields': true, default: 1, 'x-kubernetes-validations': [{ rule: 'true' }] },
+        [`Invalid ${at}.default`],
+      ],
+      [
+        'within metadata that would make them wrong',
+        { ...embedded, properties: { metadata: { type: 'object', properties: { name: { type: 'string', default: 'a/b' } } } } },
+        [`Invalid ${at}.properties[metadata].properties[name].default`],
+      ],
+    ])('%s', (_, schema, wanted) => expect(causes(member(schema))).toEqual(wanted))
+  })
+
+  it('never for a transition rule in an atomic map, whose fields correlate by name', () => {
+    const size: JSONSchemaProps = { type: 'integer', 'x-kubernetes-validations': [{ rule: 'self >= oldSelf' }] }
+    const schema = schemaOf({ type: 'object', 'x-kubernetes-map-type': 'atomic', properties: { size } })
+    expect(causes(definition({ schema: { openAPIV3Schema: schema } }))).toEqual([])
+  })
+
+  it('for a rule with an invalid constant conversion', () => {
+    const schema = schemaOf({ type: 'integer', 'x-kubernetes-validations': [{ rule: 'self > int("a")' }] })
+    expect(causes(definition({ schema: { openAPIV3Schema: schema } }))).toEqual([
+      'Invalid spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule',
+    ])
+  })
+})
+
+describe('an update', () => {
+  it('cannot change the group or plural name, nor the scope or kind once established', () => {
+    const old = definition()
+    const other = definition({}, { scope: 'Cluster', names: { ...old.spec.names, kind: 'Gadget' } })
+    expect(causes(other, old)).toEqual([])
+    const established = [{ type: 'Established', status: 'True' }]
+    const served = { ...old, status: { ...old.status, conditions: established } } as unknown as CustomResourceDefinition
+    expect(causes(other, served)).toEqual(['Invalid spec.scope', 'Invalid spec.names.kind'])
+  })
+
+  it('can keep an invalid schema that an earlier release accepted', () => {
+    const loose = { openAPIV3Schema: schemaOf({ type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'object' } }) }
+    expect(causes(definition({ schema: loose, additionalPrinterColumns: [] }), definition({ schema: loose }))).toEqual([])
+  })
+
+  it('warns only about newly added unrecognized formats', () => {
+    const odd = definition({ schema: { openAPIV3Schema: schemaOf({ type: 'string', format: 'int64' }) } })
+    expect(customResourceDefinitionStrategy.warnings?.(odd, undefined)).toEqual(['unrecognized format "int64"'])
+    expect(customResourceDefinitionStrategy.warnings?.(odd, odd)).toEqual([])
+  })
+})

@@ -1,0 +1,154 @@
+/**
+ * Checks that a schema is structural (KEP-1082). Types must be declared outside allOf, anyOf, oneOf and not, which can hold only value
+ * validations.
+ */
+import { append } from '../../../api/lists.js'
+import { patternOf } from '../../../api/cel/patterns.js'
+import { sameJson } from '../../../api/same-json.js'
+import type { FieldError } from '../../../api/status.js'
+import { additionalOf, itemsOf, propertiesOf } from '../../../api/structural/members.js'
+import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
+
+type Schema = JSONSchemaProps
+type Level = 'root' | 'field' | 'item'
+
+const invalid = (path: string, value: unknown, detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
+const required = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueRequired', detail })
+const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
+
+export function structuralFaults(schema: Schema, path: string): FieldError[] {
+  return shapeFaults(schema, 'root', path)
+}
+
+/** Returns the schemas of items, properties and additionalProperties, with their paths. */
+function children(schema: Schema, path: string): [Schema, Level, string][] {
+  const items = itemsOf(schema)
+  const additional = typeof schema.additionalProperties === 'object' ? additionalOf(schema) : undefined
+  return [
+    ...(items ? [[items, 'item', `${path}.items`] as [Schema, Level, string]] : []),
+    ...propertiesOf(schema).map(([name, member]): [Schema, Level, string] => [member, 'field', `${path}.properties[${name}]`]),
+    ...(additional ? [[additional, 'field', `${path}.additionalProperties`] as [Schema, Level, string]] : []),
+  ]
+}
+
+function shapeFaults(schema: Schema, level: Level, path: string): FieldError[] {
+  const { type, properties } = schema
+  const isEmbedded = schema['x-kubernetes-embedded-resource'] === true
+  const isFree = schema['x-kubernetes-preserve-unknown-fields'] === true
+  const isIntOrString = schema['x-kubernetes-int-or-string'] === true
+  const faults = children(schema, path).flatMap((child) => shapeFaults(...child))
+  if (type === 'array' && schema.items === undefined) faults.push(required(`${path}.items`, 'must be specified'))
+  if (level === 'root' && schema.additionalProperties !== undefined)
+    faults.push(forbidden(`${path}.additionalProperties`, 'must not be used at the root'))
+  const mustBeFalse = (word: string) => invalid(`${path}.${word}`, true, 'must be false if x-kubernetes-int-or-string is true')
+  if (isIntOrString && isFree) faults.push(mustBeFalse('x-kubernetes-preserve-unknown-fields'))
+  if (isIntOrString && isEmbedded) faults.push(mustBeFalse('x-kubernetes-embedded-resource'))
+  if (isEmbedded && !isFree && Object.keys(properties ?? {}).length === 0) {
+    const detail = 'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields'
+    faults.push(required(`${path}.properties`, detail))
+  }
+  append(faults, [...typeFaults(schema, level, path), ...conditionsOf(schema, path, intOrStringKeyword(schema))])
+  if (isEmbedded && schema.additionalProperties !== undefined)
+    faults.push(forbidden(`${path}.additionalProperties`, 'must not be used if x-kubernetes-embedded-resource is set'))
+  return level === 'root' || isEmbedded ? [...faults, ...typeMemberFaults(schema, level, path)] : faults
+}
+
+const nameless: Readonly<Record<Level, string>> = {
+  root: 'at the root',
+  item: 'for specified array items',
+  field: 'for specified object fields',
+}
+
+function typeFaults(schema: Schema, level: Level, path: string): FieldError[] {
+  const { type } = schema
+  const at = `${path}.type`
+  const isTypeless = schema['x-kubernetes-int-or-string'] === true || schema['x-kubernetes-preserve-unknown-fields'] === true
+  const faults: FieldError[] = []
+  if (schema['x-kubernetes-embedded-resource'] && type !== 'object') {
+    const detail = 'must be object if x-kubernetes-embedded-resource is true'
+    faults.push(type ? invalid(at, type, detail) : required(at, detail))
+  } else if (!type && !isTypeless) faults.push(required(at, `must not be empty ${nameless[level]}`))
+  if (level === 'root' && type && type !== 'object') faults.push(invalid(at, type, 'must be object at the root'))
+  return faults
+}
+
+/** Checks the types of apiVersion, kind and metadata. In the root's metadata, a schema can restrict only name and generateName. */
+function typeMemberFaults({ properties = {} }: Schema, level: Level, path: string): FieldError[] {
+  const members = properties as Readonly<Record<string, Schema | undefined>>
+  const faults = (
+    [
+      ['kind', 'string'],
+      ['apiVersion', 'string'],
+      ['metadata', 'object'],
+    ] as const
+  ).flatMap(([name, type]): FieldError[] => {
+    const member = members[name]
+    return !member || member.type === type ? [] : [invalid(`${path}.properties[${name}].type`, member.type ?? '', `must be ${type}`)]
+  })
+  if (level !== 'root' || !members.metadata) return faults
+  const { properties: names = {}, type: _, default: __, ...rest } = members.metadata
+  const narrows = Object.keys(names).every((name) => name === 'name' || name === 'generateName')
+  if (!narrows || Object.keys(rest).length > 0)
+    faults.push(
+      forbidden(
+        `${path}.properties[metadata]`,
+        'must not specify anything other than name and generateName, but metadata is implicitly specified',
+      ),
+    )
+  return faults
+}
+
+const integerOrString = [{ type: 'integer' }, { type: 'string' }]
+
+/** Detects the two allowed ways to express an int-or-string in plain OpenAPI. */
+function intOrStringKeyword({ anyOf, allOf }: Schema): 'anyOf' | 'allOf' | undefined {
+  if (sameJson(anyOf, integerOrString)) return 'anyOf'
+  return sameJson(allOf?.[0]?.anyOf, integerOrString) ? 'allOf' : undefined
+}
+
+/** Checks a schema's allOf, anyOf, oneOf, not and pattern. `allowed` names the keyword that holds the int-or-string types. */
+function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf'): FieldError[] {
+  const faults = (['anyOf', 'allOf', 'oneOf'] as const).flatMap((word) =>
+    word === 'anyOf' && allowed === 'anyOf'
+      ? []
+      : (schema[word] ?? []).flatMap((inner, i) =>
+          conditionFaults(inner, `${path}.${word}[${i}]`, word === 'allOf' && i === 0 && allowed === 'allOf' ? 'anyOf' : undefined),
+        ),
+  )
+  if (schema.not) append(faults, conditionFaults(schema.not, `${path}.not`))
+  const pattern = schema.pattern ? patternOf(schema.pattern) : undefined
+  if (typeof pattern === 'string')
+    faults.push(invalid(`${path}.pattern`, schema.pattern, `must be a valid regular expression, but isn't: ${pattern}`))
+  return faults
+}
+
+/** The keywords that are forbidden in value validations, each with the word that its error message uses. */
+const shapeWords = {
+  type: 'empty',
+  additionalProperties: 'undefined',
+  default: 'undefined',
+  title: 'empty',
+  description: 'empty',
+  nullable: 'false',
+  'x-kubernetes-preserve-unknown-fields': 'false',
+  'x-kubernetes-embedded-resource': 'false',
+  'x-kubernetes-int-or-string': 'false',
+  'x-kubernetes-list-map-keys': 'empty',
+  'x-kubernetes-list-type': 'undefined',
+  'x-kubernetes-map-type': 'undefined',
+  'x-kubernetes-validations': 'empty',
+} as const satisfies Partial<Record<keyof Schema, string>>
+
+function conditionFaults(schema: Schema, path: string, allowed?: 'anyOf'): FieldError[] {
+  const faults = conditionsOf(schema, path, allowed)
+  const items = itemsOf(schema)
+  if (items) append(faults, conditionFaults(items, `${path}.items`))
+  for (const [name, member] of propertiesOf(schema)) append(faults, conditionFaults(member, `${path}.properties[${name}]`))
+  for (const [word, wanted] of Object.entries(shapeWords) as [keyof typeof shapeWords, string][]) {
+    const value: unknown = schema[word]
+    const isUnset = value === undefined || (wanted !== 'undefined' && (value === false || value === '' || sameJson(value, [])))
+    if (!isUnset) faults.push(forbidden(`${path}.${word}`, `must be ${wanted} to be structural`))
+  }
+  if (schema.properties?.metadata) faults.push(forbidden(`${path}.properties[metadata]`, 'must not be specified in a nested context'))
+  return faults
+}

@@ -1,0 +1,133 @@
+/** Validates the schema, subresources, printer columns and selectable fields of a CRD version. */
+import { findField } from '../../../api/structural/rules/field-path.js'
+import type { FieldError } from '../../../api/status.js'
+import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
+import type { FieldErrors } from '../../../api/validation/field-errors.js'
+import { validateDefaults } from './default-validation.js'
+import { validateCelRules } from './rule-validation.js'
+import { unsupportedKeyword, schemaFaults } from './schema-validation.js'
+import { statusRootFaults } from './status-root-validation.js'
+import { structuralFaults } from './structural-validation.js'
+
+type Schema = JSONSchemaProps
+
+export type Versioned = Partial<
+  Pick<CustomResourceDefinitionVersion, 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields'>
+>
+
+export interface Place {
+  /** The version's field path, or "spec" for the fields that all versions share. */
+  readonly path: string
+  readonly schemaName: 'schema' | 'validation'
+  /** Whether the status subresource is enabled, which restricts the root schema. */
+  readonly hasStatus: boolean
+  /** The schemas of the stored CRD. */
+  readonly old: readonly Versioned['schema'][]
+}
+
+export function versionPartsFaults(faults: FieldErrors, parts: Versioned, place: Place): void {
+  const { path, schemaName, hasStatus } = place
+  const { schema, subresources, additionalPrinterColumns = [], selectableFields } = parts
+  const openApi = schema?.openAPIV3Schema
+  if (openApi) {
+    const at = `${path}.${schemaName}.openAPIV3Schema`
+    const found = wholeSchemaFaults(openApi, at, hasStatus)
+    faults.addAll(found.length > 0 ? withoutExistingErrors(found, at, place) : found)
+  }
+  scaleFaults(faults, `${path}.subresources`, subresources?.scale)
+  for (const [i, column] of additionalPrinterColumns.entries()) columnFaults(faults, `${path}.additionalPrinterColumns[${i}]`, column)
+  if (!selectableFields?.length) return
+  if (openApi) selectableFaults(faults, `${path}.selectableFields`, selectableFields, openApi)
+  else faults.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
+}
+
+function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): readonly FieldError[] {
+  const foreign = unsupportedKeyword(schema)
+  const shape = foreign === undefined ? structuralFaults(schema, path) : []
+  const structural = foreign === undefined && shape.length === 0 ? validateDefaults(schema, path) : shape
+  const general = schemaFaults(schema, path)
+  // CEL rules are compiled only where the whole subtree is valid.
+  const isReadable = (part: string) =>
+    foreign === undefined && structural.length === 0 && !general.some((fault) => fault.path.startsWith(part))
+  const found = [
+    ...(hasStatus ? statusRootFaults(schema, path) : []),
+    ...structural,
+    ...general,
+    ...validateCelRules(schema, path, isReadable),
+  ]
+  if (found.length > 0 || foreign === undefined) return found
+  return [{ path, reason: 'FieldValueInvalid', value: '', detail: `OpenAPIV3Schema '${foreign}' is not supported` }]
+}
+
+/** Drops the errors that the stored CRD already has, so that newer validation does not block unrelated updates. */
+function withoutExistingErrors(found: readonly FieldError[], at: string, { old, hasStatus }: Place): readonly FieldError[] {
+  const known = new Set<string>()
+  const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
+  for (const schema of old)
+    if (schema?.openAPIV3Schema) for (const fault of wholeSchemaFaults(schema.openAPIV3Schema, at, hasStatus)) known.add(form(fault))
+  return found.filter((fault) => !known.has(form(fault)))
+}
+
+const columnTypes = ['boolean', 'date', 'integer', 'number', 'string']
+const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password']
+
+type PrinterColumn = NonNullable<Versioned['additionalPrinterColumns']>[number]
+
+function columnFaults(faults: FieldErrors, path: string, { name, type, format, jsonPath }: PrinterColumn): void {
+  if (!name) faults.required(`${path}.name`)
+  const known = `must be one of ${columnTypes.join(',')}`
+  if (!type) faults.required(`${path}.type`, known)
+  else if (!columnTypes.includes(type)) faults.invalid(`${path}.type`, type, known)
+  if (format && !columnFormats.includes(format)) faults.invalid(`${path}.format`, format, `must be one of ${columnFormats.join(',')}`)
+  if (!jsonPath) faults.required(`${path}.JSONPath`)
+  else simplePathFaults(faults, `${path}.JSONPath`, jsonPath)
+}
+
+function simplePathFaults(faults: FieldErrors, path: string, value: string): boolean {
+  if (value.startsWith('.')) return false
+  faults.invalid(path, value, 'must be a simple json path starting with .')
+  return true
+}
+
+function scaleFaults(faults: FieldErrors, path: string, scale: NonNullable<Versioned['subresources']>['scale']): void {
+  if (!scale) return
+  const check = (name: keyof typeof scale, prefixes: readonly string[], detail: string) => {
+    const at = `${path}.scale.${name}`
+    const value = scale[name]
+    if (!value) {
+      if (name !== 'labelSelectorPath') faults.required(at)
+    } else if (!simplePathFaults(faults, at, value) && !prefixes.some((prefix) => value.startsWith(prefix)))
+      faults.invalid(at, value, detail)
+  }
+  check('specReplicasPath', ['.spec.'], 'should be a json path under .spec')
+  check('statusReplicasPath', ['.status.'], 'should be a json path under .status')
+  check('labelSelectorPath', ['.spec.', '.status.'], 'should be a json path under either .spec or .status')
+}
+
+const selectableMax = 8
+const selectableTypes = new Set(['string', 'boolean', 'integer'])
+
+/** Validates selectableFields (KEP-4358). */
+function selectableFaults(faults: FieldErrors, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
+  const seen = new Set<string>()
+  for (const [i, { jsonPath }] of fields.entries()) {
+    const at = `${path}[${i}].jsonPath`
+    if (!jsonPath) {
+      faults.required(at)
+      continue
+    }
+    const field = findField(jsonPath, schema, { brackets: false })
+    if (typeof field === 'string') {
+      faults.invalid(at, jsonPath, `is an invalid path: ${field}`)
+      continue
+    }
+    if (field.root === 'metadata') faults.invalid(at, jsonPath, 'must not point to fields in metadata')
+    if (!selectableTypes.has(field.schema.type ?? '')) {
+      const detail = 'must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.'
+      faults.invalid(at, jsonPath, detail)
+    }
+    if (seen.has(field.path)) faults.duplicate(at, jsonPath)
+    seen.add(field.path)
+  }
+  if (seen.size > selectableMax) faults.tooMany(path, seen.size, selectableMax)
+}
