@@ -24,9 +24,9 @@ describe('a request URI', () => {
     ['http://[10.0.0.1]/', 'invalid IP-literal'],
     ['http://a:1:2/', 'invalid port ":1:2" after host'],
     ['http://a|b@c/', 'net/url: invalid userinfo'],
-  ])('rejects %j: %s', (text, fault) => {
+  ])('rejects %j: %s', (text, error) => {
     expect(isRequestUri(text)).toBe(false)
-    expect(errorOf(text)).toBe(`parse ${JSON.stringify(text)}: ${fault}`)
+    expect(errorOf(text)).toBe(`parse ${JSON.stringify(text)}: ${error}`)
   })
 
   it('may list several hosts if the scheme is not HTTP', () => {

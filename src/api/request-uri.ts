@@ -34,8 +34,8 @@ export function parseRequestUri(text: string): ParsedUrl | UrlError {
 export function urlError(text: string): string | undefined {
   const [whole, fragment] = cut(text, '#')
   const url = readUrl(whole, false)
-  const fault = 'fault' in url ? url.fault : escapeError(fragment)
-  return fault === undefined ? undefined : parseError(text, { fault }).fault
+  const error = 'fault' in url ? url.fault : escapeError(fragment)
+  return error === undefined ? undefined : parseError(text, { fault: error }).fault
 }
 
 const parseError = (text: string, { fault }: UrlError): UrlError => ({ fault: `parse ${JSON.stringify(text)}: ${fault}` })
@@ -62,11 +62,11 @@ function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlError {
     path = end < 0 ? '' : whole.slice(end)
     const at = authority.lastIndexOf('@')
     host = authority.slice(at + 1)
-    const fault = hostError(host, scheme) ?? (at >= 0 ? userInfoError(authority.slice(0, at)) : undefined)
-    if (fault !== undefined) return { fault }
+    const error = hostError(host, scheme) ?? (at >= 0 ? userInfoError(authority.slice(0, at)) : undefined)
+    if (error !== undefined) return { fault: error }
   }
-  const fault = escapeError(path)
-  return fault === undefined ? { scheme, host, path: escapedPath(path), query: queryOf(query) } : { fault }
+  const error = escapeError(path)
+  return error === undefined ? { scheme, host, path: escapedPath(path), query: queryOf(query) } : { fault: error }
 }
 
 const port = /:\d*$/

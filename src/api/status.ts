@@ -119,8 +119,8 @@ export const forbidden = (of: ResourceName, name: string, why: string) =>
     group: of.group || undefined,
     kind: of.resource,
   })
-export const invalid = (kind: { group: string; kind: string }, name: string, faults: readonly FieldError[]) => {
-  const causes = limitedCauses(faults, (fieldError) => ({
+export const invalid = (kind: { group: string; kind: string }, name: string, errors: readonly FieldError[]) => {
+  const causes = limitedCauses(errors, (fieldError) => ({
     reason: fieldError.reason,
     message: describeFieldError(fieldError, false),
     field: abbreviate(fieldError.path, lengthMax.name),

@@ -1,6 +1,6 @@
 /** Reads the scenario of `quorate explore`. A plan is a scenario with a fault, in which all manifests are inline. */
 import { dirname, resolve } from 'node:path'
-import { type Shape, shapeFaults } from '../api/codec/config-shape.js'
+import { type Shape, validateShape } from '../api/codec/config-shape.js'
 import { parseYamlFile } from '../api/codec/yaml/yaml-file.js'
 import type { UnknownObject } from '../api/object.js'
 import { messageOf, QuorateError } from '../base/errors.js'
@@ -96,7 +96,7 @@ export function readScenario(file: string): Scenario {
 
 function scenarioOf(document: unknown, directory: string): Scenario {
   if (!isRecord(document)) throw new Error('the file must contain an object with a list of steps')
-  const [problem] = shapeFaults(shape, document)
+  const [problem] = validateShape(shape, document)
   if (problem) throw new Error(`${problem.path}: ${problem.detail}`)
   const given = Object.fromEntries(Object.entries(document).filter(([, value]) => value !== null)) as Partial<Scenario>
   const { steps = [], setup = [], nodes = 1, fault } = given

@@ -121,10 +121,10 @@ function reviewEtcd({ etcd }: ClusterConfiguration, findings: Findings): void {
   const { extraArgs = [] } = etcd.local ?? {}
   if (extraArgs.length === 0) return
   const where = 'ClusterConfiguration: etcd.local.extraArgs'
-  const faults = etcdArgErrors(extraArgs)
-  if (faults) findings.add(where, { faults })
+  const errors = etcdArgErrors(extraArgs)
+  if (errors) findings.add(where, { faults: errors })
   findings.unchecked.add(
-    faults
+    errors
       ? `${where}: the values were not checked, except for their types.`
       : 'etcd.local.extraArgs was not checked, because etcd cannot be run on this host. Validate the file on a host with etcd.',
   )

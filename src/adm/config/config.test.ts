@@ -98,13 +98,13 @@ apiServer: { extraArgs: { v: "4" }, certSANs: [1] }
 certificateValidityPeriod: tomorrow
 `),
     )
-    for (const fault of [
+    for (const error of [
       'networking.podSubnett: Invalid value: unknown field',
       'apiServer.extraArgs: Invalid value: {"v":"4"}: must be a list',
       'apiServer.certSANs[0]: Invalid value: 1: must be a string',
       'certificateValidityPeriod: Invalid value: "tomorrow": must be a duration',
     ])
-      expect(message).toContain(`ClusterConfiguration: ${fault}`)
+      expect(message).toContain(`ClusterConfiguration: ${error}`)
   })
 
   it('is rejected for invalid YAML, an unknown kind, a duplicate kind or a duplicate key', () => {

@@ -46,24 +46,24 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   const kubeadm: Partial<Record<DocumentKind, Record<string, unknown>>> = {}
   const others: Partial<Record<'kubelet' | 'kubeProxy' | 'endpoint' | 'network', Record<string, unknown>>> = {}
   const warnings: string[] = []
-  const faults: string[] = []
-  const strictErrors = strict ? faults : warnings
+  const errors: string[] = []
+  const strictErrors = strict ? errors : warnings
   const kinds = new Set<unknown>()
   let startTimeout: string | undefined
   const fitted = (shape: Shape, kind: string, document: Record<string, unknown>) => {
     const read = shaped(shape, document)
-    faults.push(...read.faults.map((fault) => `${kind}: ${fieldErrorText(fault)}`))
-    strictErrors.push(...read.unknown.map((fault) => `${kind}: ${fieldErrorText(fault)}`))
+    errors.push(...read.faults.map((error) => `${kind}: ${fieldErrorText(error)}`))
+    strictErrors.push(...read.unknown.map((error) => `${kind}: ${fieldErrorText(error)}`))
     return read.value as Record<string, unknown>
   }
   for (const value of parsed(text, source, strictErrors)) {
     const { apiVersion, kind, ...fields } = value
-    if (!apiVersion || !kind) faults.push('every document must have kind and apiVersion')
-    else if (kinds.has(kind)) faults.push(`found more than one document of kind ${String(kind)}`)
+    if (!apiVersion || !kind) errors.push('every document must have kind and apiVersion')
+    else if (kinds.has(kind)) errors.push(`found more than one document of kind ${String(kind)}`)
     else if (apiVersion === kubeletApiVersion && kind === 'KubeletConfiguration') {
       const { document, unknown } = knownPart(kubeletFields, fields)
       strictErrors.push(...unknown.map((path) => `${kind}: unknown field "${path}"`))
-      faults.push(...readFields(kubeletFields, document).faults.map((fault) => `${kind}: ${fault}`))
+      errors.push(...readFields(kubeletFields, document).faults.map((error) => `${kind}: ${error}`))
       others.kubelet = { apiVersion, kind, ...document }
     } else if (apiVersion === proxyApiVersion && kind === 'KubeProxyConfiguration') others.kubeProxy = value
     else if (apiVersion === endpointApiVersion && kind === endpointKind) others.endpoint = fitted(endpointShape, endpointKind, value)
@@ -74,7 +74,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
       kubeadm[kind] = fitted(schemas[kind], kind, fromV1beta3(kind, value))
       startTimeout ??= oldStartTimeout(value)
     } else if (unsupportedApiVersions.has(String(apiVersion)))
-      faults.push(
+      errors.push(
         `${String(kind)} uses the unsupported apiVersion ${String(apiVersion)}. Convert the file with "kubeadm config migrate" from kubeadm v1.22.`,
       )
     else
@@ -83,7 +83,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
       )
     kinds.add(kind)
   }
-  if (faults.length > 0) throw badConfig(source, faults)
+  if (errors.length > 0) throw badConfig(source, errors)
   if (startTimeout !== undefined) {
     const init = kubeadm.InitConfiguration ?? { apiVersion: kubeadmApiVersion, kind: 'InitConfiguration' }
     const timeouts = isRecord(init.timeouts) ? init.timeouts : {}
@@ -135,8 +135,8 @@ export function fieldErrorText({ path, reason, value, detail }: FieldError): str
   return `${path}: ${words}${shown}${detail ? `: ${detail}` : ''}`
 }
 
-export function badConfig(source: string, faults: readonly string[]): QuorateError {
-  return new QuorateError('BadConfig', `the configuration in ${source} is not valid:\n  ${faults.join('\n  ')}`, {
+export function badConfig(source: string, errors: readonly string[]): QuorateError {
+  return new QuorateError('BadConfig', `the configuration in ${source} is not valid:\n  ${errors.join('\n  ')}`, {
     remedy:
       'To check a file, run "quorate config validate --config FILE". For an example, run "quorate config print init-defaults" or "quorate config print join-defaults".',
   })

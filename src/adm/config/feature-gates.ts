@@ -14,7 +14,7 @@ const possible: Readonly<Record<string, readonly boolean[]>> = {
   WaitForAllControlPlaneComponents: [true],
 }
 
-export function featureGateFaults(gates: Readonly<Record<string, boolean>> = {}): FieldError[] {
+export function validateFeatureGate(gates: Readonly<Record<string, boolean>> = {}): FieldError[] {
   return Object.entries(gates).flatMap(([name, value]) => {
     const values = Object.hasOwn(possible, name) ? possible[name] : undefined
     if (values?.includes(value)) return []

@@ -6,8 +6,8 @@ import { badConfig, type Documents, fieldErrorText, readDocuments } from './docu
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, ResetConfiguration } from './types.js'
 import { type EndpointConfiguration, validateEndpointConfiguration, withEndpoint } from '../endpoint/configuration.js'
 import { clusterDocumentWarnings, ignoredFieldWarnings } from './ignored-fields.js'
-import { type NetworkConfiguration, networkFaults, networkKind } from './network.js'
-import { clusterFaults, initFaults, joinFaults } from './validation.js'
+import { type NetworkConfiguration, validateNetwork, networkKind } from './network.js'
+import { validateCluster, validateInit, validateJoin } from './validation.js'
 
 export interface LoadedInit {
   readonly init: InitConfiguration
@@ -54,10 +54,10 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
   const network: NetworkConfiguration = mergeOverrides(documents.network, source.overrides?.network)
   const loaded = { endpoint, network, init: completed, cluster: withEndpoint(given, endpoint, completed.localAPIEndpoint) }
   throwIfInvalid(source, [
-    ...named('InitConfiguration', initFaults(loaded.init)),
-    ...named('ClusterConfiguration', clusterFaults(loaded.cluster)),
+    ...named('InitConfiguration', validateInit(loaded.init)),
+    ...named('ClusterConfiguration', validateCluster(loaded.cluster)),
     ...named('EndpointConfiguration', validateEndpointConfiguration(endpoint, loaded.cluster, loaded.init.localAPIEndpoint)),
-    ...named(networkKind, networkFaults(network)),
+    ...named(networkKind, validateNetwork(network)),
   ])
   const { kubelet, kubeProxy } = documents
   const warnings = [
@@ -72,7 +72,7 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
   const documents = read(source)
   if (!documents.kubeadm.JoinConfiguration) assertGiven(source, 'JoinConfiguration')
   const join = defaultJoin(mergeOverrides(documents.kubeadm.JoinConfiguration, source.overrides?.join), facts)
-  throwIfInvalid(source, named('JoinConfiguration', joinFaults(join)))
+  throwIfInvalid(source, named('JoinConfiguration', validateJoin(join)))
   return {
     join,
     warnings: [...documents.warnings, ...ignoredFieldWarnings('JoinConfiguration', join), ...clusterDocumentWarnings(documents)],
@@ -84,18 +84,18 @@ export function validateAll(text: string, name: string, facts: MachineFacts): { 
   const { kubeadm, kubelet, kubeProxy, endpoint, network, warnings } = readDocuments(text, name, { strict: true })
   if (!kubelet && !kubeProxy && !endpoint && !network && Object.keys(kubeadm).length === 0)
     throw badConfig(name, ['no document with kind and apiVersion found'])
-  const faults = [
-    ...(kubeadm.InitConfiguration ? named('InitConfiguration', initFaults(defaultInit(kubeadm.InitConfiguration, facts))) : []),
-    ...(kubeadm.ClusterConfiguration ? named('ClusterConfiguration', clusterFaults(defaultCluster(kubeadm.ClusterConfiguration))) : []),
-    ...(kubeadm.JoinConfiguration ? named('JoinConfiguration', joinFaults(defaultJoin(kubeadm.JoinConfiguration, facts))) : []),
-    ...named('EndpointConfiguration', endpointFaults(endpoint ?? {}, kubeadm, facts)),
-    ...named(networkKind, networkFaults(network ?? {})),
+  const errors = [
+    ...(kubeadm.InitConfiguration ? named('InitConfiguration', validateInit(defaultInit(kubeadm.InitConfiguration, facts))) : []),
+    ...(kubeadm.ClusterConfiguration ? named('ClusterConfiguration', validateCluster(defaultCluster(kubeadm.ClusterConfiguration))) : []),
+    ...(kubeadm.JoinConfiguration ? named('JoinConfiguration', validateJoin(defaultJoin(kubeadm.JoinConfiguration, facts))) : []),
+    ...named('EndpointConfiguration', validateEndpoint(endpoint ?? {}, kubeadm, facts)),
+    ...named(networkKind, validateNetwork(network ?? {})),
   ]
-  throwIfInvalid({ name }, faults)
+  throwIfInvalid({ name }, errors)
   return { warnings }
 }
 
-function endpointFaults(endpoint: EndpointConfiguration, kubeadm: Documents['kubeadm'], facts: MachineFacts): FieldError[] {
+function validateEndpoint(endpoint: EndpointConfiguration, kubeadm: Documents['kubeadm'], facts: MachineFacts): FieldError[] {
   const { localAPIEndpoint } = defaultInit(kubeadm.InitConfiguration, facts)
   return validateEndpointConfiguration(endpoint, defaultCluster(kubeadm.ClusterConfiguration), localAPIEndpoint)
 }
@@ -116,12 +116,12 @@ function read({ text, name }: ConfigSource): Documents {
   return text === undefined ? { kubeadm: {}, warnings: [] } : readDocuments(text, name)
 }
 
-function named(kind: string, faults: readonly FieldError[]): string[] {
-  return faults.map((fault) => `${kind}: ${fieldErrorText(fault)}`)
+function named(kind: string, errors: readonly FieldError[]): string[] {
+  return errors.map((error) => `${kind}: ${fieldErrorText(error)}`)
 }
 
-function throwIfInvalid({ name }: ConfigSource, faults: readonly string[]): void {
-  if (faults.length > 0) throw badConfig(name, faults)
+function throwIfInvalid({ name }: ConfigSource, errors: readonly string[]): void {
+  if (errors.length > 0) throw badConfig(name, errors)
 }
 
 /** Merges objects recursively. Any other value in `top` replaces the one in `base`. */

@@ -14,9 +14,9 @@ describe('NetworkConfiguration', () => {
   })
 
   it('is rejected with an unknown backend', () => {
-    const fault = 'NetworkConfiguration: backend: Invalid value: "wireguard": must be one of auto, host-gw, vxlan'
-    expect(() => loadInit({ text: document('wireguard'), name: 'kubeadm.yaml' }, facts)).toThrow(fault)
-    expect(() => validateAll(document('wireguard'), 'kubeadm.yaml', facts)).toThrow(fault)
+    const error = 'NetworkConfiguration: backend: Invalid value: "wireguard": must be one of auto, host-gw, vxlan'
+    expect(() => loadInit({ text: document('wireguard'), name: 'kubeadm.yaml' }, facts)).toThrow(error)
+    expect(() => validateAll(document('wireguard'), 'kubeadm.yaml', facts)).toThrow(error)
   })
 
   it('disables the built-in network, and then rejects a backend', () => {

@@ -19,7 +19,7 @@ export const defaultBackend: Backend = 'vxlan'
 
 export const networkShape: Shape = { fields: { apiVersion: 'string', kind: 'string', disabled: 'boolean', backend: 'string' } }
 
-export function networkFaults({ backend, disabled }: { readonly backend?: unknown; readonly disabled?: unknown }): FieldError[] {
+export function validateNetwork({ backend, disabled }: { readonly backend?: unknown; readonly disabled?: unknown }): FieldError[] {
   if (backend === undefined) return []
   if (disabled === true) return [wrong('backend', backend, 'must not be set if the built-in pod network is disabled (--no-pod-network)')]
   return isBackend(backend) ? [] : [wrong('backend', backend, `must be one of ${backends.join(', ')}`)]

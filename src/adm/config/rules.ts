@@ -11,17 +11,17 @@ const certificateKeyPattern = /^[0-9a-f]{64}$/i
 export function cidrList(text: string, path: string, validate: (cidr: Cidr, part: string) => FieldError[]): FieldError[] {
   const parts = text.split(',').map((part) => part.trim())
   const cidrs = parts.map((part) => parseCidr(part))
-  const faults = parts.flatMap((part, at) => {
+  const errors = parts.flatMap((part, at) => {
     const cidr = cidrs[at]
     return cidr ? validate(cidr, part) : [wrong(path, part, 'must be a CIDR such as 10.244.0.0/16')]
   })
-  if (parts.length > 2) faults.push(wrong(path, text, 'must be one CIDR, or one IPv4 CIDR and one IPv6 CIDR'))
+  if (parts.length > 2) errors.push(wrong(path, text, 'must be one CIDR, or one IPv4 CIDR and one IPv6 CIDR'))
   if (parts.length === 2 && cidrs[0]?.family === cidrs[1]?.family)
-    faults.push(wrong(path, text, 'two CIDRs must be one IPv4 CIDR and one IPv6 CIDR'))
-  return faults
+    errors.push(wrong(path, text, 'two CIDRs must be one IPv4 CIDR and one IPv6 CIDR'))
+  return errors
 }
 
-export function endpointFaults({ advertiseAddress, bindPort }: ApiEndpoint, path: string): FieldError[] {
+export function validateEndpoint({ advertiseAddress, bindPort }: ApiEndpoint, path: string): FieldError[] {
   const ip = parseIp(advertiseAddress)
   const unusable = !ip || advertiseAddress === '0.0.0.0' || advertiseAddress === '::' || isLoopback(advertiseAddress)
   return [
@@ -38,7 +38,7 @@ function isLoopback(address: string): boolean {
 }
 
 /** Validates HOST or HOST:PORT. An IPv6 address with a port must be in brackets. */
-export function hostPortFaults(text: string, path: string, needs: { port?: boolean } = {}): FieldError[] {
+export function validateHostPort(text: string, path: string, needs: { port?: boolean } = {}): FieldError[] {
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]*))(?::(\d+))?$/.exec(text) ?? []
   const host = bracketed ?? plain ?? ''
   const whole = parseIp(text)
@@ -48,16 +48,16 @@ export function hostPortFaults(text: string, path: string, needs: { port?: boole
   return needs.port && port === undefined ? [wrong(path, text, 'must be HOST:PORT')] : []
 }
 
-export function sanFaults(name: string, path: string): FieldError[] {
+export function validateSan(name: string, path: string): FieldError[] {
   const plain = name.startsWith('*.') ? name.slice(2) : name
   return parseIp(name) || isSubdomain(plain) ? [] : [wrong(path, name, 'must be an IP address or a DNS name')]
 }
 
-export function argFaults(args: readonly Arg[] | undefined, path: string): FieldError[] {
+export function validateArg(args: readonly Arg[] | undefined, path: string): FieldError[] {
   return (args ?? []).flatMap(({ name }, at) => (name ? [] : [required(`${path}[${at}].name`, 'argument has no name')]))
 }
 
-export function keyFaults(key: string | undefined, path: string): FieldError[] {
+export function validateKey(key: string | undefined, path: string): FieldError[] {
   return key === undefined || certificateKeyPattern.test(key)
     ? []
     : [wrong(path, '<hidden>', 'must be a hex-encoded 32-byte key, such as the output of "quorate certs certificate-key"')]

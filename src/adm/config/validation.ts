@@ -2,8 +2,8 @@
 import type { FieldError } from '../../api/status.js'
 import { kubernetesVersion as servedVersion } from '../../api/version.js'
 import { isSubdomain } from '../../api/validation/names.js'
-import { featureGateFaults } from './feature-gates.js'
-import { argFaults, cidrList, endpointFaults, hostPortFaults, keyFaults, oneOf, required, sanFaults, wrong } from './rules.js'
+import { validateFeatureGate } from './feature-gates.js'
+import { validateArg, cidrList, validateEndpoint, validateHostPort, validateKey, oneOf, required, validateSan, wrong } from './rules.js'
 import type {
   BootstrapToken,
   ClusterConfiguration,
@@ -29,55 +29,55 @@ const minorVersionMin = 35
 /** The prefix length of the pod CIDR that kube-controller-manager allocates to each node. */
 const nodeMask = { IPv4: 24, IPv6: 64 }
 
-export function initFaults({ bootstrapTokens, nodeRegistration, localAPIEndpoint, certificateKey }: InitConfiguration): FieldError[] {
+export function validateInit({ bootstrapTokens, nodeRegistration, localAPIEndpoint, certificateKey }: InitConfiguration): FieldError[] {
   return [
-    ...bootstrapTokens.flatMap((token, at) => tokenFaults(token, `bootstrapTokens[${at}]`)),
-    ...registrationFaults(nodeRegistration),
-    ...endpointFaults(localAPIEndpoint, 'localAPIEndpoint'),
-    ...keyFaults(certificateKey, 'certificateKey'),
+    ...bootstrapTokens.flatMap((token, at) => validateToken(token, `bootstrapTokens[${at}]`)),
+    ...validateRegistration(nodeRegistration),
+    ...validateEndpoint(localAPIEndpoint, 'localAPIEndpoint'),
+    ...validateKey(certificateKey, 'certificateKey'),
   ]
 }
 
-export function joinFaults({ discovery, nodeRegistration, controlPlane, caCertPath }: JoinConfiguration): FieldError[] {
+export function validateJoin({ discovery, nodeRegistration, controlPlane, caCertPath }: JoinConfiguration): FieldError[] {
   return [
-    ...discoveryFaults(discovery),
-    ...registrationFaults(nodeRegistration),
+    ...validateDiscovery(discovery),
+    ...validateRegistration(nodeRegistration),
     ...(caCertPath.startsWith('/') ? [] : [wrong('caCertPath', caCertPath, 'path is not absolute')]),
     ...(controlPlane
       ? [
-          ...endpointFaults(controlPlane.localAPIEndpoint, 'controlPlane.localAPIEndpoint'),
-          ...keyFaults(controlPlane.certificateKey, 'controlPlane.certificateKey'),
+          ...validateEndpoint(controlPlane.localAPIEndpoint, 'controlPlane.localAPIEndpoint'),
+          ...validateKey(controlPlane.certificateKey, 'controlPlane.certificateKey'),
         ]
       : []),
   ]
 }
 
-export function clusterFaults(cluster: ClusterConfiguration): FieldError[] {
+export function validateCluster(cluster: ClusterConfiguration): FieldError[] {
   const { networking, certificatesDir, controlPlaneEndpoint, encryptionAlgorithm, kubernetesVersion } = cluster
   return [
-    ...serviceFaults(networking.serviceSubnet),
-    ...podFaults(networking.podSubnet),
+    ...validateService(networking.serviceSubnet),
+    ...validatePod(networking.podSubnet),
     ...(isSubdomain(networking.dnsDomain) ? [] : [wrong('networking.dnsDomain', networking.dnsDomain, 'must be a DNS-1123 subdomain')]),
     ...(certificatesDir.startsWith('/') ? [] : [wrong('certificatesDir', certificatesDir, 'path is not absolute')]),
-    ...(controlPlaneEndpoint === undefined ? [] : hostPortFaults(controlPlaneEndpoint, 'controlPlaneEndpoint')),
+    ...(controlPlaneEndpoint === undefined ? [] : validateHostPort(controlPlaneEndpoint, 'controlPlaneEndpoint')),
     ...oneOf('encryptionAlgorithm', encryptionAlgorithm, algorithms),
-    ...featureGateFaults(cluster.featureGates),
-    ...versionFaults(kubernetesVersion),
-    ...etcdFaults(cluster.etcd),
+    ...validateFeatureGate(cluster.featureGates),
+    ...validateVersion(kubernetesVersion),
+    ...validateEtcd(cluster.etcd),
     ...(['apiServer', 'controllerManager', 'scheduler'] as const).flatMap((name) =>
-      argFaults(cluster[name].extraArgs, `${name}.extraArgs`),
+      validateArg(cluster[name].extraArgs, `${name}.extraArgs`),
     ),
-    ...(cluster.apiServer.certSANs ?? []).flatMap((name, at) => sanFaults(name, `apiServer.certSANs[${at}]`)),
+    ...(cluster.apiServer.certSANs ?? []).flatMap((name, at) => validateSan(name, `apiServer.certSANs[${at}]`)),
   ]
 }
 
-function versionFaults(version: string): FieldError[] {
+function validateVersion(version: string): FieldError[] {
   const [, minor] = /^v?1\.(\d+)(\.\d+)?/.exec(version) ?? []
   if (minor === undefined) return [wrong('kubernetesVersion', version, `must be a version such as ${servedVersion}`)]
   return Number(minor) < minorVersionMin ? [wrong('kubernetesVersion', version, `must be 1.${minorVersionMin}.0 or later`)] : []
 }
 
-function serviceFaults(text: string): FieldError[] {
+function validateService(text: string): FieldError[] {
   const path = 'networking.serviceSubnet'
   return cidrList(text, path, (cidr, part) => {
     const min = servicePrefixMin[cidr.family]
@@ -90,7 +90,7 @@ function serviceFaults(text: string): FieldError[] {
   })
 }
 
-function podFaults(text: string | undefined): FieldError[] {
+function validatePod(text: string | undefined): FieldError[] {
   const path = 'networking.podSubnet'
   if (text === undefined) return []
   return cidrList(text, path, (cidr, part) => {
@@ -102,47 +102,47 @@ function podFaults(text: string | undefined): FieldError[] {
   })
 }
 
-function etcdFaults({ local, external }: ClusterConfiguration['etcd']): FieldError[] {
+function validateEtcd({ local, external }: ClusterConfiguration['etcd']): FieldError[] {
   if (local && external) return [{ path: 'etcd', reason: 'FieldValueInvalid', detail: 'local and external are mutually exclusive' }]
   if (local) {
     const dir = local.dataDir.startsWith('/') ? [] : [wrong('etcd.local.dataDir', local.dataDir, 'path is not absolute')]
-    return [...dir, ...argFaults(local.extraArgs, 'etcd.local.extraArgs')]
+    return [...dir, ...validateArg(local.extraArgs, 'etcd.local.extraArgs')]
   }
   const path = 'etcd.external'
   // A file can omit fields that the type requires.
   const given: Partial<ExternalEtcd> = external ?? {}
   const { caFile, certFile, keyFile } = given
   const endpoints = given.endpoints ?? []
-  const faults = endpoints.length === 0 ? [required(`${path}.endpoints`, 'specify at least one etcd endpoint')] : []
+  const errors = endpoints.length === 0 ? [required(`${path}.endpoints`, 'specify at least one etcd endpoint')] : []
   for (const [at, endpoint] of endpoints.entries()) {
     if (!URL.canParse(endpoint) || !/^https?:/.test(endpoint))
-      faults.push(wrong(`${path}.endpoints[${at}]`, endpoint, 'must be a URL such as https://10.0.0.1:2379'))
+      errors.push(wrong(`${path}.endpoints[${at}]`, endpoint, 'must be a URL such as https://10.0.0.1:2379'))
   }
   const secure = endpoints.some((endpoint) => endpoint.startsWith('https:'))
-  if (secure && !caFile) faults.push(required(`${path}.caFile`, 'required for https endpoints'))
+  if (secure && !caFile) errors.push(required(`${path}.caFile`, 'required for https endpoints'))
   if (Boolean(certFile) !== Boolean(keyFile))
-    faults.push(required(`${path}.${certFile ? 'keyFile' : 'certFile'}`, 'certFile and keyFile must be set together'))
+    errors.push(required(`${path}.${certFile ? 'keyFile' : 'certFile'}`, 'certFile and keyFile must be set together'))
   for (const [name, file] of Object.entries({ caFile, certFile, keyFile }))
-    if (file && !file.startsWith('/')) faults.push(wrong(`${path}.${name}`, file, 'path is not absolute'))
-  return faults
+    if (file && !file.startsWith('/')) errors.push(wrong(`${path}.${name}`, file, 'path is not absolute'))
+  return errors
 }
 
-function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery): FieldError[] {
+function validateDiscovery({ bootstrapToken, file, tlsBootstrapToken }: Discovery): FieldError[] {
   const path = 'discovery'
   if (bootstrapToken && file) return [{ path, reason: 'FieldValueInvalid', detail: 'bootstrapToken and file cannot both be set' }]
   if (!bootstrapToken && !file) return [{ path, reason: 'FieldValueRequired', detail: 'either bootstrapToken or file must be set' }]
-  const faults: FieldError[] = []
-  if (file && !file.kubeConfigPath) faults.push(required(`${path}.file.kubeConfigPath`, 'specify the path of a kubeconfig file'))
+  const errors: FieldError[] = []
+  if (file && !file.kubeConfigPath) errors.push(required(`${path}.file.kubeConfigPath`, 'specify the path of a kubeconfig file'))
   if (bootstrapToken) {
     const { token, apiServerEndpoint, caCertHashes = [], unsafeSkipCAVerification } = bootstrapToken
     const at = `${path}.bootstrapToken`
-    if (!tokenPattern.test(token ?? '')) faults.push(wrong(`${at}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
-    faults.push(...hostPortFaults(apiServerEndpoint ?? '', `${at}.apiServerEndpoint`, { port: true }))
+    if (!tokenPattern.test(token ?? '')) errors.push(wrong(`${at}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
+    errors.push(...validateHostPort(apiServerEndpoint ?? '', `${at}.apiServerEndpoint`, { port: true }))
     for (const [index, hash] of caCertHashes.entries())
       if (!hashPattern.test(hash))
-        faults.push(wrong(`${at}.caCertHashes[${index}]`, hash, 'must be "sha256:" followed by 64 hexadecimal digits'))
+        errors.push(wrong(`${at}.caCertHashes[${index}]`, hash, 'must be "sha256:" followed by 64 hexadecimal digits'))
     if (caCertHashes.length === 0 && !unsafeSkipCAVerification)
-      faults.push(
+      errors.push(
         required(
           `${at}.caCertHashes`,
           'using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-ca-cert-hash, or set unsafeSkipCAVerification (--discovery-token-unsafe-skip-ca-verification) to continue without it',
@@ -150,25 +150,25 @@ function discoveryFaults({ bootstrapToken, file, tlsBootstrapToken }: Discovery)
       )
   }
   if (tlsBootstrapToken && !tokenPattern.test(tlsBootstrapToken))
-    faults.push(wrong(`${path}.tlsBootstrapToken`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
-  return faults
+    errors.push(wrong(`${path}.tlsBootstrapToken`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
+  return errors
 }
 
-export function tokenFaults({ token, usages: given, groups, ttl, expires }: BootstrapToken, path: string): FieldError[] {
-  const faults: FieldError[] = []
+export function validateToken({ token, usages: given, groups, ttl, expires }: BootstrapToken, path: string): FieldError[] {
+  const errors: FieldError[] = []
   // A missing token is generated later.
-  if (token && !tokenPattern.test(token)) faults.push(wrong(`${path}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
-  for (const [at, usage] of given.entries()) faults.push(...oneOf(`${path}.usages[${at}]`, usage, usages))
+  if (token && !tokenPattern.test(token)) errors.push(wrong(`${path}.token`, '<hidden>', 'must match [a-z0-9]{6}.[a-z0-9]{16}'))
+  for (const [at, usage] of given.entries()) errors.push(...oneOf(`${path}.usages[${at}]`, usage, usages))
   for (const [at, group] of groups.entries())
-    if (!groupPattern.test(group)) faults.push(wrong(`${path}.groups[${at}]`, group, 'must start with "system:bootstrappers:"'))
+    if (!groupPattern.test(group)) errors.push(wrong(`${path}.groups[${at}]`, group, 'must start with "system:bootstrappers:"'))
   if (groups.length > 0 && !given.includes('authentication'))
-    faults.push(wrong(`${path}.groups`, groups, 'token groups cannot be specified unless --usages includes "authentication"'))
-  if (ttl && expires) faults.push(wrong(`${path}.expires`, expires, 'ttl and expires are mutually exclusive'))
-  if (expires && Number.isNaN(Date.parse(expires))) faults.push(wrong(`${path}.expires`, expires, 'must be an RFC 3339 timestamp'))
-  return faults
+    errors.push(wrong(`${path}.groups`, groups, 'token groups cannot be specified unless --usages includes "authentication"'))
+  if (ttl && expires) errors.push(wrong(`${path}.expires`, expires, 'ttl and expires are mutually exclusive'))
+  if (expires && Number.isNaN(Date.parse(expires))) errors.push(wrong(`${path}.expires`, expires, 'must be an RFC 3339 timestamp'))
+  return errors
 }
 
-function registrationFaults({ name, criSocket, taints = [], imagePullPolicy, kubeletExtraArgs }: NodeRegistration): FieldError[] {
+function validateRegistration({ name, criSocket, taints = [], imagePullPolicy, kubeletExtraArgs }: NodeRegistration): FieldError[] {
   const path = 'nodeRegistration'
   return [
     ...(isSubdomain(name) ? [] : [wrong(`${path}.name`, name, 'must be a lowercase DNS-1123 subdomain')]),
@@ -179,6 +179,6 @@ function registrationFaults({ name, criSocket, taints = [], imagePullPolicy, kub
       key && effect ? [] : [wrong(`${path}.taints[${at}]`, { key, effect }, 'must have a key and an effect')],
     ),
     ...oneOf(`${path}.imagePullPolicy`, imagePullPolicy, pullPolicies),
-    ...argFaults(kubeletExtraArgs, `${path}.kubeletExtraArgs`),
+    ...validateArg(kubeletExtraArgs, `${path}.kubeletExtraArgs`),
   ]
 }

@@ -39,7 +39,7 @@ export function shaped(shape: Shape, value: unknown, path = ''): Shaped {
 }
 
 /** Checks a value against a shape and treats unknown fields as errors. */
-export function shapeFaults(shape: Shape, value: unknown): FieldError[] {
+export function validateShape(shape: Shape, value: unknown): FieldError[] {
   const { faults, unknown } = shaped(shape, value)
   return [...faults, ...unknown]
 }

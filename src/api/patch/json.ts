@@ -24,7 +24,7 @@ export class PatchError extends Error {
   override readonly name = 'PatchError'
   constructor(
     message: string,
-    readonly fault: PatchErrorReason = 'malformed',
+    readonly error: PatchErrorReason = 'malformed',
   ) {
     super(message)
   }

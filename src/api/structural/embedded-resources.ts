@@ -14,7 +14,7 @@ import { compileWalk } from './schema-walk.js'
 export function compileEmbedded(schema: JSONSchemaProps): ((value: object) => FieldError[]) | undefined {
   return compileWalk(schema, (each) =>
     each['x-kubernetes-embedded-resource']
-      ? (value, path) => (Array.isArray(value) ? [] : resourceFaults(value as Record<string, unknown>, path()))
+      ? (value, path) => (Array.isArray(value) ? [] : validateResource(value as Record<string, unknown>, path()))
       : undefined,
   )
 }
@@ -80,7 +80,7 @@ const below = (path: string, name: string) => (path === '' ? name : `${path}.${n
 const versionText = /^[^/]+(?:\/[^/]+)?$/
 const kindLabel = /^[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?$/
 
-function resourceFaults(resource: Readonly<Record<string, unknown>>, path: string): FieldError[] {
+function validateResource(resource: Readonly<Record<string, unknown>>, path: string): FieldError[] {
   const found: FieldError[] = []
   const check = (name: 'apiVersion' | 'kind', isGood: (text: string) => boolean) => {
     const at = below(path, name)
@@ -94,11 +94,11 @@ function resourceFaults(resource: Readonly<Record<string, unknown>>, path: strin
   check('kind', (text) => kindLabel.test(text.toLowerCase()))
   const { metadata } = resource
   if (typeof metadata !== 'object' || metadata === null) return found
-  const faults = new FieldErrors()
+  const errors = new FieldErrors()
   // The name and namespace are optional, but must be valid if set.
   const { namespace } = metadata as ObjectMeta
-  if (namespace) mustBeLabel(faults, 'metadata.namespace', namespace)
+  if (namespace) mustBeLabel(errors, 'metadata.namespace', namespace)
   const object = { metadata: { name: 'unnamed', ...metadata } } as UnknownObject
-  validateObjectMeta(faults, { group: '', resource: '', typeId: 'custom' }, object, undefined)
-  return [...found, ...faults.list.map((problem) => ({ ...problem, path: below(path, problem.path) }))]
+  validateObjectMeta(errors, { group: '', resource: '', typeId: 'custom' }, object, undefined)
+  return [...found, ...errors.list.map((problem) => ({ ...problem, path: below(path, problem.path) }))]
 }

@@ -3,7 +3,7 @@ import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import { compileUniqueness } from './list-items.js'
 
-const faults = (list: object, value: unknown[]) =>
+const errors = (list: object, value: unknown[]) =>
   (compileUniqueness({ type: 'object', properties: { list } } as unknown as JSONSchemaProps)?.({ list: value }) ?? []).map(
     ({ path, reason, value }: FieldError) => ({ path, reason, value }),
   )
@@ -11,10 +11,10 @@ const twice = (i: number, value: unknown) => ({ path: `list[${i}]`, reason: 'Fie
 
 it('reports each duplicate value of a set once (KEP-2066)', () => {
   const set = { type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'integer' } }
-  expect(faults(set, [1, 2, 1, 1, 2, 3])).toEqual([twice(2, 1), twice(4, 2)])
+  expect(errors(set, [1, 2, 1, 1, 2, 3])).toEqual([twice(2, 1), twice(4, 2)])
   const objects = { ...set, items: { type: 'object', 'x-kubernetes-map-type': 'atomic' } }
   expect(
-    faults(objects, [
+    errors(objects, [
       { a: 1, b: 2 },
       { b: 2, a: 1 },
     ]),
@@ -23,6 +23,6 @@ it('reports each duplicate value of a set once (KEP-2066)', () => {
 
 it('reports duplicate map list items by their keys', () => {
   const map = { type: 'array', 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['a', 'b'], items: { type: 'object' } }
-  expect(faults(map, [{ a: 1, c: 1 }, { a: 1, b: 1 }, { a: 1, c: 2 }, null, {}])).toEqual([twice(2, { a: 1 }), twice(4, {})])
-  expect(faults(map, [{ a: 1 }, { a: 1 }, 'x', 2])).toEqual([{ path: 'list[2]', reason: 'FieldValueInvalid', value: 'x' }])
+  expect(errors(map, [{ a: 1, c: 1 }, { a: 1, b: 1 }, { a: 1, c: 2 }, null, {}])).toEqual([twice(2, { a: 1 }), twice(4, {})])
+  expect(errors(map, [{ a: 1 }, { a: 1 }, 'x', 2])).toEqual([{ path: 'list[2]', reason: 'FieldValueInvalid', value: 'x' }])
 })

@@ -8,7 +8,7 @@ import { additionalOf, itemsOf, propertiesOf } from './members.js'
 /** Checks one value. `path` returns a path such as "spec.list[0]" or "spec.map[key]". */
 export type ValueCheck = (value: object, path: () => string) => readonly FieldError[]
 
-type Walk = (value: object, steps: string[], faults: FieldError[]) => void
+type Walk = (value: object, steps: string[], errors: FieldError[]) => void
 
 /** `lookAt` returns the check for a subschema. The result is undefined if no subschema has a check. */
 export function compileWalk(
@@ -19,9 +19,9 @@ export function compileWalk(
   return (
     walk &&
     ((value) => {
-      const faults: FieldError[] = []
-      walk(value, [], faults)
-      return faults
+      const errors: FieldError[] = []
+      walk(value, [], errors)
+      return errors
     })
   )
 }
@@ -38,16 +38,16 @@ function compile(schema: JSONSchemaProps, lookAt: (schema: JSONSchemaProps) => V
   const additionalSchema = additionalOf(schema)
   const additional = additionalSchema && compile(additionalSchema, lookAt)
   if (!look && !item && members.size === 0 && !additional) return undefined
-  return (value, steps, faults) => {
+  return (value, steps, errors) => {
     if (look)
       append(
-        faults,
+        errors,
         look(value, () => steps.join('').replace(/^\./, '')),
       )
     const enter = (walk: Walk | undefined, inner: unknown, step: string) => {
       if (!walk || typeof inner !== 'object' || inner === null) return
       steps.push(step)
-      walk(inner, steps, faults)
+      walk(inner, steps, errors)
       steps.pop()
     }
     if (Array.isArray(value)) for (const [i, inner] of value.entries()) enter(item, inner, `[${i}]`)

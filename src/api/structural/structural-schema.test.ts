@@ -19,20 +19,20 @@ const structural = compileStructural(
 const object = (members: object) => ({ metadata: { name: 'a' }, ...members }) as unknown as UnknownObject
 
 it('status validation reports only status errors, with messages relative to the status', () => {
-  const faults = (status: unknown) =>
+  const errors = (status: unknown) =>
     structural.validateStatus(object({ spec: { size: 9 }, status })).map((error) => `${error.path} ${describeFieldError(error, false)}`)
-  expect(faults({ count: -1 })).toEqual([
+  expect(errors({ count: -1 })).toEqual([
     'status.count Invalid value: -1: count in body should be greater than or equal to 0',
     'status.at Required value',
   ])
-  expect(faults('x')).toEqual(['status Invalid value: "string":  in body must be of type object: "string"'])
+  expect(errors('x')).toEqual(['status Invalid value: "string":  in body must be of type object: "string"'])
 })
 
 it('errors format numbers as Go does', () => {
-  const faults = (spec: object) => structural.validate(object({ spec })).map((error) => describeFieldError(error, false))
-  expect(faults({ size: 3 })).toEqual(['Unsupported value: 3: supported values: "1", "2"'])
-  expect(faults({ share: 2 ** 63 })).toEqual(['Invalid value: 9.223372036854776e+18: spec.share in body should be less than or equal to 1'])
-  expect(faults({ size: 2 ** 63 })).toEqual(
+  const errors = (spec: object) => structural.validate(object({ spec })).map((error) => describeFieldError(error, false))
+  expect(errors({ size: 3 })).toEqual(['Unsupported value: 3: supported values: "1", "2"'])
+  expect(errors({ share: 2 ** 63 })).toEqual(['Invalid value: 9.223372036854776e+18: spec.share in body should be less than or equal to 1'])
+  expect(errors({ size: 2 ** 63 })).toEqual(
     expect.arrayContaining([
       'Unsupported value: 9.223372036854776e+18: supported values: "1", "2"',
       'Invalid value: "": Checked value must be of type integer (default format) in spec.size',
@@ -41,10 +41,10 @@ it('errors format numbers as Go does', () => {
 })
 
 it('a whole number is compared with the whole part of a bound', () => {
-  const faults = (share: number) => structural.validate(object({ spec: { share } })).map((error) => describeFieldError(error, false))
-  expect([faults(0), faults(1)]).toEqual([[], []])
-  expect(faults(-1)).toEqual(['Invalid value: -1: spec.share in body should be greater than or equal to 0'])
-  expect(faults(0.25)).toEqual(['Invalid value: 0.25: spec.share in body should be greater than or equal to 0.5'])
+  const errors = (share: number) => structural.validate(object({ spec: { share } })).map((error) => describeFieldError(error, false))
+  expect([errors(0), errors(1)]).toEqual([[], []])
+  expect(errors(-1)).toEqual(['Invalid value: -1: spec.share in body should be greater than or equal to 0'])
+  expect(errors(0.25)).toEqual(['Invalid value: 0.25: spec.share in body should be greater than or equal to 0.5'])
 })
 
 it('null matches no enum value, not even null', () => {

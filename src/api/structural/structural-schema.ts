@@ -57,11 +57,11 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
   }
   /** A stored object keeps the malformed owner references of its embedded resources, so that it stays updatable. */
   const embeddedOf = (object: UnknownObject, old: UnknownObject | undefined) => {
-    const faults = embedded()?.(object) ?? []
-    if (!old || faults.length === 0) return faults
+    const errors = embedded()?.(object) ?? []
+    if (!old || errors.length === 0) return errors
     const isOwnerVersion = ({ path }: FieldError) => path.endsWith('.ownerReferences.apiVersion')
     const stored = new Set((embedded()?.(old) ?? []).filter(isOwnerVersion).map(({ value }) => value))
-    return faults.filter((error) => !(stored.has(error.value) && isOwnerVersion(error)))
+    return errors.filter((error) => !(stored.has(error.value) && isOwnerVersion(error)))
   }
   return {
     decode: (value, unknown) => decodeWith(prune(), value, unknown),
@@ -72,14 +72,14 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
     decodeApplied: (value) => decodeWith(pruneUnknown(), value),
     applyDefaults: (object, bytesMax) => applyDefaults()(object as unknown as JsonValue, bytesMax),
     validate(object, old) {
-      const faults = validateWith(validator(), object, old && new Correlation(held(), object, old))
-      return [...faults, ...embeddedOf(object, old), ...duplicatesOf(object, old)]
+      const errors = validateWith(validator(), object, old && new Correlation(held(), object, old))
+      return [...errors, ...embeddedOf(object, old), ...duplicatesOf(object, old)]
     },
     validateStatus(object, old) {
       const check = status()
       const before = old && new Correlation(held(), object, old).member('status')
-      const faults = check && 'status' in object ? validateWith(check, object.status, before) : []
-      return [...faults.map((error) => ({ ...error, path: belowStatus(error.path) })), ...duplicatesOf(object, old)]
+      const errors = check && 'status' in object ? validateWith(check, object.status, before) : []
+      return [...errors.map((error) => ({ ...error, path: belowStatus(error.path) })), ...duplicatesOf(object, old)]
     },
     get rules() {
       return rules()

@@ -29,13 +29,13 @@ export function validateWith(validator: Validator, object: unknown, before?: Cor
 const comparedMax = 1000
 
 /** Removes the duplicate errors caused by repeated constraints, such as a field that is required twice. */
-function deduplicated(faults: readonly FieldError[]): FieldError[] {
+function deduplicated(errors: readonly FieldError[]): FieldError[] {
   const known = new Map<string, FieldError>()
-  for (const fault of faults.slice(0, comparedMax)) {
-    const key = JSON.stringify([fault.path, fault.reason, fault.detail])
-    if (!known.has(key)) known.set(key, fault)
+  for (const error of errors.slice(0, comparedMax)) {
+    const key = JSON.stringify([error.path, error.reason, error.detail])
+    if (!known.has(key)) known.set(key, error)
   }
-  return [...known.values(), ...faults.slice(comparedMax)]
+  return [...known.values(), ...errors.slice(comparedMax)]
 }
 
 /** Runs a validator and discards its errors if the value is unchanged. */
@@ -191,8 +191,8 @@ function closest(outcomes: readonly Outcome[]): Outcome {
 function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validator[] {
   const compile = (schemas: readonly JSONSchemaProps[] = []) => schemas.map((each) => compileLazily(each, patterns))
   const run = (validator: Validator, value: unknown, before: Correlation | undefined, { path }: Context): Outcome => {
-    const faults: FieldError[] = []
-    return { fitting: validator(value, before, { path, faults }), faults }
+    const errors: FieldError[] = []
+    return { fitting: validator(value, before, { path, faults: errors }), faults: errors }
   }
   const checks: Validator[] = []
   const add = (schemas: readonly JSONSchemaProps[] | undefined, combine: (outcomes: readonly Outcome[], context: Context) => number) => {

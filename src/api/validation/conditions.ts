@@ -15,21 +15,21 @@ const reasonDetail = formDetail(
 const reasonLengthMax = 1024
 const messageBytesMax = 32 * 1024
 
-export function validateStandardConditions(faults: FieldErrors, path: string, conditions: readonly Condition[] | undefined): void {
+export function validateStandardConditions(errors: FieldErrors, path: string, conditions: readonly Condition[] | undefined): void {
   const types = new Set<string>()
   for (const [i, condition] of (conditions ?? []).entries()) {
     const at = `${path}[${i}]`
     const { type = '', status = '', reason = '', message = '', lastTransitionTime, observedGeneration } = condition
-    if (types.has(type)) faults.duplicate(`${at}.type`, type)
+    if (types.has(type)) errors.duplicate(`${at}.type`, type)
     types.add(type)
-    mustBeQualified(faults, `${at}.type`, type)
-    if (!statuses.has(status)) faults.notSupported(`${at}.status`, status, statuses)
+    mustBeQualified(errors, `${at}.type`, type)
+    if (!statuses.has(status)) errors.notSupported(`${at}.status`, status, statuses)
     if ((observedGeneration ?? 0) < 0)
-      faults.invalid(`${at}.observedGeneration`, observedGeneration, 'must be greater than or equal to zero')
-    if (!lastTransitionTime) faults.required(`${at}.lastTransitionTime`)
-    if (reason === '') faults.required(`${at}.reason`)
-    else if (!reasonPattern.test(reason)) faults.invalid(`${at}.reason`, reason, reasonDetail)
-    if (reason.length > reasonLengthMax) faults.tooLong(`${at}.reason`, reasonLengthMax)
-    if (utf8Length(message) > messageBytesMax) faults.tooLong(`${at}.message`, messageBytesMax)
+      errors.invalid(`${at}.observedGeneration`, observedGeneration, 'must be greater than or equal to zero')
+    if (!lastTransitionTime) errors.required(`${at}.lastTransitionTime`)
+    if (reason === '') errors.required(`${at}.reason`)
+    else if (!reasonPattern.test(reason)) errors.invalid(`${at}.reason`, reason, reasonDetail)
+    if (reason.length > reasonLengthMax) errors.tooLong(`${at}.reason`, reasonLengthMax)
+    if (utf8Length(message) > messageBytesMax) errors.tooLong(`${at}.message`, messageBytesMax)
   }
 }

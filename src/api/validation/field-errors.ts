@@ -12,15 +12,15 @@ export class FieldErrors {
   #countMax = Number.POSITIVE_INFINITY
 
   /** Runs `validate` and returns the errors that it found. Ends it early when it has found `errorsMax` of them. */
-  static collect(validate: (faults: FieldErrors) => void): readonly FieldError[] {
-    const faults = new FieldErrors()
-    faults.#countMax = errorsMax
+  static collect(validate: (errors: FieldErrors) => void): readonly FieldError[] {
+    const errors = new FieldErrors()
+    errors.#countMax = errorsMax
     try {
-      validate(faults)
+      validate(errors)
     } catch (error) {
       if (!(error instanceof EnoughErrors)) throw error
     }
-    return faults.list
+    return errors.list
   }
 
   get list(): readonly FieldError[] {
@@ -31,14 +31,14 @@ export class FieldErrors {
     return this.#list?.length ?? 0
   }
 
-  add(...faults: readonly FieldError[]): void {
-    this.addAll(faults)
+  add(...errors: readonly FieldError[]): void {
+    this.addAll(errors)
   }
 
   /** Adds a list of any length. Spreading a long one into `add` would overflow the stack. */
-  addAll(faults: readonly FieldError[] | undefined): void {
-    if (!faults?.length) return
-    append((this.#list ??= []), faults)
+  addAll(errors: readonly FieldError[] | undefined): void {
+    if (!errors?.length) return
+    append((this.#list ??= []), errors)
     if (this.#list.length >= this.#countMax) throw new EnoughErrors()
   }
 

@@ -5,20 +5,20 @@ import type { FieldErrors } from './field-errors.js'
  * separately. The rules are pure. `object` has its defaults and server-set fields, and `old` is the stored object.
  */
 export interface KindRules<T> {
-  create(faults: FieldErrors, object: T): void
+  create(errors: FieldErrors, object: T): void
   /** Validates an update completely, including the create rules if upstream repeats them. */
-  update(faults: FieldErrors, object: T, old: T): void
+  update(errors: FieldErrors, object: T, old: T): void
   /** Validates an update of the status subresource. */
-  status?(faults: FieldErrors, object: T, old: T): void
+  status?(errors: FieldErrors, object: T, old: T): void
   /** Returns warnings about likely mistakes. `old` is undefined on create. */
   warnings?(object: T, old: T | undefined): string[]
   /** Returns warnings for the status subresource, which users sometimes edit manually. */
   statusWarnings?(object: T): string[]
   /** Validates PUT and PATCH on other subresources that take the kind itself. */
-  readonly subresources?: Readonly<Record<string, (faults: FieldErrors, object: T, old: T) => void>>
+  readonly subresources?: Readonly<Record<string, (errors: FieldErrors, object: T, old: T) => void>>
 }
 
 /** Returns rules that validate creates and updates in the same way. */
-export function sameRules<T>(rule: (faults: FieldErrors, object: T) => void): KindRules<T> {
-  return { create: rule, update: (faults, object) => rule(faults, object) }
+export function sameRules<T>(rule: (errors: FieldErrors, object: T) => void): KindRules<T> {
+  return { create: rule, update: (errors, object) => rule(errors, object) }
 }

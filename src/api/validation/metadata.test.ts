@@ -6,9 +6,9 @@ import { validateObjectMeta, type NamedKind } from './metadata.js'
 function errorsOf(kind: string, metadata: ObjectMeta, old?: ObjectMeta): string[] {
   const [group = '', resource = ''] = kind.split('/')
   const of: NamedKind = { group, resource }
-  const faults = new FieldErrors()
-  validateObjectMeta(faults, of, { metadata }, old && { old: { metadata: old } })
-  return faults.list.map(({ reason, path }) => `${reason} ${path}`)
+  const errors = new FieldErrors()
+  validateObjectMeta(errors, of, { metadata }, old && { old: { metadata: old } })
+  return errors.list.map(({ reason, path }) => `${reason} ${path}`)
 }
 
 /** An update can report the same error several times. */

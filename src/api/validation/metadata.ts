@@ -21,7 +21,7 @@ export interface NamedKind {
   readonly typeId?: 'custom'
 }
 
-type NameRule = (faults: FieldErrors, path: string, name: string) => void
+type NameRule = (errors: FieldErrors, path: string, name: string) => void
 
 /** The kinds whose names need not be DNS subdomains. ClusterTrustBundle's own rules validate its signer prefix. */
 const nameRules: Readonly<Record<string, NameRule>> = {
@@ -121,63 +121,63 @@ export interface MetadataUpdate {
   readonly otherUid?: string | undefined
 }
 
-export function validateObjectMeta(faults: FieldErrors, of: NamedKind, object: UnknownObject, update?: MetadataUpdate): void {
+export function validateObjectMeta(errors: FieldErrors, of: NamedKind, object: UnknownObject, update?: MetadataUpdate): void {
   const { metadata } = object
   const rule = nameRules[`${of.group}/${of.resource}`] ?? mustBeSubdomain
   if (!update) {
-    newMetadataFaults(faults, of, metadata, rule)
+    validateNewMetadata(errors, of, metadata, rule)
     return
   }
   const lax: NamedKind = { ...of, typeId: 'custom' }
-  newMetadataFaults(faults, lax, metadata, mustBePathSegment, update.old.metadata)
-  changeFaults(faults, lax, metadata, update)
+  validateNewMetadata(errors, lax, metadata, mustBePathSegment, update.old.metadata)
+  validateChange(errors, lax, metadata, update)
   for (const pass of passesOf(of, update.subresource)) {
-    if (pass === 'new') newMetadataFaults(faults, of, metadata, rule, update.old.metadata)
-    else changeFaults(faults, of, metadata, update)
+    if (pass === 'new') validateNewMetadata(errors, of, metadata, rule, update.old.metadata)
+    else validateChange(errors, of, metadata, update)
   }
 }
 
-function newMetadataFaults(faults: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
+function validateNewMetadata(errors: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
-  if (generateName && !prefixNotValidated.has(`${of.group}/${of.resource}`)) generatedNameFaults(faults, rule, generateName)
-  if (!name) faults.required('metadata.name', 'name or generateName is required')
-  else rule(faults, 'metadata.name', name)
-  faults.nonNegative('metadata.generation', metadata.generation)
-  commonFaults(faults, metadata, old)
-  if (finalizers) finalizersFaults(faults, finalizers)
-  domainsFaults(faults, of, finalizers)
+  if (generateName && !prefixNotValidated.has(`${of.group}/${of.resource}`)) validateGeneratedName(errors, rule, generateName)
+  if (!name) errors.required('metadata.name', 'name or generateName is required')
+  else rule(errors, 'metadata.name', name)
+  errors.nonNegative('metadata.generation', metadata.generation)
+  validateCommon(errors, metadata, old)
+  if (finalizers) validateFinalizers(errors, finalizers)
+  validateDomains(errors, of, finalizers)
 }
 
-function changeFaults(faults: FieldErrors, of: NamedKind, metadata: ObjectMeta, { old, otherUid }: MetadataUpdate): void {
-  if (old.metadata.deletionTimestamp) noNewFinalizers(faults, metadata.finalizers, old.metadata.finalizers)
-  if (otherUid !== undefined) faults.invalid('metadata.uid', otherUid, immutable)
-  deletionFaults(faults, metadata, old.metadata)
-  commonFaults(faults, metadata, old.metadata)
-  domainsFaults(faults, of, metadata.finalizers)
+function validateChange(errors: FieldErrors, of: NamedKind, metadata: ObjectMeta, { old, otherUid }: MetadataUpdate): void {
+  if (old.metadata.deletionTimestamp) noNewFinalizers(errors, metadata.finalizers, old.metadata.finalizers)
+  if (otherUid !== undefined) errors.invalid('metadata.uid', otherUid, immutable)
+  validateDeletion(errors, metadata, old.metadata)
+  validateCommon(errors, metadata, old.metadata)
+  validateDomains(errors, of, metadata.finalizers)
 }
 
-function commonFaults(faults: FieldErrors, { labels, annotations, ownerReferences }: ObjectMeta, old: ObjectMeta | undefined): void {
-  mustBeLabels(faults, 'metadata.labels', labels)
-  mustBeAnnotations(faults, 'metadata.annotations', annotations)
-  if (ownerReferences) ownersFaults(faults, ownerReferences, old?.ownerReferences)
+function validateCommon(errors: FieldErrors, { labels, annotations, ownerReferences }: ObjectMeta, old: ObjectMeta | undefined): void {
+  mustBeLabels(errors, 'metadata.labels', labels)
+  mustBeAnnotations(errors, 'metadata.annotations', annotations)
+  if (ownerReferences) validateOwners(errors, ownerReferences, old?.ownerReferences)
 }
 
 /** A prefix may end in a dash. For validation, the dash and the character before it are replaced with a letter. */
-function generatedNameFaults(faults: FieldErrors, rule: NameRule, prefix: string): void {
+function validateGeneratedName(errors: FieldErrors, rule: NameRule, prefix: string): void {
   const path = 'metadata.generateName'
   if (rule === mustBePathSegment) {
-    for (const error of pathSegmentErrors(prefix, true)) faults.invalid(path, prefix, error)
+    for (const error of pathSegmentErrors(prefix, true)) errors.invalid(path, prefix, error)
     return
   }
   const prefixErrors = new FieldErrors()
   rule(prefixErrors, path, prefix.length > 1 && prefix.endsWith('-') ? `${prefix.slice(0, -2)}a` : prefix)
-  for (const { detail } of prefixErrors.list) faults.invalid(path, prefix, detail)
+  for (const { detail } of prefixErrors.list) errors.invalid(path, prefix, detail)
 }
 
 /** "version" or "group/version". */
 const apiVersionForm = /^(?:[^/]*\/)?[^/]+$/
 
-function ownersFaults(faults: FieldErrors, owners: readonly OwnerReference[], oldOwners: readonly OwnerReference[] = []): void {
+function validateOwners(errors: FieldErrors, owners: readonly OwnerReference[], oldOwners: readonly OwnerReference[] = []): void {
   const path = 'metadata.ownerReferences'
   // A stored object may have a malformed reference. It must stay updatable, or its finalizers could never be removed.
   const identity = ({ apiVersion, uid }: OwnerReference) => `${uid} ${apiVersion}`
@@ -185,18 +185,18 @@ function ownersFaults(faults: FieldErrors, owners: readonly OwnerReference[], ol
   for (const [index, owner] of owners.entries()) {
     const { apiVersion = '', kind = '' } = owner
     if (!apiVersionForm.test(apiVersion) && !stored().has(identity(owner))) {
-      if (apiVersion === '') faults.required(`${path}[${index}].apiVersion`, 'must not be empty')
-      else faults.invalid(`${path}[${index}].apiVersion`, apiVersion, 'must be <group>/<version> or <version>')
+      if (apiVersion === '') errors.required(`${path}[${index}].apiVersion`, 'must not be empty')
+      else errors.invalid(`${path}[${index}].apiVersion`, apiVersion, 'must be <group>/<version> or <version>')
     }
     for (const field of ['kind', 'name', 'uid'] as const)
-      if (!owner[field]) faults.required(`${path}[${index}].${field}`, 'must not be empty')
+      if (!owner[field]) errors.required(`${path}[${index}].${field}`, 'must not be empty')
     if (kind === 'Event' && (apiVersion === 'v1' || apiVersion === 'events.k8s.io/v1'))
-      faults.invalid(`${path}[${index}]`, owner, `${versionKind(apiVersion, kind)} is disallowed from being an owner`)
+      errors.invalid(`${path}[${index}]`, owner, `${versionKind(apiVersion, kind)} is disallowed from being an owner`)
   }
   const controllers = owners.filter(({ controller }) => controller === true)
   if (controllers.length > 1) {
     const [first, second] = controllers.map(({ kind, name }) => `${kind}/${name}`)
-    faults.invalid(
+    errors.invalid(
       path,
       owners,
       `Only one reference can have Controller set to true. Found "true" in references for ${first} and ${second}`,
@@ -216,41 +216,41 @@ const laxGroups = new Set([
 /** The standard finalizers, which need no domain. */
 const standardFinalizers = new Set(['foregroundDeletion', 'orphan', 'kubernetes'])
 
-function finalizersFaults(faults: FieldErrors, finalizers: readonly string[]): void {
+function validateFinalizers(errors: FieldErrors, finalizers: readonly string[]): void {
   const path = 'metadata.finalizers'
-  for (const finalizer of finalizers) mustBeQualified(faults, path, finalizer)
+  for (const finalizer of finalizers) mustBeQualified(errors, path, finalizer)
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion'))
-    faults.invalid(path, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set')
+    errors.invalid(path, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set')
 }
 
-function domainsFaults(faults: FieldErrors, of: NamedKind, finalizers: readonly string[] = []): void {
+function validateDomains(errors: FieldErrors, of: NamedKind, finalizers: readonly string[] = []): void {
   if (of.typeId === 'custom' || laxGroups.has(of.group)) return
-  for (const [i, finalizer] of finalizers.entries()) ownDomainFaults(faults, `metadata.finalizers[${i}]`, finalizer)
+  for (const [i, finalizer] of finalizers.entries()) validateOwnDomain(errors, `metadata.finalizers[${i}]`, finalizer)
 }
 
-export function finalizerFaults(faults: FieldErrors, path: string, finalizer: string): void {
-  mustBeQualified(faults, path, finalizer)
-  ownDomainFaults(faults, path, finalizer)
+export function validateFinalizer(errors: FieldErrors, path: string, finalizer: string): void {
+  mustBeQualified(errors, path, finalizer)
+  validateOwnDomain(errors, path, finalizer)
 }
 
-function ownDomainFaults(faults: FieldErrors, path: string, finalizer: string): void {
+function validateOwnDomain(errors: FieldErrors, path: string, finalizer: string): void {
   if (!finalizer.includes('/') && !standardFinalizers.has(finalizer))
-    faults.invalid(path, finalizer, 'name is neither a standard finalizer name nor is it fully qualified')
+    errors.invalid(path, finalizer, 'name is neither a standard finalizer name nor is it fully qualified')
 }
 
-function deletionFaults(faults: FieldErrors, now: ObjectMeta, before: ObjectMeta): void {
+function validateDeletion(errors: FieldErrors, now: ObjectMeta, before: ObjectMeta): void {
   if (now.deletionTimestamp !== undefined && now.deletionTimestamp !== before.deletionTimestamp)
-    faults.invalid('metadata.deletionTimestamp', now.deletionTimestamp, immutable)
+    errors.invalid('metadata.deletionTimestamp', now.deletionTimestamp, immutable)
   if (now.deletionGracePeriodSeconds !== undefined && now.deletionGracePeriodSeconds !== before.deletionGracePeriodSeconds)
-    faults.invalid('metadata.deletionGracePeriodSeconds', now.deletionGracePeriodSeconds, immutable)
+    errors.invalid('metadata.deletionGracePeriodSeconds', now.deletionGracePeriodSeconds, immutable)
 }
 
 /** While an object is being deleted, finalizers may be removed but not added. */
-function noNewFinalizers(faults: FieldErrors, now: readonly string[] = [], before: readonly string[] = []): void {
+function noNewFinalizers(errors: FieldErrors, now: readonly string[] = [], before: readonly string[] = []): void {
   const known = new Set(before)
   const added = now.filter((finalizer) => !known.has(finalizer))
   if (added.length > 0)
-    faults.forbidden(
+    errors.forbidden(
       'metadata.finalizers',
       `no new finalizers can be added if the object is being deleted, found new finalizers []string{${added.map((name) => JSON.stringify(name)).join(', ')}}`,
     )

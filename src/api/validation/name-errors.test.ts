@@ -34,10 +34,10 @@ describe('names', () => {
 
 describe('generateName', () => {
   const errorsOf = (resource: string, generateName: string, isUpdate = false) => {
-    const faults = new FieldErrors()
+    const errors = new FieldErrors()
     const object = { apiVersion: 'v1', kind: 'X', metadata: { name: 'a', generateName } }
-    validateObjectMeta(faults, { group: '', resource } as never, object as never, isUpdate ? { old: object as never } : undefined)
-    return faults.list.map(({ path }) => path)
+    validateObjectMeta(errors, { group: '', resource } as never, object as never, isUpdate ? { old: object as never } : undefined)
+    return errors.list.map(({ path }) => path)
   }
 
   it('may end with one dash, whatever is before it', () => {

@@ -64,69 +64,69 @@ export function isDomainPrefixedPath(text: string): boolean {
 }
 
 /** Adds an Invalid error for each message. */
-function addInvalid(faults: FieldErrors, path: string, text: string, messages: readonly string[]): void {
-  for (const error of messages) faults.invalid(path, text, error)
+function addInvalid(errors: FieldErrors, path: string, text: string, messages: readonly string[]): void {
+  for (const error of messages) errors.invalid(path, text, error)
 }
 
-export function mustBeLabel(faults: FieldErrors, path: string, text: string): void {
-  if (!isLabel(text)) addInvalid(faults, path, text, labelErrors(text))
+export function mustBeLabel(errors: FieldErrors, path: string, text: string): void {
+  if (!isLabel(text)) addInvalid(errors, path, text, labelErrors(text))
 }
-export function mustBeLabel1035(faults: FieldErrors, path: string, text: string): void {
-  if (!isLabel1035(text)) addInvalid(faults, path, text, label1035Errors(text))
+export function mustBeLabel1035(errors: FieldErrors, path: string, text: string): void {
+  if (!isLabel1035(text)) addInvalid(errors, path, text, label1035Errors(text))
 }
-export function mustBeSubdomain(faults: FieldErrors, path: string, text: string): void {
-  if (!isSubdomain(text)) addInvalid(faults, path, text, subdomainErrors(text))
+export function mustBeSubdomain(errors: FieldErrors, path: string, text: string): void {
+  if (!isSubdomain(text)) addInvalid(errors, path, text, subdomainErrors(text))
 }
 /** Search domains may have underscores (KEP-4427). */
-export function mustBeSearchDomain(faults: FieldErrors, path: string, given: string): void {
+export function mustBeSearchDomain(errors: FieldErrors, path: string, given: string): void {
   if (given === '.') return
-  addInvalid(faults, path, given, underscoredSubdomainErrors(given.endsWith('.') ? given.slice(0, -1) : given))
+  addInvalid(errors, path, given, underscoredSubdomainErrors(given.endsWith('.') ? given.slice(0, -1) : given))
 }
-export function mustBeQualified(faults: FieldErrors, path: string, text: string): void {
-  if (!isQualifiedName(text)) addInvalid(faults, path, text, qualifiedErrors(text))
+export function mustBeQualified(errors: FieldErrors, path: string, text: string): void {
+  if (!isQualifiedName(text)) addInvalid(errors, path, text, qualifiedErrors(text))
 }
-export function mustBeLabelValue(faults: FieldErrors, path: string, text: string): void {
-  if (!isLabelValue(text)) addInvalid(faults, path, text, labelValueErrors(text))
+export function mustBeLabelValue(errors: FieldErrors, path: string, text: string): void {
+  if (!isLabelValue(text)) addInvalid(errors, path, text, labelValueErrors(text))
 }
-export function mustBeConfigKey(faults: FieldErrors, path: string, text: string): void {
-  if (!isConfigKey(text)) addInvalid(faults, path, text, configKeyErrors(text))
+export function mustBeConfigKey(errors: FieldErrors, path: string, text: string): void {
+  if (!isConfigKey(text)) addInvalid(errors, path, text, configKeyErrors(text))
 }
-export function mustBeEnvName(faults: FieldErrors, path: string, text: string): void {
-  if (!isEnvName(text)) faults.invalid(path, text, envNameDetail)
+export function mustBeEnvName(errors: FieldErrors, path: string, text: string): void {
+  if (!isEnvName(text)) errors.invalid(path, text, envNameDetail)
 }
-export function mustBePort(faults: FieldErrors, path: string, port: number): void {
-  if (!isPort(port)) faults.invalid(path, port, portDetail)
+export function mustBePort(errors: FieldErrors, path: string, port: number): void {
+  if (!isPort(port)) errors.invalid(path, port, portDetail)
 }
-export function mustBePortName(faults: FieldErrors, path: string, text: string): void {
-  if (!isPortName(text)) addInvalid(faults, path, text, portNameErrors(text))
+export function mustBePortName(errors: FieldErrors, path: string, text: string): void {
+  if (!isPortName(text)) addInvalid(errors, path, text, portNameErrors(text))
 }
-export function mustBePortOrName(faults: FieldErrors, path: string, port: number | string | undefined): void {
-  if (typeof port === 'string') mustBePortName(faults, path, port)
-  else mustBePort(faults, path, port ?? 0)
+export function mustBePortOrName(errors: FieldErrors, path: string, port: number | string | undefined): void {
+  if (typeof port === 'string') mustBePortName(errors, path, port)
+  else mustBePort(errors, path, port ?? 0)
 }
 /** Rejects leading zeros and IPv4-mapped IPv6 addresses (KEP-4858). */
 export function isIp(text: string): boolean {
   const ip = parseIp(text)
   return ip !== undefined && !isMappedIp(ip)
 }
-export function mustBeIp(faults: FieldErrors, path: string, text: string): void {
-  if (!isIp(text)) faults.invalid(path, text, ipDetail)
+export function mustBeIp(errors: FieldErrors, path: string, text: string): void {
+  if (!isIp(text)) errors.invalid(path, text, ipDetail)
 }
-export function mustBeCanonicalIp(faults: FieldErrors, path: string, text: string): void {
+export function mustBeCanonicalIp(errors: FieldErrors, path: string, text: string): void {
   const ip = parseIp(text)
-  if (!ip) faults.invalid(path, text, ipDetail)
-  else if (formatIp(ip) !== text) faults.invalid(path, text, 'must be an IP address in canonical form')
+  if (!ip) errors.invalid(path, text, ipDetail)
+  else if (formatIp(ip) !== text) errors.invalid(path, text, 'must be an IP address in canonical form')
 }
 /** Also rejects bits beyond the prefix length, which could mean either a network or one address (KEP-4858). */
-export function mustBeCidr(faults: FieldErrors, path: string, text: string): void {
+export function mustBeCidr(errors: FieldErrors, path: string, text: string): void {
   const [address = '', prefix = ''] = text.split('/', 2)
   const range = isIp(address) && /^(?:0|[1-9]\d*)$/.test(prefix) ? parseCidr(text) : undefined
-  if (!range) faults.invalid(path, text, cidrDetail)
-  else if (range.first !== parseIp(address)?.value) faults.invalid(path, text, 'must not have bits set beyond the prefix length')
+  if (!range) errors.invalid(path, text, cidrDetail)
+  else if (range.first !== parseIp(address)?.value) errors.invalid(path, text, 'must not have bits set beyond the prefix length')
 }
 /** Allows at most one entry of each IP family (KEP-563). An unparsable entry fails this check too. */
 export function mustDifferInFamily(
-  faults: FieldErrors,
+  errors: FieldErrors,
   path: string,
   of: 'CIDR' | 'IP',
   given: readonly unknown[],
@@ -135,36 +135,36 @@ export function mustDifferInFamily(
   if (texts.length < 2) return
   const families = new Set(texts.map((text) => (of === 'IP' ? parseOldIp(text) : parseCidr(text))?.family))
   const isUnknown = families.has(undefined)
-  if (isUnknown) faults.internal(path, `failed to check for dual stack: the list contains an invalid ${of}`)
+  if (isUnknown) errors.internal(path, `failed to check for dual stack: the list contains an invalid ${of}`)
   if (isUnknown || texts.length > 2 || families.size < 2)
-    faults.invalid(path, given, `may specify no more than one ${of} for each IP family`)
+    errors.invalid(path, given, `may specify no more than one ${of} for each IP family`)
 }
 /** Accepts any name that is a valid URL path segment. For example, RBAC names contain colons. */
-export function mustBePathSegment(faults: FieldErrors, path: string, text: string): void {
-  addInvalid(faults, path, text, pathSegmentErrors(text))
+export function mustBePathSegment(errors: FieldErrors, path: string, text: string): void {
+  addInvalid(errors, path, text, pathSegmentErrors(text))
 }
 
 /** Validates label keys and values, and reports all errors at one path. */
-export function mustBeLabels(faults: FieldErrors, path: string, labels: Readonly<Record<string, string>> | undefined): void {
+export function mustBeLabels(errors: FieldErrors, path: string, labels: Readonly<Record<string, string>> | undefined): void {
   if (!labels) return
   for (const key in labels) {
-    mustBeQualified(faults, path, key)
+    mustBeQualified(errors, path, key)
     const value = labels[key] ?? ''
-    mustBeLabelValue(faults, path, value)
+    mustBeLabelValue(errors, path, value)
   }
 }
 
 const annotationBytesMax = 256 * 1024
 
-export function mustBeAnnotations(faults: FieldErrors, path: string, annotations: Readonly<Record<string, string>> | undefined): void {
+export function mustBeAnnotations(errors: FieldErrors, path: string, annotations: Readonly<Record<string, string>> | undefined): void {
   if (!annotations) return
   let bytes = 0
   for (const key in annotations) {
     // Annotation keys are validated in lowercase.
-    if (!isQualifiedName(key)) addInvalid(faults, path, key, qualifiedErrors(key.toLowerCase()))
+    if (!isQualifiedName(key)) addInvalid(errors, path, key, qualifiedErrors(key.toLowerCase()))
     bytes += utf8Length(key) + utf8Length(annotations[key] ?? '')
   }
-  if (bytes > annotationBytesMax) faults.tooLong(path, annotationBytesMax)
+  if (bytes > annotationBytesMax) errors.tooLong(path, annotationBytesMax)
 }
 
 const beyondAscii = /[\u0080-\uffff]/
@@ -185,18 +185,18 @@ export function utf8Length(text: string): number {
   return bytes
 }
 
-export function mustBeRelativePath(faults: FieldErrors, path: string, text: string): void {
-  if (text.startsWith('/')) faults.invalid(path, text, 'must be a relative path')
-  mustNotStepBack(faults, path, text)
+export function mustBeRelativePath(errors: FieldErrors, path: string, text: string): void {
+  if (text.startsWith('/')) errors.invalid(path, text, 'must be a relative path')
+  mustNotStepBack(errors, path, text)
 }
 export function stepsBack(text: string): boolean {
   return text.includes('..') && text.split('/').includes('..')
 }
-export function mustNotStepBack(faults: FieldErrors, path: string, text: string): void {
-  if (stepsBack(text)) faults.invalid(path, text, "must not contain '..'")
+export function mustNotStepBack(errors: FieldErrors, path: string, text: string): void {
+  if (stepsBack(text)) errors.invalid(path, text, "must not contain '..'")
 }
 /** Requires a relative path that does not start with "..", a prefix that the kubelet reserves. */
-export function mustBeFreePath(faults: FieldErrors, path: string, text: string): void {
-  mustBeRelativePath(faults, path, text)
-  if (text.startsWith('..') && !text.startsWith('../') && text !== '..') faults.invalid(path, text, "must not start with '..'")
+export function mustBeFreePath(errors: FieldErrors, path: string, text: string): void {
+  mustBeRelativePath(errors, path, text)
+  if (text.startsWith('..') && !text.startsWith('../') && text !== '..') errors.invalid(path, text, "must not start with '..'")
 }

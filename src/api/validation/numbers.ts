@@ -5,15 +5,15 @@ export type IntOrPercent = number | string | undefined
 
 const percent = /^\d+%$/
 
-export function intOrPercentFaults(faults: FieldErrors, path: string, value: IntOrPercent): void {
+export function validateIntOrPercent(errors: FieldErrors, path: string, value: IntOrPercent): void {
   if (value === undefined) return
-  if (typeof value === 'number') faults.nonNegative(path, value)
-  else if (!percent.test(value)) faults.invalid(path, value, "must be an integer or percentage (e.g '5%%')")
+  if (typeof value === 'number') errors.nonNegative(path, value)
+  else if (!percent.test(value)) errors.invalid(path, value, "must be an integer or percentage (e.g '5%%')")
 }
 
-export function atMost100Percent(faults: FieldErrors, path: string, value: IntOrPercent): void {
+export function atMost100Percent(errors: FieldErrors, path: string, value: IntOrPercent): void {
   if (typeof value === 'string' && percent.test(value) && Number.parseInt(value, 10) > 100)
-    faults.invalid(path, value, 'must not be greater than 100%')
+    errors.invalid(path, value, 'must not be greater than 100%')
 }
 
 /** Returns the integer or the percentage, or 0 if the value is neither. */

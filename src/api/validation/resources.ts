@@ -52,114 +52,114 @@ export const isExtendedResource = (name: string): boolean =>
 const mayOvercommit = (name: string) => isNativeResource(name) && !isHugePages(name)
 const isStandard = (name: string) => standardResources.has(name) || isHugePages(name) || name.startsWith('requests.hugepages-')
 
-export function resourceNameFaults(faults: FieldErrors, path: string, name: string): boolean {
-  const before = faults.count
-  mustBeQualified(faults, path, name)
-  if (faults.count === before && !name.includes('/') && !isStandard(name))
-    faults.invalid(path, name, 'must be a standard resource type or fully qualified')
-  return faults.count === before
+export function validateResourceName(errors: FieldErrors, path: string, name: string): boolean {
+  const before = errors.count
+  mustBeQualified(errors, path, name)
+  if (errors.count === before && !name.includes('/') && !isStandard(name))
+    errors.invalid(path, name, 'must be a standard resource type or fully qualified')
+  return errors.count === before
 }
 
-export function containerResourceNameFaults(faults: FieldErrors, path: string, name: string): void {
+export function validateContainerResourceName(errors: FieldErrors, path: string, name: string): void {
   if (containerResources.has(name)) return
-  resourceNameFaults(faults, path, name)
+  validateResourceName(errors, path, name)
   if (!name.includes('/')) {
-    if (!isHugePages(name)) faults.invalid(path, name, 'must be a standard resource for containers')
+    if (!isHugePages(name)) errors.invalid(path, name, 'must be a standard resource for containers')
   } else if (!isNativeResource(name) && !isExtendedResource(name))
-    faults.invalid(path, name, "doesn't follow extended resource name standard")
+    errors.invalid(path, name, "doesn't follow extended resource name standard")
 }
 
 export const isQuotaResource = (name: string): boolean =>
   quotaResources.has(name) || isHugePages(name) || name.startsWith('requests.hugepages-')
 
-export function quotaResourceNameFaults(faults: FieldErrors, path: string, name: string): void {
-  resourceNameFaults(faults, path, name)
-  if (!name.includes('/') && !isQuotaResource(name)) faults.invalid(path, name, 'must be a standard resource for quota')
+export function validateQuotaResourceName(errors: FieldErrors, path: string, name: string): void {
+  validateResourceName(errors, path, name)
+  if (!name.includes('/') && !isQuotaResource(name)) errors.invalid(path, name, 'must be a standard resource for quota')
 }
 
-function podResourceNameFaults(faults: FieldErrors, path: string, name: string): void {
-  if (resourceNameFaults(faults, path, name) && !podResources.has(name) && !isHugePages(name))
-    faults.notSupported(path, name, [...podResources, hugePages])
+function validatePodResourceName(errors: FieldErrors, path: string, name: string): void {
+  if (validateResourceName(errors, path, name) && !podResources.has(name) && !isHugePages(name))
+    errors.notSupported(path, name, [...podResources, hugePages])
 }
 
 /** A quantity must be non-negative, and an integer for countable resources. */
-export function amountFaults(faults: FieldErrors, path: string, name: string, value: string): void {
+export function validateAmount(errors: FieldErrors, path: string, name: string, value: string): void {
   const { nanos } = amountOf(value)
-  if (nanos < 0n) faults.invalid(path, value, 'must be greater than or equal to 0')
-  if ((wholeResources.has(name) || isExtendedResource(name)) && nanos % second !== 0n) faults.invalid(path, value, 'must be an integer')
+  if (nanos < 0n) errors.invalid(path, value, 'must be greater than or equal to 0')
+  if ((wholeResources.has(name) || isExtendedResource(name)) && nanos % second !== 0n) errors.invalid(path, value, 'must be an integer')
 }
 
-export function nonNegativeAmount(faults: FieldErrors, path: string, value: string): void {
-  if (value.startsWith('-') && amountOf(value).nanos < 0n) faults.invalid(path, value, 'must be greater than or equal to 0')
+export function nonNegativeAmount(errors: FieldErrors, path: string, value: string): void {
+  if (value.startsWith('-') && amountOf(value).nanos < 0n) errors.invalid(path, value, 'must be greater than or equal to 0')
 }
-export function positiveAmount(faults: FieldErrors, path: string, value: string): void {
-  if (amountOf(value).nanos <= 0n) faults.invalid(path, value, 'must be greater than zero')
+export function positiveAmount(errors: FieldErrors, path: string, value: string): void {
+  if (amountOf(value).nanos <= 0n) errors.invalid(path, value, 'must be greater than zero')
 }
 
 /** The quantity must be a multiple of the page size in the name, as in "hugepages-2Mi". */
-function hugePageFaults(faults: FieldErrors, path: string, name: string, value: string): void {
+function validateHugePage(errors: FieldErrors, path: string, name: string, value: string): void {
   const size = amountOf(name.slice(hugePages.length)).nanos
   if (size <= 0n || size % second !== 0n || amountOf(value).nanos % size !== 0n)
-    faults.invalid(path, value, `is not positive integer multiple of ${name.slice(hugePages.length)}`)
+    errors.invalid(path, value, `is not positive integer multiple of ${name.slice(hugePages.length)}`)
 }
 
-export type NameRule = (faults: FieldErrors, path: string, name: string) => void
+export type NameRule = (errors: FieldErrors, path: string, name: string) => void
 
 export interface RequirementOptions {
   readonly claimNames?: ReadonlySet<string>
   readonly podLevel?: boolean
 }
 
-export function requirementsFaults(
-  faults: FieldErrors,
+export function validateRequirements(
+  errors: FieldErrors,
   path: string,
   requirements: ResourceRequirements | undefined,
   { claimNames, podLevel = false }: RequirementOptions = {},
 ): void {
   if (!requirements) return
   const { limits, requests, claims } = requirements
-  const nameRule = podLevel ? podResourceNameFaults : containerResourceNameFaults
+  const nameRule = podLevel ? validatePodResourceName : validateContainerResourceName
   let hasHugePages = false
   let hasCompute = false
   for (const name in limits) {
     const at = `${path}.limits[${name}]`
     const value = limits[name] ?? ''
-    nameRule(faults, at, name)
-    amountFaults(faults, at, name, value)
+    nameRule(errors, at, name)
+    validateAmount(errors, at, name, value)
     if (isHugePages(name)) {
       hasHugePages = true
-      hugePageFaults(faults, at, name, value)
+      validateHugePage(errors, at, name, value)
     } else if (podResources.has(name)) hasCompute = true
   }
   for (const name in requests) {
     const at = `${path}.requests[${name}]`
     const value = requests[name] ?? ''
-    nameRule(faults, at, name)
-    amountFaults(faults, at, name, value)
-    requestWithinLimit(faults, path, name, value, limits)
+    nameRule(errors, at, name)
+    validateAmount(errors, at, name, value)
+    requestWithinLimit(errors, path, name, value, limits)
     if (isHugePages(name)) {
       hasHugePages = true
-      hugePageFaults(faults, at, name, value)
+      validateHugePage(errors, at, name, value)
     } else if (podResources.has(name)) hasCompute = true
   }
-  if (hasHugePages && !hasCompute) faults.forbidden(path, 'HugePages require cpu or memory')
-  if (claims) claimFaults(faults, `${path}.claims`, claims, claimNames ?? new Set())
+  if (hasHugePages && !hasCompute) errors.forbidden(path, 'HugePages require cpu or memory')
+  if (claims) validateClaim(errors, `${path}.claims`, claims, claimNames ?? new Set())
 }
 
-function requestWithinLimit(faults: FieldErrors, path: string, name: string, value: string, limits: Amounts | undefined): void {
+function requestWithinLimit(errors: FieldErrors, path: string, name: string, value: string, limits: Amounts | undefined): void {
   const limit = limits?.[name]
   if (limit === undefined) {
-    if (!mayOvercommit(name)) faults.required(`${path}.limits`, 'Limit must be set for non overcommitable resources')
+    if (!mayOvercommit(name)) errors.required(`${path}.limits`, 'Limit must be set for non overcommitable resources')
     return
   }
   if (limit === value) return
   const [asked, most] = [amountOf(value).nanos, amountOf(limit).nanos]
-  if (asked !== most && !mayOvercommit(name)) faults.invalid(`${path}.requests`, value, `must be equal to ${name} limit of ${limit}`)
-  else if (asked > most) faults.invalid(`${path}.requests`, value, `must be less than or equal to ${name} limit of ${limit}`)
+  if (asked !== most && !mayOvercommit(name)) errors.invalid(`${path}.requests`, value, `must be equal to ${name} limit of ${limit}`)
+  else if (asked > most) errors.invalid(`${path}.requests`, value, `must be less than or equal to ${name} limit of ${limit}`)
 }
 
-function claimFaults(
-  faults: FieldErrors,
+function validateClaim(
+  errors: FieldErrors,
   path: string,
   claims: readonly { readonly name?: string; readonly request?: string }[],
   known: ReadonlySet<string>,
@@ -168,14 +168,14 @@ function claimFaults(
   const seenNames = new Set<string>()
   for (const [i, { name = '', request = '' }] of claims.entries()) {
     const at = `${path}[${i}]`
-    if (name === '') faults.required(at)
+    if (name === '') errors.required(at)
     else {
       const key = request ? `${name}/${request}` : name
       // Referring to both a whole claim and one of its requests is a duplicate.
-      if (seen.has(key) || seen.has(name)) faults.duplicate(at, key)
-      else if (request === '' && seenNames.has(name)) faults.duplicate(at, key)
-      if (request && !isLabel(request)) faults.invalid(`${at}.request`, request, 'must be a DNS label')
-      if (!known.has(name)) faults.notFound(at, name)
+      if (seen.has(key) || seen.has(name)) errors.duplicate(at, key)
+      else if (request === '' && seenNames.has(name)) errors.duplicate(at, key)
+      if (request && !isLabel(request)) errors.invalid(`${at}.request`, request, 'must be a DNS label')
+      if (!known.has(name)) errors.notFound(at, name)
       seen.add(key)
       seenNames.add(name)
     }

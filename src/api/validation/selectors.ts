@@ -10,22 +10,22 @@ export interface SelectorOptions {
   readonly anyValue?: boolean
 }
 
-export function labelSelectorFaults(
-  faults: FieldErrors,
+export function validateLabelSelector(
+  errors: FieldErrors,
   path: string,
   selector: LabelSelector | undefined,
   options: SelectorOptions = {},
 ): void {
   if (!selector) return
-  mustBeLabels(faults, `${path}.matchLabels`, selector.matchLabels)
+  mustBeLabels(errors, `${path}.matchLabels`, selector.matchLabels)
   const expressions = selector.matchExpressions
   if (!expressions) return
   for (let i = 0; i < expressions.length; i++) {
     const { operator = '', ...expression } = expressions[i] ?? {}
     const at = `${path}.matchExpressions[${i}]`
-    if (!operators.has(operator)) faults.invalid(`${at}.operator`, operator, 'not a valid selector operator')
-    operatorFaults(faults, at, { operator, ...expression })
-    labelRequirementFaults(faults, at, expression, options)
+    if (!operators.has(operator)) errors.invalid(`${at}.operator`, operator, 'not a valid selector operator')
+    validateOperator(errors, at, { operator, ...expression })
+    validateLabelRequirement(errors, at, expression, options)
   }
 }
 
@@ -38,22 +38,22 @@ interface Requirement {
 }
 
 /** Checks that values are present or absent as the operator requires. It ignores unknown operators. */
-export function operatorFaults(faults: FieldErrors, path: string, { operator, values = [] }: Requirement): void {
+export function validateOperator(errors: FieldErrors, path: string, { operator, values = [] }: Requirement): void {
   if (operator === 'In' || operator === 'NotIn') {
-    if (values.length === 0) faults.required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'")
+    if (values.length === 0) errors.required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'")
   } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    if (values.length > 0) faults.forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
+    if (values.length > 0) errors.forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
   }
 }
 
-export function labelRequirementFaults(
-  faults: FieldErrors,
+export function validateLabelRequirement(
+  errors: FieldErrors,
   path: string,
   { key = '', values = [] }: Requirement,
   { anyValue }: SelectorOptions = {},
 ): void {
-  mustBeQualified(faults, `${path}.key`, key)
-  if (!anyValue) for (let j = 0; j < values.length; j++) mustBeLabelValue(faults, `${path}.values[${j}]`, values[j] ?? '')
+  mustBeQualified(errors, `${path}.key`, key)
+  if (!anyValue) for (let j = 0; j < values.length; j++) mustBeLabelValue(errors, `${path}.values[${j}]`, values[j] ?? '')
 }
 
 export function isEmptySelector(selector: LabelSelector | undefined): boolean {
@@ -65,38 +65,38 @@ export function hasInvalidValues(selector: LabelSelector | undefined): boolean {
   return selector?.matchExpressions?.some(({ values }) => values?.some((value) => !isLabelValue(value))) ?? false
 }
 
-export function nodeSelectorFaults(faults: FieldErrors, path: string, selector: NodeSelector, options: SelectorOptions = {}): void {
+export function validateNodeSelector(errors: FieldErrors, path: string, selector: NodeSelector, options: SelectorOptions = {}): void {
   const terms = selector.nodeSelectorTerms ?? []
-  if (terms.length === 0) faults.required(`${path}.nodeSelectorTerms`, 'must have at least one node selector term')
-  for (let i = 0; i < terms.length; i++) nodeSelectorTermFaults(faults, `${path}.nodeSelectorTerms[${i}]`, terms[i] ?? {}, options)
+  if (terms.length === 0) errors.required(`${path}.nodeSelectorTerms`, 'must have at least one node selector term')
+  for (let i = 0; i < terms.length; i++) validateNodeSelectorTerm(errors, `${path}.nodeSelectorTerms[${i}]`, terms[i] ?? {}, options)
 }
 
-export function nodeSelectorTermFaults(faults: FieldErrors, path: string, term: NodeSelectorTerm, options: SelectorOptions = {}): void {
+export function validateNodeSelectorTerm(errors: FieldErrors, path: string, term: NodeSelectorTerm, options: SelectorOptions = {}): void {
   const { matchExpressions = [], matchFields = [] } = term
   for (let i = 0; i < matchExpressions.length; i++)
-    requirementFaults(faults, `${path}.matchExpressions[${i}]`, matchExpressions[i] as NodeSelectorRequirement, options)
+    validateRequirement(errors, `${path}.matchExpressions[${i}]`, matchExpressions[i] as NodeSelectorRequirement, options)
   for (let i = 0; i < matchFields.length; i++)
-    fieldRequirementFaults(faults, `${path}.matchFields[${i}]`, matchFields[i] as NodeSelectorRequirement)
+    validateFieldRequirement(errors, `${path}.matchFields[${i}]`, matchFields[i] as NodeSelectorRequirement)
 }
 
-function requirementFaults(faults: FieldErrors, path: string, requirement: NodeSelectorRequirement, options: SelectorOptions): void {
+function validateRequirement(errors: FieldErrors, path: string, requirement: NodeSelectorRequirement, options: SelectorOptions): void {
   const { operator, values = [] } = requirement
   if (operator === 'Gt' || operator === 'Lt') {
-    if (values.length !== 1) faults.required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'")
-  } else if (!operators.has(operator ?? '')) faults.invalid(`${path}.operator`, operator ?? '', 'not a valid selector operator')
-  operatorFaults(faults, path, requirement)
-  labelRequirementFaults(faults, path, requirement, options)
+    if (values.length !== 1) errors.required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'")
+  } else if (!operators.has(operator ?? '')) errors.invalid(`${path}.operator`, operator ?? '', 'not a valid selector operator')
+  validateOperator(errors, path, requirement)
+  validateLabelRequirement(errors, path, requirement, options)
 }
 
 /** The only supported node field is metadata.name. */
-function fieldRequirementFaults(faults: FieldErrors, path: string, requirement: NodeSelectorRequirement): void {
+function validateFieldRequirement(errors: FieldErrors, path: string, requirement: NodeSelectorRequirement): void {
   const { key, operator, values = [] } = requirement
   if (operator === 'In' || operator === 'NotIn') {
     if (values.length !== 1)
-      faults.required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector")
-  } else faults.invalid(`${path}.operator`, operator ?? '', 'not a valid selector operator')
-  if (key !== 'metadata.name') faults.invalid(`${path}.key`, key ?? '', 'not a valid field selector key')
-  else for (let j = 0; j < values.length; j++) mustBeSubdomain(faults, `${path}.values[${j}]`, values[j] ?? '')
+      errors.required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector")
+  } else errors.invalid(`${path}.operator`, operator ?? '', 'not a valid selector operator')
+  if (key !== 'metadata.name') errors.invalid(`${path}.key`, key ?? '', 'not a valid field selector key')
+  else for (let j = 0; j < values.length; j++) mustBeSubdomain(errors, `${path}.values[${j}]`, values[j] ?? '')
 }
 
 /** Returns whether any term has an invalid label value. */
@@ -108,7 +108,7 @@ export function hasInvalidTermValues(selector: NodeSelector | undefined): boolea
   )
 }
 
-export function topologyTermsFaults(faults: FieldErrors, path: string, terms: readonly TopologySelectorTerm[] | undefined): void {
+export function validateTopologyTerms(errors: FieldErrors, path: string, terms: readonly TopologySelectorTerm[] | undefined): void {
   // An empty term is rejected as a duplicate.
   const seen = new Set(['[]'])
   for (const [i, { matchLabelExpressions = [] }] of (terms ?? []).entries()) {
@@ -116,14 +116,14 @@ export function topologyTermsFaults(faults: FieldErrors, path: string, terms: re
     for (const [j, { key = '', values: given }] of matchLabelExpressions.entries()) {
       const values = given ?? []
       const at = `${path}[${i}].matchLabelExpressions[${j}]`
-      if (values.length === 0) faults.required(`${at}.values`)
-      for (const k of repeatedIndexes(values)) faults.duplicate(`${at}.values[${k}]`, values[k])
-      mustBeQualified(faults, `${at}.key`, key)
-      if (keys.has(key)) faults.duplicate(`${at}.key`, key)
+      if (values.length === 0) errors.required(`${at}.values`)
+      for (const k of repeatedIndexes(values)) errors.duplicate(`${at}.values[${k}]`, values[k])
+      mustBeQualified(errors, `${at}.key`, key)
+      if (keys.has(key)) errors.duplicate(`${at}.key`, key)
       keys.add(key)
     }
     const text = JSON.stringify(matchLabelExpressions.map(({ key, values }) => [key, [...(values ?? [])].sort()]).sort())
-    if (seen.has(text)) faults.duplicate(`${path}[${i}].matchLabelExpressions`, '')
+    if (seen.has(text)) errors.duplicate(`${path}[${i}].matchLabelExpressions`, '')
     seen.add(text)
   }
 }

@@ -12,7 +12,7 @@ import type { Field, Schema, StructSchema } from '../schema/schema.js'
 /** On update, top-level fields that are identical (===) to those of `old` are skipped. */
 export type ShapeValidator = (object: object, old?: object) => FieldError[]
 
-type Check = (value: unknown, path: string, faults: FieldError[]) => void
+type Check = (value: unknown, path: string, errors: FieldError[]) => void
 
 /** The published schema marks these as required only because they lack omitempty. Upstream accepts them empty. */
 const mayBeEmpty = new Set(['LimitRangeSpec.limits', 'CSINodeSpec.drivers'])
@@ -24,12 +24,12 @@ export function shapeValidatorOf(schema: StructSchema): ShapeValidator {
   const validated = schema.fields.filter(({ name }) => name !== 'status' && name !== 'metadata')
   const members = validated.flatMap((field) => checkOfField(schema, field) ?? [])
   return (object, old) => {
-    const faults: FieldError[] = []
+    const errors: FieldError[] = []
     for (const { name, check } of members) {
       const value = (object as Record<string, unknown>)[name]
-      if (!old || value !== (old as Record<string, unknown>)[name]) check(value, name, faults)
+      if (!old || value !== (old as Record<string, unknown>)[name]) check(value, name, errors)
     }
-    return faults
+    return errors
   }
 }
 
@@ -43,10 +43,10 @@ function checkOfStruct(schema: StructSchema): Check | undefined {
   let check = checks.get(schema)
   if (!check) {
     // Types may refer to themselves, so the members are compiled when a value is first seen.
-    check = (value, path, faults) => {
+    check = (value, path, errors) => {
       compiled ??= schema.fields.flatMap((field) => checkOfField(schema, field) ?? [])
       const object = (value ?? {}) as Record<string, unknown>
-      for (const { name, check: member } of compiled) member(object[name], `${path}.${name}`, faults)
+      for (const { name, check: member } of compiled) member(object[name], `${path}.${name}`, errors)
     }
     checks.set(schema, check)
   }
@@ -65,8 +65,8 @@ function checkOfField(owner: StructSchema, field: Field): Member | undefined {
   if (more.length === 0) return { name, check: only }
   return {
     name,
-    check: (value, path, faults) => {
-      for (const part of parts) part(value, path, faults)
+    check: (value, path, errors) => {
+      for (const part of parts) part(value, path, errors)
     },
   }
 }
@@ -76,17 +76,17 @@ function checkOfSchema(schema: Schema, pointer: boolean): Check | undefined {
     // Template metadata and JSON schemas have their own validation.
     if (/\.(ObjectMeta|JSONSchemaProps)$/.test(schema.id)) return undefined
     const check = checkOfStruct(schema)
-    return pointer && check ? (value, path, faults) => isPresent(value) && check(value, path, faults) : check
+    return pointer && check ? (value, path, errors) => isPresent(value) && check(value, path, errors) : check
   }
   if (schema.kind === 'scalar') return undefined
   const element = checkOfSchema(schema.element, true)
   if (!element) return undefined
   if (schema.kind === 'list')
-    return (value, path, faults) => {
-      if (Array.isArray(value)) for (let i = 0; i < value.length; i++) element(value[i], `${path}[${i}]`, faults)
+    return (value, path, errors) => {
+      if (Array.isArray(value)) for (let i = 0; i < value.length; i++) element(value[i], `${path}[${i}]`, errors)
     }
-  return (value, path, faults) => {
-    if (isPresent(value)) for (const [key, item] of Object.entries(value as object)) element(item, `${path}[${key}]`, faults)
+  return (value, path, errors) => {
+    if (isPresent(value)) for (const [key, item] of Object.entries(value as object)) element(item, `${path}[${key}]`, errors)
   }
 }
 
@@ -101,21 +101,21 @@ function required(schema: Schema, pointer: boolean): Check {
     schema.kind === 'list' || schema.kind === 'map'
       ? (value: unknown) => !isPresent(value) || Object.keys(value as object).length === 0
       : (value: unknown) => !isPresent(value) || (!pointer && value === '')
-  return (value, path, faults) => {
-    if (isEmpty(value)) faults.push({ path, reason: 'FieldValueRequired', detail: '' })
+  return (value, path, errors) => {
+    if (isEmpty(value)) errors.push({ path, reason: 'FieldValueRequired', detail: '' })
   }
 }
 
 /** An empty string counts as absent, which the required check handles. */
 function oneOf(words: ReadonlySet<string>): Check {
   const detail = `supported values: ${[...words].map((word) => `"${word}"`).join(', ')}`
-  const checkEnum = (value: unknown, path: string, faults: FieldError[]) => {
+  const checkEnum = (value: unknown, path: string, errors: FieldError[]) => {
     if (typeof value === 'string' && value !== '' && !words.has(value))
-      faults.push({ path, reason: 'FieldValueNotSupported', value, detail })
+      errors.push({ path, reason: 'FieldValueNotSupported', value, detail })
   }
-  return (value, path, faults) => {
-    if (Array.isArray(value)) for (let i = 0; i < value.length; i++) checkEnum(value[i], `${path}[${i}]`, faults)
-    else checkEnum(value, path, faults)
+  return (value, path, errors) => {
+    if (Array.isArray(value)) for (let i = 0; i < value.length; i++) checkEnum(value[i], `${path}[${i}]`, errors)
+    else checkEnum(value, path, errors)
   }
 }
 

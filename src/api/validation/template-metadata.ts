@@ -5,9 +5,9 @@ import { mustBeAnnotations, mustBeLabels } from './names.js'
 const copied = new Set(['annotations', 'labels'])
 
 /** The metadata of a claim template may have only labels and annotations, which are copied to each claim. */
-export function templateMetadataFaults(faults: FieldErrors, path: string, metadata: ObjectMeta = {}): void {
-  mustBeAnnotations(faults, `${path}.annotations`, metadata.annotations)
-  mustBeLabels(faults, `${path}.labels`, metadata.labels)
+export function validateTemplateMetadata(errors: FieldErrors, path: string, metadata: ObjectMeta = {}): void {
+  mustBeAnnotations(errors, `${path}.annotations`, metadata.annotations)
+  mustBeLabels(errors, `${path}.labels`, metadata.labels)
   for (const [name, value] of Object.entries(metadata))
-    if (!copied.has(name) && value !== undefined && value !== null && value !== '') faults.forbidden(`${path}.${name}`, 'cannot be set')
+    if (!copied.has(name) && value !== undefined && value !== null && value !== '') errors.forbidden(`${path}.${name}`, 'cannot be set')
 }

@@ -26,9 +26,9 @@ export interface ServiceAllocator {
 export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortAllocator): ServiceAllocator {
   return {
     initIpFamilies(service, old) {
-      const faults = new FieldErrors()
-      fillFamilies(faults, service, old, addresses.families)
-      throwIfInvalid(service, faults.list)
+      const errors = new FieldErrors()
+      fillFamilies(errors, service, old, addresses.families)
+      throwIfInvalid(service, errors.list)
     },
     async allocate(service, old, reserve) {
       const spec = (service.spec ??= {})
@@ -67,8 +67,8 @@ export function serviceAllocator(addresses: ClusterIpAllocator, ports: NodePortA
   }
 }
 
-function throwIfInvalid(service: Service, faults: readonly FieldError[]): void {
-  if (faults.length > 0) throw invalid({ group: '', kind: 'Service' }, service.metadata.name ?? '', faults)
+function throwIfInvalid(service: Service, errors: readonly FieldError[]): void {
+  if (errors.length > 0) throw invalid({ group: '', kind: 'Service' }, service.metadata.name ?? '', errors)
 }
 
 async function releasePorts(ports: NodePortAllocator, numbers: readonly number[]): Promise<void> {
@@ -148,8 +148,8 @@ const dryRunPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 
 
 async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, deps: PortDeps): Promise<FieldError[]> {
   if (mayHaveNodePorts(spec)) {
-    const fault = old ? await changePorts(spec, new Set(portsOf(old)), deps) : await firstPorts(spec, deps)
-    if (fault) return [fault]
+    const error = old ? await changePorts(spec, new Set(portsOf(old)), deps) : await firstPorts(spec, deps)
+    if (error) return [error]
   }
   // Validation ensures that an existing health check node port does not change.
   if (!needsHealthCheckPort(spec) || needsHealthCheckPort(old)) return []

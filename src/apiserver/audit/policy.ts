@@ -43,10 +43,10 @@ const policyKind: ConfigKind<Policy> = {
   apiVersions: ['audit.k8s.io/v1'],
   kind: 'Policy',
   read: policyShape,
-  validate(policy, faults) {
-    if (policy.rules.length === 0) faults.required('rules', 'an audit policy must have at least one rule')
-    stageFaults(faults, 'omitStages', policy.omitStages)
-    for (const [index, rule] of policy.rules.entries()) ruleFaults(faults, `rules[${index}]`, rule)
+  validate(policy, errors) {
+    if (policy.rules.length === 0) errors.required('rules', 'an audit policy must have at least one rule')
+    validateStage(errors, 'omitStages', policy.omitStages)
+    for (const [index, rule] of policy.rules.entries()) validateRule(errors, `rules[${index}]`, rule)
   },
 }
 
@@ -96,26 +96,26 @@ function coversPath(url: string, path: string): boolean {
   return url === path || (url.endsWith('*') && path.startsWith(url.slice(0, -1)))
 }
 
-function ruleFaults(faults: FieldErrors, path: string, rule: Rule): void {
-  faults.word(`${path}.level`, rule.level, new Set(auditLevels))
+function validateRule(errors: FieldErrors, path: string, rule: Rule): void {
+  errors.word(`${path}.level`, rule.level, new Set(auditLevels))
   for (const [index, url] of rule.nonResourceURLs.entries()) {
     const at = `${path}.nonResourceURLs[${index}]`
     if (url === '*') continue
-    if (!url.startsWith('/')) faults.invalid(at, url, "non-resource URL rules must begin with a '/' character")
-    if (url.slice(0, -1).includes('*')) faults.invalid(at, url, "non-resource URL wildcards '*' must be the final character of the rule")
+    if (!url.startsWith('/')) errors.invalid(at, url, "non-resource URL rules must begin with a '/' character")
+    if (url.slice(0, -1).includes('*')) errors.invalid(at, url, "non-resource URL wildcards '*' must be the final character of the rule")
   }
   for (const [index, { group, resources, resourceNames }] of rule.resources.entries()) {
     const at = `${path}.resources[${index}]`
-    if (group !== '' && !isSubdomain(group)) faults.invalid(`${at}.group`, group, 'must be the name of an API group, without a version')
+    if (group !== '' && !isSubdomain(group)) errors.invalid(`${at}.group`, group, 'must be the name of an API group, without a version')
     if (resourceNames.length > 0 && resources.length === 0)
-      faults.invalid(`${at}.resourceNames`, resourceNames, 'using resourceNames requires at least one resource')
+      errors.invalid(`${at}.resourceNames`, resourceNames, 'using resourceNames requires at least one resource')
   }
-  stageFaults(faults, `${path}.omitStages`, rule.omitStages)
+  validateStage(errors, `${path}.omitStages`, rule.omitStages)
   if (rule.nonResourceURLs.length > 0 && (rule.resources.length > 0 || rule.namespaces.length > 0))
-    faults.invalid(`${path}.nonResourceURLs`, rule.nonResourceURLs, 'rules cannot apply to both regular resources and non-resource URLs')
+    errors.invalid(`${path}.nonResourceURLs`, rule.nonResourceURLs, 'rules cannot apply to both regular resources and non-resource URLs')
 }
 
-function stageFaults(faults: FieldErrors, path: string, stages: readonly string[]): void {
+function validateStage(errors: FieldErrors, path: string, stages: readonly string[]): void {
   for (const [index, stage] of stages.entries())
-    if (!(auditStages as readonly string[]).includes(stage)) faults.notSupported(`${path}[${index}]`, stage, auditStages)
+    if (!(auditStages as readonly string[]).includes(stage)) errors.notSupported(`${path}[${index}]`, stage, auditStages)
 }

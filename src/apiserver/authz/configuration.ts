@@ -33,23 +33,23 @@ const kind: ConfigKind<AuthorizationConfiguration> = {
   apiVersions: ['apiserver.config.k8s.io/v1', 'apiserver.config.k8s.io/v1beta1', 'apiserver.config.k8s.io/v1alpha1'],
   kind: 'AuthorizationConfiguration',
   read: shape,
-  validate({ authorizers }, faults) {
-    if (authorizers.length === 0) faults.required('authorizers', 'at least one authorization mode must be defined')
+  validate({ authorizers }, errors) {
+    if (authorizers.length === 0) errors.required('authorizers', 'at least one authorization mode must be defined')
     const seenTypes = new Set<string>()
     const names = new Set<string>()
     for (const [index, one] of authorizers.entries()) {
       const at = `authorizers[${index}]`
-      faults.word(`${at}.type`, one.type, new Set(types))
-      if (one.type !== 'Webhook' && seenTypes.has(one.type)) faults.duplicate(`${at}.type`, one.type)
+      errors.word(`${at}.type`, one.type, new Set(types))
+      if (one.type !== 'Webhook' && seenTypes.has(one.type)) errors.duplicate(`${at}.type`, one.type)
       seenTypes.add(one.type)
-      if (one.name === '') faults.required(`${at}.name`)
-      else if (names.has(one.name)) faults.duplicate(`${at}.name`, one.name)
+      if (one.name === '') errors.required(`${at}.name`)
+      else if (names.has(one.name)) errors.duplicate(`${at}.name`, one.name)
       else if (!isSubdomain(one.name))
-        faults.invalid(`${at}.name`, one.name, 'authorizer name is invalid: it must be a lowercase RFC 1123 subdomain')
+        errors.invalid(`${at}.name`, one.name, 'authorizer name is invalid: it must be a lowercase RFC 1123 subdomain')
       names.add(one.name)
-      if (one.type === 'Webhook' && !one.webhook) faults.required(`${at}.webhook`, 'required when type=Webhook')
-      else if (one.type !== 'Webhook' && one.webhook) faults.invalid(`${at}.webhook`, 'non-null', 'may only be specified when type=Webhook')
-      else if (one.webhook) webhookFaults(faults, `${at}.webhook`, one.webhook)
+      if (one.type === 'Webhook' && !one.webhook) errors.required(`${at}.webhook`, 'required when type=Webhook')
+      else if (one.type !== 'Webhook' && one.webhook) errors.invalid(`${at}.webhook`, 'non-null', 'may only be specified when type=Webhook')
+      else if (one.webhook) validateWebhook(errors, `${at}.webhook`, one.webhook)
     }
   },
 }
@@ -59,7 +59,7 @@ export function readAuthorizationConfiguration(textOfFile: string, source: strin
   return readConfigFile(textOfFile, source, kind)
 }
 
-function webhookFaults(faults: FieldErrors, path: string, given: WebhookConfiguration): void {
+function validateWebhook(errors: FieldErrors, path: string, given: WebhookConfiguration): void {
   const {
     timeout,
     authorizedTTL,
@@ -68,27 +68,27 @@ function webhookFaults(faults: FieldErrors, path: string, given: WebhookConfigur
     matchConditions,
     matchConditionSubjectAccessReviewVersion: version,
   } = given
-  if (timeout === 0) faults.required(`${path}.timeout`)
-  else if (timeout < 0 || timeout > timeoutMsMax) faults.invalid(`${path}.timeout`, `${timeout}ms`, 'must be > 0s and <= 30s')
+  if (timeout === 0) errors.required(`${path}.timeout`)
+  else if (timeout < 0 || timeout > timeoutMsMax) errors.invalid(`${path}.timeout`, `${timeout}ms`, 'must be > 0s and <= 30s')
   for (const [name, ms] of Object.entries({ authorizedTTL, unauthorizedTTL }))
-    if (ms <= 0) faults.invalid(`${path}.${name}`, `${ms}ms`, 'must be > 0s')
-  faults.word(`${path}.subjectAccessReviewVersion`, given.subjectAccessReviewVersion, new Set(['v1', 'v1beta1']))
+    if (ms <= 0) errors.invalid(`${path}.${name}`, `${ms}ms`, 'must be > 0s')
+  errors.word(`${path}.subjectAccessReviewVersion`, given.subjectAccessReviewVersion, new Set(['v1', 'v1beta1']))
   if (version !== '' || matchConditions.length > 0)
-    faults.word(`${path}.matchConditionSubjectAccessReviewVersion`, version, new Set(['v1']))
-  faults.word(`${path}.failurePolicy`, given.failurePolicy, new Set(['NoOpinion', 'Deny']))
+    errors.word(`${path}.matchConditionSubjectAccessReviewVersion`, version, new Set(['v1']))
+  errors.word(`${path}.failurePolicy`, given.failurePolicy, new Set(['NoOpinion', 'Deny']))
   // InClusterConfig is not supported, because the API server would call itself.
-  faults.word(`${path}.connectionInfo.type`, connectionInfo.type, new Set(['KubeConfigFile']))
+  errors.word(`${path}.connectionInfo.type`, connectionInfo.type, new Set(['KubeConfigFile']))
   const file = connectionInfo.kubeConfigFile ?? ''
-  if (file === '') faults.required(`${path}.connectionInfo.kubeConfigFile`)
-  else if (!file.startsWith('/')) faults.invalid(`${path}.connectionInfo.kubeConfigFile`, file, 'must be an absolute path')
-  if (matchConditions.length > conditionsMax) return faults.tooMany(`${path}.matchConditions`, matchConditions.length, conditionsMax)
+  if (file === '') errors.required(`${path}.connectionInfo.kubeConfigFile`)
+  else if (!file.startsWith('/')) errors.invalid(`${path}.connectionInfo.kubeConfigFile`, file, 'must be an absolute path')
+  if (matchConditions.length > conditionsMax) return errors.tooMany(`${path}.matchConditions`, matchConditions.length, conditionsMax)
   const seen = new Set<string>()
   for (const [index, { expression }] of matchConditions.entries()) {
     const at = `${path}.matchConditions[${index}].expression`
     const compiled = expression.trim() === '' ? undefined : compileCondition(expression)
-    if (!compiled) faults.required(at)
-    else if (seen.has(expression)) faults.duplicate(at, expression)
-    else if ('fault' in compiled) faults.invalid(at, expression, compiled.fault)
+    if (!compiled) errors.required(at)
+    else if (seen.has(expression)) errors.duplicate(at, expression)
+    else if ('fault' in compiled) errors.invalid(at, expression, compiled.fault)
     seen.add(expression)
   }
 }

@@ -12,7 +12,7 @@ export interface ConfigKind<T> {
   /** Reads all fields except apiVersion and kind. */
   readonly read: Reader<T>
   /** Runs additional checks, but only if the shape is valid. */
-  readonly validate?: (value: T, faults: FieldErrors) => void
+  readonly validate?: (value: T, errors: FieldErrors) => void
 }
 
 /**
@@ -32,10 +32,10 @@ export function readConfigFile<T>(textOfFile: string, source: string, { apiVersi
   const { apiVersion, kind: given, ...members } = document as Readonly<Record<string, unknown>>
   if (given !== kind || !apiVersions.includes(String(apiVersion)))
     throw fail(`no kind ${JSON.stringify(given ?? '')} is registered for version ${JSON.stringify(apiVersion ?? '')}`)
-  const faults = new FieldErrors()
-  faults.addAll(validateShape(read, members))
+  const errors = new FieldErrors()
+  errors.addAll(validateShape(read, members))
   const value = read.decode(members)
-  if (faults.count === 0) validate?.(value, faults)
-  if (faults.count > 0) throw fail(faults.list.map((fault) => describeFieldError(fault, true)).join('; '))
+  if (errors.count === 0) validate?.(value, errors)
+  if (errors.count > 0) throw fail(errors.list.map((error) => describeFieldError(error, true)).join('; '))
   return value
 }

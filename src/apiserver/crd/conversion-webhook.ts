@@ -77,11 +77,11 @@ function checked(answer: unknown, sent: UnknownObject, apiVersion: string, index
     if ((metadata[name] ?? '') !== (sent.metadata[name] ?? ''))
       throw invalidObject(`must have the same ${name}: ${sent.metadata[name] ?? ''} != ${metadata[name] ?? ''}`)
   const { labels, annotations } = metadata
-  const faults = new FieldErrors()
-  mustBeLabels(faults, 'metadata.labels', labels)
-  mustBeAnnotations(faults, 'metadata.annotations', annotations)
-  const [fault] = faults.list
-  if (fault) throw invalidObject(`${fault.path}: ${fault.detail}`)
+  const errors = new FieldErrors()
+  mustBeLabels(errors, 'metadata.labels', labels)
+  mustBeAnnotations(errors, 'metadata.annotations', annotations)
+  const [error] = errors.list
+  if (error) throw invalidObject(`${error.path}: ${error.detail}`)
   const { labels: _, annotations: __, ...rest } = sent.metadata
   return { ...object, metadata: { ...rest, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) } }
 }

@@ -153,11 +153,11 @@ function codecOf(schema: StructuralSchema, scale: ScalePaths | undefined, isStor
       const [object, old] = isForeign ? [seen(sent), seen(before)] : [sent, before]
       const isStatus = of?.subresource === 'status'
       const shape = isStatus ? schema.validateStatus(object, old) : schema.validate(object, old)
-      const faults = scaled ? [...shape, ...scaled(object, isStatus)] : shape
-      if (!schema.rules) return faults
+      const errors = scaled ? [...shape, ...scaled(object, isStatus)] : shape
+      if (!schema.rules) return errors
       return [
-        ...faults,
-        ...([...(of?.known ?? []), ...faults].some(({ reason }) => blocking.has(reason))
+        ...errors,
+        ...([...(of?.known ?? []), ...errors].some(({ reason }) => blocking.has(reason))
           ? [notChecked]
           : schema.rules.validate(object, old, '', of && ((message) => void of.warnings.push(message)))),
       ]
@@ -172,7 +172,7 @@ function scaleRules({
   labelSelectorPath,
 }: ScalePaths): (object: UnknownObject, status: boolean) => FieldError[] {
   const invalid = (path: string, value: unknown, detail: string): FieldError[] => [{ path, reason: 'FieldValueInvalid', value, detail }]
-  const countFaults = (object: UnknownObject, path: string) => {
+  const validateCount = (object: UnknownObject, path: string) => {
     const { value = 0, misfit } = memberAt(object, path, 'int64')
     if (misfit) return invalid(path, 0, misfit)
     if ((value as number) < 0) return invalid(path, value, 'should be a non-negative integer')
@@ -181,8 +181,8 @@ function scaleRules({
   return (object, status) => {
     const selector = labelSelectorPath ? memberAt(object, labelSelectorPath, 'string').misfit : undefined
     return [
-      ...(status ? [] : countFaults(object, specReplicasPath)),
-      ...countFaults(object, statusReplicasPath),
+      ...(status ? [] : validateCount(object, specReplicasPath)),
+      ...validateCount(object, statusReplicasPath),
       ...(selector ? invalid(labelSelectorPath ?? '', '', selector) : []),
     ]
   }

@@ -53,65 +53,65 @@ function groupOf(resource: string): string {
 
 const aesKeyBytes = [16, 24, 32]
 
-function validate({ resources }: EncryptionConfiguration, faults: FieldErrors): void {
-  if (resources.length === 0) faults.required('resources', 'at least one resources is required')
+function validate({ resources }: EncryptionConfiguration, errors: FieldErrors): void {
+  if (resources.length === 0) errors.required('resources', 'at least one resources is required')
   const kmsNames = new Set<string>()
   const before: string[] = []
   for (const [index, entry] of resources.entries()) {
     const at = `resources[${index}]`
-    if (entry.resources.length === 0) faults.required(`${at}.resources`, 'at least one resource is required')
-    if (entry.providers.length === 0) faults.required(`${at}.providers`, 'at least one provider is required')
+    if (entry.resources.length === 0) errors.required(`${at}.resources`, 'at least one resource is required')
+    if (entry.providers.length === 0) errors.required(`${at}.providers`, 'at least one provider is required')
     for (const [place, name] of entry.resources.entries())
-      resourceFaults(faults, `${at}.resources[${place}]`, name, entry.resources, before)
+      validateResource(errors, `${at}.resources[${place}]`, name, entry.resources, before)
     before.push(...entry.resources)
-    for (const [place, provider] of entry.providers.entries()) providerFaults(faults, `${at}.providers[${place}]`, provider, kmsNames)
+    for (const [place, provider] of entry.providers.entries()) validateProvider(errors, `${at}.providers[${place}]`, provider, kmsNames)
   }
 }
 
-function resourceFaults(faults: FieldErrors, path: string, name: string, beside: readonly string[], before: readonly string[]): void {
+function validateResource(errors: FieldErrors, path: string, name: string, beside: readonly string[], before: readonly string[]): void {
   if (name === '*')
-    return faults.invalid(path, name, "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources")
-  if (name === '' || name !== name.toLowerCase()) return faults.invalid(path, name, 'must be a lowercase resource name, such as "secrets"')
+    return errors.invalid(path, name, "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources")
+  if (name === '' || name !== name.toLowerCase()) return errors.invalid(path, name, 'must be a lowercase resource name, such as "secrets"')
   const masks = (pattern: string) =>
     pattern !== name && pattern.startsWith('*.') && coversResource(pattern, name.startsWith('*.') ? `x${name.slice(1)}` : name)
   if (beside.some(masks))
-    faults.invalid(
+    errors.invalid(
       path,
       name,
       "using overlapping resources such as 'secrets' and '*.' in the same resource list is not allowed as they will be masked",
     )
   const earlier = before.find(masks)
-  if (earlier) faults.invalid(path, name, `resource is masked by earlier rule ${JSON.stringify(earlier)}`)
+  if (earlier) errors.invalid(path, name, `resource is masked by earlier rule ${JSON.stringify(earlier)}`)
 }
 
-function providerFaults(faults: FieldErrors, path: string, provider: ProviderConfiguration, kmsNames: Set<string>): void {
+function validateProvider(errors: FieldErrors, path: string, provider: ProviderConfiguration, kmsNames: Set<string>): void {
   const given = Object.entries(provider).filter(([, value]) => value !== undefined)
   if (given.length !== 1) {
     const detail =
       given.length === 0
         ? 'provider does not contain any of the expected providers: KMS, AESGCM, AESCBC, Secretbox, Identity'
         : 'more than one provider specified in a single element, should split into different list elements'
-    return faults.add({ path, reason: 'FieldValueInvalid', detail })
+    return errors.add({ path, reason: 'FieldValueInvalid', detail })
   }
   const { aesgcm, aescbc, secretbox, kms } = provider
-  if (aesgcm) keyFaults(faults, `${path}.aesgcm.keys`, aesgcm.keys, aesKeyBytes)
-  if (aescbc) keyFaults(faults, `${path}.aescbc.keys`, aescbc.keys, aesKeyBytes)
-  if (secretbox) keyFaults(faults, `${path}.secretbox.keys`, secretbox.keys, [32])
-  if (kms) kmsFaults(faults, `${path}.kms`, kms, kmsNames)
+  if (aesgcm) validateKey(errors, `${path}.aesgcm.keys`, aesgcm.keys, aesKeyBytes)
+  if (aescbc) validateKey(errors, `${path}.aescbc.keys`, aescbc.keys, aesKeyBytes)
+  if (secretbox) validateKey(errors, `${path}.secretbox.keys`, secretbox.keys, [32])
+  if (kms) validateKms(errors, `${path}.kms`, kms, kmsNames)
 }
 
-function keyFaults(faults: FieldErrors, path: string, given: ValueOf<typeof keys>['keys'], sizes: readonly number[]): void {
-  if (given.length === 0) faults.required(path, 'at least one keys is required')
+function validateKey(errors: FieldErrors, path: string, given: ValueOf<typeof keys>['keys'], sizes: readonly number[]): void {
+  if (given.length === 0) errors.required(path, 'at least one keys is required')
   for (const [index, { name, secret }] of given.entries()) {
     const at = `${path}[${index}]`
     if (!/^[\x21-\x7e]+$/.test(name) || name.includes(':'))
-      faults.invalid(`${at}.name`, name, 'must consist of printable ASCII characters other than spaces and ":"')
+      errors.invalid(`${at}.name`, name, 'must consist of printable ASCII characters other than spaces and ":"')
     const bytes = keyBytes(secret)
     if (!bytes)
-      faults.add({ path: `${at}.secret`, reason: 'FieldValueInvalid', value: 'REDACTED', detail: 'secrets must be base64 encoded' })
+      errors.add({ path: `${at}.secret`, reason: 'FieldValueInvalid', value: 'REDACTED', detail: 'secrets must be base64 encoded' })
     else if (!sizes.includes(bytes.length)) {
       const detail = `secret is not of the expected length, got ${bytes.length}, expected one of [${sizes.join(' ')}]`
-      faults.add({ path: `${at}.secret`, reason: 'FieldValueInvalid', value: 'REDACTED', detail })
+      errors.add({ path: `${at}.secret`, reason: 'FieldValueInvalid', value: 'REDACTED', detail })
     }
   }
 }
@@ -123,21 +123,21 @@ export function keyBytes(secret: string): Uint8Array | undefined {
   return Uint8Array.from(atob(plain), (character) => character.charCodeAt(0))
 }
 
-function kmsFaults(faults: FieldErrors, path: string, kms: NonNullable<ProviderConfiguration['kms']>, names: Set<string>): void {
+function validateKms(errors: FieldErrors, path: string, kms: NonNullable<ProviderConfiguration['kms']>, names: Set<string>): void {
   const { apiVersion, name, endpoint, timeout, cachesize } = kms
   if (apiVersion !== 'v2') {
     const detail =
       apiVersion === 'v1' || apiVersion === ''
         ? 'KMS v1 is deprecated and Quorate does not support it; use a KMS v2 plugin'
         : 'only v2 is supported'
-    faults.invalid(`${path}.apiVersion`, apiVersion || 'v1', detail)
+    errors.invalid(`${path}.apiVersion`, apiVersion || 'v1', detail)
   }
-  if (name === '') faults.required(`${path}.name`, 'name is a mandatory field for a provider')
-  if (name.includes(':')) faults.invalid(`${path}.name`, name, `invalid KMS provider name ${name}, must not contain ':'`)
-  if (names.has(name)) faults.invalid(`${path}.name`, name, `duplicate KMS provider name ${name}, names must be unique`)
+  if (name === '') errors.required(`${path}.name`, 'name is a mandatory field for a provider')
+  if (name.includes(':')) errors.invalid(`${path}.name`, name, `invalid KMS provider name ${name}, must not contain ':'`)
+  if (names.has(name)) errors.invalid(`${path}.name`, name, `duplicate KMS provider name ${name}, names must be unique`)
   names.add(name)
   if (!endpoint.startsWith('unix://'))
-    faults.invalid(`${path}.endpoint`, endpoint, 'must be a Unix socket, such as unix:///path/to/the/plugin.sock')
-  if (timeout <= 0) faults.invalid(`${path}.timeout`, timeout, 'timeout should be a positive value')
-  if (cachesize !== undefined) faults.invalid(`${path}.cachesize`, cachesize, 'cachesize is not supported in v2')
+    errors.invalid(`${path}.endpoint`, endpoint, 'must be a Unix socket, such as unix:///path/to/the/plugin.sock')
+  if (timeout <= 0) errors.invalid(`${path}.timeout`, timeout, 'timeout should be a positive value')
+  if (cachesize !== undefined) errors.invalid(`${path}.cachesize`, cachesize, 'cachesize is not supported in v2')
 }

@@ -13,10 +13,10 @@ export function assertValid(
   old: UnknownObject | undefined,
   otherUid?: string,
 ): void {
-  const faults = validateObject(deps, request, object, old, otherUid)
+  const errors = validateObject(deps, request, object, old, otherUid)
   // Use the storage version's group, so that errors for events.k8s.io name the core Event.
   const { info } = request.served.stored
-  if (faults.length > 0) throw invalid({ group: info.group, kind: info.kind }, object.metadata.name ?? '', faults)
+  if (errors.length > 0) throw invalid({ group: info.group, kind: info.kind }, object.metadata.name ?? '', errors)
 }
 
 function validateObject(
@@ -28,29 +28,29 @@ function validateObject(
 ): readonly FieldError[] {
   const { served, subresource } = request
   const { strategy } = served.stored
-  return FieldErrors.collect((faults) => {
-    validateObjectMeta(faults, served.info, object, old && { old, subresource, otherUid })
-    validateKind(faults, request, object, old)
-    if (!strategy.rules) faults.addAll(served.codec.validateShape?.(object, old, { ...request, known: faults.list }))
+  return FieldErrors.collect((errors) => {
+    validateObjectMeta(errors, served.info, object, old && { old, subresource, otherUid })
+    validateKind(errors, request, object, old)
+    if (!strategy.rules) errors.addAll(served.codec.validateShape?.(object, old, { ...request, known: errors.list }))
     if (subresource === 'status') {
-      if (old) faults.addAll(strategy.validateStatus?.(object, old, strategyContext(deps, request)))
+      if (old) errors.addAll(strategy.validateStatus?.(object, old, strategyContext(deps, request)))
     } else if (!strategy.actions?.[subresource] && subresource !== 'scale') {
       // Actions are skipped because they validate their own changes, which an update may not make. For example, binding sets
       // spec.nodeName.
       const special = old && strategy.subresources?.[subresource]?.validate
       const context = strategyContext(deps, request)
-      faults.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
+      errors.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
     }
   })
 }
 
-function validateKind(faults: FieldErrors, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
+function validateKind(errors: FieldErrors, request: WriteRequest, object: UnknownObject, old: UnknownObject | undefined): void {
   const { subresource } = request
   const { strategy } = request.served.stored
   const rules = request.served.rules ?? strategy.rules
   if (!rules || strategy.actions?.[subresource]) return
-  if (!old) return rules.create(faults, object)
-  if (subresource === '' || subresource === 'scale') return rules.update(faults, object, old)
-  if (subresource === 'status') return rules.status?.(faults, object, old)
-  return (rules.subresources?.[subresource] ?? rules.update)(faults, object, old)
+  if (!old) return rules.create(errors, object)
+  if (subresource === '' || subresource === 'scale') return rules.update(errors, object, old)
+  if (subresource === 'status') return rules.status?.(errors, object, old)
+  return (rules.subresources?.[subresource] ?? rules.update)(errors, object, old)
 }

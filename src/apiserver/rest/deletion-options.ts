@@ -64,16 +64,16 @@ function assertUnsafeAlone(given: GivenOptions): void {
 /** Throws Invalid for unsupported values, or if both orphanDependents and propagationPolicy are set. */
 export function assertDeleteOptions({ dryRun = [], orphanDependents, propagationPolicy: policy }: RawDeleteOptions): void {
   const path = 'propagationPolicy'
-  const faults: FieldError[] = []
+  const errors: FieldError[] = []
   if (policy !== undefined && orphanDependents !== undefined)
-    faults.push({ path, reason: 'FieldValueInvalid', value: policy, detail: 'orphanDependents and deletionPropagation cannot be both set' })
+    errors.push({ path, reason: 'FieldValueInvalid', value: policy, detail: 'orphanDependents and deletionPropagation cannot be both set' })
   if (policy !== undefined && !policies.includes(policy)) {
     const detail = 'supported values: "Foreground", "Background", "Orphan", "nil"'
-    faults.push({ path, reason: 'FieldValueNotSupported', value: policy, detail })
+    errors.push({ path, reason: 'FieldValueNotSupported', value: policy, detail })
   }
   if (dryRun.some((word) => word !== 'All'))
-    faults.push({ path: 'dryRun', reason: 'FieldValueNotSupported', value: dryRun, detail: 'supported values: "All"' })
-  if (faults.length > 0) throw invalidQuery('DeleteOptions', ...faults)
+    errors.push({ path: 'dryRun', reason: 'FieldValueNotSupported', value: dryRun, detail: 'supported values: "All"' })
+  if (errors.length > 0) throw invalidQuery('DeleteOptions', ...errors)
 }
 
 function ofBody(value: JsonValue): GivenOptions {

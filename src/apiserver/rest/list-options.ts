@@ -14,8 +14,8 @@ export function assertWatchOptions(query: URLSearchParams, sendsInitialEvents: b
   throwIfInvalid(validateWatchOptions(query, sendsInitialEvents))
 }
 
-function throwIfInvalid(faults: readonly FieldError[]): void {
-  if (faults.length > 0) throw invalidQuery('ListOptions', ...faults)
+function throwIfInvalid(errors: readonly FieldError[]): void {
+  if (errors.length > 0) throw invalidQuery('ListOptions', ...errors)
 }
 
 const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
@@ -23,15 +23,15 @@ const path = 'resourceVersionMatch'
 
 function validateListOptions(query: URLSearchParams): FieldError[] {
   const [match, version] = [query.get(path), query.get('resourceVersion')]
-  const faults: FieldError[] = []
+  const errors: FieldError[] = []
   if (match) {
-    if (!version) faults.push(forbidden(path, `${path} is forbidden unless resourceVersion is provided`))
-    if (query.get('continue')) faults.push(forbidden(path, `${path} is forbidden when continue is provided`))
-    if (!matches.includes(match)) faults.push(unsupported(match, [...matches, '']))
-    if (match === 'Exact' && version === '0') faults.push(forbidden(path, `${path} "exact" is forbidden for resourceVersion "0"`))
+    if (!version) errors.push(forbidden(path, `${path} is forbidden unless resourceVersion is provided`))
+    if (query.get('continue')) errors.push(forbidden(path, `${path} is forbidden when continue is provided`))
+    if (!matches.includes(match)) errors.push(unsupported(match, [...matches, '']))
+    if (match === 'Exact' && version === '0') errors.push(forbidden(path, `${path} "exact" is forbidden for resourceVersion "0"`))
   }
-  if (query.has('sendInitialEvents')) faults.push(forbidden('sendInitialEvents', 'sendInitialEvents is forbidden for list'))
-  return faults
+  if (query.has('sendInitialEvents')) errors.push(forbidden('sendInitialEvents', 'sendInitialEvents is forbidden for list'))
+  return errors
 }
 
 /** Returns true for a legacy watch without a specific resourceVersion, which implies sendInitialEvents. */
@@ -43,15 +43,15 @@ export function impliesInitialEvents(query: URLSearchParams, sendsInitialEvents:
 function validateWatchOptions(query: URLSearchParams, sendsInitialEvents: boolean): FieldError[] {
   const isImplied = impliesInitialEvents(query, sendsInitialEvents)
   const match = isImplied ? 'NotOlderThan' : (query.get(path) ?? '')
-  const faults: FieldError[] = []
+  const errors: FieldError[] = []
   if (isImplied || query.has('sendInitialEvents')) {
-    if (match !== 'NotOlderThan') faults.push(forbidden(path, `sendInitialEvents requires setting ${path} to NotOlderThan`))
+    if (match !== 'NotOlderThan') errors.push(forbidden(path, `sendInitialEvents requires setting ${path} to NotOlderThan`))
     const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled'
-    if (!sendsInitialEvents) faults.push(forbidden('sendInitialEvents', detail))
-  } else if (match) faults.push(forbidden(path, `${path} is forbidden for watch unless sendInitialEvents is provided`))
-  if (match && match !== 'NotOlderThan') faults.push(unsupported(match, ['NotOlderThan']))
-  if (match && query.get('continue')) faults.push(forbidden(path, `${path} is forbidden when continue is provided`))
-  return faults
+    if (!sendsInitialEvents) errors.push(forbidden('sendInitialEvents', detail))
+  } else if (match) errors.push(forbidden(path, `${path} is forbidden for watch unless sendInitialEvents is provided`))
+  if (match && match !== 'NotOlderThan') errors.push(unsupported(match, ['NotOlderThan']))
+  if (match && query.get('continue')) errors.push(forbidden(path, `${path} is forbidden when continue is provided`))
+  return errors
 }
 
 function unsupported(value: string, supported: readonly string[]): FieldError {

@@ -176,9 +176,9 @@ export function applyPatch(patcher: Patcher, of: GroupVersionKind, target: JsonV
     return patcher(of, target, patch)
   } catch (error) {
     if (!(error instanceof PatchError)) throw error
-    if (error.fault === 'malformed') throw badRequest(error.message)
-    if (error.fault === 'unexplained') throw unexplained(500, error.message)
-    if (error.fault === 'too large') throw tooLarge(error.message)
+    if (error.error === 'malformed') throw badRequest(error.message)
+    if (error.error === 'unexplained') throw unexplained(500, error.message)
+    if (error.error === 'too large') throw tooLarge(error.message)
     // The response omits the details.
     throw unprocessable()
   }

@@ -8,8 +8,8 @@ export function isFlagSet(value: string | null): boolean {
 }
 
 /** Returns a 422 Invalid error for query options. */
-export function invalidQuery(kind: OptionsKind, ...faults: readonly FieldError[]): StatusError {
-  return invalid({ group: 'meta.k8s.io', kind }, '', faults)
+export function invalidQuery(kind: OptionsKind, ...errors: readonly FieldError[]): StatusError {
+  return invalid({ group: 'meta.k8s.io', kind }, '', errors)
 }
 
 const byVerb: Readonly<Record<string, OptionsKind>> = { create: 'CreateOptions', update: 'UpdateOptions', patch: 'PatchOptions' }

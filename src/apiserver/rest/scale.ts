@@ -179,10 +179,10 @@ function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, 
   const replicas = scale.spec?.replicas ?? 0
   // A custom resource's replicas are validated later, with its schema.
   if (info.typeId !== 'custom') {
-    const faults = new FieldErrors()
-    validateObjectMeta(faults, { group: scaleKind.group, resource: 'scales' }, scale, undefined)
-    faults.nonNegative('spec.replicas', replicas)
-    if (faults.count > 0) throw invalid(scaleKind, old.metadata.name ?? '', faults.list)
+    const errors = new FieldErrors()
+    validateObjectMeta(errors, { group: scaleKind.group, resource: 'scales' }, scale, undefined)
+    errors.nonNegative('spec.replicas', replicas)
+    if (errors.count > 0) throw invalid(scaleKind, old.metadata.name ?? '', errors.list)
   }
   const object = cloneJson(old)
   view.setReplicas(object, replicas)

@@ -67,7 +67,7 @@ function programOf(agent = ''): string {
 }
 
 function assertManager(given: string, verb: string): void {
-  const invalidManager = (fault: Omit<FieldError, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...fault })
+  const invalidManager = (error: Omit<FieldError, 'path'>) => invalidQuery(optionsKind(verb), { path: 'fieldManager', ...error })
   if (given.length > managerLengthMax)
     throw invalidManager({ reason: 'FieldValueTooLong', detail: `may not be more than ${managerLengthMax} bytes` })
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(given)

@@ -8,7 +8,7 @@ import type {
   SubjectAccessReviewStatus,
 } from '../../api/types/authorization-v1.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
-import { labelRequirementFaults, operatorFaults } from '../../api/validation/selectors.js'
+import { validateLabelRequirement, validateOperator } from '../../api/validation/selectors.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { Attributes, Authorizer } from '../authz/authorizer.js'
 import { fieldSelectorText, labelSelectorText, type SelectorText } from '../authz/selectors.js'
@@ -37,28 +37,28 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
   return [
     of('subjectaccessreviews', async (object) => {
       const spec = specOf(object)
-      throwIfInvalid((faults) => {
-        attributeFaults(faults, spec)
-        subjectFaults(faults, spec)
-        metadataFaults(faults, object)
+      throwIfInvalid((errors) => {
+        validateAttribute(errors, spec)
+        validateSubject(errors, spec)
+        validateMetadata(errors, object)
       })
       return { ...object, status: await review(spec, subjectOf(spec)) }
     }),
     of('selfsubjectaccessreviews', async (object, { user }) => {
       const spec = specOf(object)
-      throwIfInvalid((faults) => {
-        attributeFaults(faults, spec)
-        metadataFaults(faults, object)
+      throwIfInvalid((errors) => {
+        validateAttribute(errors, spec)
+        validateMetadata(errors, object)
       })
       return { ...object, status: await review(spec, user) }
     }),
     of('localsubjectaccessreviews', async (object, { namespace }) => {
       const spec = specOf(object)
-      throwIfInvalid((faults) => {
-        attributeFaults(faults, spec)
-        subjectFaults(faults, spec)
-        metadataFaults(faults, object, true)
-        localFaults(faults, spec, namespace)
+      throwIfInvalid((errors) => {
+        validateAttribute(errors, spec)
+        validateSubject(errors, spec)
+        validateMetadata(errors, object, true)
+        validateLocal(errors, spec, namespace)
       })
       return { ...object, status: await review(spec, subjectOf(spec)) }
     }),
@@ -112,43 +112,48 @@ function selectorErrors({ fieldSelector, labelSelector }: ResourceAttributes = {
 }
 
 /** Throws if validation finds errors. As upstream, the error has no kind or name. */
-function throwIfInvalid(validate: (faults: FieldErrors) => void): void {
-  const faults = new FieldErrors()
-  validate(faults)
-  if (faults.count === 0) return
-  const { status } = invalid({ group, kind: '' }, '', faults.list)
+function throwIfInvalid(validate: (errors: FieldErrors) => void): void {
+  const errors = new FieldErrors()
+  validate(errors)
+  if (errors.count === 0) return
+  const { status } = invalid({ group, kind: '' }, '', errors.list)
   const { kind: _, name: __, ...details } = status.details ?? {}
   throw new StatusError({ ...status, details })
 }
 
 /** A review must have empty metadata, except for the namespace of a local review. */
-function metadataFaults(faults: FieldErrors, { metadata }: UnknownObject, inNamespace = false): void {
+function validateMetadata(errors: FieldErrors, { metadata }: UnknownObject, inNamespace = false): void {
   const { managedFields: _, namespace, ...rest } = metadata
   const others = Object.values({ ...rest, ...(inNamespace ? {} : { namespace }) }).some((value) => value !== undefined)
-  if (others) faults.invalid('metadata', metadata, inNamespace ? 'must be empty except for namespace' : 'must be empty')
+  if (others) errors.invalid('metadata', metadata, inNamespace ? 'must be empty except for namespace' : 'must be empty')
 }
 
-function subjectFaults(faults: FieldErrors, { user, groups }: SubjectAccessReviewSpec): void {
-  if (!user && !groups?.length) faults.invalid('spec.user', user ?? '', 'at least one of user or group must be specified')
+function validateSubject(errors: FieldErrors, { user, groups }: SubjectAccessReviewSpec): void {
+  if (!user && !groups?.length) errors.invalid('spec.user', user ?? '', 'at least one of user or group must be specified')
 }
 
-function attributeFaults(faults: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec): void {
+function validateAttribute(errors: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec): void {
   const path = 'spec.resourceAttributes'
   if (resourceAttributes && nonResourceAttributes)
-    faults.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'cannot be specified in combination with resourceAttributes')
+    errors.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'cannot be specified in combination with resourceAttributes')
   if (!resourceAttributes && !nonResourceAttributes)
-    faults.invalid(path, null, 'exactly one of nonResourceAttributes or resourceAttributes must be specified')
+    errors.invalid(path, null, 'exactly one of nonResourceAttributes or resourceAttributes must be specified')
   const { fieldSelector, labelSelector } = resourceAttributes ?? {}
-  selectorFaults(faults, `${path}.fieldSelector`, fieldSelector, (at, { key }) => key || faults.required(`${at}.key`, 'must be specified'))
-  selectorFaults(faults, `${path}.labelSelector`, labelSelector, (at, requirement) => labelRequirementFaults(faults, at, requirement))
+  validateSelector(
+    errors,
+    `${path}.fieldSelector`,
+    fieldSelector,
+    (at, { key }) => key || errors.required(`${at}.key`, 'must be specified'),
+  )
+  validateSelector(errors, `${path}.labelSelector`, labelSelector, (at, requirement) => validateLabelRequirement(errors, at, requirement))
 }
 
 type SelectorAttributes = FieldSelectorAttributes | LabelSelectorAttributes
 type Requirement = NonNullable<SelectorAttributes['requirements']>[number]
 
 /** Validates a selector. Unknown operators are allowed for forward compatibility (KEP-4601). */
-function selectorFaults(
-  faults: FieldErrors,
+function validateSelector(
+  errors: FieldErrors,
   path: string,
   selector: SelectorAttributes | undefined,
   validate: (path: string, requirement: Requirement) => unknown,
@@ -156,17 +161,21 @@ function selectorFaults(
   if (!selector) return
   const { rawSelector, requirements = [] } = selector
   if (rawSelector && requirements.length > 0)
-    faults.invalid(`${path}.rawSelector`, rawSelector, 'may not specified at the same time as requirements')
+    errors.invalid(`${path}.rawSelector`, rawSelector, 'may not specified at the same time as requirements')
   if (!rawSelector && requirements.length === 0)
-    faults.required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`)
+    errors.required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`)
   for (const [i, requirement] of requirements.entries()) {
-    operatorFaults(faults, `${path}.requirements[${i}]`, requirement)
+    validateOperator(errors, `${path}.requirements[${i}]`, requirement)
     validate(`${path}.requirements[${i}]`, requirement)
   }
 }
 
-function localFaults(faults: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec, namespace: string): void {
+function validateLocal(
+  errors: FieldErrors,
+  { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec,
+  namespace: string,
+): void {
   if (resourceAttributes && resourceAttributes.namespace !== namespace)
-    faults.invalid('spec.resourceAttributes.namespace', resourceAttributes.namespace ?? '', 'must match metadata.namespace')
-  if (nonResourceAttributes) faults.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'disallowed on this kind of request')
+    errors.invalid('spec.resourceAttributes.namespace', resourceAttributes.namespace ?? '', 'must match metadata.namespace')
+  if (nonResourceAttributes) errors.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'disallowed on this kind of request')
 }

@@ -46,7 +46,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
         // The field is always written, empty or not.
         boundObjectRef: asked.boundObjectRef ?? null,
       }
-      throwIfInvalid(expirationFaults(spec.expirationSeconds))
+      throwIfInvalid(validateExpiration(spec.expirationSeconds))
       await validateAdmission()
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
       // Tokens are not stored, so a dry run issues one too.
@@ -74,7 +74,7 @@ function checkNames({ metadata }: UnknownObject, namespace: string, name: string
   throw invalid(kind, name, [{ path: 'metadata.name', reason: 'FieldValueInvalid', value: metadata.name, detail }])
 }
 
-function expirationFaults(seconds: number): FieldError[] {
+function validateExpiration(seconds: number): FieldError[] {
   const path = 'spec.expirationSeconds'
   if (seconds < secondsMin)
     return [{ path, reason: 'FieldValueInvalid', value: seconds, detail: 'may not specify a duration less than 10 minutes' }]
@@ -83,9 +83,9 @@ function expirationFaults(seconds: number): FieldError[] {
   return []
 }
 
-function throwIfInvalid(faults: readonly FieldError[]): void {
-  if (faults.length === 0) return
-  const { status } = invalid(kind, '', faults)
+function throwIfInvalid(errors: readonly FieldError[]): void {
+  if (errors.length === 0) return
+  const { status } = invalid(kind, '', errors)
   const { name: _, ...details } = status.details ?? {}
   throw new StatusError({ ...status, details })
 }

@@ -4,7 +4,7 @@ import { defaultTokenTtl, nodeTokenGroup, tokenUsages } from '../../adm/config/d
 import { fieldErrorText } from '../../adm/config/documents.js'
 import { loadInit } from '../../adm/config/load.js'
 import type { BootstrapToken } from '../../adm/config/types.js'
-import { tokenFaults } from '../../adm/config/validation.js'
+import { validateToken } from '../../adm/config/validation.js'
 import { dryTransport } from '../../adm/dry-run/transport.js'
 import { accessClient, clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineFacts } from '../../adm/machine/facts.js'
@@ -110,7 +110,7 @@ async function runCreate(given: string | undefined, flags: CreateFlags): Promise
   if (flags.certificateKey !== undefined && !flags.printJoinCommand)
     throw new QuorateError('BadUsage', 'cannot use --certificate-key without --print-join-command')
   const tokens = tokensOf(given, flags).map((token) => ({ ...token, token: token.token || generateToken() }))
-  const faults = tokens.flatMap((token) => tokenFaults(token, 'token'))
+  const faults = tokens.flatMap((token) => validateToken(token, 'token'))
   if (faults.length > 0) throw new QuorateError('BadUsage', faults.map(fieldErrorText).join('\n'))
   await withClient(flags, async (client) => {
     for (const token of tokens) await createToken(client, token, realClock().now())

@@ -1,4 +1,4 @@
-import { durationString, mustBe, type Shape, shaped, shapeFaults, trueOrFalse } from '../../api/codec/config-shape.js'
+import { durationString, mustBe, type Shape, shaped, validateShape, trueOrFalse } from '../../api/codec/config-shape.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { isRecord } from '../../base/record.js'
 import type { Field } from './fields.js'
@@ -35,7 +35,7 @@ function withDefaults(fields: Fields, document: unknown): Pick<ReadFields, 'valu
       shown[key] = read.document
       continue
     }
-    const value = shapeFaults(shapeOf(field), given).length > 0 || isUnset(field, given) ? field.default : (given ?? field.default)
+    const value = validateShape(shapeOf(field), given).length > 0 || isUnset(field, given) ? field.default : (given ?? field.default)
     values[key] = field.kind === 'duration' ? (parseDurationMs(String(value)) ?? 0) : value
     if (value !== undefined) shown[key] = value
   }

@@ -12,7 +12,7 @@ export class Findings {
 
   /** Records the result of a component's check. */
   add(where: string, { faults = [], ignored = [] }: { faults?: readonly string[]; ignored?: readonly IgnoredSetting[] }): void {
-    for (const fault of faults) this.faults.add(`${where}: ${fault}`)
+    for (const error of faults) this.faults.add(`${where}: ${error}`)
     for (const each of ignored) this.warnings.add(`${where}: ${ignoredText(each)}`)
   }
 

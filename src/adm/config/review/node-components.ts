@@ -57,7 +57,7 @@ export function reviewKubeProxy(document: Document, findings: Findings): void {
   const { detectLocalMode, detectLocal, clusterCIDR, ...others } = value as Document
   const parts = [...Object.entries(others).map(([key, field]) => ({ [key]: field })), { detectLocalMode, detectLocal, clusterCIDR }]
   findings.add(where, {
-    faults: parts.flatMap((part) => rejections(() => configOf(part, ''))).map((fault) => fault.replace(/^KubeProxyConfiguration\./, '')),
+    faults: parts.flatMap((part) => rejections(() => configOf(part, ''))).map((error) => error.replace(/^KubeProxyConfiguration\./, '')),
     ignored: [...unknown.map(({ path }) => ({ setting: path, reason: 'kube-proxy has no such field' })), ...ignoredProxyFields(document)],
   })
 }

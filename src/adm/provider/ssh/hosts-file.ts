@@ -3,7 +3,7 @@
  * `init`.
  */
 import { isIP } from 'node:net'
-import { isStringInShape, type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
+import { isStringInShape, type Shape, validateShape } from '../../../api/codec/config-shape.js'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlDocuments } from '../../../api/codec/yaml/yaml-file.js'
 import { isRecord } from '../../../base/record.js'
@@ -61,7 +61,7 @@ export function readHostsFile(text: string, source: string): HostsFile {
   const [hosts, another] = values.filter(isHosts)
   if (hosts?.apiVersion !== apiVersion) throw bad(source, [`no document with kind ${kind} and apiVersion ${apiVersion} found`])
   if (another) throw bad(source, [`found more than one document of kind ${kind} (list all hosts in one document)`])
-  const misshapen = shapeFaults(shape, hosts)
+  const misshapen = validateShape(shape, hosts)
   if (misshapen.length > 0) throw bad(source, misshapen.map(fieldErrorText))
   const { ssh = {}, controlPlanes = [], workers = [], files = {}, package: spec } = withoutNulls(hosts) as Partial<HostsFile>
   const config = values

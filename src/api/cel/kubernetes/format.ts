@@ -14,7 +14,7 @@ class Format extends Compared<string> {
   readonly type = formatType
   constructor(
     readonly identity: string,
-    readonly faults: (text: string) => string[],
+    readonly errors: (text: string) => string[],
     /** The assumed size of the format's regular expression, used to compute the cost. */
     readonly patternSize: number,
   ) {
@@ -23,10 +23,10 @@ class Format extends Compared<string> {
 }
 
 /** A name prefix may end in a dash. */
-const prefixOf = (faults: (text: string) => string[]) => (text: string) => faults(text.length > 1 ? text.replace(/.-$/, 'a') : text)
+const prefixOf = (errors: (text: string) => string[]) => (text: string) => errors(text.length > 1 ? text.replace(/.-$/, 'a') : text)
 const always = (name: string, rule: string) => (text: string) => (stringFormats[name]?.(text) ? [] : [rule])
 
-function uriFaults(text: string): string[] {
+function validateUri(text: string): string[] {
   const url = isRequestUri(text) ? undefined : parseRequestUri(text)
   return url && 'fault' in url ? [url.fault] : []
 }
@@ -40,7 +40,7 @@ const formats: Readonly<Record<string, Format>> = {
   dns1123SubdomainPrefix: new Format('DNS1123SubdomainPrefix', prefixOf(subdomainErrors), 60),
   dns1035LabelPrefix: new Format('DNS1035LabelPrefix', prefixOf(label1035Errors), 30),
   labelValue: new Format('LabelValue', labelValueErrors, 40),
-  uri: new Format('URI', uriFaults, 1103),
+  uri: new Format('URI', validateUri, 1103),
   uuid: new Format('uuid', always('uuid', 'does not match the UUID format'), 79),
   byte: new Format('byte', always('byte', 'invalid base64'), 84),
   date: new Format('date', always('date', 'invalid date'), 131),
@@ -57,7 +57,7 @@ const validationCost: CallCost = {
   estimate: (args) => ({ cost: scaled(scaled(args[1]?.size ?? unknownSize, traversalFactor), patternSizeMax * patternFactor) }),
 }
 
-function validate({ faults }: Format, text: string): CelValue {
+function validate({ errors: faults }: Format, text: string): CelValue {
   const found = faults(text)
   return found.length === 0 ? noOptional : new CelOptional(new ArrayList(found))
 }

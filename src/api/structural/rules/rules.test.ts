@@ -9,7 +9,7 @@ const schema = (value: object): JSONSchemaProps => value as JSONSchemaProps
 const object = (properties: object, ...rules: Partial<ValidationRule>[]) =>
   schema({ type: 'object', properties, ...(rules.length > 0 ? { 'x-kubernetes-validations': rules } : {}) })
 
-function faults(of: JSONSchemaProps, value: unknown, old?: unknown): string[] {
+function errors(of: JSONSchemaProps, value: unknown, old?: unknown): string[] {
   return (compileRules(of, false)?.validate(value, old) ?? []).map(({ path, reason, detail }: FieldError) => `${path} ${reason} ${detail}`)
 }
 const int = { type: 'integer' }
@@ -24,7 +24,7 @@ describe('rules of a schema', () => {
       map: { type: 'object', additionalProperties: { ...int, ...rule } },
       deep: object({ 'a-b': { ...int, ...rule } }),
     })
-    const found = faults(of, { list: [1, 0], map: { k: 0 }, deep: { 'a-b': 0 }, other: {} })
+    const found = errors(of, { list: [1, 0], map: { k: 0 }, deep: { 'a-b': 0 }, other: {} })
     expect(found).toEqual(['list[1] FieldValueInvalid small', 'map[k] FieldValueInvalid small', 'deep.a-b FieldValueInvalid small'])
   })
 
@@ -39,21 +39,21 @@ describe('rules of a schema', () => {
         fieldPath: ".b['x.y']",
       },
     )
-    expect(faults(of, { a: 1 })).toEqual(['b[x.y] FieldValueForbidden a is 1'])
+    expect(errors(of, { a: 1 })).toEqual(['b[x.y] FieldValueForbidden a is 1'])
   })
 
   it('that use oldSelf run only with an old value or optionalOldSelf', () => {
     const of = object({ a: int }, { rule: 'self.a >= oldSelf.a' })
-    expect(faults(of, { a: 1 })).toEqual([])
-    expect(faults(of, { a: 1 }, { a: 2 })).toHaveLength(1)
+    expect(errors(of, { a: 1 })).toEqual([])
+    expect(errors(of, { a: 1 }, { a: 2 })).toHaveLength(1)
     const atomic = {
       ...object({ a: schema({ ...int, 'x-kubernetes-validations': [{ rule: 'self >= oldSelf' }] }) }),
       'x-kubernetes-map-type': 'atomic',
     }
-    expect(faults(atomic, { a: 1 }, { a: 2 })).toHaveLength(1)
+    expect(errors(atomic, { a: 1 }, { a: 2 })).toHaveLength(1)
     const optional = object({ a: int }, { rule: 'oldSelf.hasValue() || self.a == 0', optionalOldSelf: true })
-    expect(faults(optional, { a: 1 })).toHaveLength(1)
-    expect(faults(optional, { a: 1 }, { a: 5 })).toEqual([])
+    expect(errors(optional, { a: 1 })).toHaveLength(1)
+    expect(errors(optional, { a: 1 }, { a: 5 })).toEqual([])
   })
 
   it('correlate map list items with their old values by key', () => {
@@ -72,7 +72,7 @@ describe('rules of a schema', () => {
       ],
     }
     expect(
-      faults(
+      errors(
         of,
         {
           list: [
@@ -88,24 +88,24 @@ describe('rules of a schema', () => {
 
   it('ratchet unchanged values, except for transition rules (KEP-4008)', () => {
     const of = object({ a: object({ x: int }, { rule: 'self.x > 0' }), b: int })
-    expect(faults(of, { a: { x: 0 }, b: 2 }, { a: { x: 0 }, b: 1 })).toEqual([])
-    expect(faults(of, { a: { x: -1 }, b: 2 }, { a: { x: 0 }, b: 1 })).toHaveLength(1)
+    expect(errors(of, { a: { x: 0 }, b: 2 }, { a: { x: 0 }, b: 1 })).toEqual([])
+    expect(errors(of, { a: { x: -1 }, b: 2 }, { a: { x: 0 }, b: 1 })).toHaveLength(1)
     // Unknown fields cannot be correlated.
     const free = object({ a: int, free: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }, { rule: 'self.a > 0' })
-    expect(faults(free, { a: 0, free: {} }, { a: 0, free: {} })).toEqual([])
-    expect(faults(free, { a: 0, free: { b: 1 } }, { a: 0, free: { b: 1 } })).toHaveLength(1)
+    expect(errors(free, { a: 0, free: {} }, { a: 0, free: {} })).toEqual([])
+    expect(errors(free, { a: 0, free: { b: 1 } }, { a: 0, free: { b: 1 } })).toHaveLength(1)
     const change = object({ a: int }, { rule: 'self.a != oldSelf.a' })
-    expect(faults(change, { a: 0 }, { a: 0 })).toHaveLength(1)
+    expect(errors(change, { a: 0 }, { a: 0 })).toHaveLength(1)
   })
 
   it('report an evaluation error and continue with the next rule', () => {
     const of = object({ a: int, b: int }, { rule: '10 / self.a > 0' }, { rule: 'self.b > 0' })
-    expect(faults(of, { a: 0, b: 0 })).toHaveLength(2)
+    expect(errors(of, { a: 0, b: 0 })).toHaveLength(2)
   })
 
   it('stop when their shared cost budget is exhausted', () => {
     const of = object({ l: { type: 'array', items: int } }, { rule: 'self.l.all(x, self.l.all(y, x + y >= 0))' }, { rule: 'false' })
-    const found = faults(of, { l: Array.from({ length: 1000 }, (_, i) => i) })
+    const found = errors(of, { l: Array.from({ length: 1000 }, (_, i) => i) })
     expect(found).toHaveLength(1)
     expect(found[0]).toContain('cost budget')
   })
@@ -119,7 +119,7 @@ describe('rules of a schema', () => {
       },
       { rule: "self.__namespace__ == 'x' && self.a__dash__b == 1 && self.set == ['b', 'a'] && self.set + ['c'] == ['c', 'b', 'a']" },
     )
-    expect(faults(of, { namespace: 'x', 'a-b': 1, set: ['a', 'b'] })).toEqual([])
+    expect(errors(of, { namespace: 'x', 'a-b': 1, set: ['a', 'b'] })).toEqual([])
     const embedded = object({
       t: schema({
         type: 'object',
@@ -128,7 +128,7 @@ describe('rules of a schema', () => {
         'x-kubernetes-validations': [{ rule: "self.kind == 'A' && self.metadata.name == 'n'" }],
       }),
     })
-    expect(faults(embedded, { t: { kind: 'A', metadata: { name: 'n' } } })).toEqual([])
+    expect(errors(embedded, { t: { kind: 'A', metadata: { name: 'n' } } })).toEqual([])
   })
 })
 

@@ -11,7 +11,7 @@ import type {
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { reservedNameWarnings } from './reserved-name.js'
-import { bindingFaults, isSameSpec, policyFaults } from './policy-parts.js'
+import { validateBinding, isSameSpec, validatePolicy } from './policy-parts.js'
 
 const patchTypes = new Set(['ApplyConfiguration', 'JSONPatch'])
 const mutable = new Set(['*', 'CONNECT', 'CREATE', 'UPDATE'])
@@ -25,58 +25,58 @@ export function withMutations(environment: Environment): Environment {
 export const configurationType: Type = constructedObjectType
 export const patchListType: Type = listOf(patchType)
 
-function create(faults: FieldErrors, { spec }: MutatingAdmissionPolicy): void {
+function create(errors: FieldErrors, { spec }: MutatingAdmissionPolicy): void {
   const { mutations = [], reinvocationPolicy, ...rest } = spec ?? {}
   // Variables and match conditions cannot use the mutation types.
-  const environment = withMutations(policyFaults(faults, rest).environment)
-  mutableFaults(faults, 'spec.matchConstraints', rest.matchConstraints)
-  if (mutations.length === 0) faults.required('spec.mutations', 'mutations must contain at least one item')
-  for (const [i, mutation] of mutations.entries()) mutationFaults(faults, `spec.mutations[${i}]`, mutation, environment)
-  if (!reinvocationPolicy) faults.required('spec.reinvocationPolicy')
+  const environment = withMutations(validatePolicy(errors, rest).environment)
+  validateMutable(errors, 'spec.matchConstraints', rest.matchConstraints)
+  if (mutations.length === 0) errors.required('spec.mutations', 'mutations must contain at least one item')
+  for (const [i, mutation] of mutations.entries()) validateMutation(errors, `spec.mutations[${i}]`, mutation, environment)
+  if (!reinvocationPolicy) errors.required('spec.reinvocationPolicy')
   else if (!reinvocationPolicies.has(reinvocationPolicy))
-    faults.notSupported('spec.reinvocationPolicy', reinvocationPolicy, reinvocationPolicies)
+    errors.notSupported('spec.reinvocationPolicy', reinvocationPolicy, reinvocationPolicies)
 }
 
 /** Rejects DELETE, which cannot be mutated. */
-function mutableFaults(faults: FieldErrors, path: string, match: MatchResources | undefined): void {
+function validateMutable(errors: FieldErrors, path: string, match: MatchResources | undefined): void {
   for (const { operations } of match?.resourceRules ?? [])
     for (const operation of operations ?? [])
-      if (!mutable.has(operation)) faults.notSupported(`${path}.resourceRules.operations`, operation, mutable)
+      if (!mutable.has(operation)) errors.notSupported(`${path}.resourceRules.operations`, operation, mutable)
 }
 
-function mutationFaults(faults: FieldErrors, path: string, mutation: Mutation, environment: Environment): void {
+function validateMutation(errors: FieldErrors, path: string, mutation: Mutation, environment: Environment): void {
   const { patchType: kind, applyConfiguration, jsonPatch } = mutation
   const check = (at: string, given: { readonly expression?: string } | undefined, type: Type) => {
-    if (!given) faults.required(`${path}.${at}`, `must be specified when patchType is ${kind}`)
-    else if (!given.expression?.trim()) faults.required(`${path}.${at}.expression`, 'expression is not specified')
+    if (!given) errors.required(`${path}.${at}`, `must be specified when patchType is ${kind}`)
+    else if (!given.expression?.trim()) errors.required(`${path}.${at}.expression`, 'expression is not specified')
     else {
       const compiled = compileExpression(environment, given.expression, [type])
-      if ('fault' in compiled) faults.invalid(`${path}.${at}.expression`, given.expression, compiled.fault)
+      if ('fault' in compiled) errors.invalid(`${path}.${at}.expression`, given.expression, compiled.fault)
     }
   }
-  if (!kind) faults.required(`${path}.patchType`)
-  else if (!patchTypes.has(kind)) faults.notSupported(`${path}.patchType`, kind, patchTypes)
+  if (!kind) errors.required(`${path}.patchType`)
+  else if (!patchTypes.has(kind)) errors.notSupported(`${path}.patchType`, kind, patchTypes)
   else if (kind === 'ApplyConfiguration') {
     check('applyConfiguration', applyConfiguration, configurationType)
-    if (jsonPatch) faults.invalid(`${path}.jsonPatch`, '{jsonPatch}', 'must not be specified when patchType is ApplyConfiguration')
+    if (jsonPatch) errors.invalid(`${path}.jsonPatch`, '{jsonPatch}', 'must not be specified when patchType is ApplyConfiguration')
   } else {
     check('jsonPatch', jsonPatch, patchListType)
     if (applyConfiguration)
-      faults.invalid(`${path}.applyConfiguration`, '{applyConfiguration}', 'must not be specified when patchType is JSONPatch')
+      errors.invalid(`${path}.applyConfiguration`, '{applyConfiguration}', 'must not be specified when patchType is JSONPatch')
   }
 }
 
 export const mutatingAdmissionPolicyRules: KindRules<MutatingAdmissionPolicy> = {
   warnings: reservedNameWarnings,
   create,
-  update(faults, policy, old) {
-    if (!isSameSpec(policy, old)) create(faults, policy)
+  update(errors, policy, old) {
+    if (!isSameSpec(policy, old)) create(errors, policy)
   },
 }
 
-function bindingRules(faults: FieldErrors, { spec }: MutatingAdmissionPolicyBinding): void {
-  bindingFaults(faults, spec ?? {})
-  mutableFaults(faults, 'spec.matchResources', spec?.matchResources)
+function bindingRules(errors: FieldErrors, { spec }: MutatingAdmissionPolicyBinding): void {
+  validateBinding(errors, spec ?? {})
+  validateMutable(errors, 'spec.matchResources', spec?.matchResources)
 }
 
 export const mutatingAdmissionPolicyBindingRules: KindRules<MutatingAdmissionPolicyBinding> = {

@@ -7,8 +7,8 @@ import { sameJson } from '../../same-json.js'
 import type { MatchCondition, MatchResources, ParamKind, ParamRef, Variable } from '../../types/admissionregistration-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import { isLabel1035, isQualifiedName, isSubdomain, mustBeSubdomain } from '../names.js'
-import { labelSelectorFaults } from '../selectors.js'
-import { matchResourcesFaults } from './match-resources.js'
+import { validateLabelSelector } from '../selectors.js'
+import { validateMatchResources } from './match-resources.js'
 
 const failurePolicies = new Set(['Fail', 'Ignore'])
 /** Names of variables are identifiers of CEL. */
@@ -33,22 +33,22 @@ export interface PolicyScope {
   ofMessages(): Environment
 }
 
-export function policyFaults(faults: FieldErrors, spec: PolicySpec): PolicyScope {
-  if (spec.failurePolicy === undefined) faults.required('spec.failurePolicy')
-  else if (!failurePolicies.has(spec.failurePolicy)) faults.notSupported('spec.failurePolicy', spec.failurePolicy, failurePolicies)
-  if (spec.paramKind) paramKindFaults(faults, spec.paramKind)
+export function validatePolicy(errors: FieldErrors, spec: PolicySpec): PolicyScope {
+  if (spec.failurePolicy === undefined) errors.required('spec.failurePolicy')
+  else if (!failurePolicies.has(spec.failurePolicy)) errors.notSupported('spec.failurePolicy', spec.failurePolicy, failurePolicies)
+  if (spec.paramKind) validateParamKind(errors, spec.paramKind)
   const { matchConstraints } = spec
-  if (!matchConstraints) faults.required('spec.matchConstraints')
+  if (!matchConstraints) errors.required('spec.matchConstraints')
   else {
-    matchResourcesFaults(faults, 'spec.matchConstraints', matchConstraints)
-    if (!matchConstraints.resourceRules?.length) faults.required('spec.matchConstraints.resourceRules')
+    validateMatchResources(errors, 'spec.matchConstraints', matchConstraints)
+    if (!matchConstraints.resourceRules?.length) errors.required('spec.matchConstraints.resourceRules')
   }
   const known: AdmissionVariables = { params: spec.paramKind !== undefined, authorizer: true }
   const environment = admissionEnvironment(known, compatibleMinor)
-  matchConditionFaults(faults, 'spec.matchConditions', spec.matchConditions ?? [], environment)
+  validateMatchCondition(errors, 'spec.matchConditions', spec.matchConditions ?? [], environment)
   const variables = new PolicyVariables()
   for (const [i, variable] of (spec.variables ?? []).entries())
-    variableFaults(faults, `spec.variables[${i}]`, variable, variables, environment)
+    validateVariable(errors, `spec.variables[${i}]`, variable, variables, environment)
   // `variables` is declared only if the policy has some.
   const within = (plain: Environment) => (spec.variables?.length ? variables.within(plain) : plain)
   return {
@@ -57,48 +57,54 @@ export function policyFaults(faults: FieldErrors, spec: PolicySpec): PolicyScope
   }
 }
 
-function paramKindFaults(faults: FieldErrors, { apiVersion = '', kind = '' }: ParamKind): void {
+function validateParamKind(errors: FieldErrors, { apiVersion = '', kind = '' }: ParamKind): void {
   const [group, version] = apiVersion.includes('/') ? apiVersion.split(/\/(.*)/s) : ['', apiVersion]
-  if (apiVersion === '') faults.required('spec.paramKind.apiVersion')
-  else if (apiVersion.split('/').length > 2) faults.invalid('spec.paramKind.apiVersion', apiVersion, 'unexpected GroupVersion string')
+  if (apiVersion === '') errors.required('spec.paramKind.apiVersion')
+  else if (apiVersion.split('/').length > 2) errors.invalid('spec.paramKind.apiVersion', apiVersion, 'unexpected GroupVersion string')
   else if (!isLabel1035(version ?? '') || (group && !isSubdomain(group)))
-    faults.invalid('spec.paramKind.apiVersion', apiVersion, 'invalid group or version')
-  if (kind === '') faults.required('spec.paramKind.kind')
+    errors.invalid('spec.paramKind.apiVersion', apiVersion, 'invalid group or version')
+  if (kind === '') errors.required('spec.paramKind.kind')
   else if (!isLabel1035(kind.toLowerCase()))
-    faults.invalid('spec.paramKind.kind', kind, 'may have mixed case, but should otherwise match a DNS-1035 label')
+    errors.invalid('spec.paramKind.kind', kind, 'may have mixed case, but should otherwise match a DNS-1035 label')
 }
 
-function variableFaults(faults: FieldErrors, path: string, variable: Variable, variables: PolicyVariables, environment: Environment): void {
+function validateVariable(
+  errors: FieldErrors,
+  path: string,
+  variable: Variable,
+  variables: PolicyVariables,
+  environment: Environment,
+): void {
   const { name = '', expression = '' } = variable
-  if (name.trim() === '') faults.required(`${path}.name`, 'name is not specified')
-  else if (!identifier.test(name) || reserved.has(name)) faults.invalid(`${path}.name`, name, 'must be a valid CEL identifier')
+  if (name.trim() === '') errors.required(`${path}.name`, 'name is not specified')
+  else if (!identifier.test(name) || reserved.has(name)) errors.invalid(`${path}.name`, name, 'must be a valid CEL identifier')
   if (expression.trim() === '') {
-    faults.required(`${path}.expression`, 'expression is not specified')
+    errors.required(`${path}.expression`, 'expression is not specified')
     return
   }
   const error = variables.declare(environment, name, expression)
-  if (error !== undefined) faults.invalid(`${path}.expression`, expression, error)
+  if (error !== undefined) errors.invalid(`${path}.expression`, expression, error)
 }
 
 /** Validates the match conditions of a policy or webhook. */
-export function matchConditionFaults(
-  faults: FieldErrors,
+export function validateMatchCondition(
+  errors: FieldErrors,
   path: string,
   conditions: readonly MatchCondition[],
   environment: Environment,
 ): void {
-  if (conditions.length > conditionsMax) faults.tooMany(path, conditions.length, conditionsMax)
+  if (conditions.length > conditionsMax) errors.tooMany(path, conditions.length, conditionsMax)
   const seen = new Set<string>()
   for (const [i, { name = '', expression = '' }] of conditions.entries()) {
     const at = `${path}[${i}]`
-    if (expression.trim() === '') faults.required(`${at}.expression`)
+    if (expression.trim() === '') errors.required(`${at}.expression`)
     else {
       const compiled = compileExpression(environment, expression, [boolType])
-      if ('fault' in compiled) faults.invalid(`${at}.expression`, expression, compiled.fault)
+      if ('fault' in compiled) errors.invalid(`${at}.expression`, expression, compiled.fault)
     }
-    if (name === '') faults.required(`${at}.name`)
-    else if (!isQualifiedName(name)) faults.invalid(`${at}.name`, name, 'must be a qualified name')
-    if (name !== '' && seen.has(name)) faults.duplicate(`${at}.name`, name)
+    if (name === '') errors.required(`${at}.name`)
+    else if (!isQualifiedName(name)) errors.invalid(`${at}.name`, name, 'must be a qualified name')
+    if (name !== '' && seen.has(name)) errors.duplicate(`${at}.name`, name)
     seen.add(name)
   }
 }
@@ -111,25 +117,25 @@ export interface BindingSpec {
   readonly matchResources?: MatchResources
 }
 
-export function bindingFaults(faults: FieldErrors, { policyName = '', paramRef, matchResources }: BindingSpec): void {
-  if (policyName === '') faults.required('spec.policyName')
-  else mustBeSubdomain(faults, 'spec.policyName', policyName)
+export function validateBinding(errors: FieldErrors, { policyName = '', paramRef, matchResources }: BindingSpec): void {
+  if (policyName === '') errors.required('spec.policyName')
+  else mustBeSubdomain(errors, 'spec.policyName', policyName)
   if (paramRef) {
     const { name = '', selector, parameterNotFoundAction } = paramRef
     const isNameOfPath = !/[/%]/.test(name) && name !== '.' && name !== '..'
-    if (!isNameOfPath) faults.invalid('spec.paramRef.name', name, `must not be '.' or '..', and must not contain '/' or '%'`)
+    if (!isNameOfPath) errors.invalid('spec.paramRef.name', name, `must not be '.' or '..', and must not contain '/' or '%'`)
     const exclude = (member: string) => {
-      if (name !== '' && selector) faults.forbidden(`spec.paramRef.${member}`, 'name and selector are mutually exclusive')
+      if (name !== '' && selector) errors.forbidden(`spec.paramRef.${member}`, 'name and selector are mutually exclusive')
     }
     exclude('name')
-    labelSelectorFaults(faults, 'spec.paramRef.selector', selector)
+    validateLabelSelector(errors, 'spec.paramRef.selector', selector)
     exclude('selector')
-    if (name === '' && !selector) faults.required('spec.paramRef', 'one of name or selector must be specified')
-    if (!parameterNotFoundAction) faults.required('spec.paramRef.parameterNotFoundAction')
+    if (name === '' && !selector) errors.required('spec.paramRef', 'one of name or selector must be specified')
+    if (!parameterNotFoundAction) errors.required('spec.paramRef.parameterNotFoundAction')
     else if (!notFoundActions.has(parameterNotFoundAction))
-      faults.notSupported('spec.paramRef.parameterNotFoundAction', parameterNotFoundAction, notFoundActions)
+      errors.notSupported('spec.paramRef.parameterNotFoundAction', parameterNotFoundAction, notFoundActions)
   }
-  if (matchResources) matchResourcesFaults(faults, 'spec.matchResources', matchResources)
+  if (matchResources) validateMatchResources(errors, 'spec.matchResources', matchResources)
 }
 
 /** An update that leaves the spec unchanged does not revalidate its expressions. */

@@ -8,39 +8,39 @@ const groupPriorityMax = 20_000
 const versionPriorityMax = 1000
 const statuses = new Set(['False', 'True', 'Unknown'])
 
-function serviceFaults(faults: FieldErrors, { metadata, spec }: APIService): void {
+function validateService(errors: FieldErrors, { metadata, spec }: APIService): void {
   const { group = '', version = '', groupPriorityMinimum = 0, versionPriority = 0 } = spec ?? ({} as APIServiceSpec)
   if (metadata.name && metadata.name !== `${version}.${group}`)
-    faults.invalid('metadata.name', metadata.name, `must be \`spec.version+"."+spec.group\`: "${version}.${group}"`)
-  if (group) mustBeSubdomain(faults, 'spec.group', group)
-  else if (version !== 'v1') faults.required('spec.group', 'only v1 may have an empty group')
-  mustBeLabel1035(faults, 'spec.version', version)
+    errors.invalid('metadata.name', metadata.name, `must be \`spec.version+"."+spec.group\`: "${version}.${group}"`)
+  if (group) mustBeSubdomain(errors, 'spec.group', group)
+  else if (version !== 'v1') errors.required('spec.group', 'only v1 may have an empty group')
+  mustBeLabel1035(errors, 'spec.version', version)
   if (groupPriorityMinimum <= 0 || groupPriorityMinimum > groupPriorityMax)
-    faults.invalid('spec.groupPriorityMinimum', groupPriorityMinimum, `must be positive and less than ${groupPriorityMax}`)
+    errors.invalid('spec.groupPriorityMinimum', groupPriorityMinimum, `must be positive and less than ${groupPriorityMax}`)
   if (versionPriority <= 0 || versionPriority > versionPriorityMax)
-    faults.invalid('spec.versionPriority', versionPriority, `must be positive and less than ${versionPriorityMax}`)
-  if (spec) connectionFaults(faults, spec)
+    errors.invalid('spec.versionPriority', versionPriority, `must be positive and less than ${versionPriorityMax}`)
+  if (spec) validateConnection(errors, spec)
 }
 
-function connectionFaults(faults: FieldErrors, { service, caBundle, insecureSkipTLSVerify }: APIServiceSpec): void {
+function validateConnection(errors: FieldErrors, { service, caBundle, insecureSkipTLSVerify }: APIServiceSpec): void {
   if (!service) {
-    if (caBundle) faults.invalid('spec.caBundle', '<omitted>', 'local APIServices may not have a caBundle')
+    if (caBundle) errors.invalid('spec.caBundle', '<omitted>', 'local APIServices may not have a caBundle')
     if (insecureSkipTLSVerify)
-      faults.invalid('spec.insecureSkipTLSVerify', insecureSkipTLSVerify, 'local APIServices may not have insecureSkipTLSVerify')
+      errors.invalid('spec.insecureSkipTLSVerify', insecureSkipTLSVerify, 'local APIServices may not have insecureSkipTLSVerify')
     return
   }
-  faults.text('spec.service.namespace', service.namespace)
-  faults.text('spec.service.name', service.name)
-  mustBePort(faults, 'spec.service.port', service.port ?? 0)
+  errors.text('spec.service.namespace', service.namespace)
+  errors.text('spec.service.name', service.name)
+  mustBePort(errors, 'spec.service.port', service.port ?? 0)
   if (insecureSkipTLSVerify && caBundle)
-    faults.invalid('spec.insecureSkipTLSVerify', insecureSkipTLSVerify, 'may not be true if caBundle is present')
+    errors.invalid('spec.insecureSkipTLSVerify', insecureSkipTLSVerify, 'may not be true if caBundle is present')
 }
 
 export const apiServiceRules: KindRules<APIService> = {
-  create: serviceFaults,
-  update: (faults, service) => serviceFaults(faults, service),
-  status(faults, { status }) {
+  create: validateService,
+  update: (errors, service) => validateService(errors, service),
+  status(errors, { status }) {
     for (const [i, condition] of (status?.conditions ?? []).entries())
-      if (!statuses.has(condition.status)) faults.notSupported(`status.conditions[${i}].status`, condition.status, statuses)
+      if (!statuses.has(condition.status)) errors.notSupported(`status.conditions[${i}].status`, condition.status, statuses)
   },
 }

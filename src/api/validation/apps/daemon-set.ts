@@ -4,7 +4,7 @@ import type { DaemonSet, DaemonSetUpdateStrategy } from '../../types/apps-v1.js'
 import { templateWarnings } from '../core/pod-warnings.js'
 import {
   immutableField,
-  longRunningTemplateFaults,
+  validateLongRunningTemplate,
   validateSelectorMatch,
   notDecremented,
   statusNumbers,
@@ -12,46 +12,46 @@ import {
 import { ratchetOf } from '../core/pod-template.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { atMost100Percent, intOrPercentFaults, intOrPercentValue } from '../numbers.js'
-import { isEmptySelector, labelSelectorFaults } from '../selectors.js'
+import { atMost100Percent, validateIntOrPercent, intOrPercentValue } from '../numbers.js'
+import { isEmptySelector, validateLabelSelector } from '../selectors.js'
 
-function daemonSetFaults(faults: FieldErrors, { spec }: DaemonSet, old?: DaemonSet): void {
+function validateDaemonSet(errors: FieldErrors, { spec }: DaemonSet, old?: DaemonSet): void {
   const { selector, template, minReadySeconds, revisionHistoryLimit, updateStrategy } = spec ?? {}
-  labelSelectorFaults(faults, 'spec.selector', selector)
+  validateLabelSelector(errors, 'spec.selector', selector)
   // Without a selector nothing matches.
-  if (!selector || !isEmptySelector(selector)) validateSelectorMatch(faults, 'spec.template', selector, template)
-  else faults.invalid('spec.selector', selector, 'empty selector is invalid for daemonset')
-  longRunningTemplateFaults(faults, 'spec.template', template, { owner: 'DaemonSet', ...ratchetOf(old?.spec?.template?.spec) })
-  faults.nonNegative('spec.minReadySeconds', minReadySeconds)
-  updateStrategyFaults(faults, 'spec.updateStrategy', updateStrategy ?? {})
-  faults.nonNegative('spec.revisionHistoryLimit', revisionHistoryLimit)
+  if (!selector || !isEmptySelector(selector)) validateSelectorMatch(errors, 'spec.template', selector, template)
+  else errors.invalid('spec.selector', selector, 'empty selector is invalid for daemonset')
+  validateLongRunningTemplate(errors, 'spec.template', template, { owner: 'DaemonSet', ...ratchetOf(old?.spec?.template?.spec) })
+  errors.nonNegative('spec.minReadySeconds', minReadySeconds)
+  validateUpdateStrategy(errors, 'spec.updateStrategy', updateStrategy ?? {})
+  errors.nonNegative('spec.revisionHistoryLimit', revisionHistoryLimit)
 }
 
-function updateStrategyFaults(faults: FieldErrors, path: string, { type, rollingUpdate }: DaemonSetUpdateStrategy): void {
+function validateUpdateStrategy(errors: FieldErrors, path: string, { type, rollingUpdate }: DaemonSetUpdateStrategy): void {
   if (type === 'OnDelete') return
-  if (type !== 'RollingUpdate') return faults.notSupported(path, type ?? '', ['OnDelete', 'RollingUpdate'])
-  if (!rollingUpdate) return faults.required(`${path}.rollingUpdate`)
+  if (type !== 'RollingUpdate') return errors.notSupported(path, type ?? '', ['OnDelete', 'RollingUpdate'])
+  if (!rollingUpdate) return errors.required(`${path}.rollingUpdate`)
   const { maxUnavailable, maxSurge } = rollingUpdate
   const at = `${path}.rollingUpdate`
-  intOrPercentFaults(faults, `${at}.maxUnavailable`, maxUnavailable)
-  intOrPercentFaults(faults, `${at}.maxSurge`, maxSurge)
+  validateIntOrPercent(errors, `${at}.maxUnavailable`, maxUnavailable)
+  validateIntOrPercent(errors, `${at}.maxSurge`, maxSurge)
   const [unavailable, surge] = [intOrPercentValue(maxUnavailable) !== 0, intOrPercentValue(maxSurge) !== 0]
-  if (unavailable && surge) faults.invalid(`${at}.maxSurge`, maxSurge, 'may not be set when maxUnavailable is non-zero')
-  if (!unavailable && !surge) faults.required(`${at}.maxUnavailable`, 'cannot be 0 when maxSurge is 0')
-  atMost100Percent(faults, `${at}.maxUnavailable`, maxUnavailable)
-  atMost100Percent(faults, `${at}.maxSurge`, maxSurge)
+  if (unavailable && surge) errors.invalid(`${at}.maxSurge`, maxSurge, 'may not be set when maxUnavailable is non-zero')
+  if (!unavailable && !surge) errors.required(`${at}.maxUnavailable`, 'cannot be 0 when maxSurge is 0')
+  atMost100Percent(errors, `${at}.maxUnavailable`, maxUnavailable)
+  atMost100Percent(errors, `${at}.maxSurge`, maxSurge)
 }
 
 export const daemonSetRules: KindRules<DaemonSet> = {
-  create: (faults, set) => daemonSetFaults(faults, set),
-  update(faults, set, old) {
-    immutableField(faults, 'spec.selector', set.spec?.selector, old.spec?.selector)
-    daemonSetFaults(faults, set, old)
+  create: (errors, set) => validateDaemonSet(errors, set),
+  update(errors, set, old) {
+    immutableField(errors, 'spec.selector', set.spec?.selector, old.spec?.selector)
+    validateDaemonSet(errors, set, old)
   },
-  status(faults, { status }, old) {
+  status(errors, { status }, old) {
     const given = status ?? { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 }
     statusNumbers(
-      faults,
+      errors,
       given,
       'currentNumberScheduled',
       'numberMisscheduled',
@@ -59,8 +59,8 @@ export const daemonSetRules: KindRules<DaemonSet> = {
       'numberReady',
       'observedGeneration',
     )
-    statusNumbers(faults, given, 'updatedNumberScheduled', 'numberAvailable', 'numberUnavailable', 'collisionCount')
-    notDecremented(faults, 'status.collisionCount', given.collisionCount, old.status?.collisionCount)
+    statusNumbers(errors, given, 'updatedNumberScheduled', 'numberAvailable', 'numberUnavailable', 'collisionCount')
+    notDecremented(errors, 'status.collisionCount', given.collisionCount, old.status?.collisionCount)
   },
   // An update repeats the warnings only if the template changed.
   warnings: ({ spec }, old) =>

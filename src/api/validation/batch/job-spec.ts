@@ -1,7 +1,7 @@
 /** Validates the spec of a Job or Job template (batch/v1). */
 import { repeatedIndexes } from '../../lists.js'
 import type { JobSpec, PodFailurePolicy, PodFailurePolicyRule, SuccessPolicy } from '../../types/batch-v1.js'
-import { templateFaults } from '../core/pod-template.js'
+import { validateTemplate } from '../core/pod-template.js'
 import { templateWarnings } from '../core/pod-warnings.js'
 import type { PodSpecOptions } from '../core/pod-spec.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -25,113 +25,113 @@ const managedByLengthMax = 63
 
 export const isIndexed = (spec: JobSpec): boolean => spec.completionMode === 'Indexed'
 
-export function jobSpecFaults(faults: FieldErrors, path: string, spec: JobSpec, options: PodSpecOptions = {}): void {
+export function validateJobSpec(errors: FieldErrors, path: string, spec: JobSpec, options: PodSpecOptions = {}): void {
   for (const name of ['parallelism', 'completions', 'activeDeadlineSeconds', 'backoffLimit', 'ttlSecondsAfterFinished'] as const)
-    faults.nonNegative(`${path}.${name}`, spec[name])
-  perIndexFaults(faults, path, spec)
-  completionFaults(faults, path, spec)
-  if (spec.podFailurePolicy) failurePolicyFaults(faults, `${path}.podFailurePolicy`, spec.podFailurePolicy, spec)
+    errors.nonNegative(`${path}.${name}`, spec[name])
+  validatePerIndex(errors, path, spec)
+  validateCompletion(errors, path, spec)
+  if (spec.podFailurePolicy) validateFailurePolicy(errors, `${path}.podFailurePolicy`, spec.podFailurePolicy, spec)
   if (spec.successPolicy) {
-    if (isIndexed(spec)) successPolicyFaults(faults, `${path}.successPolicy`, spec.successPolicy, spec.completions ?? 0)
-    else faults.invalid(`${path}.successPolicy`, spec.successPolicy, 'requires indexed completion mode')
+    if (isIndexed(spec)) validateSuccessPolicy(errors, `${path}.successPolicy`, spec.successPolicy, spec.completions ?? 0)
+    else errors.invalid(`${path}.successPolicy`, spec.successPolicy, 'requires indexed completion mode')
   }
   if (spec.podReplacementPolicy !== undefined) {
     const known = spec.podFailurePolicy ? new Set(['Failed']) : replacementPolicies
-    if (!known.has(spec.podReplacementPolicy)) faults.notSupported(`${path}.podReplacementPolicy`, spec.podReplacementPolicy, known)
+    if (!known.has(spec.podReplacementPolicy)) errors.notSupported(`${path}.podReplacementPolicy`, spec.podReplacementPolicy, known)
   }
-  managedByFaults(faults, `${path}.managedBy`, spec.managedBy)
-  templateFaults(faults, `${path}.template`, spec.template, options)
-  restartPolicyFaults(faults, `${path}.template.spec.restartPolicy`, spec)
+  validateManagedBy(errors, `${path}.managedBy`, spec.managedBy)
+  validateTemplate(errors, `${path}.template`, spec.template, options)
+  validateRestartPolicy(errors, `${path}.template.spec.restartPolicy`, spec)
 }
 
 /** A Job's pods must terminate, so Always is invalid. Because it is the default, it is reported as missing. */
-function restartPolicyFaults(faults: FieldErrors, path: string, { template, podFailurePolicy }: JobSpec): void {
+function validateRestartPolicy(errors: FieldErrors, path: string, { template, podFailurePolicy }: JobSpec): void {
   const policy = template?.spec?.restartPolicy ?? ''
-  if (policy === '' || policy === 'Always') faults.required(path, 'valid values: "OnFailure", "Never"')
-  else if (!podRestartPolicies.includes(policy)) faults.notSupported(path, policy, podRestartPolicies)
+  if (policy === '' || policy === 'Always') errors.required(path, 'valid values: "OnFailure", "Never"')
+  else if (!podRestartPolicies.includes(policy)) errors.notSupported(path, policy, podRestartPolicies)
   else if (podFailurePolicy && policy !== 'Never')
-    faults.invalid(path, policy, 'only "Never" is supported when podFailurePolicy is specified')
+    errors.invalid(path, policy, 'only "Never" is supported when podFailurePolicy is specified')
 }
 
-function perIndexFaults(faults: FieldErrors, path: string, spec: JobSpec): void {
+function validatePerIndex(errors: FieldErrors, path: string, spec: JobSpec): void {
   const { backoffLimitPerIndex, maxFailedIndexes, completions = Infinity } = spec
-  faults.nonNegative(`${path}.backoffLimitPerIndex`, backoffLimitPerIndex)
+  errors.nonNegative(`${path}.backoffLimitPerIndex`, backoffLimitPerIndex)
   if (maxFailedIndexes !== undefined) {
-    faults.nonNegative(`${path}.maxFailedIndexes`, maxFailedIndexes)
-    if (backoffLimitPerIndex === undefined) faults.required(`${path}.backoffLimitPerIndex`, 'when maxFailedIndexes is specified')
+    errors.nonNegative(`${path}.maxFailedIndexes`, maxFailedIndexes)
+    if (backoffLimitPerIndex === undefined) errors.required(`${path}.backoffLimitPerIndex`, 'when maxFailedIndexes is specified')
     if (isIndexed(spec) && maxFailedIndexes > completions)
-      faults.invalid(`${path}.maxFailedIndexes`, maxFailedIndexes, 'must be less than or equal to completions')
+      errors.invalid(`${path}.maxFailedIndexes`, maxFailedIndexes, 'must be less than or equal to completions')
     if (isIndexed(spec) && maxFailedIndexes > completionsSoftMax)
-      faults.invalid(`${path}.maxFailedIndexes`, maxFailedIndexes, `must be less than or equal to ${completionsSoftMax}`)
+      errors.invalid(`${path}.maxFailedIndexes`, maxFailedIndexes, `must be less than or equal to ${completionsSoftMax}`)
   }
   if (isIndexed(spec)) return
   for (const name of ['backoffLimitPerIndex', 'maxFailedIndexes'] as const)
-    if (spec[name] !== undefined) faults.invalid(`${path}.${name}`, spec[name], 'requires indexed completion mode')
+    if (spec[name] !== undefined) errors.invalid(`${path}.${name}`, spec[name], 'requires indexed completion mode')
 }
 
-function completionFaults(faults: FieldErrors, path: string, spec: JobSpec): void {
+function validateCompletion(errors: FieldErrors, path: string, spec: JobSpec): void {
   const { completionMode, completions, parallelism = 0, backoffLimitPerIndex, maxFailedIndexes } = spec
   if (completionMode === undefined) return
-  if (!completionModes.has(completionMode)) faults.notSupported(`${path}.completionMode`, completionMode, completionModes)
+  if (!completionModes.has(completionMode)) errors.notSupported(`${path}.completionMode`, completionMode, completionModes)
   if (!isIndexed(spec)) return
-  if (completions === undefined) faults.required(`${path}.completions`, 'when completion mode is Indexed')
+  if (completions === undefined) errors.required(`${path}.completions`, 'when completion mode is Indexed')
   if (parallelism > completionsSoftMax)
-    faults.invalid(
+    errors.invalid(
       `${path}.parallelism`,
       parallelism,
       `must be less than or equal to ${completionsSoftMax} when completion mode is Indexed`,
     )
   if (backoffLimitPerIndex === undefined || (completions ?? 0) <= completionsSoftMax) return
   if (maxFailedIndexes === undefined)
-    faults.required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${completionsSoftMax}`)
+    errors.required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${completionsSoftMax}`)
   else if (maxFailedIndexes > highCompletionsMax)
-    faults.invalid(
+    errors.invalid(
       `${path}.maxFailedIndexes`,
       maxFailedIndexes,
       `must be less than or equal to ${highCompletionsMax} when completions are above ${completionsSoftMax} and used with backoff limit per index`,
     )
   if (parallelism > highCompletionsMax)
-    faults.invalid(
+    errors.invalid(
       `${path}.parallelism`,
       parallelism,
       `must be less than or equal to ${highCompletionsMax} when completions are above ${completionsSoftMax} and used with backoff limit per index`,
     )
 }
 
-function managedByFaults(faults: FieldErrors, path: string, managedBy: string | undefined): void {
+function validateManagedBy(errors: FieldErrors, path: string, managedBy: string | undefined): void {
   if (managedBy === undefined) return
-  if (managedBy === '') return faults.required(path)
+  if (managedBy === '') return errors.required(path)
   for (const { value, detail } of isDomainPrefixedPath(managedBy) ? [] : domainPrefixedPathErrors(managedBy))
-    faults.invalid(path, value, detail)
-  if (managedBy.length > managedByLengthMax) faults.tooLong(path, managedByLengthMax)
+    errors.invalid(path, value, detail)
+  if (managedBy.length > managedByLengthMax) errors.tooLong(path, managedByLengthMax)
 }
 
-function successPolicyFaults(faults: FieldErrors, path: string, policy: SuccessPolicy, completions: number): void {
+function validateSuccessPolicy(errors: FieldErrors, path: string, policy: SuccessPolicy, completions: number): void {
   const rules = policy.rules ?? []
-  if (rules.length === 0) faults.required(`${path}.rules`, 'at least one rules must be specified when the successPolicy is specified')
-  if (rules.length > rulesMax) faults.tooMany(`${path}.rules`, rules.length, rulesMax)
+  if (rules.length === 0) errors.required(`${path}.rules`, 'at least one rules must be specified when the successPolicy is specified')
+  if (rules.length > rulesMax) errors.tooMany(`${path}.rules`, rules.length, rulesMax)
   for (const [i, { succeededIndexes, succeededCount }] of rules.entries()) {
     const at = `${path}.rules[${i}]`
     if (succeededIndexes === undefined && succeededCount === undefined) {
-      faults.required(at, 'at least one of succeededCount or succeededIndexes must be specified')
+      errors.required(at, 'at least one of succeededCount or succeededIndexes must be specified')
       continue
     }
     let indexes: number | undefined = Infinity
     if (succeededIndexes !== undefined) {
-      if (utf8Length(succeededIndexes) > indexesBytesMax) faults.tooLong(`${at}.succeededIndexes`, indexesBytesMax)
+      if (utf8Length(succeededIndexes) > indexesBytesMax) errors.tooLong(`${at}.succeededIndexes`, indexesBytesMax)
       indexes = countIndexes(succeededIndexes, completions)
       if (indexes === undefined)
-        faults.invalid(
+        errors.invalid(
           `${at}.succeededIndexes`,
           succeededIndexes,
           'must be a comma-separated list of indexes or ranges in ascending order, each less than completions',
         )
     }
     if (succeededCount === undefined) continue
-    faults.nonNegative(`${at}.succeededCount`, succeededCount)
-    if (succeededCount > completions) faults.invalid(`${at}.succeededCount`, succeededCount, 'must be less than or equal to completions')
+    errors.nonNegative(`${at}.succeededCount`, succeededCount)
+    if (succeededCount > completions) errors.invalid(`${at}.succeededCount`, succeededCount, 'must be less than or equal to completions')
     if (succeededCount > (indexes ?? 0))
-      faults.invalid(
+      errors.invalid(
         `${at}.succeededCount`,
         succeededCount,
         `must be less than or equal to ${indexes ?? 0} (the number of indexes in the specified succeededIndexes field)`,
@@ -139,54 +139,60 @@ function successPolicyFaults(faults: FieldErrors, path: string, policy: SuccessP
   }
 }
 
-function failurePolicyFaults(faults: FieldErrors, path: string, policy: PodFailurePolicy, spec: JobSpec): void {
+function validateFailurePolicy(errors: FieldErrors, path: string, policy: PodFailurePolicy, spec: JobSpec): void {
   const rules = policy.rules ?? []
-  if (rules.length > rulesMax) faults.tooMany(`${path}.rules`, rules.length, rulesMax)
+  if (rules.length > rulesMax) errors.tooMany(`${path}.rules`, rules.length, rulesMax)
   const { containers, initContainers } = spec.template?.spec ?? { containers: [] }
   const names = new Set([...(containers ?? []), ...(initContainers ?? [])].map(({ name }) => name))
-  for (const [i, rule] of rules.entries()) failureRuleFaults(faults, `${path}.rules[${i}]`, rule, spec, names)
+  for (const [i, rule] of rules.entries()) validateFailureRule(errors, `${path}.rules[${i}]`, rule, spec, names)
 }
 
-function failureRuleFaults(faults: FieldErrors, path: string, rule: PodFailurePolicyRule, spec: JobSpec, names: ReadonlySet<string>): void {
+function validateFailureRule(
+  errors: FieldErrors,
+  path: string,
+  rule: PodFailurePolicyRule,
+  spec: JobSpec,
+  names: ReadonlySet<string>,
+): void {
   const { action, onExitCodes, onPodConditions = [] } = rule
   if (action === 'FailIndex' && spec.backoffLimitPerIndex === undefined)
-    faults.invalid(`${path}.action`, action, 'requires the backoffLimitPerIndex to be set')
-  else faults.word(`${path}.action`, action, failureActions)
-  if (onExitCodes) exitCodesFaults(faults, `${path}.onExitCodes`, onExitCodes, names)
-  if (onPodConditions.length > rulesMax) faults.tooMany(`${path}.onPodConditions`, onPodConditions.length, rulesMax)
+    errors.invalid(`${path}.action`, action, 'requires the backoffLimitPerIndex to be set')
+  else errors.word(`${path}.action`, action, failureActions)
+  if (onExitCodes) validateExitCodes(errors, `${path}.onExitCodes`, onExitCodes, names)
+  if (onPodConditions.length > rulesMax) errors.tooMany(`${path}.onPodConditions`, onPodConditions.length, rulesMax)
   for (const [i, { type = '', status }] of onPodConditions.entries()) {
     const at = `${path}.onPodConditions[${i}]`
-    mustBeQualified(faults, `${at}.type`, type)
-    faults.word(`${at}.status`, status, conditionStatuses)
+    mustBeQualified(errors, `${at}.type`, type)
+    errors.word(`${at}.status`, status, conditionStatuses)
   }
   if (onExitCodes && onPodConditions.length > 0)
-    faults.invalid(path, undefined, 'specifying both OnExitCodes and OnPodConditions is not supported')
+    errors.invalid(path, undefined, 'specifying both OnExitCodes and OnPodConditions is not supported')
   if (!onExitCodes && onPodConditions.length === 0)
-    faults.invalid(path, undefined, 'specifying one of OnExitCodes and OnPodConditions is required')
+    errors.invalid(path, undefined, 'specifying one of OnExitCodes and OnPodConditions is required')
 }
 
-function exitCodesFaults(
-  faults: FieldErrors,
+function validateExitCodes(
+  errors: FieldErrors,
   path: string,
   rule: NonNullable<PodFailurePolicyRule['onExitCodes']>,
   names: ReadonlySet<string>,
 ): void {
   const { operator, containerName } = rule
   const values = rule.values ?? []
-  faults.word(`${path}.operator`, operator, exitOperators)
+  errors.word(`${path}.operator`, operator, exitOperators)
   if (containerName !== undefined && !names.has(containerName))
-    faults.invalid(`${path}.containerName`, containerName, 'must be one of the container or initContainer names in the pod template')
-  if (values.length === 0) faults.invalid(`${path}.values`, values, 'at least one value is required')
-  else if (values.length > exitCodesMax) faults.tooMany(`${path}.values`, values.length, exitCodesMax)
+    errors.invalid(`${path}.containerName`, containerName, 'must be one of the container or initContainer names in the pod template')
+  if (values.length === 0) errors.invalid(`${path}.values`, values, 'at least one value is required')
+  else if (values.length > exitCodesMax) errors.tooMany(`${path}.values`, values.length, exitCodesMax)
   let ordered = true
   const repeated = repeatedIndexes(values)
   for (const [i, value] of values.entries()) {
     const at = `${path}.values[${i}]`
-    if (operator === 'In' && value === 0) faults.invalid(at, value, 'must not be 0 for the In operator')
-    if (repeated.has(i)) faults.duplicate(at, value)
+    if (operator === 'In' && value === 0) errors.invalid(at, value, 'must not be 0 for the In operator')
+    if (repeated.has(i)) errors.duplicate(at, value)
     if (i > 0 && (values[i - 1] ?? 0) > value) ordered = false
   }
-  if (!ordered) faults.invalid(`${path}.values`, values, 'must be ordered')
+  if (!ordered) errors.invalid(`${path}.values`, values, 'must be ordered')
 }
 
 const manyIndexes =

@@ -6,7 +6,7 @@ import { repeatedIndexes } from '../../lists.js'
 import type { CertificateSigningRequest } from '../../types/certificates-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { signerNameFaults } from './signer-name.js'
+import { validateSignerName } from './signer-name.js'
 
 type Request = CertificateSigningRequest
 
@@ -39,63 +39,63 @@ const final = new Set(['Approved', 'Denied', 'Failed'])
 const statuses = new Set(['False', 'True', 'Unknown'])
 const expirationSecondsMin = 600
 
-function createFaults(faults: FieldErrors, { spec }: Request): void {
+function validateCreate(errors: FieldErrors, { spec }: Request): void {
   const { signerName = '', expirationSeconds } = spec ?? {}
   const given = spec?.usages ?? []
-  if (given.length === 0) faults.required('spec.usages')
+  if (given.length === 0) errors.required('spec.usages')
   const repeated = repeatedIndexes(given)
   for (const [i, usage] of given.entries()) {
-    if (!usages.has(usage)) faults.notSupported(`spec.usages[${i}]`, usage, usages)
-    if (repeated.has(i)) faults.duplicate(`spec.usages[${i}]`, usage)
+    if (!usages.has(usage)) errors.notSupported(`spec.usages[${i}]`, usage, usages)
+    if (repeated.has(i)) errors.duplicate(`spec.usages[${i}]`, usage)
   }
   if (signerName === 'kubernetes.io/legacy-unknown')
-    faults.invalid('spec.signerName', signerName, 'the legacy signerName is not allowed via this API version')
-  else signerNameFaults(faults, 'spec.signerName', signerName)
+    errors.invalid('spec.signerName', signerName, 'the legacy signerName is not allowed via this API version')
+  else validateSignerName(errors, 'spec.signerName', signerName)
   if (expirationSeconds !== undefined && expirationSeconds < expirationSecondsMin)
-    faults.invalid('spec.expirationSeconds', expirationSeconds, 'may not specify a duration less than 600 seconds (10 minutes)')
+    errors.invalid('spec.expirationSeconds', expirationSeconds, 'may not specify a duration less than 600 seconds (10 minutes)')
 }
 
-function conditionsFaults(faults: FieldErrors, { status }: Request): void {
+function validateConditions(errors: FieldErrors, { status }: Request): void {
   const conditions = status?.conditions ?? []
   const seen = new Set<string>()
   for (const [i, { type = '', status: is = '' }] of conditions.entries()) {
     const at = `status.conditions[${i}]`
-    if (type === '') faults.required(`${at}.type`)
-    faults.word(`${at}.status`, is, final.has(type) ? new Set(['True']) : statuses)
-    if (seen.has(type)) faults.duplicate(`${at}.type`, type)
+    if (type === '') errors.required(`${at}.type`)
+    errors.word(`${at}.status`, is, final.has(type) ? new Set(['True']) : statuses)
+    if (seen.has(type)) errors.duplicate(`${at}.type`, type)
     seen.add(type)
   }
   if (seen.has('Approved') && seen.has('Denied'))
-    faults.invalid('status.conditions', conditions, 'Approved and Denied conditions are mutually exclusive')
+    errors.invalid('status.conditions', conditions, 'Approved and Denied conditions are mutually exclusive')
 }
 
 /** Final conditions cannot be removed. `mayDecide` is true if the subresource may add Approved or Denied. */
-function decisionsUpdate(faults: FieldErrors, request: Request, old: Request, mayDecide: boolean): void {
-  conditionsFaults(faults, request)
+function decisionsUpdate(errors: FieldErrors, request: Request, old: Request, mayDecide: boolean): void {
+  validateConditions(errors, request)
   const types = (of: Request) => new Set((of.status?.conditions ?? []).map(({ type }) => type))
   const [now, before] = [types(request), types(old)]
   for (const type of final)
-    if (before.has(type) && !now.has(type)) faults.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`)
+    if (before.has(type) && !now.has(type)) errors.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`)
   if (mayDecide) return
   for (const type of ['Approved', 'Denied'])
-    if (now.has(type) && !before.has(type)) faults.forbidden('status.conditions', `updates may not add a condition of type "${type}"`)
+    if (now.has(type) && !before.has(type)) errors.forbidden('status.conditions', `updates may not add a condition of type "${type}"`)
 }
 
-function certificateUpdate(faults: FieldErrors, request: Request, old: Request): void {
+function certificateUpdate(errors: FieldErrors, request: Request, old: Request): void {
   const { certificate } = request.status ?? {}
   if (certificate === old.status?.certificate) return
-  if (old.status?.certificate) faults.forbidden('status.certificate', 'updates may not modify existing certificate content')
+  if (old.status?.certificate) errors.forbidden('status.certificate', 'updates may not modify existing certificate content')
 }
 
 export const certificateSigningRequestRules: KindRules<Request> = {
-  create(faults, request) {
-    createFaults(faults, request)
-    conditionsFaults(faults, request)
+  create(errors, request) {
+    validateCreate(errors, request)
+    validateConditions(errors, request)
   },
-  update: (faults, request, old) => decisionsUpdate(faults, request, old, false),
-  status(faults, request, old) {
-    decisionsUpdate(faults, request, old, false)
-    certificateUpdate(faults, request, old)
+  update: (errors, request, old) => decisionsUpdate(errors, request, old, false),
+  status(errors, request, old) {
+    decisionsUpdate(errors, request, old, false)
+    certificateUpdate(errors, request, old)
   },
-  subresources: { approval: (faults, request, old) => decisionsUpdate(faults, request, old, true) },
+  subresources: { approval: (errors, request, old) => decisionsUpdate(errors, request, old, true) },
 }

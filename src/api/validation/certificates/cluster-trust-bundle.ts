@@ -3,7 +3,7 @@ import type { ClusterTrustBundle } from '../../types/certificates-v1.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeSubdomain } from '../names.js'
-import { signerNameFaults } from './signer-name.js'
+import { validateSignerName } from './signer-name.js'
 
 /** Returns the prefix that the names of a signer's bundles must have, such as "example.com:signer:". */
 export function bundleNamePrefix(signerName: string): string {
@@ -18,7 +18,7 @@ function validateNames(errors: FieldErrors, { metadata: { name = '' }, spec }: C
   } else if (!signerName && name.includes(':')) {
     errors.invalid('metadata.name', name, 'ClusterTrustBundle without signer name must not have ":" in its name')
   } else if (name) mustBeSubdomain(errors, 'metadata.name', name.slice(prefix.length))
-  if (signerName) signerNameFaults(errors, 'spec.signerName', signerName)
+  if (signerName) validateSignerName(errors, 'spec.signerName', signerName)
 }
 
 export const clusterTrustBundleRules: KindRules<ClusterTrustBundle> = {

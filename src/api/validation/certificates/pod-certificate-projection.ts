@@ -2,7 +2,7 @@
 import type { PodCertificateProjection } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeAnnotations, mustBeFreePath } from '../names.js'
-import { signerNameFaults } from './signer-name.js'
+import { validateSignerName } from './signer-name.js'
 
 const keyTypes = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519']
 const daySeconds = 86_400
@@ -28,7 +28,7 @@ export function validatePodCertificateProjection(
   claimFile: (file: string) => void,
 ): void {
   const { signerName = '', keyType = '', maxExpirationSeconds: seconds } = source
-  signerNameFaults(errors, `${path}.signerName`, signerName)
+  validateSignerName(errors, `${path}.signerName`, signerName)
   validateUserAnnotations(errors, `${path}.userAnnotations`, source.userAnnotations)
   if (!keyTypes.includes(keyType)) errors.notSupported(`${path}.keyType`, keyType, keyTypes)
   if (seconds !== undefined && (seconds < lifetimeSecondsMin || seconds > lifetimeSecondsMax(signerName))) {

@@ -6,7 +6,7 @@ import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeSubdomain } from '../names.js'
 import { lifetimeSecondsMax, lifetimeSecondsMin, validateUserAnnotations } from './pod-certificate-projection.js'
-import { signerNameFaults } from './signer-name.js'
+import { validateSignerName } from './signer-name.js'
 
 const outcomes = ['Issued', 'Denied', 'Failed']
 const uidLengthMax = 128
@@ -18,7 +18,7 @@ export function outcomeOf({ status }: PodCertificateRequest): string | undefined
 
 function validateSpec(errors: FieldErrors, { spec }: PodCertificateRequest): void {
   const { signerName = '', maxExpirationSeconds: seconds = 0 } = spec ?? {}
-  signerNameFaults(errors, 'spec.signerName', signerName)
+  validateSignerName(errors, 'spec.signerName', signerName)
   validateUserAnnotations(errors, 'spec.unverifiedUserAnnotations', spec?.unverifiedUserAnnotations)
   for (const owner of ['pod', 'serviceAccount', 'node'] as const) {
     mustBeSubdomain(errors, `spec.${owner}Name`, spec?.[`${owner}Name`] ?? '')

@@ -3,10 +3,10 @@ import type { Lease } from '../../types/coordination-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import { sameRules } from '../kind-rules.js'
 
-function leaseFaults(faults: FieldErrors, { spec = {} }: Lease): void {
+function validateLease(errors: FieldErrors, { spec = {} }: Lease): void {
   const { leaseDurationSeconds: duration, leaseTransitions } = spec
-  if (duration !== undefined && duration <= 0) faults.invalid('spec.leaseDurationSeconds', duration, 'must be greater than 0')
-  faults.nonNegative('spec.leaseTransitions', leaseTransitions)
+  if (duration !== undefined && duration <= 0) errors.invalid('spec.leaseDurationSeconds', duration, 'must be greater than 0')
+  errors.nonNegative('spec.leaseTransitions', leaseTransitions)
 }
 
-export const leaseRules = sameRules(leaseFaults)
+export const leaseRules = sameRules(validateLease)

@@ -12,30 +12,30 @@ export function decodedLength(base64: string): number {
   return Math.floor((base64.length * 3) / 4) - padding
 }
 
-function configMapFaults(faults: FieldErrors, { data = {}, binaryData = {} }: ConfigMap): void {
+function validateConfigMap(errors: FieldErrors, { data = {}, binaryData = {} }: ConfigMap): void {
   let bytes = 0
   for (const key in data) {
-    mustBeConfigKey(faults, `data[${key}]`, key)
-    if (Object.hasOwn(binaryData, key)) faults.invalid(`data[${key}]`, key, 'duplicate of key present in binaryData')
+    mustBeConfigKey(errors, `data[${key}]`, key)
+    if (Object.hasOwn(binaryData, key)) errors.invalid(`data[${key}]`, key, 'duplicate of key present in binaryData')
     bytes += utf8Length(data[key] ?? '')
   }
   for (const key in binaryData) {
-    mustBeConfigKey(faults, `binaryData[${key}]`, key)
+    mustBeConfigKey(errors, `binaryData[${key}]`, key)
     bytes += decodedLength(binaryData[key] ?? '')
   }
   // Upstream uses the path "[]" for the whole object.
-  if (bytes > dataBytesMax) faults.tooLong('[]', dataBytesMax)
+  if (bytes > dataBytesMax) errors.tooLong('[]', dataBytesMax)
 }
 
 export const configMapRules: KindRules<ConfigMap> = {
-  create: configMapFaults,
-  update(faults, map, old) {
+  create: validateConfigMap,
+  update(errors, map, old) {
     if (old.immutable) {
       const detail = 'field is immutable when `immutable` is set'
-      if (!map.immutable) faults.forbidden('immutable', detail)
+      if (!map.immutable) errors.forbidden('immutable', detail)
       for (const member of ['data', 'binaryData'] as const)
-        if (!sameJson(map[member] ?? {}, old[member] ?? {})) faults.forbidden(member, detail)
+        if (!sameJson(map[member] ?? {}, old[member] ?? {})) errors.forbidden(member, detail)
     }
-    configMapFaults(faults, map)
+    validateConfigMap(errors, map)
   },
 }

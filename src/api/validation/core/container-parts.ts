@@ -61,138 +61,138 @@ const sizeDivisors = new Set(['1', ...['k', 'M', 'G', 'T', 'P', 'E', 'Ki', 'Mi',
 const cpuDivisors = new Set(['1m', '1'])
 const divided: Readonly<Record<string, string>> = { cpu: 'cpu', memory: 'memory', 'ephemeral-storage': 'local ephemeral storage' }
 
-export function portsFaults(faults: FieldErrors, path: string, ports: readonly ContainerPort[] | undefined): void {
+export function validatePorts(errors: FieldErrors, path: string, ports: readonly ContainerPort[] | undefined): void {
   if (!ports) return
   const names = new Set<string>()
   for (let i = 0; i < ports.length; i++) {
     const { name, containerPort = 0, hostPort = 0, protocol } = ports[i] as ContainerPort
     const at = `${path}[${i}]`
     if (name) {
-      if (!isPortName(name)) mustBePortName(faults, `${at}.name`, name)
-      else if (names.has(name)) faults.duplicate(`${at}.name`, name)
+      if (!isPortName(name)) mustBePortName(errors, `${at}.name`, name)
+      else if (names.has(name)) errors.duplicate(`${at}.name`, name)
       names.add(name)
     }
-    if (containerPort === 0) faults.required(`${at}.containerPort`)
-    else mustBePort(faults, `${at}.containerPort`, containerPort)
-    if (hostPort !== 0) mustBePort(faults, `${at}.hostPort`, hostPort)
-    faults.word(`${at}.protocol`, protocol, protocols)
+    if (containerPort === 0) errors.required(`${at}.containerPort`)
+    else mustBePort(errors, `${at}.containerPort`, containerPort)
+    if (hostPort !== 0) mustBePort(errors, `${at}.hostPort`, hostPort)
+    errors.word(`${at}.protocol`, protocol, protocols)
   }
 }
 
-export function envFaults(faults: FieldErrors, path: string, variables: readonly EnvVar[] | undefined): void {
+export function validateEnv(errors: FieldErrors, path: string, variables: readonly EnvVar[] | undefined): void {
   if (!variables) return
   for (let i = 0; i < variables.length; i++) {
     const { name, value, valueFrom } = variables[i] as EnvVar
-    if (!name) faults.required(`${path}[${i}].name`)
-    else if (!isEnvName(name)) mustBeEnvName(faults, `${path}[${i}].name`, name)
-    if (valueFrom) valueFromFaults(faults, `${path}[${i}].valueFrom`, valueFrom, value)
+    if (!name) errors.required(`${path}[${i}].name`)
+    else if (!isEnvName(name)) mustBeEnvName(errors, `${path}[${i}].name`, name)
+    if (valueFrom) validateValueFrom(errors, `${path}[${i}].valueFrom`, valueFrom, value)
   }
 }
 
-function valueFromFaults(faults: FieldErrors, path: string, source: EnvVarSource, value: string | undefined): void {
+function validateValueFrom(errors: FieldErrors, path: string, source: EnvVarSource, value: string | undefined): void {
   const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = source
-  if (fieldRef) fieldRefFaults(faults, `${path}.fieldRef`, fieldRef, envFields)
-  if (resourceFieldRef) resourceRefFaults(faults, `${path}.resourceFieldRef`, resourceFieldRef, false)
-  if (configMapKeyRef) keyRefFaults(faults, `${path}.configMapKeyRef`, configMapKeyRef)
-  if (secretKeyRef) keyRefFaults(faults, `${path}.secretKeyRef`, secretKeyRef)
-  if (fileKeyRef) fileRefFaults(faults, `${path}.fileKeyRef`, fileKeyRef)
+  if (fieldRef) validateFieldRef(errors, `${path}.fieldRef`, fieldRef, envFields)
+  if (resourceFieldRef) validateResourceRef(errors, `${path}.resourceFieldRef`, resourceFieldRef, false)
+  if (configMapKeyRef) validateKeyRef(errors, `${path}.configMapKeyRef`, configMapKeyRef)
+  if (secretKeyRef) validateKeyRef(errors, `${path}.secretKeyRef`, secretKeyRef)
+  if (fileKeyRef) validateFileRef(errors, `${path}.fileKeyRef`, fileKeyRef)
   const sources = [fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef].filter((source) => source !== undefined).length
   if (sources === 0)
-    faults.invalid(path, '', 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`')
-  else if (value) faults.invalid(path, '', 'may not be specified when `value` is not empty')
-  else if (sources > 1) faults.invalid(path, '', 'may not have more than one field specified at a time')
+    errors.invalid(path, '', 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`')
+  else if (value) errors.invalid(path, '', 'may not be specified when `value` is not empty')
+  else if (sources > 1) errors.invalid(path, '', 'may not have more than one field specified at a time')
 }
 
 /** Validates a variable that is read from a file written by an init container (KEP-3721). */
-function fileRefFaults(faults: FieldErrors, path: string, { volumeName, path: file, key }: FileKeySelector): void {
-  if (!key) faults.required(`${path}.key`)
-  else mustBeEnvName(faults, `${path}.key`, key)
-  if (!volumeName) faults.required(`${path}.volumeName`)
-  else mustBeLabel(faults, `${path}.volumeName`, volumeName)
-  if (!file) faults.required(`${path}.path`)
-  else mustNotStepBack(faults, `${path}.path`, file)
+function validateFileRef(errors: FieldErrors, path: string, { volumeName, path: file, key }: FileKeySelector): void {
+  if (!key) errors.required(`${path}.key`)
+  else mustBeEnvName(errors, `${path}.key`, key)
+  if (!volumeName) errors.required(`${path}.volumeName`)
+  else mustBeLabel(errors, `${path}.volumeName`, volumeName)
+  if (!file) errors.required(`${path}.path`)
+  else mustNotStepBack(errors, `${path}.path`, file)
 }
 
-function keyRefFaults(faults: FieldErrors, path: string, { name = '', key }: { name?: string; key?: string }): void {
-  mustBeSubdomain(faults, `${path}.name`, name)
-  if (!key) faults.required(`${path}.key`)
-  else mustBeConfigKey(faults, `${path}.key`, key)
+function validateKeyRef(errors: FieldErrors, path: string, { name = '', key }: { name?: string; key?: string }): void {
+  mustBeSubdomain(errors, `${path}.name`, name)
+  if (!key) errors.required(`${path}.key`)
+  else mustBeConfigKey(errors, `${path}.key`, key)
 }
 
-export function fieldRefFaults(faults: FieldErrors, path: string, ref: ObjectFieldSelector, allowed: ReadonlySet<string>): void {
+export function validateFieldRef(errors: FieldErrors, path: string, ref: ObjectFieldSelector, allowed: ReadonlySet<string>): void {
   const { apiVersion = '', fieldPath = '' } = ref
-  if (apiVersion === '') return faults.required(`${path}.apiVersion`)
-  if (fieldPath === '') return faults.required(`${path}.fieldPath`)
+  if (apiVersion === '') return errors.required(`${path}.apiVersion`)
+  if (fieldPath === '') return errors.required(`${path}.fieldPath`)
   const [, of = formerFields.get(fieldPath) ?? fieldPath, key] = /^(.+?)\['(.*)'\]$/.exec(fieldPath) ?? []
   const hasKeys = of === 'metadata.annotations' || of === 'metadata.labels'
   if (apiVersion !== 'v1' || (key === undefined ? !knownFields.has(of) : !hasKeys))
-    faults.invalid(`${path}.fieldPath`, fieldPath, `field label not supported: ${fieldPath}`)
-  else if (key !== undefined) mustBeQualified(faults, path, of === 'metadata.annotations' ? key.toLowerCase() : key)
-  else if (!allowed.has(of)) faults.notSupported(`${path}.fieldPath`, fieldPath, allowed)
+    errors.invalid(`${path}.fieldPath`, fieldPath, `field label not supported: ${fieldPath}`)
+  else if (key !== undefined) mustBeQualified(errors, path, of === 'metadata.annotations' ? key.toLowerCase() : key)
+  else if (!allowed.has(of)) errors.notSupported(`${path}.fieldPath`, fieldPath, allowed)
 }
 
-export function resourceRefFaults(faults: FieldErrors, path: string, ref: ResourceFieldSelector, inVolume: boolean): void {
+export function validateResourceRef(errors: FieldErrors, path: string, ref: ResourceFieldSelector, inVolume: boolean): void {
   const { containerName, resource = '', divisor = '0' } = ref
   const isHugePages = resource.startsWith('limits.hugepages-') || resource.startsWith('requests.hugepages-')
-  if (inVolume && !containerName) faults.required(`${path}.containerName`)
-  else if (resource === '') faults.required(`${path}.resource`)
-  else if (!containerAmounts.has(resource) && !isHugePages) faults.notSupported(`${path}.resource`, resource, containerAmounts)
+  if (inVolume && !containerName) errors.required(`${path}.containerName`)
+  else if (resource === '') errors.required(`${path}.resource`)
+  else if (!containerAmounts.has(resource) && !isHugePages) errors.notSupported(`${path}.resource`, resource, containerAmounts)
   if (divisor === '0') return
   const kind = isHugePages ? 'hugepages' : divided[resource.slice(resource.indexOf('.') + 1)]
   const divisors = kind === 'cpu' ? cpuDivisors : sizeDivisors
   if (!kind || (!isHugePages && !containerAmounts.has(resource)) || divisors.has(divisor)) return
   const known = kind === 'cpu' ? '1m and 1' : [...divisors].join(', ')
-  faults.invalid(`${path}.divisor`, resource, `only divisor's values ${known} are supported with the ${kind} resource`)
+  errors.invalid(`${path}.divisor`, resource, `only divisor's values ${known} are supported with the ${kind} resource`)
 }
 
-export function envFromFaults(faults: FieldErrors, path: string, sources: readonly EnvFromSource[] | undefined): void {
+export function validateEnvFrom(errors: FieldErrors, path: string, sources: readonly EnvFromSource[] | undefined): void {
   if (!sources) return
   for (const [i, { prefix, configMapRef, secretRef }] of sources.entries()) {
-    if (prefix) mustBeEnvName(faults, `${path}[${i}].prefix`, prefix)
-    if (configMapRef) envSourceFaults(faults, `${path}[${i}].configMapRef`, configMapRef)
-    if (secretRef) envSourceFaults(faults, `${path}[${i}].secretRef`, secretRef)
-    if (!configMapRef && !secretRef) faults.invalid(path, '', 'must specify one of: `configMapRef` or `secretRef`')
-    else if (configMapRef && secretRef) faults.invalid(path, '', 'may not have more than one field specified at a time')
+    if (prefix) mustBeEnvName(errors, `${path}[${i}].prefix`, prefix)
+    if (configMapRef) validateEnvSource(errors, `${path}[${i}].configMapRef`, configMapRef)
+    if (secretRef) validateEnvSource(errors, `${path}[${i}].secretRef`, secretRef)
+    if (!configMapRef && !secretRef) errors.invalid(path, '', 'must specify one of: `configMapRef` or `secretRef`')
+    else if (configMapRef && secretRef) errors.invalid(path, '', 'may not have more than one field specified at a time')
   }
 }
 
-function envSourceFaults(faults: FieldErrors, path: string, { name }: { name?: string }): void {
-  if (!name) faults.required(`${path}.name`)
+function validateEnvSource(errors: FieldErrors, path: string, { name }: { name?: string }): void {
+  if (!name) errors.required(`${path}.name`)
   // This is validated as a name prefix, so it may end in a dash.
-  else mustBeSubdomain(faults, `${path}.name`, name.length > 1 && name.endsWith('-') ? `${name}a` : name)
+  else mustBeSubdomain(errors, `${path}.name`, name.length > 1 && name.endsWith('-') ? `${name}a` : name)
 }
 
 export type ProbeKind = 'liveness' | 'readiness' | 'startup'
 
-export function probeFaults(
-  faults: FieldErrors,
+export function validateProbe(
+  errors: FieldErrors,
   path: string,
   probe: Probe | undefined,
   kind: ProbeKind,
   graceSeconds: number | undefined,
 ): void {
   if (!probe) return
-  handlerFaults(faults, path, probe, graceSeconds)
-  faults.nonNegative(`${path}.initialDelaySeconds`, probe.initialDelaySeconds)
-  faults.nonNegative(`${path}.timeoutSeconds`, probe.timeoutSeconds)
-  faults.nonNegative(`${path}.periodSeconds`, probe.periodSeconds)
-  faults.nonNegative(`${path}.successThreshold`, probe.successThreshold)
-  faults.nonNegative(`${path}.failureThreshold`, probe.failureThreshold)
+  validateHandler(errors, path, probe, graceSeconds)
+  errors.nonNegative(`${path}.initialDelaySeconds`, probe.initialDelaySeconds)
+  errors.nonNegative(`${path}.timeoutSeconds`, probe.timeoutSeconds)
+  errors.nonNegative(`${path}.periodSeconds`, probe.periodSeconds)
+  errors.nonNegative(`${path}.successThreshold`, probe.successThreshold)
+  errors.nonNegative(`${path}.failureThreshold`, probe.failureThreshold)
   const { terminationGracePeriodSeconds: grace, successThreshold } = probe
-  if (grace !== undefined && grace <= 0) faults.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must be greater than 0')
+  if (grace !== undefined && grace <= 0) errors.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must be greater than 0')
   if (kind === 'readiness') {
-    if (grace !== undefined) faults.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must not be set for readinessProbes')
-  } else if (successThreshold !== 1) faults.invalid(`${path}.successThreshold`, successThreshold, 'must be 1')
+    if (grace !== undefined) errors.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must not be set for readinessProbes')
+  } else if (successThreshold !== 1) errors.invalid(`${path}.successThreshold`, successThreshold, 'must be 1')
 }
 
-export function lifecycleFaults(
-  faults: FieldErrors,
+export function validateLifecycle(
+  errors: FieldErrors,
   path: string,
   lifecycle: Lifecycle | undefined,
   graceSeconds: number | undefined,
 ): void {
-  if (lifecycle?.postStart) handlerFaults(faults, `${path}.postStart`, lifecycle.postStart, graceSeconds)
-  if (lifecycle?.preStop) handlerFaults(faults, `${path}.preStop`, lifecycle.preStop, graceSeconds)
+  if (lifecycle?.postStart) validateHandler(errors, `${path}.postStart`, lifecycle.postStart, graceSeconds)
+  if (lifecycle?.preStop) validateHandler(errors, `${path}.preStop`, lifecycle.preStop, graceSeconds)
 }
 
 interface Handler {
@@ -204,30 +204,30 @@ interface Handler {
 }
 
 /** Requires exactly one handler. If there are several, it validates the first and rejects the others. */
-function handlerFaults(faults: FieldErrors, path: string, handler: Handler, graceSeconds: number | undefined): void {
+function validateHandler(errors: FieldErrors, path: string, handler: Handler, graceSeconds: number | undefined): void {
   const { exec, httpGet, tcpSocket, grpc, sleep } = handler
   let found = false
   const isFirst = (name: keyof Handler) => {
-    if (found) faults.forbidden(`${path}.${name}`, 'may not specify more than 1 handler type')
+    if (found) errors.forbidden(`${path}.${name}`, 'may not specify more than 1 handler type')
     const first = !found
     found = true
     return first
   }
-  if (exec && isFirst('exec') && !exec.command?.length) faults.required(`${path}.exec.command`)
-  if (httpGet && isFirst('httpGet')) httpGetFaults(faults, `${path}.httpGet`, httpGet)
-  if (tcpSocket && isFirst('tcpSocket')) mustBePortOrName(faults, `${path}.tcpSocket.port`, tcpSocket.port)
-  if (grpc && isFirst('grpc')) mustBePort(faults, `${path}.grpc.port`, grpc.port ?? 0)
+  if (exec && isFirst('exec') && !exec.command?.length) errors.required(`${path}.exec.command`)
+  if (httpGet && isFirst('httpGet')) validateHttpGet(errors, `${path}.httpGet`, httpGet)
+  if (tcpSocket && isFirst('tcpSocket')) mustBePortOrName(errors, `${path}.tcpSocket.port`, tcpSocket.port)
+  if (grpc && isFirst('grpc')) mustBePort(errors, `${path}.grpc.port`, grpc.port ?? 0)
   if (sleep && isFirst('sleep') && graceSeconds !== undefined) {
     const seconds = sleep.seconds ?? 0
     if (seconds < 0 || seconds > graceSeconds)
-      faults.invalid(`${path}.sleep`, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`)
+      errors.invalid(`${path}.sleep`, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`)
   }
-  if (!found) faults.required(path, 'must specify a handler type')
+  if (!found) errors.required(path, 'must specify a handler type')
 }
 
-function httpGetFaults(faults: FieldErrors, path: string, { path: url, port, scheme, httpHeaders = [] }: HTTPGetAction): void {
-  if (!url) faults.required(`${path}.path`)
-  mustBePortOrName(faults, `${path}.port`, port)
-  if (!schemes.has(scheme ?? '')) faults.notSupported(`${path}.scheme`, scheme, schemes)
-  for (const { name = '' } of httpHeaders) if (!isHeaderName(name)) faults.invalid(`${path}.httpHeaders`, name, headerNameDetail)
+function validateHttpGet(errors: FieldErrors, path: string, { path: url, port, scheme, httpHeaders = [] }: HTTPGetAction): void {
+  if (!url) errors.required(`${path}.path`)
+  mustBePortOrName(errors, `${path}.port`, port)
+  if (!schemes.has(scheme ?? '')) errors.notSupported(`${path}.scheme`, scheme, schemes)
+  for (const { name = '' } of httpHeaders) if (!isHeaderName(name)) errors.invalid(`${path}.httpHeaders`, name, headerNameDetail)
 }

@@ -10,9 +10,9 @@ import type {
 } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeLabel, mustBeRelativePath, stepsBack } from '../names.js'
-import { requirementsFaults } from '../resources.js'
-import { envFaults, envFromFaults, lifecycleFaults, portsFaults, probeFaults } from './container-parts.js'
-import { containerSecurityFaults } from './security-context.js'
+import { validateRequirements } from '../resources.js'
+import { validateEnv, validateEnvFrom, validateLifecycle, validatePorts, validateProbe } from './container-parts.js'
+import { validateContainerSecurity } from './security-context.js'
 
 export interface ContainersContext {
   readonly spec: PodSpec
@@ -36,49 +36,49 @@ const restartRulesMax = 20
 
 type Common = Omit<Container, 'name'> & { readonly name?: string }
 
-export function containersFaults(faults: FieldErrors, path: string, context: ContainersContext): void {
+export function validateContainers(errors: FieldErrors, path: string, context: ContainersContext): void {
   const { spec } = context
   const containers = spec.containers ?? []
-  if (containers.length === 0) return faults.required(path)
+  if (containers.length === 0) return errors.required(path)
   const names = new Set<string>()
   for (let i = 0; i < containers.length; i++) {
     const container = containers[i] as Container
     const at = `${path}[${i}]`
-    commonFaults(faults, at, container, context)
-    restartRulesFaults(faults, at, container)
+    validateCommon(errors, at, container, context)
+    validateRestartRules(errors, at, container)
     const name = container.name ?? ''
-    if (names.has(name)) faults.duplicate(`${at}.name`, name)
+    if (names.has(name)) errors.duplicate(`${at}.name`, name)
     names.add(name)
-    validateProbesAndLifecycle(faults, at, container, spec)
+    validateProbesAndLifecycle(errors, at, container, spec)
   }
-  hostPortFaults(faults, path, containers)
+  validateHostPort(errors, path, containers)
 }
 
-export function initContainersFaults(faults: FieldErrors, path: string, context: ContainersContext): void {
+export function validateInitContainers(errors: FieldErrors, path: string, context: ContainersContext): void {
   const { spec } = context
   const { initContainers, containers } = spec
   if (!initContainers || initContainers.length === 0) return
   const names = new Set((containers ?? []).map(({ name }) => name))
   for (const [i, container] of initContainers.entries()) {
     const at = `${path}[${i}]`
-    commonFaults(faults, at, container, context)
-    if (container.restartPolicy !== undefined) restartRulesFaults(faults, at, container)
-    else if (container.restartPolicyRules?.length) faults.required(`${at}.restartPolicy`, restartPolicyDetail)
-    if (names.has(container.name)) faults.duplicate(`${at}.name`, container.name)
+    validateCommon(errors, at, container, context)
+    if (container.restartPolicy !== undefined) validateRestartRules(errors, at, container)
+    else if (container.restartPolicyRules?.length) errors.required(`${at}.restartPolicy`, restartPolicyDetail)
+    if (names.has(container.name)) errors.duplicate(`${at}.name`, container.name)
     else if (container.name) names.add(container.name)
-    hostPortFaults(faults, path, [container])
-    if (container.restartPolicy === 'Always') validateProbesAndLifecycle(faults, at, container, spec)
-    else validateInitContainerFields(faults, at, container)
+    validateHostPort(errors, path, [container])
+    if (container.restartPolicy === 'Always') validateProbesAndLifecycle(errors, at, container, spec)
+    else validateInitContainerFields(errors, at, container)
   }
 }
 
 /** A non-sidecar init container cannot have probes, lifecycle hooks or a resize policy that restarts it. */
-function validateInitContainerFields(faults: FieldErrors, path: string, container: Container): void {
+function validateInitContainerFields(errors: FieldErrors, path: string, container: Container): void {
   for (const member of ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const)
-    if (container[member]) faults.forbidden(`${path}.${member}`, 'may not be set for init containers without restartPolicy=Always')
+    if (container[member]) errors.forbidden(`${path}.${member}`, 'may not be set for init containers without restartPolicy=Always')
   for (const [i, { restartPolicy }] of (container.resizePolicy ?? []).entries())
     if (restartPolicy === 'RestartContainer')
-      faults.invalid(
+      errors.invalid(
         `${path}.resizePolicy[${i}].restartPolicy`,
         restartPolicy,
         "must not be set to 'RestartContainer' for non-sidecar initContainers",
@@ -98,24 +98,24 @@ const notEphemeral = [
   'restartPolicyRules',
 ] as const
 
-export function ephemeralContainersFaults(faults: FieldErrors, path: string, context: ContainersContext): void {
+export function validateEphemeralContainers(errors: FieldErrors, path: string, context: ContainersContext): void {
   const { ephemeralContainers, containers, initContainers } = context.spec
   if (!ephemeralContainers || ephemeralContainers.length === 0) return
   const others = new Set([...(containers ?? []), ...(initContainers ?? [])].map(({ name }) => name))
   const all = new Set(others)
   for (const [i, container] of ephemeralContainers.entries()) {
     const at = `${path}[${i}]`
-    commonFaults(faults, at, container as Common, context)
-    paddedImageFaults(faults, at, container.image)
-    if (all.has(container.name)) faults.duplicate(`${at}.name`, container.name)
+    validateCommon(errors, at, container as Common, context)
+    validatePaddedImage(errors, at, container.image)
+    if (all.has(container.name)) errors.duplicate(`${at}.name`, container.name)
     all.add(container.name)
     if (container.targetContainerName && !others.has(container.targetContainerName))
-      faults.notFound(`${at}.targetContainerName`, container.targetContainerName)
+      errors.notFound(`${at}.targetContainerName`, container.targetContainerName)
     for (const member of notEphemeral)
-      if (isSet(container, member)) faults.forbidden(`${at}.${member}`, 'cannot be set for an Ephemeral Container')
+      if (isSet(container, member)) errors.forbidden(`${at}.${member}`, 'cannot be set for an Ephemeral Container')
     for (const [j, { subPath, subPathExpr }] of (container.volumeMounts ?? []).entries()) {
-      if (subPath) faults.forbidden(`${at}.volumeMounts[${j}].subPath`, 'cannot be set for an Ephemeral Container')
-      if (subPathExpr) faults.forbidden(`${at}.volumeMounts[${j}].subPathExpr`, 'cannot be set for an Ephemeral Container')
+      if (subPath) errors.forbidden(`${at}.volumeMounts[${j}].subPath`, 'cannot be set for an Ephemeral Container')
+      if (subPathExpr) errors.forbidden(`${at}.volumeMounts[${j}].subPathExpr`, 'cannot be set for an Ephemeral Container')
     }
   }
 }
@@ -128,49 +128,49 @@ function isSet(container: object, member: string): boolean {
 }
 
 /** Rejects whitespace around image names. This applies to pods but not to templates. */
-export function paddedImagesFaults(
-  faults: FieldErrors,
+export function validatePaddedImages(
+  errors: FieldErrors,
   path: string,
   containers: readonly (Container | EphemeralContainer)[] | undefined,
 ): void {
-  for (let i = 0; i < (containers?.length ?? 0); i++) paddedImageFaults(faults, `${path}[${i}]`, containers?.[i]?.image)
+  for (let i = 0; i < (containers?.length ?? 0); i++) validatePaddedImage(errors, `${path}[${i}]`, containers?.[i]?.image)
 }
 
-function paddedImageFaults(faults: FieldErrors, path: string, image: string | undefined): void {
-  if (image && image !== image.trim()) faults.invalid(`${path}.image`, image, 'must not have leading or trailing whitespace')
+function validatePaddedImage(errors: FieldErrors, path: string, image: string | undefined): void {
+  if (image && image !== image.trim()) errors.invalid(`${path}.image`, image, 'must not have leading or trailing whitespace')
 }
 
 function validateProbesAndLifecycle(
-  faults: FieldErrors,
+  errors: FieldErrors,
   path: string,
   container: Container,
   { terminationGracePeriodSeconds: grace }: PodSpec,
 ): void {
-  lifecycleFaults(faults, `${path}.lifecycle`, container.lifecycle, grace)
-  probeFaults(faults, `${path}.livenessProbe`, container.livenessProbe, 'liveness', grace)
-  probeFaults(faults, `${path}.readinessProbe`, container.readinessProbe, 'readiness', grace)
-  probeFaults(faults, `${path}.startupProbe`, container.startupProbe, 'startup', grace)
+  validateLifecycle(errors, `${path}.lifecycle`, container.lifecycle, grace)
+  validateProbe(errors, `${path}.livenessProbe`, container.livenessProbe, 'liveness', grace)
+  validateProbe(errors, `${path}.readinessProbe`, container.readinessProbe, 'readiness', grace)
+  validateProbe(errors, `${path}.startupProbe`, container.startupProbe, 'startup', grace)
 }
 
-function commonFaults(faults: FieldErrors, path: string, container: Common, context: ContainersContext): void {
+function validateCommon(errors: FieldErrors, path: string, container: Common, context: ContainersContext): void {
   const { spec, volumes, claimNames, hostUsers } = context
-  if (!container.name) faults.required(`${path}.name`)
-  else mustBeLabel(faults, `${path}.name`, container.name)
-  if (!container.image) faults.required(`${path}.image`)
-  faults.word(`${path}.terminationMessagePolicy`, container.terminationMessagePolicy, messagePolicies)
-  portsFaults(faults, `${path}.ports`, container.ports)
-  envFaults(faults, `${path}.env`, container.env)
-  envFromFaults(faults, `${path}.envFrom`, container.envFrom)
-  mountsFaults(faults, `${path}.volumeMounts`, container, volumes)
-  devicesFaults(faults, `${path}.volumeDevices`, container, volumes)
-  faults.word(`${path}.imagePullPolicy`, container.imagePullPolicy, pullPolicies)
-  requirementsFaults(faults, `${path}.resources`, container.resources, { claimNames })
-  resizePolicyFaults(faults, `${path}.resizePolicy`, container.resizePolicy, spec.restartPolicy)
-  containerSecurityFaults(faults, `${path}.securityContext`, container.securityContext, hostUsers)
+  if (!container.name) errors.required(`${path}.name`)
+  else mustBeLabel(errors, `${path}.name`, container.name)
+  if (!container.image) errors.required(`${path}.image`)
+  errors.word(`${path}.terminationMessagePolicy`, container.terminationMessagePolicy, messagePolicies)
+  validatePorts(errors, `${path}.ports`, container.ports)
+  validateEnv(errors, `${path}.env`, container.env)
+  validateEnvFrom(errors, `${path}.envFrom`, container.envFrom)
+  validateMounts(errors, `${path}.volumeMounts`, container, volumes)
+  validateDevices(errors, `${path}.volumeDevices`, container, volumes)
+  errors.word(`${path}.imagePullPolicy`, container.imagePullPolicy, pullPolicies)
+  validateRequirements(errors, `${path}.resources`, container.resources, { claimNames })
+  validateResizePolicy(errors, `${path}.resizePolicy`, container.resizePolicy, spec.restartPolicy)
+  validateContainerSecurity(errors, `${path}.securityContext`, container.securityContext, hostUsers)
 }
 
-function resizePolicyFaults(
-  faults: FieldErrors,
+function validateResizePolicy(
+  errors: FieldErrors,
   path: string,
   policies: readonly ContainerResizePolicy[] | undefined,
   podPolicy: string | undefined,
@@ -178,37 +178,37 @@ function resizePolicyFaults(
   if (!policies) return
   const seen = new Set<string>()
   for (const [i, { resourceName = '', restartPolicy = '' }] of policies.entries()) {
-    if (seen.has(resourceName)) faults.duplicate(`${path}[${i}]`, resourceName)
+    if (seen.has(resourceName)) errors.duplicate(`${path}[${i}]`, resourceName)
     seen.add(resourceName)
-    faults.word(path, resourceName, resizeResources)
-    faults.word(path, restartPolicy, resizePolicies)
+    errors.word(path, resourceName, resizeResources)
+    errors.word(path, restartPolicy, resizePolicies)
     if (podPolicy === 'Never' && restartPolicy !== 'NotRequired')
-      faults.invalid(path, restartPolicy, "must be 'NotRequired' when pod `restartPolicy` is 'Never'")
+      errors.invalid(path, restartPolicy, "must be 'NotRequired' when pod `restartPolicy` is 'Never'")
   }
 }
 
 /** KEP-5307, KEP-5532: containers may have a restart policy of their own, with rules by exit code. */
-function restartRulesFaults(faults: FieldErrors, path: string, container: Container): void {
+function validateRestartRules(errors: FieldErrors, path: string, container: Container): void {
   const { restartPolicy, restartPolicyRules: rules = [] } = container
-  if (restartPolicy !== undefined) faults.optionalWord(`${path}.restartPolicy`, restartPolicy, restartPolicies)
-  else if (rules.length > 0) faults.required(`${path}.restartPolicy`, restartPolicyDetail)
+  if (restartPolicy !== undefined) errors.optionalWord(`${path}.restartPolicy`, restartPolicy, restartPolicies)
+  else if (rules.length > 0) errors.required(`${path}.restartPolicy`, restartPolicyDetail)
   if (rules.length === 0) return
-  if (rules.length > restartRulesMax) faults.tooMany(`${path}.restartPolicyRules`, rules.length, restartRulesMax)
+  if (rules.length > restartRulesMax) errors.tooMany(`${path}.restartPolicyRules`, rules.length, restartRulesMax)
   for (const [i, { action, exitCodes }] of rules.entries()) {
     const at = `${path}.restartPolicyRules[${i}]`
-    faults.optionalWord(`${at}.action`, action ?? '', restartActions)
+    errors.optionalWord(`${at}.action`, action ?? '', restartActions)
     if (!exitCodes) {
-      faults.required(`${at}.exitCodes`, 'must be specified')
+      errors.required(`${at}.exitCodes`, 'must be specified')
       continue
     }
-    faults.optionalWord(`${at}.exitCodes.operator`, exitCodes.operator ?? '', exitOperators)
+    errors.optionalWord(`${at}.exitCodes.operator`, exitCodes.operator ?? '', exitOperators)
     const count = exitCodes.values?.length ?? 0
-    if (count > exitCodesMax) faults.tooMany(`${at}.exitCodes.values`, count, exitCodesMax)
+    if (count > exitCodesMax) errors.tooMany(`${at}.exitCodes.values`, count, exitCodesMax)
   }
 }
 
 /** Rejects duplicate host ports. */
-function hostPortFaults(faults: FieldErrors, path: string, containers: readonly Container[]): void {
+function validateHostPort(errors: FieldErrors, path: string, containers: readonly Container[]): void {
   let taken: Set<string> | undefined
   for (let i = 0; i < containers.length; i++) {
     const ports = containers[i]?.ports
@@ -217,13 +217,13 @@ function hostPortFaults(faults: FieldErrors, path: string, containers: readonly 
       if (hostPort === 0) continue
       const key = `${protocol}/${hostIP}/${hostPort}`
       taken ??= new Set()
-      if (taken.has(key)) faults.duplicate(`${path}[${i}].ports[${j}].hostPort`, key)
+      if (taken.has(key)) errors.duplicate(`${path}[${i}].ports[${j}].hostPort`, key)
       taken.add(key)
     }
   }
 }
 
-function mountsFaults(faults: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
+function validateMounts(errors: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const mounts = container.volumeMounts
   if (!mounts) return
   const points = new Set<string>()
@@ -236,39 +236,39 @@ function mountsFaults(faults: FieldErrors, path: string, container: Common, volu
     const mount = mounts[i] as VolumeMount
     const { name = '', mountPath = '', subPath, subPathExpr } = mount
     const at = `${path}[${i}]`
-    if (name === '') faults.required(`${at}.name`)
-    if (!volumes.has(name)) faults.notFound(`${at}.name`, name)
-    if (mountPath === '') faults.required(`${at}.mountPath`)
-    if (points.has(mountPath)) faults.invalid(`${at}.mountPath`, mountPath, 'must be unique')
+    if (name === '') errors.required(`${at}.name`)
+    if (!volumes.has(name)) errors.notFound(`${at}.name`, name)
+    if (mountPath === '') errors.required(`${at}.mountPath`)
+    if (points.has(mountPath)) errors.invalid(`${at}.mountPath`, mountPath, 'must be unique')
     points.add(mountPath)
-    if (devices?.names.has(name)) faults.invalid(`${at}.name`, name, 'must not already exist in volumeDevices')
-    if (devices?.paths.has(mountPath)) faults.invalid(`${at}.mountPath`, mountPath, 'must not already exist as a path in volumeDevices')
+    if (devices?.names.has(name)) errors.invalid(`${at}.name`, name, 'must not already exist in volumeDevices')
+    if (devices?.paths.has(mountPath)) errors.invalid(`${at}.mountPath`, mountPath, 'must not already exist as a path in volumeDevices')
     // Upstream reports these without the index of the mount.
-    if (subPath) mustBeRelativePath(faults, `${path}.subPath`, subPath)
+    if (subPath) mustBeRelativePath(errors, `${path}.subPath`, subPath)
     if (subPathExpr) {
-      if (subPath) faults.invalid(`${at}.subPathExpr`, subPathExpr, 'subPathExpr and subPath are mutually exclusive')
-      mustBeRelativePath(faults, `${path}.subPathExpr`, subPathExpr)
+      if (subPath) errors.invalid(`${at}.subPathExpr`, subPathExpr, 'subPathExpr and subPath are mutually exclusive')
+      mustBeRelativePath(errors, `${path}.subPathExpr`, subPathExpr)
     }
-    propagationFaults(faults, path, mount, container)
+    validatePropagation(errors, path, mount, container)
   }
 }
 
-function propagationFaults(faults: FieldErrors, path: string, mount: VolumeMount, container: Common): void {
+function validatePropagation(errors: FieldErrors, path: string, mount: VolumeMount, container: Common): void {
   const { mountPropagation: propagation, recursiveReadOnly: recursion } = mount
   if (propagation !== undefined) {
-    if (!propagations.has(propagation)) faults.notSupported(`${path}.mountPropagation`, propagation, propagations)
+    if (!propagations.has(propagation)) errors.notSupported(`${path}.mountPropagation`, propagation, propagations)
     if (propagation === 'Bidirectional' && container.securityContext?.privileged !== true)
-      faults.forbidden(`${path}.mountPropagation`, 'Bidirectional mount propagation is available only to privileged containers')
+      errors.forbidden(`${path}.mountPropagation`, 'Bidirectional mount propagation is available only to privileged containers')
   }
   if (recursion === undefined || recursion === 'Disabled') return
   const at = `${path}.recursiveReadOnly`
-  if (!recursions.has(recursion)) return faults.notSupported(at, recursion, recursions)
-  if (!mount.readOnly) faults.forbidden(at, 'may only be specified when readOnly is true')
+  if (!recursions.has(recursion)) return errors.notSupported(at, recursion, recursions)
+  if (!mount.readOnly) errors.forbidden(at, 'may only be specified when readOnly is true')
   if (propagation !== undefined && propagation !== 'None')
-    faults.forbidden(at, 'may only be specified when mountPropagation is None or not specified')
+    errors.forbidden(at, 'may only be specified when mountPropagation is None or not specified')
 }
 
-function devicesFaults(faults: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
+function validateDevices(errors: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const devices = container.volumeDevices
   if (!devices) return
   const mountNames = new Set(container.volumeMounts?.map(({ name }) => name))
@@ -279,17 +279,17 @@ function devicesFaults(faults: FieldErrors, path: string, container: Common, vol
     const { name = '', devicePath = '' } = devices[i] as VolumeDevice
     const at = `${path}[${i}]`
     const volume = volumes.get(name)
-    if (name === '') faults.required(`${at}.name`)
-    if (names.has(name)) faults.invalid(`${at}.name`, name, 'must be unique')
-    if (!volume) faults.notFound(`${at}.name`, name)
+    if (name === '') errors.required(`${at}.name`)
+    if (names.has(name)) errors.invalid(`${at}.name`, name, 'must be unique')
+    if (!volume) errors.notFound(`${at}.name`, name)
     else if (!volume.persistentVolumeClaim && !volume.ephemeral)
-      faults.invalid(`${at}.name`, name, 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode')
-    if (devicePath === '') faults.required(`${at}.devicePath`)
-    if (paths.has(devicePath)) faults.invalid(`${at}.devicePath`, devicePath, 'must be unique')
-    if (stepsBack(devicePath)) faults.invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')")
+      errors.invalid(`${at}.name`, name, 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode')
+    if (devicePath === '') errors.required(`${at}.devicePath`)
+    if (paths.has(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, 'must be unique')
+    if (stepsBack(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')")
     else paths.add(devicePath)
-    if (mountNames.has(name)) faults.invalid(`${at}.name`, name, 'must not already exist in volumeMounts')
-    if (mountPaths.has(devicePath)) faults.invalid(`${at}.devicePath`, devicePath, 'must not already exist as a path in volumeMounts')
+    if (mountNames.has(name)) errors.invalid(`${at}.name`, name, 'must not already exist in volumeMounts')
+    if (mountPaths.has(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, 'must not already exist as a path in volumeMounts')
     if (name) names.add(name)
   }
 }

@@ -27,10 +27,10 @@ it('legacy events need only a matching namespace, and events with eventTime need
 
 it('events.k8s.io/v1 requires the new fields and allows only the series to change', () => {
   const errorsOf = (now: Event, old?: Event) => {
-    const faults = new FieldErrors()
-    if (old) newEventRules.update(faults, now, old)
-    else newEventRules.create(faults, now)
-    return faults.list.map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
+    const errors = new FieldErrors()
+    if (old) newEventRules.update(errors, now, old)
+    else newEventRules.create(errors, now)
+    return errors.list.map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
   }
   expect(errorsOf(event())).toEqual(['Required eventTime', 'Invalid type'])
   expect(errorsOf(event({ ...full, count: 1 }))).toEqual(['Invalid count'])

@@ -10,41 +10,41 @@ const messageLengthMax = 1024
 const types = new Set(['Normal', 'Warning'])
 
 /** An event belongs in its object's namespace, or in "default" for a cluster-scoped object. */
-function validateEventNamespace(faults: FieldErrors, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
+function validateEventNamespace(errors: FieldErrors, { metadata: { namespace = '' }, involvedObject, eventTime }: Event): void {
   const about = involvedObject?.namespace ?? ''
   const isRight = eventTime
     ? about !== '' || namespace === 'default' || namespace === 'kube-system'
     : about === namespace || (about === '' && namespace === 'default')
-  if (!isRight) faults.invalid('involvedObject.namespace', about, 'does not match event.namespace')
+  if (!isRight) errors.invalid('involvedObject.namespace', about, 'does not match event.namespace')
 }
 
-function eventFaults(faults: FieldErrors, event: Event, controllerPath: string): void {
-  validateEventNamespace(faults, event)
+function validateEvent(errors: FieldErrors, event: Event, controllerPath: string): void {
+  validateEventNamespace(errors, event)
   if (!event.eventTime) return
   const { reportingComponent: controller = '', message = '' } = event
-  if (controller === '') faults.required(controllerPath)
-  if (!isQualifiedName(controller)) mustBeQualified(faults, controllerPath, controller)
+  if (controller === '') errors.required(controllerPath)
+  if (!isQualifiedName(controller)) mustBeQualified(errors, controllerPath, controller)
   for (const name of ['reportingInstance', 'action', 'reason'] as const) {
     const value = event[name] ?? ''
-    if (value === '') faults.required(name)
-    if (utf8Length(value) > lengthMax) faults.invalid(name, value, `can have at most ${lengthMax} characters`)
+    if (value === '') errors.required(name)
+    if (utf8Length(value) > lengthMax) errors.invalid(name, value, `can have at most ${lengthMax} characters`)
   }
-  if (utf8Length(message) > messageLengthMax) faults.invalid('message', message, `can have at most ${messageLengthMax} characters`)
+  if (utf8Length(message) > messageLengthMax) errors.invalid('message', message, `can have at most ${messageLengthMax} characters`)
 }
 
-const coreFaults = (faults: FieldErrors, event: Event) => eventFaults(faults, event, 'reportingComponent')
+const validateCore = (errors: FieldErrors, event: Event) => validateEvent(errors, event, 'reportingComponent')
 
-export const eventRules: KindRules<Event> = { create: coreFaults, update: coreFaults }
+export const eventRules: KindRules<Event> = { create: validateCore, update: validateCore }
 
-function seriesFaults(faults: FieldErrors, { series }: Event): void {
+function validateSeries(errors: FieldErrors, { series }: Event): void {
   if (!series) return
-  if ((series.count ?? 0) < 2) faults.invalid('series.count', series.count ?? 0, 'should be at least 2')
-  if (!series.lastObservedTime) faults.required('series.lastObservedTime')
+  if ((series.count ?? 0) < 2) errors.invalid('series.count', series.count ?? 0, 'should be at least 2')
+  if (!series.lastObservedTime) errors.required('series.lastObservedTime')
 }
 
 /** Rejects the legacy fields that events.k8s.io/v1 has deprecated. */
-function validateLegacyFieldsUnset(faults: FieldErrors, { firstTimestamp, lastTimestamp, count, source }: Event): void {
-  const unset = (path: string, value: unknown) => value && faults.invalid(path, value, 'needs to be unset')
+function validateLegacyFieldsUnset(errors: FieldErrors, { firstTimestamp, lastTimestamp, count, source }: Event): void {
+  const unset = (path: string, value: unknown) => value && errors.invalid(path, value, 'needs to be unset')
   unset('firstTimestamp', firstTimestamp)
   unset('lastTimestamp', lastTimestamp)
   unset('count', count)
@@ -62,18 +62,18 @@ const fixed: readonly (readonly [member: keyof Event, path?: string])[] = [
 
 /** The rules for events written through events.k8s.io/v1. They run on the stored core/v1 form. */
 export const newEventRules: KindRules<Event> = {
-  create(faults, event) {
-    eventFaults(faults, event, 'reportingController')
-    seriesFaults(faults, event)
-    if (!event.eventTime) faults.required('eventTime')
+  create(errors, event) {
+    validateEvent(errors, event, 'reportingController')
+    validateSeries(errors, event)
+    if (!event.eventTime) errors.required('eventTime')
     const { type = '' } = event
-    if (!types.has(type)) faults.invalid('type', type, `has invalid value: ${type}`)
-    validateLegacyFieldsUnset(faults, event)
+    if (!types.has(type)) errors.invalid('type', type, `has invalid value: ${type}`)
+    validateLegacyFieldsUnset(errors, event)
   },
-  update(faults, event, old) {
-    eventFaults(faults, event, 'reportingController')
-    if (!sameJson(event.series, old.series)) seriesFaults(faults, event)
+  update(errors, event, old) {
+    validateEvent(errors, event, 'reportingController')
+    if (!sameJson(event.series, old.series)) validateSeries(errors, event)
     for (const [member, path = member] of fixed)
-      if (!sameJson(event[member] || null, old[member] || null)) faults.invalid(path, event[member] ?? null, immutable)
+      if (!sameJson(event[member] || null, old[member] || null)) errors.invalid(path, event[member] ?? null, immutable)
   },
 }

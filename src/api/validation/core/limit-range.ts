@@ -4,46 +4,46 @@ import { amountOf } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
 import { sameRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
-import { containerResourceNameFaults, isHugePages, isNativeResource, resourceNameFaults } from '../resources.js'
+import { validateContainerResourceName, isHugePages, isNativeResource, validateResourceName } from '../resources.js'
 
 const types = new Set(['Container', 'PersistentVolumeClaim', 'Pod'])
 const unit = 1_000_000_000n
 
-function limitRangeFaults(faults: FieldErrors, { spec }: LimitRange): void {
+function validateLimitRange(errors: FieldErrors, { spec }: LimitRange): void {
   const seen = new Set<string>()
   for (const [i, item] of (spec?.limits ?? []).entries()) {
     const at = `spec.limits[${i}]`
     const type = item.type ?? ''
-    if (!isQualifiedName(type)) mustBeQualified(faults, `${at}.type`, type)
-    else if (!type.includes('/') && !types.has(type)) faults.invalid(`${at}.type`, type, 'must be a standard limit type or fully qualified')
-    if (seen.has(type)) faults.duplicate(`${at}.type`, type)
+    if (!isQualifiedName(type)) mustBeQualified(errors, `${at}.type`, type)
+    else if (!type.includes('/') && !types.has(type)) errors.invalid(`${at}.type`, type, 'must be a standard limit type or fully qualified')
+    if (seen.has(type)) errors.duplicate(`${at}.type`, type)
     seen.add(type)
-    itemFaults(faults, at, item)
+    validateItem(errors, at, item)
   }
 }
 
-function itemFaults(faults: FieldErrors, path: string, item: LimitRangeItem): void {
+function validateItem(errors: FieldErrors, path: string, item: LimitRangeItem): void {
   const { type, min = {}, max = {}, maxLimitRequestRatio = {} } = item
   const isPod = type === 'Pod'
-  const nameRule = isPod || type === 'Container' ? containerResourceNameFaults : resourceNameFaults
+  const nameRule = isPod || type === 'Container' ? validateContainerResourceName : validateResourceName
   const names = new Set<string>()
   const kinds = isPod
     ? (['max', 'min', 'maxLimitRequestRatio'] as const)
     : (['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const)
   for (const kind of kinds)
     for (const name in item[kind]) {
-      nameRule(faults, `${path}.${kind}[${name}]`, name)
+      nameRule(errors, `${path}.${kind}[${name}]`, name)
       names.add(name)
     }
   if (isPod)
     for (const kind of ['default', 'defaultRequest'] as const)
-      if (Object.keys(item[kind] ?? {}).length > 0) faults.forbidden(`${path}.${kind}`, "may not be specified when `type` is 'Pod'")
+      if (Object.keys(item[kind] ?? {}).length > 0) errors.forbidden(`${path}.${kind}`, "may not be specified when `type` is 'Pod'")
   if (type === 'PersistentVolumeClaim' && min['storage'] === undefined && max['storage'] === undefined)
-    faults.required(`${path}.limits`, 'either minimum or maximum storage value is required, but neither was provided')
-  for (const name of names) boundsFaults(faults, path, name, isPod ? { min, max, maxLimitRequestRatio } : item)
+    errors.required(`${path}.limits`, 'either minimum or maximum storage value is required, but neither was provided')
+  for (const name of names) validateBounds(errors, path, name, isPod ? { min, max, maxLimitRequestRatio } : item)
 }
 
-function boundsFaults(faults: FieldErrors, path: string, name: string, item: Omit<LimitRangeItem, 'type'>): void {
+function validateBounds(errors: FieldErrors, path: string, name: string, item: Omit<LimitRangeItem, 'type'>): void {
   const of = (kind: 'min' | 'max' | 'default' | 'defaultRequest' | 'maxLimitRequestRatio') => {
     const text = item[kind]?.[name]
     return text === undefined ? undefined : amountOf(text).nanos
@@ -51,7 +51,7 @@ function boundsFaults(faults: FieldErrors, path: string, name: string, item: Omi
   const [min, max, byDefault, request, ratio] = [of('min'), of('max'), of('default'), of('defaultRequest'), of('maxLimitRequestRatio')]
   const above = (low: bigint | undefined, high: bigint | undefined) => low !== undefined && high !== undefined && low > high
   const text = (kind: keyof typeof item) => item[kind]?.[name] ?? ''
-  const reject = (kind: keyof typeof item, detail: string, value = text(kind)) => faults.invalid(`${path}.${kind}[${name}]`, value, detail)
+  const reject = (kind: keyof typeof item, detail: string, value = text(kind)) => errors.invalid(`${path}.${kind}[${name}]`, value, detail)
   const mins = `min value ${text('min')} is greater than`
   const requests = `default request value ${text('defaultRequest')} is greater than`
   if (above(min, max)) reject('min', `${mins} max value ${text('max')}`)
@@ -70,4 +70,4 @@ function boundsFaults(faults: FieldErrors, path: string, name: string, item: Omi
     reject('defaultRequest', `default value ${text('default')} must equal to defaultRequest value ${text('defaultRequest')} in ${name}`)
 }
 
-export const limitRangeRules = sameRules(limitRangeFaults)
+export const limitRangeRules = sameRules(validateLimitRange)

@@ -3,71 +3,71 @@ import type { Node } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeCidr, mustDifferInFamily } from '../names.js'
-import { amountFaults } from '../resources.js'
+import { validateAmount } from '../resources.js'
 import { rangeWarnings } from '../warnings.js'
-import { taintsFaults } from './scheduling-rules.js'
+import { validateTaints } from './scheduling-rules.js'
 
-function amountsFaults(faults: FieldErrors, { status = {} }: Node): void {
+function validateAmounts(errors: FieldErrors, { status = {} }: Node): void {
   for (const kind of ['capacity', 'allocatable'] as const)
-    for (const name in status[kind]) amountFaults(faults, `status.${kind}.${name}`, name, status[kind]?.[name] ?? '')
+    for (const name in status[kind]) validateAmount(errors, `status.${kind}.${name}`, name, status[kind]?.[name] ?? '')
 }
 
 const declaredFeature = /^[A-Z][A-Za-z0-9]*(?:\/[A-Za-z0-9]+)*$/
 
 /** A node's declared features must be sorted and unique (KEP-5328). */
-function declaredFeaturesFaults(faults: FieldErrors, features: readonly string[] | undefined): void {
+function validateDeclaredFeatures(errors: FieldErrors, features: readonly string[] | undefined): void {
   for (const [i, feature] of (features ?? []).entries()) {
     const path = `status.declaredFeatures[${i}]`
     const before = features?.[i - 1]
     const invalid = `invalid feature name ${JSON.stringify(feature)}: must`
-    if (feature.length > 253) faults.invalid(path, feature, `${invalid} be no more than 253 characters`)
+    if (feature.length > 253) errors.invalid(path, feature, `${invalid} be no more than 253 characters`)
     else if (!declaredFeature.test(feature))
-      faults.invalid(
+      errors.invalid(
         path,
         feature,
         `${invalid} start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`,
       )
-    if (feature === before) faults.duplicate(path, feature)
-    else if (before !== undefined && before > feature) faults.invalid(path, feature, 'list must be sorted alphabetically')
+    if (feature === before) errors.duplicate(path, feature)
+    else if (before !== undefined && before > feature) errors.invalid(path, feature, 'list must be sorted alphabetically')
   }
 }
 
-function rangesFaults(faults: FieldErrors, ranges: readonly string[] | undefined): void {
+function validateRanges(errors: FieldErrors, ranges: readonly string[] | undefined): void {
   if (!ranges || ranges.length === 0) return
   const path = 'spec.podCIDRs'
-  for (const [i, range] of ranges.entries()) mustBeCidr(faults, `${path}[${i}]`, range)
-  mustDifferInFamily(faults, path, 'CIDR', ranges, ranges)
+  for (const [i, range] of ranges.entries()) mustBeCidr(errors, `${path}[${i}]`, range)
+  mustDifferInFamily(errors, path, 'CIDR', ranges, ranges)
 }
 
 export const nodeRules: KindRules<Node> = {
-  create(faults, node) {
+  create(errors, node) {
     // Upstream reports taints under metadata.
-    taintsFaults(faults, 'metadata.taints', node.spec?.taints)
-    amountsFaults(faults, node)
-    declaredFeaturesFaults(faults, node.status?.declaredFeatures)
-    rangesFaults(faults, node.spec?.podCIDRs)
+    validateTaints(errors, 'metadata.taints', node.spec?.taints)
+    validateAmounts(errors, node)
+    validateDeclaredFeatures(errors, node.status?.declaredFeatures)
+    validateRanges(errors, node.spec?.podCIDRs)
   },
-  update(faults, node, old) {
+  update(errors, node, old) {
     const [spec = {}, before = {}] = [node.spec, old.spec]
     // On update, upstream also runs its create validation, so some errors appear twice.
-    taintsFaults(faults, 'metadata.taints', spec.taints)
-    amountsFaults(faults, node)
+    validateTaints(errors, 'metadata.taints', spec.taints)
+    validateAmounts(errors, node)
     const [now = [], had = []] = [spec.podCIDRs, before.podCIDRs]
-    rangesFaults(faults, now)
+    validateRanges(errors, now)
     if (had.length > 0 && (now.length !== had.length || had.some((range, i) => range !== now[i])))
-      faults.forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid')
+      errors.forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid')
     if (before.providerID && spec.providerID !== before.providerID)
-      faults.forbidden('spec.providerID', 'node updates may not change providerID except from "" to valid')
-    taintsFaults(faults, 'metadata.taints', spec.taints)
-    if (spec.externalID !== before.externalID) faults.forbidden('spec.externalID', 'may not be updated')
+      errors.forbidden('spec.providerID', 'node updates may not change providerID except from "" to valid')
+    validateTaints(errors, 'metadata.taints', spec.taints)
+    if (spec.externalID !== before.externalID) errors.forbidden('spec.externalID', 'may not be updated')
   },
-  status(faults, node) {
-    amountsFaults(faults, node)
-    declaredFeaturesFaults(faults, node.status?.declaredFeatures)
+  status(errors, node) {
+    validateAmounts(errors, node)
+    validateDeclaredFeatures(errors, node.status?.declaredFeatures)
     const addresses = node.status?.addresses ?? []
     const seen = new Set<string>()
     for (const [i, { type, address }] of addresses.entries()) {
-      if (seen.has(`${type} ${address}`)) faults.duplicate(`status.addresses[${i}]`, { type, address })
+      if (seen.has(`${type} ${address}`)) errors.duplicate(`status.addresses[${i}]`, { type, address })
       seen.add(`${type} ${address}`)
     }
   },

@@ -8,7 +8,7 @@ import type { KindRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
 import { isNativeResource, nonNegativeAmount } from '../resources.js'
 import { hasInvalidValues } from '../selectors.js'
-import { claimSpecFaults, claimWarnings } from './persistent-volume-claim-spec.js'
+import { validateClaimSpec, claimWarnings } from './persistent-volume-claim-spec.js'
 
 const resizeStates = new Set([
   'ControllerResizeInProgress',
@@ -18,29 +18,29 @@ const resizeStates = new Set([
   'NodeResizeInfeasible',
 ])
 
-function claimUpdate(faults: FieldErrors, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
+function claimUpdate(errors: FieldErrors, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
   const [spec = {}, before = {}] = [claim.spec, old.spec]
   const anyApiGroup = [before.dataSource, before.dataSourceRef].some((source) => typeof source?.apiGroup === 'string')
-  claimSpecFaults(faults, 'spec', spec, { anySelectorValue: hasInvalidValues(before.selector), anyApiGroup })
+  validateClaimSpec(errors, 'spec', spec, { anySelectorValue: hasInvalidValues(before.selector), anyApiGroup })
   const [annotation, had] = [
     claim.metadata.annotations?.[betaStorageClassAnnotation],
     old.metadata.annotations?.[betaStorageClassAnnotation],
   ]
   const upgraded = had !== undefined && before.storageClassName === undefined && spec.storageClassName === had
-  if (!upgraded && annotation !== had) faults.invalid(`metadata.annotations.${betaStorageClassAnnotation}`, annotation ?? '', immutable)
+  if (!upgraded && annotation !== had) errors.invalid(`metadata.annotations.${betaStorageClassAnnotation}`, annotation ?? '', immutable)
   const bound = claim.status?.phase === 'Bound'
   if (!sameJson(masked(spec, before, { bound, had }), masked(before, before, { bound, had })))
-    faults.forbidden('spec', 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n')
+    errors.forbidden('spec', 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n')
   const size = amountOf(spec.resources?.requests?.['storage']).nanos
   const oldSize = amountOf(before.resources?.requests?.['storage']).nanos
   // After a failed expansion, the request may shrink, but it must stay above the current capacity (KEP-1790).
   if (size < oldSize && size <= amountOf(old.status?.capacity?.['storage']).nanos)
-    faults.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity')
-  if (spec.volumeMode !== before.volumeMode) faults.invalid('volumeMode', spec.volumeMode ?? null, immutable)
+    errors.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity')
+  if (spec.volumeMode !== before.volumeMode) errors.invalid('volumeMode', spec.volumeMode ?? null, immutable)
   // volumeAttributesClassName can be cleared only until a class has been applied (KEP-3751).
   const isApplied = old.status?.currentVolumeAttributesClassName !== undefined
   if (isApplied && !spec.volumeAttributesClassName && spec.volumeAttributesClassName !== before.volumeAttributesClassName)
-    faults.forbidden(
+    errors.forbidden(
       'spec.volumeAttributesClassName',
       `update to ${spec.volumeAttributesClassName === undefined ? 'nil' : 'empty string'} is forbidden when status.currentVolumeAttributesClassName is not nil`,
     )
@@ -63,27 +63,27 @@ function masked(
   return copy
 }
 
-function statusFaults(faults: FieldErrors, { status = {} }: PersistentVolumeClaim): void {
-  for (const name in status.capacity) nonNegativeAmount(faults, `status.capacity[${name}]`, status.capacity[name] ?? '')
+function validateStatus(errors: FieldErrors, { status = {} }: PersistentVolumeClaim): void {
+  for (const name in status.capacity) nonNegativeAmount(errors, `status.capacity[${name}]`, status.capacity[name] ?? '')
   for (const [name, state] of Object.entries(status.allocatedResourceStatuses ?? {})) {
-    keyFaults(faults, 'status.allocatedResourceStatuses', name)
-    if (!resizeStates.has(state)) faults.notSupported('status.allocatedResourceStatuses', state, resizeStates)
+    validateKey(errors, 'status.allocatedResourceStatuses', name)
+    if (!resizeStates.has(state)) errors.notSupported('status.allocatedResourceStatuses', state, resizeStates)
   }
   for (const [name, amount] of Object.entries(status.allocatedResources ?? {}))
-    if (keyFaults(faults, 'status.allocatedResources', name)) nonNegativeAmount(faults, `status.allocatedResources[${name}]`, amount)
+    if (validateKey(errors, 'status.allocatedResources', name)) nonNegativeAmount(errors, `status.allocatedResources[${name}]`, amount)
 }
 
-function keyFaults(faults: FieldErrors, path: string, name: string): boolean {
-  if (!isQualifiedName(name)) mustBeQualified(faults, path, name)
-  else if (isNativeResource(name) && name !== 'storage') faults.notSupported(path, name, ['storage'])
+function validateKey(errors: FieldErrors, path: string, name: string): boolean {
+  if (!isQualifiedName(name)) mustBeQualified(errors, path, name)
+  else if (isNativeResource(name) && name !== 'storage') errors.notSupported(path, name, ['storage'])
   else return true
   return false
 }
 
 export const persistentVolumeClaimRules: KindRules<PersistentVolumeClaim> = {
-  create: (faults, { spec }) => claimSpecFaults(faults, 'spec', spec ?? {}),
+  create: (errors, { spec }) => validateClaimSpec(errors, 'spec', spec ?? {}),
   update: claimUpdate,
-  status: statusFaults,
+  status: validateStatus,
   warnings({ metadata, spec = {} }) {
     const warnings: string[] = []
     if (metadata.annotations?.[betaStorageClassAnnotation] !== undefined)

@@ -8,25 +8,25 @@ import { FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain, mustNotStepBack } from '../names.js'
 import { positiveAmount } from '../resources.js'
-import { hasInvalidTermValues, nodeSelectorFaults } from '../selectors.js'
+import { hasInvalidTermValues, validateNodeSelector } from '../selectors.js'
 import { nodeTermWarnings, stableLabel } from '../warnings.js'
 import { oldVolumes } from './pod-warnings.js'
-import { accessModesFaults, volumeModes } from './persistent-volume-claim-spec.js'
+import { validateAccessModes, volumeModes } from './persistent-volume-claim-spec.js'
 import {
-  awsElasticBlockStoreFaults,
-  azureDiskFaults,
-  csiDriverNameFaults,
-  fcFaults,
-  flexOptionsFaults,
-  flockerFaults,
-  gcePersistentDiskFaults,
-  hostPathFaults,
-  iscsiFaults,
-  nfsFaults,
-  quobyteFaults,
+  validateAwsElasticBlockStore,
+  validateAzureDisk,
+  validateCsiDriverName,
+  validateFc,
+  validateFlexOptions,
+  validateFlocker,
+  validateGcePersistentDisk,
+  validateHostPath,
+  validateIscsi,
+  validateNfs,
+  validateQuobyte,
   secretNamed,
   type SourceRule,
-  storageOsFaults,
+  validateStorageOs,
   requiredFields,
 } from './volume-sources.js'
 
@@ -36,132 +36,132 @@ type Source<K extends keyof PersistentVolumeSpec> = SourceRule<NonNullable<Persi
 
 /** The sources, in upstream's order. If several are set, the first is validated and the others are forbidden. */
 const rules = {
-  hostPath: hostPathFaults as Source<'hostPath'>,
-  gcePersistentDisk: gcePersistentDiskFaults as Source<'gcePersistentDisk'>,
-  awsElasticBlockStore: awsElasticBlockStoreFaults as Source<'awsElasticBlockStore'>,
-  glusterfs: ((faults, path, source) => {
-    requiredFields<NonNullable<typeof source>>('endpoints', 'path')(faults, path, source, { name: '' })
-    if (source.endpointsNamespace !== undefined) mustBeLabel(faults, `${path}.endpointsNamespace`, source.endpointsNamespace)
+  hostPath: validateHostPath as Source<'hostPath'>,
+  gcePersistentDisk: validateGcePersistentDisk as Source<'gcePersistentDisk'>,
+  awsElasticBlockStore: validateAwsElasticBlockStore as Source<'awsElasticBlockStore'>,
+  glusterfs: ((errors, path, source) => {
+    requiredFields<NonNullable<typeof source>>('endpoints', 'path')(errors, path, source, { name: '' })
+    if (source.endpointsNamespace !== undefined) mustBeLabel(errors, `${path}.endpointsNamespace`, source.endpointsNamespace)
   }) as Source<'glusterfs'>,
-  flocker: flockerFaults as Source<'flocker'>,
-  nfs: nfsFaults as Source<'nfs'>,
+  flocker: validateFlocker as Source<'flocker'>,
+  nfs: validateNfs as Source<'nfs'>,
   rbd: requiredFields('monitors', 'image') as Source<'rbd'>,
-  quobyte: quobyteFaults as Source<'quobyte'>,
+  quobyte: validateQuobyte as Source<'quobyte'>,
   cephfs: requiredFields('monitors') as Source<'cephfs'>,
-  iscsi: ((faults, path, source, of) => {
-    iscsiFaults(faults, path, source, of)
-    secretNamed(faults, `${path}.secretRef`, source.secretRef)
+  iscsi: ((errors, path, source, of) => {
+    validateIscsi(errors, path, source, of)
+    secretNamed(errors, `${path}.secretRef`, source.secretRef)
   }) as Source<'iscsi'>,
-  cinder: ((faults, path, source) => {
-    faults.text(`${path}.volumeID`, source.volumeID)
-    secretNamed(faults, `${path}.secretRef`, source.secretRef, true)
+  cinder: ((errors, path, source) => {
+    errors.text(`${path}.volumeID`, source.volumeID)
+    secretNamed(errors, `${path}.secretRef`, source.secretRef, true)
   }) as Source<'cinder'>,
-  fc: fcFaults as Source<'fc'>,
-  flexVolume: flexOptionsFaults as Source<'flexVolume'>,
-  azureFile: ((faults, path, source) => {
-    requiredFields<NonNullable<typeof source>>('secretName', 'shareName')(faults, path, source, { name: '' })
-    if (source.secretNamespace === '') faults.required(`${path}.secretNamespace`)
+  fc: validateFc as Source<'fc'>,
+  flexVolume: validateFlexOptions as Source<'flexVolume'>,
+  azureFile: ((errors, path, source) => {
+    requiredFields<NonNullable<typeof source>>('secretName', 'shareName')(errors, path, source, { name: '' })
+    if (source.secretNamespace === '') errors.required(`${path}.secretNamespace`)
   }) as Source<'azureFile'>,
   vsphereVolume: requiredFields('volumePath') as Source<'vsphereVolume'>,
   photonPersistentDisk: requiredFields('pdID') as Source<'photonPersistentDisk'>,
   portworxVolume: requiredFields('volumeID') as Source<'portworxVolume'>,
-  azureDisk: azureDiskFaults as Source<'azureDisk'>,
+  azureDisk: validateAzureDisk as Source<'azureDisk'>,
   scaleIO: requiredFields('gateway', 'system', 'volumeName') as Source<'scaleIO'>,
-  local: ((faults, path, { path: file }) => {
-    if (file) mustNotStepBack(faults, `${path}.path`, file)
-    else faults.required(`${path}.path`)
+  local: ((errors, path, { path: file }) => {
+    if (file) mustNotStepBack(errors, `${path}.path`, file)
+    else errors.required(`${path}.path`)
   }) as Source<'local'>,
-  storageos: ((faults, path, source) => {
-    storageOsFaults(faults, path, source)
-    secretNamed(faults, `${path}.secretRef`, source.secretRef, true)
+  storageos: ((errors, path, source) => {
+    validateStorageOs(errors, path, source)
+    secretNamed(errors, `${path}.secretRef`, source.secretRef, true)
   }) as Source<'storageos'>,
-  csi: ((faults, path, source) => {
-    csiDriverNameFaults(faults, `${path}.driver`, source.driver)
-    faults.text(`${path}.volumeHandle`, source.volumeHandle)
+  csi: ((errors, path, source) => {
+    validateCsiDriverName(errors, `${path}.driver`, source.driver)
+    errors.text(`${path}.volumeHandle`, source.volumeHandle)
     for (const name of ['controllerPublishSecretRef', 'controllerExpandSecretRef', 'nodePublishSecretRef', 'nodeExpandSecretRef'] as const)
-      secretRefFaults(faults, `${path}.${name}`, source[name])
+      validateSecretRef(errors, `${path}.${name}`, source[name])
   }) as Source<'csi'>,
 } as const
 
 const sourceNames = Object.keys(rules) as (keyof typeof rules)[]
 
-function secretRefFaults(faults: FieldErrors, path: string, ref: SecretReference | undefined): void {
+function validateSecretRef(errors: FieldErrors, path: string, ref: SecretReference | undefined): void {
   if (!ref) return
-  if (ref.name) mustBeSubdomain(faults, `${path}.name`, ref.name)
-  else faults.required(`${path}.name`)
-  if (ref.namespace) mustBeLabel(faults, `${path}.namespace`, ref.namespace)
-  else faults.required(`${path}.namespace`)
+  if (ref.name) mustBeSubdomain(errors, `${path}.name`, ref.name)
+  else errors.required(`${path}.name`)
+  if (ref.namespace) mustBeLabel(errors, `${path}.namespace`, ref.namespace)
+  else errors.required(`${path}.namespace`)
 }
 
-function volumeSpecFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string, old?: PersistentVolumeSpec): void {
-  accessFaults(faults, path, spec)
-  capacityFaults(faults, `${path}.capacity`, spec.capacity ?? {})
+function validateVolumeSpec(errors: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string, old?: PersistentVolumeSpec): void {
+  validateAccess(errors, path, spec)
+  validateCapacity(errors, `${path}.capacity`, spec.capacity ?? {})
   if (spec.persistentVolumeReclaimPolicy)
-    faults.optionalWord(`${path}.persistentVolumeReclaimPolicy`, spec.persistentVolumeReclaimPolicy, reclaimPolicies)
+    errors.optionalWord(`${path}.persistentVolumeReclaimPolicy`, spec.persistentVolumeReclaimPolicy, reclaimPolicies)
   if (spec.nodeAffinity) {
     const at = `${path}.nodeAffinity.required`
     const anyValue = hasInvalidTermValues(old?.nodeAffinity?.required)
-    if (!spec.nodeAffinity.required) faults.required(at, 'must specify required node constraints')
-    else nodeSelectorFaults(faults, at, spec.nodeAffinity.required, anyValue ? { anyValue } : {})
+    if (!spec.nodeAffinity.required) errors.required(at, 'must specify required node constraints')
+    else validateNodeSelector(errors, at, spec.nodeAffinity.required, anyValue ? { anyValue } : {})
   }
-  if (spec.storageClassName) mustBeSubdomain(faults, `${path}.storageClassName`, spec.storageClassName)
-  faults.optionalWord(`${path}.volumeMode`, spec.volumeMode, volumeModes)
-  commonFaults(faults, path, spec, name)
+  if (spec.storageClassName) mustBeSubdomain(errors, `${path}.storageClassName`, spec.storageClassName)
+  errors.optionalWord(`${path}.volumeMode`, spec.volumeMode, volumeModes)
+  validateCommon(errors, path, spec, name)
 }
 
 /** Validates an inline volume spec (CSI migration), which cannot have a claimRef, a class or node affinity. */
-export function inlineVolumeFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec): void {
+export function validateInlineVolume(errors: FieldErrors, path: string, spec: PersistentVolumeSpec): void {
   const detail = 'may not be specified in the context of inline volumes'
-  for (const name of ['claimRef', 'nodeAffinity'] as const) if (spec[name]) faults.forbidden(`${path}.${name}`, detail)
-  if (Object.keys(spec.capacity ?? {}).length > 0) faults.forbidden(`${path}.capacity`, detail)
-  if (!spec.csi) faults.required(`${path}.csi`, 'has to be specified in the context of inline volumes')
-  accessFaults(faults, path, spec)
+  for (const name of ['claimRef', 'nodeAffinity'] as const) if (spec[name]) errors.forbidden(`${path}.${name}`, detail)
+  if (Object.keys(spec.capacity ?? {}).length > 0) errors.forbidden(`${path}.capacity`, detail)
+  if (!spec.csi) errors.required(`${path}.csi`, 'has to be specified in the context of inline volumes')
+  validateAccess(errors, path, spec)
   if (spec.persistentVolumeReclaimPolicy && spec.persistentVolumeReclaimPolicy !== 'Retain')
-    faults.forbidden(`${path}.persistentVolumeReclaimPolicy`, 'may only be Retain in the context of inline volumes')
-  if (spec.storageClassName) faults.forbidden(`${path}.storageClassName`, detail)
+    errors.forbidden(`${path}.persistentVolumeReclaimPolicy`, 'may only be Retain in the context of inline volumes')
+  if (spec.storageClassName) errors.forbidden(`${path}.storageClassName`, detail)
   if (spec.volumeMode !== undefined && spec.volumeMode !== 'Filesystem')
-    faults.forbidden(`${path}.volumeMode`, 'may not specify volumeMode other than Filesystem in the context of inline volumes')
-  commonFaults(faults, path, spec, '')
+    errors.forbidden(`${path}.volumeMode`, 'may not specify volumeMode other than Filesystem in the context of inline volumes')
+  validateCommon(errors, path, spec, '')
 }
 
-function accessFaults(faults: FieldErrors, path: string, { accessModes }: PersistentVolumeSpec): void {
-  if (!accessModes?.length) faults.required(`${path}.accessModes`)
-  accessModesFaults(faults, `${path}.accessModes`, accessModes)
+function validateAccess(errors: FieldErrors, path: string, { accessModes }: PersistentVolumeSpec): void {
+  if (!accessModes?.length) errors.required(`${path}.accessModes`)
+  validateAccessModes(errors, `${path}.accessModes`, accessModes)
 }
 
-function commonFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string): void {
-  sourceFaults(faults, path, spec, name)
+function validateCommon(errors: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string): void {
+  validateSource(errors, path, spec, name)
   const isRoot = /^\/+(?:\.\/*)*$/.test(spec.hostPath?.path ?? '')
   if (isRoot && spec.persistentVolumeReclaimPolicy === 'Recycle')
-    faults.forbidden(`${path}.persistentVolumeReclaimPolicy`, "may not be 'recycle' for a hostPath mount of '/'")
+    errors.forbidden(`${path}.persistentVolumeReclaimPolicy`, "may not be 'recycle' for a hostPath mount of '/'")
   const { volumeAttributesClassName } = spec
   if (volumeAttributesClassName === undefined) return
-  if (volumeAttributesClassName === '') faults.required(`${path}.volumeAttributesClassName`, 'an empty string is disallowed')
-  else mustBeSubdomain(faults, `${path}.volumeAttributesClassName`, volumeAttributesClassName)
-  if (!spec.csi) faults.required(`${path}.csi`, 'has to be specified when using volumeAttributesClassName')
+  if (volumeAttributesClassName === '') errors.required(`${path}.volumeAttributesClassName`, 'an empty string is disallowed')
+  else mustBeSubdomain(errors, `${path}.volumeAttributesClassName`, volumeAttributesClassName)
+  if (!spec.csi) errors.required(`${path}.csi`, 'has to be specified when using volumeAttributesClassName')
 }
 
-function capacityFaults(faults: FieldErrors, path: string, capacity: Readonly<Record<string, string>>): void {
+function validateCapacity(errors: FieldErrors, path: string, capacity: Readonly<Record<string, string>>): void {
   const names = Object.keys(capacity)
-  if (names.length === 0) faults.required(path)
-  if (!Object.hasOwn(capacity, 'storage') || names.length > 1) faults.notSupported(path, capacity, ['storage'])
-  for (const name of names) positiveAmount(faults, `${path}[${name}]`, capacity[name] ?? '')
+  if (names.length === 0) errors.required(path)
+  if (!Object.hasOwn(capacity, 'storage') || names.length > 1) errors.notSupported(path, capacity, ['storage'])
+  for (const name of names) positiveAmount(errors, `${path}[${name}]`, capacity[name] ?? '')
 }
 
-function sourceFaults(faults: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string): void {
+function validateSource(errors: FieldErrors, path: string, spec: PersistentVolumeSpec, name: string): void {
   let found = false
   for (const kind of sourceNames) {
     const source = spec[kind]
     if (source === undefined) continue
     if (found && kind !== 'flexVolume')
-      faults.forbidden(`${path}.${kind === 'cephfs' ? 'cephFS' : kind}`, 'may not specify more than 1 volume type')
+      errors.forbidden(`${path}.${kind === 'cephfs' ? 'cephFS' : kind}`, 'may not specify more than 1 volume type')
     else {
-      ;(rules[kind] as SourceRule<unknown>)(faults, `${path}.${kind}`, source, { name, isPersistent: true })
-      if (kind === 'local' && !spec.nodeAffinity) faults.required(`${path}.nodeAffinity`, 'Local volume requires node affinity')
+      ;(rules[kind] as SourceRule<unknown>)(errors, `${path}.${kind}`, source, { name, isPersistent: true })
+      if (kind === 'local' && !spec.nodeAffinity) errors.required(`${path}.nodeAffinity`, 'Local volume requires node affinity')
     }
     found = true
   }
-  if (!found) faults.required(path, 'must specify a volume type')
+  if (!found) errors.required(path, 'must specify a volume type')
 }
 
 /** Returns the volume source for the immutability check. controllerExpandSecretRef may be added once. */
@@ -184,9 +184,9 @@ const mountedWithOptions = [
   ...(['azureFile', 'vsphereVolume', 'azureDisk', 'photonPersistentDisk'] as const),
 ]
 
-function mountOptionsFaults(faults: FieldErrors, { metadata, spec = none }: PersistentVolume): void {
+function validateMountOptions(errors: FieldErrors, { metadata, spec = none }: PersistentVolume): void {
   if (metadata.annotations?.[oldMountOptions] !== undefined && !mountedWithOptions.some((kind) => spec[kind]))
-    faults.forbidden(`metadata.annotations.${oldMountOptions}`, 'may not specify mount options for this volume type')
+    errors.forbidden(`metadata.annotations.${oldMountOptions}`, 'may not specify mount options for this volume type')
 }
 
 type Affinity = PersistentVolumeSpec['nodeAffinity']
@@ -203,24 +203,24 @@ function withStableLabels(old: Affinity, now: Affinity): Affinity {
 }
 
 export const persistentVolumeRules: KindRules<PersistentVolume> = {
-  create(faults, volume) {
-    volumeSpecFaults(faults, 'spec', volume.spec ?? none, volume.metadata.name ?? '')
-    mountOptionsFaults(faults, volume)
+  create(errors, volume) {
+    validateVolumeSpec(errors, 'spec', volume.spec ?? none, volume.metadata.name ?? '')
+    validateMountOptions(errors, volume)
   },
-  update(faults, volume, { spec: old = none }) {
+  update(errors, volume, { spec: old = none }) {
     const { metadata, spec = none } = volume
     // Upstream validates the volume in both its strategy and its update rule, so it reports each error twice.
     const found = new FieldErrors()
-    volumeSpecFaults(found, 'spec', spec, metadata.name ?? '', old)
-    mountOptionsFaults(found, volume)
-    faults.addAll([...found.list, ...found.list])
+    validateVolumeSpec(found, 'spec', spec, metadata.name ?? '', old)
+    validateMountOptions(found, volume)
+    errors.addAll([...found.list, ...found.list])
     if (!sameJson(sourceOf(spec, old), sourceOf(old, old)))
-      faults.forbidden('spec.persistentvolumesource', 'spec.persistentvolumesource is immutable after creation')
-    if (spec.volumeMode !== old.volumeMode) faults.invalid('volumeMode', spec.volumeMode ?? null, immutable)
+      errors.forbidden('spec.persistentvolumesource', 'spec.persistentvolumesource is immutable after creation')
+    if (spec.volumeMode !== old.volumeMode) errors.invalid('volumeMode', spec.volumeMode ?? null, immutable)
     if (old.nodeAffinity && !sameJson(spec.nodeAffinity, withStableLabels(old.nodeAffinity, spec.nodeAffinity)))
-      faults.invalid('nodeAffinity', spec.nodeAffinity ?? null, immutable)
+      errors.invalid('nodeAffinity', spec.nodeAffinity ?? null, immutable)
     if (old.volumeAttributesClassName !== undefined && spec.volumeAttributesClassName === undefined)
-      faults.forbidden('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden')
+      errors.forbidden('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden')
   },
   status() {},
   warnings({ metadata, spec = none }) {

@@ -33,8 +33,8 @@ export function namesProfiles(annotations: Annotations | undefined): annotations
 }
 
 /** An invalid deletion cost is allowed if the old annotations in `before` had one. */
-export function podAnnotationFaults(
-  faults: FieldErrors,
+export function validatePodAnnotation(
+  errors: FieldErrors,
   path: string,
   annotations: Annotations | undefined,
   spec: PodSpec,
@@ -45,38 +45,38 @@ export function podAnnotationFaults(
   for (const key in annotations) {
     const value = annotations[key] ?? ''
     if (key === configMirrorAnnotation && !spec.nodeName)
-      faults.invalid(`${path}[${key}]`, value, 'must set spec.nodeName if mirror pod annotation is set')
+      errors.invalid(`${path}[${key}]`, value, 'must set spec.nodeName if mirror pod annotation is set')
     else if (key === deletionCostAnnotation) {
-      if (isCost(before?.[key] ?? '0') && !isCost(value)) faults.invalid(`${path}[${key}]`, value, 'must be a 32bit integer')
+      if (isCost(before?.[key] ?? '0') && !isCost(value)) errors.invalid(`${path}[${key}]`, value, 'must be a 32bit integer')
     } else if (key.startsWith(appArmorContainerPrefix)) {
       containers ??= new Set(everyContainer('', spec).map(([{ name }]) => name))
-      appArmorFaults(faults, `${path}[${key}]`, key.slice(appArmorContainerPrefix.length), value, containers)
-    } else if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix)) seccompFaults(faults, `${path}.${key}`, value)
+      validateAppArmor(errors, `${path}[${key}]`, key.slice(appArmorContainerPrefix.length), value, containers)
+    } else if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix)) validateSeccomp(errors, `${path}.${key}`, value)
   }
 }
 
 /** The mirror pod and AppArmor annotations cannot be added, changed or removed. */
-export function podAnnotationUpdate(faults: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
+export function podAnnotationUpdate(errors: FieldErrors, path: string, now: Annotations = {}, before: Annotations = {}): void {
   const kindOf = (key: string) =>
     key === configMirrorAnnotation ? 'mirror pod annotation' : key.startsWith(appArmorContainerPrefix) ? 'AppArmor annotations' : ''
-  const forbid = (key: string, verb: string) => kindOf(key) && faults.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
+  const forbid = (key: string, verb: string) => kindOf(key) && errors.forbidden(`${path}[${key}]`, `may not ${verb} ${kindOf(key)}`)
   for (const key in before) if (now[key] !== before[key]) forbid(key, 'remove or update')
   for (const key in now) if (before[key] === undefined) forbid(key, 'add')
 }
 
 /** If both a legacy profile annotation and its field are set, they must agree. */
-export function profileMatchFaults(faults: FieldErrors, path: string, annotations: Annotations | undefined, spec: PodSpec): void {
+export function validateProfileMatch(errors: FieldErrors, path: string, annotations: Annotations | undefined, spec: PodSpec): void {
   if (!namesProfiles(annotations)) return
   const own = spec.securityContext
   const seccomp = (at: string, key: string, profile: Profile | undefined) =>
-    profileFaults(faults, `${at}.seccompProfile`, annotations[key], profile, ['runtime/default', 'docker/default'])
+    validateProfile(errors, `${at}.seccompProfile`, annotations[key], profile, ['runtime/default', 'docker/default'])
   seccomp(`${path}.securityContext`, seccompPodAnnotation, own?.seccompProfile)
   for (const [{ name, securityContext }, place] of everyContainer(path, spec)) {
     const at = `${place}.securityContext`
     seccomp(at, seccompContainerPrefix + name, securityContext?.seccompProfile)
     const appArmor = securityContext?.appArmorProfile ?? own?.appArmorProfile
     if (spec.os?.name !== 'windows')
-      profileFaults(faults, `${at}.appArmorProfile`, annotations[appArmorContainerPrefix + name], appArmor, ['runtime/default'])
+      validateProfile(errors, `${at}.appArmorProfile`, annotations[appArmorContainerPrefix + name], appArmor, ['runtime/default'])
   }
 }
 
@@ -85,8 +85,8 @@ interface Profile {
   readonly localhostProfile?: string
 }
 
-function profileFaults(
-  faults: FieldErrors,
+function validateProfile(
+  errors: FieldErrors,
   path: string,
   annotation: string | undefined,
   profile: Profile | undefined,
@@ -102,9 +102,9 @@ function profileFaults(
       : type === 'RuntimeDefault'
         ? byDefault.includes(annotation)
         : type !== 'Localhost' || isLocal
-  if (!same) faults.forbidden(`${path}.type`, `${what} type in annotation and field must match`)
+  if (!same) errors.forbidden(`${path}.type`, `${what} type in annotation and field must match`)
   else if (type === 'Localhost' && annotation.slice(local.length) !== localhostProfile)
-    faults.forbidden(`${path}.localhostProfile`, `${what} profile in annotation and field must match`)
+    errors.forbidden(`${path}.localhostProfile`, `${what} profile in annotation and field must match`)
 }
 
 /** Accepts an int32 without a plus sign or leading zeros. */
@@ -112,14 +112,14 @@ function isCost(value: string): boolean {
   return /^(?:0|-?[1-9]\d*)$/.test(value) && Number(value) <= int32Max && Number(value) >= -int32Max - 1
 }
 
-function appArmorFaults(faults: FieldErrors, path: string, container: string, value: string, containers: ReadonlySet<string>): void {
-  if (!containers.has(container)) faults.invalid(path, container, 'container not found')
+function validateAppArmor(errors: FieldErrors, path: string, container: string, value: string, containers: ReadonlySet<string>): void {
+  if (!containers.has(container)) errors.invalid(path, container, 'container not found')
   if (value !== '' && value !== 'runtime/default' && value !== 'unconfined' && !value.startsWith(local))
-    faults.invalid(path, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`)
+    errors.invalid(path, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`)
 }
 
-function seccompFaults(faults: FieldErrors, path: string, value: string): void {
+function validateSeccomp(errors: FieldErrors, path: string, value: string): void {
   if (value === 'runtime/default' || value === 'docker/default' || value === 'unconfined') return
-  if (value.startsWith(local)) mustBeRelativePath(faults, path, value.slice(local.length))
-  else faults.invalid(path, value, 'must be a valid seccomp profile')
+  if (value.startsWith(local)) mustBeRelativePath(errors, path, value.slice(local.length))
+  else errors.invalid(path, value, 'must be a valid seccomp profile')
 }

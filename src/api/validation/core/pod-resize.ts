@@ -10,62 +10,62 @@ type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
 const whole = '[]'
 
-export function podResizeFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
-  if (old.metadata.annotations?.[configMirrorAnnotation] !== undefined) return faults.forbidden(whole, 'static pods cannot be resized')
-  if (old.spec?.os?.name === 'windows') return faults.forbidden(whole, 'windows pods cannot be resized')
+export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void {
+  if (old.metadata.annotations?.[configMirrorAnnotation] !== undefined) return errors.forbidden(whole, 'static pods cannot be resized')
+  if (old.spec?.os?.name === 'windows') return errors.forbidden(whole, 'windows pods cannot be resized')
   if (qosClassOf(pod) !== (old.status?.qosClass ?? qosClassOf(old)))
-    faults.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')
+    errors.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')
   const running = old.status?.containerStatuses?.find(({ state }) => state?.running)
-  if (running && !running.resources) faults.forbidden('spec', 'Pod running on node without support for resize')
-  podLevelFaults(faults, pod.spec?.resources, old.spec?.resources)
-  if (!sameOrder(faults, pod, old)) return
+  if (running && !running.resources) errors.forbidden('spec', 'Pod running on node without support for resize')
+  validatePodLevel(errors, pod.spec?.resources, old.spec?.resources)
+  if (!sameOrder(errors, pod, old)) return
   for (const kind of ['initContainers', 'containers'] as const)
     for (const [i, container] of (old.spec?.[kind] ?? []).entries()) {
       const next = pod.spec?.[kind]?.[i]
       if (!next) continue
-      removedFaults(faults, `spec.${kind}[${i}].resources`, next.resources, container.resources)
+      validateRemoved(errors, `spec.${kind}[${i}].resources`, next.resources, container.resources)
       // Upstream names the container only when it is an init container.
       if (!sameJson(withOldAmounts(next, container), container))
-        faults.forbidden(kind === 'containers' ? 'spec' : `spec.${kind}[${i}]`, 'only cpu and memory resources are mutable')
+        errors.forbidden(kind === 'containers' ? 'spec' : `spec.${kind}[${i}]`, 'only cpu and memory resources are mutable')
       const runsOnce = kind === 'initContainers' && next.restartPolicy !== 'Always'
       if (runsOnce && next.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') && !sameJson(next, container))
-        faults.forbidden(`spec.${kind}[${i}]`, 'cannot resize a non-sidecar init container that has the resize policy RestartContainer')
+        errors.forbidden(`spec.${kind}[${i}]`, 'cannot resize a non-sidecar init container that has the resize policy RestartContainer')
     }
 }
 
 /** Validates a resize of pod-level resources (KEP-5419). */
-function podLevelFaults(faults: FieldErrors, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
-  if (before && !now) return faults.forbidden('spec.resources', 'pod-level resources cannot be removed')
-  removedFaults(faults, 'spec.resources', now, before)
+function validatePodLevel(errors: FieldErrors, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
+  if (before && !now) return errors.forbidden('spec.resources', 'pod-level resources cannot be removed')
+  validateRemoved(errors, 'spec.resources', now, before)
   const others = ({ requests, limits }: ResourceRequirements = {}) => [requests, limits].map(withoutResizable)
-  if (!sameJson(others(now), others(before))) faults.forbidden('spec', 'only cpu and memory resources are mutable at pod-level')
+  if (!sameJson(others(now), others(before))) errors.forbidden('spec', 'only cpu and memory resources are mutable at pod-level')
 }
 
 const withoutResizable = (amounts: Amounts | undefined) =>
   Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => !resizable.includes(name as 'cpu')))
 
 /** A resize cannot add, remove, rename or reorder containers. */
-function sameOrder(faults: FieldErrors, pod: Pod, old: Pod): boolean {
-  const before = faults.count
+function sameOrder(errors: FieldErrors, pod: Pod, old: Pod): boolean {
+  const before = errors.count
   for (const kind of ['containers', 'initContainers'] as const) {
     const [now = [], had = []] = [pod.spec?.[kind], old.spec?.[kind]]
-    if (now.length !== had.length) faults.forbidden(`spec.${kind}`, 'containers may not be added or removed on resize')
+    if (now.length !== had.length) errors.forbidden(`spec.${kind}`, 'containers may not be added or removed on resize')
     else
       for (const [i, { name }] of had.entries())
-        if (now[i]?.name !== name) faults.forbidden(`spec.${kind}[${i}].name`, 'containers may not be renamed or reordered on resize')
+        if (now[i]?.name !== name) errors.forbidden(`spec.${kind}[${i}].name`, 'containers may not be renamed or reordered on resize')
   }
-  return faults.count === before
+  return errors.count === before
 }
 
-function removedFaults(
-  faults: FieldErrors,
+function validateRemoved(
+  errors: FieldErrors,
   path: string,
   now: ResourceRequirements | undefined,
   before: ResourceRequirements | undefined,
 ): void {
   for (const kind of ['requests', 'limits'] as const)
     if (Object.keys(before?.[kind] ?? {}).some((name) => now?.[kind]?.[name] === undefined))
-      faults.forbidden(`${path}.${kind}`, `resource ${kind} cannot be removed`)
+      errors.forbidden(`${path}.${kind}`, `resource ${kind} cannot be removed`)
 }
 
 /** Returns the container with its old CPU and memory. Resource claims are dropped, so a container that has any cannot be resized. */

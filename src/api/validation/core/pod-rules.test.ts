@@ -68,8 +68,8 @@ const more: readonly Row[] = [
 ]
 
 describe('pods are rejected for', () => {
-  for (const [what, spec, ...faults] of [...containers, ...specs, ...more])
+  for (const [what, spec, ...errors] of [...containers, ...specs, ...more])
     it(what, () => {
-      expect(validationErrors('/pods', { metadata: { name: 'p' }, spec: { ...container({}), ...spec } })).toEqual(faults)
+      expect(validationErrors('/pods', { metadata: { name: 'p' }, spec: { ...container({}), ...spec } })).toEqual(errors)
     })
 })

@@ -5,11 +5,11 @@ import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../t
 import { addAmounts, amountOf, formatAmount, zero, type Amount } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeLabels, mustBeQualified, mustBeSearchDomain, mustBeSubdomain } from '../names.js'
-import { isHugePages, requirementsFaults } from '../resources.js'
-import { containersFaults, ephemeralContainersFaults, initContainersFaults } from './containers.js'
-import { affinityFaults, spreadFaults, tolerationsFaults } from './scheduling-rules.js'
-import { podSecurityFaults } from './security-context.js'
-import { volumesFaults } from './volumes.js'
+import { isHugePages, validateRequirements } from '../resources.js'
+import { validateContainers, validateEphemeralContainers, validateInitContainers } from './containers.js'
+import { validateAffinity, validateSpread, validateTolerations } from './scheduling-rules.js'
+import { validatePodSecurity } from './security-context.js'
+import { validateVolumes } from './volumes.js'
 
 export interface PodSpecOptions {
   /** True for a pod and false for a template. */
@@ -32,104 +32,104 @@ const int32Max = 2 ** 31 - 1
 const hostnameLengthMax = 64
 const noNames: ReadonlySet<string> = new Set()
 
-export function podSpecFaults(faults: FieldErrors, path: string, spec: PodSpec, options: PodSpecOptions = {}): void {
-  if (spec.terminationGracePeriodSeconds === undefined) faults.required(`${path}.terminationGracePeriodSeconds`)
-  const volumes = volumesFaults(faults, `${path}.volumes`, spec.volumes, options)
-  const claimNames = resourceClaimsFaults(faults, `${path}.resourceClaims`, spec.resourceClaims)
+export function validatePodSpec(errors: FieldErrors, path: string, spec: PodSpec, options: PodSpecOptions = {}): void {
+  if (spec.terminationGracePeriodSeconds === undefined) errors.required(`${path}.terminationGracePeriodSeconds`)
+  const volumes = validateVolumes(errors, `${path}.volumes`, spec.volumes, options)
+  const claimNames = validateResourceClaims(errors, `${path}.resourceClaims`, spec.resourceClaims)
   const context = { spec, volumes, claimNames, hostUsers: spec.hostUsers !== false }
-  containersFaults(faults, `${path}.containers`, context)
-  initContainersFaults(faults, `${path}.initContainers`, context)
-  ephemeralContainersFaults(faults, `${path}.ephemeralContainers`, context)
-  podResourcesFaults(faults, `${path}.resources`, spec, claimNames)
-  hostNetworkFaults(faults, `${path}.containers`, spec, options.isPod ?? false)
-  faults.word(`${path}.restartPolicy`, spec.restartPolicy, restartPolicies)
-  faults.word(`${path}.dnsPolicy`, spec.dnsPolicy, dnsPolicies)
-  mustBeLabels(faults, `${path}.nodeSelector`, spec.nodeSelector)
-  podSecurityFaults(faults, `${path}.securityContext`, spec.securityContext, spec)
+  validateContainers(errors, `${path}.containers`, context)
+  validateInitContainers(errors, `${path}.initContainers`, context)
+  validateEphemeralContainers(errors, `${path}.ephemeralContainers`, context)
+  validatePodResources(errors, `${path}.resources`, spec, claimNames)
+  validateHostNetwork(errors, `${path}.containers`, spec, options.isPod ?? false)
+  errors.word(`${path}.restartPolicy`, spec.restartPolicy, restartPolicies)
+  errors.word(`${path}.dnsPolicy`, spec.dnsPolicy, dnsPolicies)
+  mustBeLabels(errors, `${path}.nodeSelector`, spec.nodeSelector)
+  validatePodSecurity(errors, `${path}.securityContext`, spec.securityContext, spec)
   const anyNodeValue = options.anyNodeValue ? { anyValue: true } : {}
-  affinityFaults(faults, `${path}.affinity`, spec.affinity, options.anySelectorValue ? { anyValue: true } : anyNodeValue)
-  dnsConfigFaults(faults, `${path}.dnsConfig`, spec.dnsConfig, spec.dnsPolicy)
-  spec.readinessGates?.forEach((gate, i) => mustBeQualified(faults, `${path}.readinessGates[${i}].conditionType`, gate.conditionType ?? ''))
-  gatesFaults(faults, `${path}.schedulingGates`, spec.schedulingGates)
-  spreadFaults(faults, `${path}.topologySpreadConstraints`, spec.topologySpreadConstraints, {
+  validateAffinity(errors, `${path}.affinity`, spec.affinity, options.anySelectorValue ? { anyValue: true } : anyNodeValue)
+  validateDnsConfig(errors, `${path}.dnsConfig`, spec.dnsConfig, spec.dnsPolicy)
+  spec.readinessGates?.forEach((gate, i) => mustBeQualified(errors, `${path}.readinessGates[${i}].conditionType`, gate.conditionType ?? ''))
+  validateGates(errors, `${path}.schedulingGates`, spec.schedulingGates)
+  validateSpread(errors, `${path}.topologySpreadConstraints`, spec.topologySpreadConstraints, {
     anySelector: options.anySpreadSelector ?? false,
   })
-  hostProcessFaults(faults, path, spec)
-  hostUsersFaults(faults, path, spec)
-  hostnameFaults(faults, path, spec)
-  placeFaults(faults, path, spec)
-  tolerationsFaults(faults, `${path}.tolerations`, spec.tolerations)
-  if (spec.hostAliases) hostAliasesFaults(faults, `${path}.hostAliases`, spec.hostAliases)
-  if (spec.priorityClassName) mustBeSubdomain(faults, `${path}.priorityClassName`, spec.priorityClassName)
-  if (spec.runtimeClassName !== undefined) mustBeSubdomain(faults, `${path}.runtimeClassName`, spec.runtimeClassName)
-  if (spec.preemptionPolicy !== undefined) faults.word(`${path}.preemptionPolicy`, spec.preemptionPolicy, preemptionPolicies)
-  if (spec.overhead) requirementsFaults(faults, `${path}.overhead`, { limits: spec.overhead })
-  validatePodOs(faults, path, spec)
-  fileVolumesFaults(faults, path, spec)
+  validateHostProcess(errors, path, spec)
+  validateHostUsers(errors, path, spec)
+  validateHostname(errors, path, spec)
+  validatePlace(errors, path, spec)
+  validateTolerations(errors, `${path}.tolerations`, spec.tolerations)
+  if (spec.hostAliases) validateHostAliases(errors, `${path}.hostAliases`, spec.hostAliases)
+  if (spec.priorityClassName) mustBeSubdomain(errors, `${path}.priorityClassName`, spec.priorityClassName)
+  if (spec.runtimeClassName !== undefined) mustBeSubdomain(errors, `${path}.runtimeClassName`, spec.runtimeClassName)
+  if (spec.preemptionPolicy !== undefined) errors.word(`${path}.preemptionPolicy`, spec.preemptionPolicy, preemptionPolicies)
+  if (spec.overhead) validateRequirements(errors, `${path}.overhead`, { limits: spec.overhead })
+  validatePodOs(errors, path, spec)
+  validateFileVolumes(errors, path, spec)
 }
 
-function placeFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
-  if (spec.serviceAccountName) mustBeSubdomain(faults, `${path}.serviceAccountName`, spec.serviceAccountName)
-  if (spec.nodeName) mustBeSubdomain(faults, `${path}.nodeName`, spec.nodeName)
-  faults.between(`${path}.activeDeadlineSeconds`, spec.activeDeadlineSeconds, 1, int32Max)
-  if (spec.hostname) mustBeLabel(faults, `${path}.hostname`, spec.hostname)
-  if (spec.subdomain) mustBeLabel(faults, `${path}.subdomain`, spec.subdomain)
+function validatePlace(errors: FieldErrors, path: string, spec: PodSpec): void {
+  if (spec.serviceAccountName) mustBeSubdomain(errors, `${path}.serviceAccountName`, spec.serviceAccountName)
+  if (spec.nodeName) mustBeSubdomain(errors, `${path}.nodeName`, spec.nodeName)
+  errors.between(`${path}.activeDeadlineSeconds`, spec.activeDeadlineSeconds, 1, int32Max)
+  if (spec.hostname) mustBeLabel(errors, `${path}.hostname`, spec.hostname)
+  if (spec.subdomain) mustBeLabel(errors, `${path}.subdomain`, spec.subdomain)
 }
 
 /** hostnameOverride sets the whole hostname, so it excludes other settings that determine one (KEP-4762). */
-function hostnameFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
+function validateHostname(errors: FieldErrors, path: string, spec: PodSpec): void {
   const { hostnameOverride } = spec
   if (hostnameOverride === undefined) return
   const at = `${path}.hostnameOverride`
-  if (spec.setHostnameAsFQDN) faults.forbidden(at, 'may not be specified when setHostnameAsFQDN is true')
-  if (spec.hostNetwork) faults.forbidden(at, 'may not be specified when hostNetwork is true')
-  if (hostnameOverride.length > hostnameLengthMax) faults.tooLong(at, hostnameLengthMax)
-  mustBeSubdomain(faults, at, hostnameOverride)
+  if (spec.setHostnameAsFQDN) errors.forbidden(at, 'may not be specified when setHostnameAsFQDN is true')
+  if (spec.hostNetwork) errors.forbidden(at, 'may not be specified when hostNetwork is true')
+  if (hostnameOverride.length > hostnameLengthMax) errors.tooLong(at, hostnameLengthMax)
+  mustBeSubdomain(errors, at, hostnameOverride)
 }
 
-function gatesFaults(faults: FieldErrors, path: string, gates: PodSpec['schedulingGates']): void {
+function validateGates(errors: FieldErrors, path: string, gates: PodSpec['schedulingGates']): void {
   if (!gates) return
   const repeated = repeatedIndexes(gates.map(({ name = '' }) => name))
   for (const [i, { name = '' }] of gates.entries()) {
-    mustBeQualified(faults, `${path}[${i}]`, name)
-    if (repeated.has(i)) faults.duplicate(`${path}[${i}]`, name)
+    mustBeQualified(errors, `${path}[${i}]`, name)
+    if (repeated.has(i)) errors.duplicate(`${path}[${i}]`, name)
   }
 }
 
-function resourceClaimsFaults(faults: FieldErrors, path: string, claims: readonly PodResourceClaim[] | undefined): ReadonlySet<string> {
+function validateResourceClaims(errors: FieldErrors, path: string, claims: readonly PodResourceClaim[] | undefined): ReadonlySet<string> {
   if (!claims || claims.length === 0) return noNames
   const names = new Set<string>()
   for (const [i, claim] of claims.entries()) {
     const { name = '', resourceClaimName, resourceClaimTemplateName } = claim
     const at = `${path}[${i}]`
-    if (name === '') faults.required(`${at}.name`)
-    else if (names.has(name)) faults.duplicate(`${at}.name`, name)
+    if (name === '') errors.required(`${at}.name`)
+    else if (names.has(name)) errors.duplicate(`${at}.name`, name)
     else {
-      mustBeLabel(faults, `${at}.name`, name)
+      mustBeLabel(errors, `${at}.name`, name)
       names.add(name)
     }
     if (resourceClaimName !== undefined && resourceClaimTemplateName !== undefined)
-      faults.invalid(at, claim, 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified')
+      errors.invalid(at, claim, 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified')
     if (resourceClaimName === undefined && resourceClaimTemplateName === undefined)
-      faults.invalid(at, claim, 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`')
-    if (resourceClaimName !== undefined) mustBeSubdomain(faults, `${at}.resourceClaimName`, resourceClaimName)
-    if (resourceClaimTemplateName !== undefined) mustBeSubdomain(faults, `${at}.resourceClaimTemplateName`, resourceClaimTemplateName)
+      errors.invalid(at, claim, 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`')
+    if (resourceClaimName !== undefined) mustBeSubdomain(errors, `${at}.resourceClaimName`, resourceClaimName)
+    if (resourceClaimTemplateName !== undefined) mustBeSubdomain(errors, `${at}.resourceClaimTemplateName`, resourceClaimTemplateName)
   }
   return names
 }
 
 /** Pod-level resources must cover the containers' resources (KEP-2837). */
-function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, claimNames: ReadonlySet<string>): void {
+function validatePodResources(errors: FieldErrors, path: string, spec: PodSpec, claimNames: ReadonlySet<string>): void {
   const { resources } = spec
   if (!resources) return
-  if (spec.os?.name === 'windows') return faults.forbidden(path, 'may not be set for a windows pod')
-  if (resources.claims) faults.forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')
-  requirementsFaults(faults, path, resources, { podLevel: true, claimNames })
+  if (spec.os?.name === 'windows') return errors.forbidden(path, 'may not be set for a windows pod')
+  if (resources.claims) errors.forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')
+  validateRequirements(errors, path, resources, { podLevel: true, claimNames })
   for (const [name, sum] of containerAmounts(spec, 'requests')) {
     // A resource without a pod-level request does not constrain the containers.
     const asked = resources.requests?.[name]
     if (asked !== undefined && amountOf(asked).nanos < sum.nanos)
-      faults.invalid(
+      errors.invalid(
         `${path}.requests[${name}]`,
         asked,
         `must be greater than or equal to aggregate container requests of ${formatAmount(sum)}`,
@@ -139,13 +139,13 @@ function podResourcesFaults(faults: FieldErrors, path: string, spec: PodSpec, cl
     // Huge pages cannot be overcommitted, so the pod's limit must cover the sum of the containers' limits.
     const most = isHugePages(name) ? resources.limits?.[name] : undefined
     if (most !== undefined && amountOf(most).nanos < sum.nanos)
-      faults.invalid(`${path}.limits[${name}]`, most, `must be greater than or equal to aggregate container limits of ${formatAmount(sum)}`)
+      errors.invalid(`${path}.limits[${name}]`, most, `must be greater than or equal to aggregate container limits of ${formatAmount(sum)}`)
   }
   for (const [i, container] of (spec.containers ?? []).entries())
     for (const [name, limit] of Object.entries(container.resources?.limits ?? {})) {
       const most = resources.limits?.[name]
       if (most !== undefined && amountOf(limit).nanos > amountOf(most).nanos)
-        faults.invalid(`${path}.containers[${i}][${name}].limits`, limit, `must be less than or equal to pod limits of ${most}`)
+        errors.invalid(`${path}.containers[${i}][${name}].limits`, limit, `must be less than or equal to pod limits of ${most}`)
     }
 }
 
@@ -172,61 +172,61 @@ function containerAmounts(spec: PodSpec, side: 'limits' | 'requests'): Map<strin
 }
 
 /** With hostNetwork, hostPort must equal containerPort. A template may leave it unset for pod defaulting. */
-function hostNetworkFaults(faults: FieldErrors, path: string, spec: PodSpec, isPod: boolean): void {
+function validateHostNetwork(errors: FieldErrors, path: string, spec: PodSpec, isPod: boolean): void {
   if (!spec.hostNetwork) return
   for (const [i, { ports = [] }] of (spec.containers ?? []).entries())
     for (const [j, { hostPort = 0, containerPort = 0 }] of ports.entries())
       if ((isPod || hostPort !== 0) && hostPort !== containerPort)
-        faults.invalid(`${path}[${i}].ports[${j}].hostPort`, hostPort, 'must match `containerPort` when `hostNetwork` is true')
+        errors.invalid(`${path}[${i}].ports[${j}].hostPort`, hostPort, 'must match `containerPort` when `hostNetwork` is true')
 }
 
 const nameserversMax = 3
 const searchesMax = 32
 const searchCharactersMax = 2048
 
-function dnsConfigFaults(faults: FieldErrors, path: string, config: PodDNSConfig | undefined, policy: string | undefined): void {
+function validateDnsConfig(errors: FieldErrors, path: string, config: PodDNSConfig | undefined, policy: string | undefined): void {
   if (policy === 'None') {
-    if (!config) return faults.required(path, 'must provide `dnsConfig` when `dnsPolicy` is None')
+    if (!config) return errors.required(path, 'must provide `dnsConfig` when `dnsPolicy` is None')
     if (!config.nameservers?.length)
-      return faults.required(`${path}.nameservers`, 'must provide at least one DNS nameserver when `dnsPolicy` is None')
+      return errors.required(`${path}.nameservers`, 'must provide at least one DNS nameserver when `dnsPolicy` is None')
   }
   if (!config) return
   const { nameservers = [], searches = [], options = [] } = config
   if (nameservers.length > nameserversMax)
-    faults.invalid(`${path}.nameservers`, nameservers, `must not have more than ${nameserversMax} nameservers`)
-  for (const [i, server] of nameservers.entries()) mustBeIp(faults, `${path}.nameservers[${i}]`, server)
-  if (searches.length > searchesMax) faults.invalid(`${path}.searches`, searches, `must not have more than ${searchesMax} search paths`)
+    errors.invalid(`${path}.nameservers`, nameservers, `must not have more than ${nameserversMax} nameservers`)
+  for (const [i, server] of nameservers.entries()) mustBeIp(errors, `${path}.nameservers[${i}]`, server)
+  if (searches.length > searchesMax) errors.invalid(`${path}.searches`, searches, `must not have more than ${searchesMax} search paths`)
   if (searches.join(' ').length > searchCharactersMax)
-    faults.invalid(
+    errors.invalid(
       `${path}.searches`,
       searches,
       `must not have more than ${searchCharactersMax} characters (including spaces) in the search list`,
     )
-  for (const [i, search] of searches.entries()) mustBeSearchDomain(faults, `${path}.searches[${i}]`, search)
-  for (const [i, { name }] of options.entries()) if (!name) faults.required(`${path}.options[${i}]`, 'must not be empty')
+  for (const [i, search] of searches.entries()) mustBeSearchDomain(errors, `${path}.searches[${i}]`, search)
+  for (const [i, { name }] of options.entries()) if (!name) errors.required(`${path}.options[${i}]`, 'must not be empty')
 }
 
-function hostAliasesFaults(faults: FieldErrors, path: string, aliases: readonly HostAlias[]): void {
+function validateHostAliases(errors: FieldErrors, path: string, aliases: readonly HostAlias[]): void {
   for (const [i, { ip = '', hostnames = [] }] of aliases.entries()) {
-    mustBeIp(faults, `${path}[${i}].ip`, ip)
-    for (const [j, name] of hostnames.entries()) mustBeSubdomain(faults, `${path}[${i}].hostnames[${j}]`, name)
+    mustBeIp(errors, `${path}[${i}].ip`, ip)
+    for (const [j, name] of hostnames.entries()) mustBeSubdomain(errors, `${path}[${i}].hostnames[${j}]`, name)
   }
 }
 
 /** A pod with a user namespace cannot share other host namespaces (KEP-127). The capitalized paths match upstream. */
-function hostUsersFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
+function validateHostUsers(errors: FieldErrors, path: string, spec: PodSpec): void {
   if (spec.hostUsers !== false) return
   const detail = 'when `hostUsers` is false'
-  if (spec.hostNetwork) faults.forbidden(`${path}.hostNetwork`, detail)
-  if (spec.hostPID) faults.forbidden(`${path}.HostPID`, detail)
-  if (spec.hostIPC) faults.forbidden(`${path}.HostIPC`, detail)
+  if (spec.hostNetwork) errors.forbidden(`${path}.hostNetwork`, detail)
+  if (spec.hostPID) errors.forbidden(`${path}.HostPID`, detail)
+  if (spec.hostIPC) errors.forbidden(`${path}.HostIPC`, detail)
   // The ownership of block devices cannot be mapped into a user namespace.
   for (const [{ volumeDevices }, at] of everyContainer(path, spec))
-    if (volumeDevices?.length) faults.forbidden(`${at}.volumeDevices`, detail)
+    if (volumeDevices?.length) errors.forbidden(`${at}.volumeDevices`, detail)
 }
 
 /** A fileKeyRef must refer to an emptyDir volume (KEP-3721). */
-function fileVolumesFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
+function validateFileVolumes(errors: FieldErrors, path: string, spec: PodSpec): void {
   if (!allContainers(spec).some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))) return
   const volumes = groupBy(spec.volumes, ({ name }) => name)
   for (const [{ env = [] }, at] of everyContainer(path, spec))
@@ -236,8 +236,8 @@ function fileVolumesFaults(faults: FieldErrors, path: string, spec: PodSpec): vo
       const name = file.volumeName ?? ''
       const volume = volumes.get(name)?.[0]
       const place = `${at}.env[${i}].valueFrom.fileKeyRef.volumeName`
-      if (!volume) faults.notFound(place, name)
-      else if (!volume.emptyDir) faults.invalid(place, name, 'referenced volume must be of type emptyDir')
+      if (!volume) errors.notFound(place, name)
+      else if (!volume.emptyDir) errors.invalid(place, name, 'referenced volume must be of type emptyDir')
     }
 }
 
@@ -250,7 +250,7 @@ export function everyContainer(path: string, spec: PodSpec): readonly (readonly 
 }
 
 /** If one container is a HostProcess container, all must be, and the pod must use hostNetwork (KEP-1981). */
-function hostProcessFaults(faults: FieldErrors, path: string, spec: PodSpec): void {
+function validateHostProcess(errors: FieldErrors, path: string, spec: PodSpec): void {
   const own = spec.securityContext?.windowsOptions?.hostProcess
   const uses = ({ securityContext }: AnyContainer) => securityContext?.windowsOptions?.hostProcess
   if (own === undefined && !allContainers(spec).some(uses)) return
@@ -260,7 +260,7 @@ function hostProcessFaults(faults: FieldErrors, path: string, spec: PodSpec): vo
     const value = uses(container)
     all++
     if (own !== undefined && value !== undefined && own !== value)
-      faults.invalid(
+      errors.invalid(
         `${at}.securityContext.windowsOptions.hostProcess`,
         value,
         `pod hostProcess value must be identical if both are specified, was ${own}`,
@@ -269,8 +269,8 @@ function hostProcessFaults(faults: FieldErrors, path: string, spec: PodSpec): vo
   }
   if (inHost === 0) return
   if (inHost !== all)
-    faults.invalid(path, '', 'If pod contains any hostProcess containers then all containers must be HostProcess containers')
-  if (!spec.hostNetwork) faults.invalid(`${path}.hostNetwork`, false, 'hostNetwork must be true if pod contains any hostProcess containers')
+    errors.invalid(path, '', 'If pod contains any hostProcess containers then all containers must be HostProcess containers')
+  if (!spec.hostNetwork) errors.invalid(`${path}.hostNetwork`, false, 'hostNetwork must be true if pod contains any hostProcess containers')
 }
 
 const notOnWindows = [
@@ -300,26 +300,26 @@ const notInWindowsContainer = [
 ]
 
 /** A pod that sets spec.os cannot use the fields of the other operating system (KEP-2802). */
-function validatePodOs(faults: FieldErrors, path: string, spec: PodSpec): void {
+function validatePodOs(errors: FieldErrors, path: string, spec: PodSpec): void {
   if (!spec.os) return
   const { name } = spec.os
-  if (!name) return faults.required(`${path}.os.name`)
-  if (!systems.has(name)) return faults.notSupported(`${path}.os`, name, systems)
+  if (!name) return errors.required(`${path}.os.name`)
+  if (!systems.has(name)) return errors.notSupported(`${path}.os`, name, systems)
   if (name === 'linux') {
     const detail = 'windows options cannot be set for a linux pod'
-    if (spec.securityContext?.windowsOptions) faults.forbidden(`${path}.securityContext.windowsOptions`, detail)
+    if (spec.securityContext?.windowsOptions) errors.forbidden(`${path}.securityContext.windowsOptions`, detail)
     for (const [{ securityContext }, at] of everyContainer(path, spec))
-      if (securityContext?.windowsOptions) faults.forbidden(`${at}.securityContext.windowsOptions`, detail)
+      if (securityContext?.windowsOptions) errors.forbidden(`${at}.securityContext.windowsOptions`, detail)
     return
   }
   const detail = 'cannot be set for a windows pod'
   const own = (spec.securityContext ?? {}) as Readonly<Record<string, unknown>>
-  for (const member of notOnWindows) if (own[member] !== undefined) faults.forbidden(`${path}.securityContext.${member}`, detail)
+  for (const member of notOnWindows) if (own[member] !== undefined) errors.forbidden(`${path}.securityContext.${member}`, detail)
   for (const member of ['hostUsers', 'shareProcessNamespace'] as const)
-    if (spec[member] !== undefined) faults.forbidden(`${path}.${member}`, detail)
-  for (const member of ['hostPID', 'hostIPC'] as const) if (spec[member]) faults.forbidden(`${path}.${member}`, detail)
+    if (spec[member] !== undefined) errors.forbidden(`${path}.${member}`, detail)
+  for (const member of ['hostPID', 'hostIPC'] as const) if (spec[member]) errors.forbidden(`${path}.${member}`, detail)
   for (const [{ securityContext = {} }, at] of everyContainer(path, spec))
     for (const member of notInWindowsContainer)
       if ((securityContext as Readonly<Record<string, unknown>>)[member] !== undefined)
-        faults.forbidden(`${at}.securityContext.${member}`, detail)
+        errors.forbidden(`${at}.securityContext.${member}`, detail)
 }

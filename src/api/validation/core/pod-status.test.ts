@@ -50,8 +50,8 @@ const reanimated: readonly (readonly [what: string, spec: object, exitCode: numb
   ['a container whose exit code matches no rule', restarting(rule('Restart')), 1, 'Forbidden status.containerStatuses[0].state'],
   ['a pod that may restart all containers', restarting(rule('RestartAllContainers')), 1],
 ]
-for (const [what, spec, exitCode, ...faults] of reanimated)
-  testValidation('/pods', [[what, { spec, status: running }, ...faults]], { spec, status: ended(exitCode) }, 'status')
+for (const [what, spec, exitCode, ...errors] of reanimated)
+  testValidation('/pods', [[what, { spec, status: running }, ...errors]], { spec, status: ended(exitCode) }, 'status')
 
 testValidation(
   '/pods',
@@ -63,10 +63,10 @@ testValidation(
       'Invalid status.conditions[0].Type',
     ],
     ['observedGeneration must not be negative', { status: { observedGeneration: -1 } }, 'Invalid status.observedGeneration'],
-  ].map(([what, object, ...faults]) => [
+  ].map(([what, object, ...errors]) => [
     what as string,
     { spec: { ...spec, nodeName: 'a' }, ...(object as object) },
-    ...(faults as string[]),
+    ...(errors as string[]),
   ]),
   { spec: { ...spec, nodeName: 'a' } },
   'status',

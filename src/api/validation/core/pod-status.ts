@@ -8,32 +8,32 @@ import { mustBeIp, mustBeLabel, mustBeQualified, mustBeSubdomain, mustDifferInFa
 
 const systemConditions = new Set(['Initialized', 'PodScheduled', 'Ready'])
 
-export function podStatusFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
+export function validatePodStatus(errors: FieldErrors, pod: Pod, old: Pod): void {
   const { status = {}, spec } = pod
   const before = old.status ?? {}
   for (const [i, { type, observedGeneration }] of (status.conditions ?? []).entries()) {
-    generationFaults(faults, `status.conditions[${i}].observedGeneration`, observedGeneration)
+    validateGeneration(errors, `status.conditions[${i}].observedGeneration`, observedGeneration)
     // Upstream capitalizes "Type" in this path.
-    if (!systemConditions.has(type)) mustBeQualified(faults, `status.conditions[${i}].Type`, type)
+    if (!systemConditions.has(type)) mustBeQualified(errors, `status.conditions[${i}].Type`, type)
   }
-  generationFaults(faults, 'status.observedGeneration', status.observedGeneration)
-  nominationFaults(faults, status.nominatedNodeName, old)
-  if (before.qosClass && status.qosClass !== before.qosClass) faults.invalid('status.qosClass', status.qosClass, 'field is immutable')
+  validateGeneration(errors, 'status.observedGeneration', status.observedGeneration)
+  validateNomination(errors, status.nominatedNodeName, old)
+  if (before.qosClass && status.qosClass !== before.qosClass) errors.invalid('status.qosClass', status.qosClass, 'field is immutable')
   if (!spec || !mayRestartAll(spec))
     for (const [kind, containers] of [
       ['containerStatuses', spec?.containers],
       ['initContainerStatuses', spec?.initContainers],
     ] as const) {
       const byName = lazily(() => groupBy(containers, ({ name }) => name))
-      transitions(faults, `status.${kind}`, status[kind], before[kind], (name, exitCode) => {
+      transitions(errors, `status.${kind}`, status[kind], before[kind], (name, exitCode) => {
         const container = byName().get(name)?.[0]
         return container !== undefined && isRestarted(spec, container, exitCode)
       })
     }
   const [now, had] = [status.ephemeralContainerStatuses, before.ephemeralContainerStatuses]
-  transitions(faults, 'status.ephemeralContainerStatuses', now, had, () => false)
-  claimStatusFaults(faults, pod)
-  extendedClaimFaults(faults, 'status.extendedResourceClaimStatus', pod)
+  transitions(errors, 'status.ephemeralContainerStatuses', now, had, () => false)
+  validateClaimStatus(errors, pod)
+  validateExtendedClaim(errors, 'status.extendedResourceClaimStatus', pod)
   for (const [path, statuses, containers] of [
     ['status.containerStatuses', status.containerStatuses, spec?.containers],
     ['status.initContainerStatuses', status.initContainerStatuses, spec?.initContainers],
@@ -41,42 +41,42 @@ export function podStatusFaults(faults: FieldErrors, pod: Pod, old: Pod): void {
   ] as const) {
     const requested = lazily(() => requestedNames(containers === 'none' ? [] : containers))
     for (const [i, one] of (statuses ?? []).entries()) {
-      userFaults(faults, `${path}[${i}].user.linux`, one, spec?.os?.name === 'windows')
+      validateUser(errors, `${path}[${i}].user.linux`, one, spec?.os?.name === 'windows')
       const at = `${path}[${i}].allocatedResourcesStatus`
       if (!one.allocatedResourcesStatus?.length) continue
-      if (containers === 'none') faults.forbidden(at, 'must not be specified in container status')
-      else deviceFaults(faults, at, one, requested().get(one.name))
+      if (containers === 'none') errors.forbidden(at, 'must not be specified in container status')
+      else validateDevice(errors, at, one, requested().get(one.name))
     }
   }
-  addressesFaults(faults, 'status.podIPs', status.podIPs)
+  validateAddresses(errors, 'status.podIPs', status.podIPs)
   if (status.hostIPs?.length) {
     const [first] = status.hostIPs
-    if ((first?.ip ?? '') !== (status.hostIP ?? '')) faults.invalid('status.hostIPs[0].ip', first?.ip, 'must be equal to `hostIP`')
-    addressesFaults(faults, 'status.hostIPs', status.hostIPs)
+    if ((first?.ip ?? '') !== (status.hostIP ?? '')) errors.invalid('status.hostIPs[0].ip', first?.ip, 'must be equal to `hostIP`')
+    validateAddresses(errors, 'status.hostIPs', status.hostIPs)
   }
 }
 
-function generationFaults(faults: FieldErrors, path: string, generation: number | undefined): void {
-  if (generation !== undefined && generation < 0) faults.invalid(path, generation, 'must be a non-negative integer')
+function validateGeneration(errors: FieldErrors, path: string, generation: number | undefined): void {
+  if (generation !== undefined && generation < 0) errors.invalid(path, generation, 'must be a non-negative integer')
 }
 
 /** nominatedNodeName can be set only until the pod is bound (KEP-5278). */
-function nominationFaults(faults: FieldErrors, nominated: string | undefined, { spec, status }: Pod): void {
+function validateNomination(errors: FieldErrors, nominated: string | undefined, { spec, status }: Pod): void {
   if (!nominated || nominated === status?.nominatedNodeName) return
-  mustBeSubdomain(faults, 'status.nominatedNodeName', nominated)
-  if (spec?.nodeName) faults.forbidden('status.nominatedNodeName', 'may not be set on pods that are already bound to a node')
+  mustBeSubdomain(errors, 'status.nominatedNodeName', nominated)
+  if (spec?.nodeName) errors.forbidden('status.nominatedNodeName', 'may not be set on pods that are already bound to a node')
 }
 
 const idMax = 2 ** 31 - 1
 
 /** Validates the reported user of a container's first process (KEP-3619). */
-function userFaults(faults: FieldErrors, path: string, { user }: ContainerStatus, isWindows: boolean): void {
+function validateUser(errors: FieldErrors, path: string, { user }: ContainerStatus, isWindows: boolean): void {
   if (!user?.linux) return
-  if (isWindows) return faults.forbidden(path, 'cannot be set for a windows pod')
+  if (isWindows) return errors.forbidden(path, 'cannot be set for a windows pod')
   const { uid, gid, supplementalGroups = [] } = user.linux
-  faults.between(`${path}.uid`, uid, 0, idMax)
-  faults.between(`${path}.gid`, gid, 0, idMax)
-  for (const [i, group] of supplementalGroups.entries()) faults.between(`${path}.supplementalGroups[${i}]`, group, 0, idMax)
+  errors.between(`${path}.uid`, uid, 0, idMax)
+  errors.between(`${path}.gid`, gid, 0, idMax)
+  for (const [i, group] of supplementalGroups.entries()) errors.between(`${path}.supplementalGroups[${i}]`, group, 0, idMax)
 }
 
 const messageBytesMax = 1024
@@ -93,21 +93,21 @@ function requestedNames(containers: readonly Container[] = []): Map<string, Read
 }
 
 /** Validates device health, which must refer to resources that the container requests (KEP-4680). */
-function deviceFaults(
-  faults: FieldErrors,
+function validateDevice(
+  errors: FieldErrors,
   path: string,
   { allocatedResourcesStatus = [] }: ContainerStatus,
   names: ReadonlySet<string> | undefined,
 ): void {
   for (const [i, { name: resource, resources = [] }] of allocatedResourcesStatus.entries()) {
-    if (names && !names.has(resource)) faults.invalid(`${path}[${i}].name`, resource, "must match one of the container's resource requests")
+    if (names && !names.has(resource)) errors.invalid(`${path}[${i}].name`, resource, "must match one of the container's resource requests")
     const seen = new Set<string>()
     for (const [j, { resourceID, health = '', message }] of resources.entries()) {
       const at = `${path}[${i}].resources[${j}]`
-      if (!healths.has(health)) faults.notSupported(`${at}.health`, health, healths)
-      if (message === '') faults.required(`${at}.message`, 'must be non-empty if specified')
-      else if (message && utf8Length(message) > messageBytesMax) faults.tooLong(`${at}.message`, messageBytesMax)
-      if (seen.has(resourceID)) faults.duplicate(`${at}.resourceID`, resourceID)
+      if (!healths.has(health)) errors.notSupported(`${at}.health`, health, healths)
+      if (message === '') errors.required(`${at}.message`, 'must be non-empty if specified')
+      else if (message && utf8Length(message) > messageBytesMax) errors.tooLong(`${at}.message`, messageBytesMax)
+      if (seen.has(resourceID)) errors.duplicate(`${at}.resourceID`, resourceID)
       seen.add(resourceID)
     }
   }
@@ -115,7 +115,7 @@ function deviceFaults(
 
 /** A terminated container must stay terminated unless it may restart. */
 function transitions(
-  faults: FieldErrors,
+  errors: FieldErrors,
   path: string,
   now: readonly ContainerStatus[] | undefined,
   before: readonly ContainerStatus[] | undefined,
@@ -124,62 +124,62 @@ function transitions(
   const unterminated = lazily(() => new Set(now?.filter(({ state }) => !state?.terminated).map(({ name }) => name)))
   for (const [i, { name, state }] of (before ?? []).entries()) {
     if (!state?.terminated || mayRestart(name, state.terminated.exitCode ?? 0)) continue
-    if (unterminated().has(name)) faults.forbidden(`${path}[${i}].state`, 'may not be transitioned to non-terminated state')
+    if (unterminated().has(name)) errors.forbidden(`${path}[${i}].state`, 'may not be transitioned to non-terminated state')
   }
 }
 
-function claimStatusFaults(faults: FieldErrors, { status, spec }: Pod): void {
+function validateClaimStatus(errors: FieldErrors, { status, spec }: Pod): void {
   const known = new Set((spec?.resourceClaims ?? []).map(({ name }) => name))
   const seen = new Set<string>()
   for (const [i, { name, resourceClaimName }] of (status?.resourceClaimStatuses ?? []).entries()) {
     const path = `status.resourceClaimStatuses[${i}]`
     const at = `${path}.name`
-    if (!known.has(name)) faults.invalid(at, name, 'must match the name of an entry in `spec.resourceClaims`')
-    if (seen.has(name)) faults.duplicate(at, name)
+    if (!known.has(name)) errors.invalid(at, name, 'must match the name of an entry in `spec.resourceClaims`')
+    if (seen.has(name)) errors.duplicate(at, name)
     seen.add(name)
-    if (resourceClaimName !== undefined) mustBeSubdomain(faults, `${path}.resourceClaimName`, resourceClaimName)
+    if (resourceClaimName !== undefined) mustBeSubdomain(errors, `${path}.resourceClaimName`, resourceClaimName)
   }
 }
 
 /** Validates the mapping from containers' extended resources to ResourceClaim requests (KEP-5004). */
-function extendedClaimFaults(faults: FieldErrors, path: string, { status, spec }: Pod): void {
+function validateExtendedClaim(errors: FieldErrors, path: string, { status, spec }: Pod): void {
   const claim = status?.extendedResourceClaimStatus
   if (!claim) return
   const { resourceClaimName } = claim
   // A list without omitempty is null when it is empty.
   const requestMappings = claim.requestMappings ?? []
-  if (requestMappings.length === 0) faults.required(`${path}.requestMappings`, 'at least one request mapping is required')
+  if (requestMappings.length === 0) errors.required(`${path}.requestMappings`, 'at least one request mapping is required')
   const containers = groupBy([...(spec?.initContainers ?? []), ...(spec?.containers ?? [])], ({ name }) => name)
   const seen = new Set<string>()
   for (const [i, { containerName = '', resourceName = '', requestName = '' }] of requestMappings.entries()) {
     const at = `${path}.requestMappings[${i}]`
     const container = containers.get(containerName)?.at(-1)
     if (!container)
-      faults.invalid(
+      errors.invalid(
         `${at}.containerName`,
         containerName,
         'must match the name of an entry in spec.initContainers.name or spec.containers.name',
       )
     else if (container.resources?.requests?.[resourceName] === undefined)
-      faults.invalid(
+      errors.invalid(
         `${at}.resourceName`,
         resourceName,
         'must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
       )
-    mustBeLabel(faults, `${path}.requestName`, requestName)
+    mustBeLabel(errors, `${path}.requestName`, requestName)
     const key = JSON.stringify([containerName, resourceName, requestName])
     if (seen.has(key))
-      for (const [name, value] of Object.entries({ containerName, resourceName, requestName })) faults.duplicate(`${at}.${name}`, value)
+      for (const [name, value] of Object.entries({ containerName, resourceName, requestName })) errors.duplicate(`${at}.${name}`, value)
     seen.add(key)
   }
-  if (resourceClaimName) mustBeSubdomain(faults, `${path}.resourceClaimName`, resourceClaimName)
-  else faults.required(`${path}.resourceClaimName`)
+  if (resourceClaimName) mustBeSubdomain(errors, `${path}.resourceClaimName`, resourceClaimName)
+  else errors.required(`${path}.resourceClaimName`)
 }
 
 /** Allows at most one address of each IP family. */
-function addressesFaults(faults: FieldErrors, path: string, addresses: readonly { readonly ip?: string }[] | undefined): void {
+function validateAddresses(errors: FieldErrors, path: string, addresses: readonly { readonly ip?: string }[] | undefined): void {
   if (!addresses) return
   const texts = addresses.map(({ ip = '' }) => ip)
-  for (const [i, ip] of texts.entries()) mustBeIp(faults, `${path}[${i}]`, ip)
-  mustDifferInFamily(faults, path, 'IP', addresses, texts)
+  for (const [i, ip] of texts.entries()) mustBeIp(errors, `${path}[${i}]`, ip)
+  mustDifferInFamily(errors, path, 'IP', addresses, texts)
 }

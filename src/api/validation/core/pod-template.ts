@@ -6,24 +6,24 @@ import type { KindRules } from '../kind-rules.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from '../names.js'
 import { hasInvalidTermValues, hasInvalidValues } from '../selectors.js'
-import { podAnnotationFaults, profileMatchFaults } from './pod-annotations.js'
+import { validatePodAnnotation, validateProfileMatch } from './pod-annotations.js'
 import { templateWarnings } from './pod-warnings.js'
-import { podSpecFaults, type PodSpecOptions } from './pod-spec.js'
+import { validatePodSpec, type PodSpecOptions } from './pod-spec.js'
 
-export function templateFaults(
-  faults: FieldErrors,
+export function validateTemplate(
+  errors: FieldErrors,
   path: string,
   template: PodTemplateSpec | undefined,
   options: PodSpecOptions = {},
 ): void {
   const { metadata = {}, spec = { containers: [] } } = template ?? {}
-  mustBeLabels(faults, `${path}.labels`, metadata.labels)
-  mustBeAnnotations(faults, `${path}.annotations`, metadata.annotations)
-  podAnnotationFaults(faults, `${path}.annotations`, metadata.annotations, spec)
-  podSpecFaults(faults, `${path}.spec`, spec, options)
-  profileMatchFaults(faults, `${path}.spec`, metadata.annotations, spec)
+  mustBeLabels(errors, `${path}.labels`, metadata.labels)
+  mustBeAnnotations(errors, `${path}.annotations`, metadata.annotations)
+  validatePodAnnotation(errors, `${path}.annotations`, metadata.annotations, spec)
+  validatePodSpec(errors, `${path}.spec`, spec, options)
+  validateProfileMatch(errors, `${path}.spec`, metadata.annotations, spec)
   if (spec.ephemeralContainers?.length)
-    faults.forbidden(`${path}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template')
+    errors.forbidden(`${path}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template')
 }
 
 /** Returns options that relax the checks that the old spec already violates. */
@@ -50,7 +50,7 @@ export function inheritedFrom(kind: 'Deployment' | 'CronJob', { ownerReferences 
 }
 
 export const podTemplateRules: KindRules<PodTemplate> = {
-  create: (faults, { template }) => templateFaults(faults, 'template', template),
+  create: (errors, { template }) => validateTemplate(errors, 'template', template),
   warnings: ({ template }, old) => (old && sameJson(template, old.template) ? [] : templateWarnings('template', template)),
-  update: (faults, { template }, old) => templateFaults(faults, 'template', template, ratchetOf(old.template?.spec)),
+  update: (errors, { template }, old) => validateTemplate(errors, 'template', template, ratchetOf(old.template?.spec)),
 }

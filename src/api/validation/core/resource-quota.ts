@@ -4,7 +4,7 @@ import type { ResourceQuota, ResourceQuotaSpec } from '../../types/core-v1.js'
 import { amountOf, compareAmounts } from '../../resource-usage/amount.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { amountFaults, isQuotaResource, quotaResourceNameFaults } from '../resources.js'
+import { validateAmount, isQuotaResource, validateQuotaResourceName } from '../resources.js'
 
 type Amounts = Readonly<Record<string, string>> | undefined
 
@@ -31,48 +31,48 @@ function scopeCounts(scope: string, name: string): boolean {
   return podCompute.has(name)
 }
 
-function amountsFaults(faults: FieldErrors, path: string, amounts: Amounts): void {
+function validateAmounts(errors: FieldErrors, path: string, amounts: Amounts): void {
   for (const name in amounts) {
-    quotaResourceNameFaults(faults, `${path}[${name}]`, name)
-    amountFaults(faults, `${path}[${name}]`, name, amounts[name] ?? '')
+    validateQuotaResourceName(errors, `${path}[${name}]`, name)
+    validateAmount(errors, `${path}[${name}]`, name, amounts[name] ?? '')
   }
 }
 
-function specFaults(faults: FieldErrors, spec: ResourceQuotaSpec): void {
-  amountsFaults(faults, 'spec.hard', spec.hard)
+function validateSpec(errors: FieldErrors, spec: ResourceQuotaSpec): void {
+  validateAmounts(errors, 'spec.hard', spec.hard)
   const names = Object.keys(spec.hard ?? {})
   // An unknown scope behaves like any other unknown one, so each answer is computed once.
   const hasUncounted = memoized((scope) => names.some((name) => !scopeCounts(scope, name)))
   const isMisapplied = (scope: string) => hasUncounted(scopes.has(scope) ? scope : '')
   for (const scope of spec.scopes ?? []) {
-    if (!scopes.has(scope)) faults.invalid('spec.scopes', spec.scopes, 'unsupported scope')
-    if (isMisapplied(scope)) faults.invalid('spec.scopes', spec.scopes, 'unsupported scope applied to resource')
+    if (!scopes.has(scope)) errors.invalid('spec.scopes', spec.scopes, 'unsupported scope')
+    if (isMisapplied(scope)) errors.invalid('spec.scopes', spec.scopes, 'unsupported scope applied to resource')
   }
-  conflictFaults(faults, 'spec.scopes', spec.scopes ?? [])
+  validateConflict(errors, 'spec.scopes', spec.scopes ?? [])
   const path = 'spec.scopeSelector.matchExpressions'
   const expressions = spec.scopeSelector?.matchExpressions ?? []
   for (const { scopeName = '', operator, values = [] } of expressions) {
-    if (!scopes.has(scopeName)) faults.invalid(`${path}.scopeName`, scopeName, 'unsupported scope')
-    if (isMisapplied(scopeName)) faults.invalid(path, spec.scopeSelector, 'unsupported scope applied to resource')
+    if (!scopes.has(scopeName)) errors.invalid(`${path}.scopeName`, scopeName, 'unsupported scope')
+    if (isMisapplied(scopeName)) errors.invalid(path, spec.scopeSelector, 'unsupported scope applied to resource')
     if (byExistence.has(scopeName) && operator !== 'Exists')
-      faults.invalid(`${path}.operator`, operator ?? '', `must be 'Exists' when scope is ${scopeName}`)
+      errors.invalid(`${path}.operator`, operator ?? '', `must be 'Exists' when scope is ${scopeName}`)
     if (operator === 'In' || operator === 'NotIn') {
       if (values.length === 0)
-        faults.required(`${path}.values`, "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
+        errors.required(`${path}.values`, "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
     } else if (operator === 'Exists' || operator === 'DoesNotExist') {
       if (values.length > 0)
-        faults.invalid(`${path}.values`, values, "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
-    } else faults.invalid(`${path}.operator`, operator ?? '', 'not a valid selector operator')
+        errors.invalid(`${path}.values`, values, "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
+    } else errors.invalid(`${path}.operator`, operator ?? '', 'not a valid selector operator')
   }
-  conflictFaults(
-    faults,
+  validateConflict(
+    errors,
     path,
     expressions.map(({ scopeName }) => scopeName),
   )
 }
 
-function conflictFaults(faults: FieldErrors, path: string, given: readonly string[]): void {
-  for (const pair of exclusive) if (pair.every((scope) => given.includes(scope))) faults.invalid(path, given, 'conflicting scopes')
+function validateConflict(errors: FieldErrors, path: string, given: readonly string[]): void {
+  for (const pair of exclusive) if (pair.every((scope) => given.includes(scope))) errors.invalid(path, given, 'conflicting scopes')
 }
 
 /** Warns if a requests quota exceeds the limits quota, because it could never be fully used. */
@@ -87,16 +87,16 @@ function orderWarnings(hard: Amounts = {}): string[] {
 }
 
 export const resourceQuotaRules: KindRules<ResourceQuota> = {
-  create: (faults, { spec }) => specFaults(faults, spec ?? {}),
-  update(faults, { spec = {} }, { spec: old = {} }) {
-    specFaults(faults, spec)
+  create: (errors, { spec }) => validateSpec(errors, spec ?? {}),
+  update(errors, { spec = {} }, { spec: old = {} }) {
+    validateSpec(errors, spec)
     const [now, before] = [new Set(spec.scopes), new Set(old.scopes)]
     if (now.size !== before.size || [...now].some((scope) => !before.has(scope)))
-      faults.invalid('spec.scopes', spec.scopes ?? [], immutable)
+      errors.invalid('spec.scopes', spec.scopes ?? [], immutable)
   },
-  status(faults, { status }) {
-    amountsFaults(faults, 'status.hard', status?.hard)
-    amountsFaults(faults, 'status.used', status?.used)
+  status(errors, { status }) {
+    validateAmounts(errors, 'status.hard', status?.hard)
+    validateAmounts(errors, 'status.used', status?.used)
   },
   warnings: ({ spec }, old) => (old ? [] : orderWarnings(spec?.hard)),
 }

@@ -7,45 +7,45 @@ import type { KindRules } from '../kind-rules.js'
 import { mustBeConfigKey } from '../names.js'
 import { dataBytesMax, decodedLength } from './config-map.js'
 
-function secretFaults(faults: FieldErrors, secret: Secret): void {
+function validateSecret(errors: FieldErrors, secret: Secret): void {
   const { data = {} } = secret
   let bytes = 0
   for (const key in data) {
-    mustBeConfigKey(faults, `data[${key}]`, key)
+    mustBeConfigKey(errors, `data[${key}]`, key)
     bytes += decodedLength(data[key] ?? '')
   }
-  if (bytes > dataBytesMax) faults.tooLong('data', dataBytesMax)
-  typeFaults(faults, secret, data)
+  if (bytes > dataBytesMax) errors.tooLong('data', dataBytesMax)
+  validateType(errors, secret, data)
 }
 
-function typeFaults(faults: FieldErrors, { type, metadata }: Secret, data: Readonly<Record<string, string>>): void {
+function validateType(errors: FieldErrors, { type, metadata }: Secret, data: Readonly<Record<string, string>>): void {
   const has = (key: string) => Object.hasOwn(data, key)
   switch (type) {
     case 'kubernetes.io/service-account-token':
-      if (!metadata.annotations?.[serviceAccountNameAnnotation]) faults.required(`metadata.annotations[${serviceAccountNameAnnotation}]`)
+      if (!metadata.annotations?.[serviceAccountNameAnnotation]) errors.required(`metadata.annotations[${serviceAccountNameAnnotation}]`)
       return
     case 'kubernetes.io/dockercfg':
-      return jsonFaults(faults, '.dockercfg', data)
+      return validateJson(errors, '.dockercfg', data)
     case 'kubernetes.io/dockerconfigjson':
-      return jsonFaults(faults, '.dockerconfigjson', data)
+      return validateJson(errors, '.dockerconfigjson', data)
     case 'kubernetes.io/basic-auth':
       if (has('username') || has('password')) return
-      faults.required('data[username]')
-      faults.required('data[password]')
+      errors.required('data[username]')
+      errors.required('data[password]')
       return
     case 'kubernetes.io/ssh-auth':
-      if (!data['ssh-privatekey']) faults.required('data[ssh-privatekey]')
+      if (!data['ssh-privatekey']) errors.required('data[ssh-privatekey]')
       return
     case 'kubernetes.io/tls':
-      for (const key of ['tls.crt', 'tls.key']) if (!has(key)) faults.required(`data[${key}]`)
+      for (const key of ['tls.crt', 'tls.key']) if (!has(key)) errors.required(`data[${key}]`)
       return
     default:
   }
 }
 
-function jsonFaults(faults: FieldErrors, key: string, data: Readonly<Record<string, string>>): void {
-  if (!Object.hasOwn(data, key)) return faults.required(`data[${key}]`)
-  if (!isJsonObject(data[key] ?? '')) faults.invalid(`data[${key}]`, '<secret contents redacted>', 'must be a valid JSON object')
+function validateJson(errors: FieldErrors, key: string, data: Readonly<Record<string, string>>): void {
+  if (!Object.hasOwn(data, key)) return errors.required(`data[${key}]`)
+  if (!isJsonObject(data[key] ?? '')) errors.invalid(`data[${key}]`, '<secret contents redacted>', 'must be a valid JSON object')
 }
 
 function isJsonObject(base64: string): boolean {
@@ -58,14 +58,14 @@ function isJsonObject(base64: string): boolean {
 }
 
 export const secretRules: KindRules<Secret> = {
-  create: secretFaults,
-  update(faults, secret, old) {
-    if (secret.type !== old.type) faults.invalid('type', secret.type ?? '', immutable)
+  create: validateSecret,
+  update(errors, secret, old) {
+    if (secret.type !== old.type) errors.invalid('type', secret.type ?? '', immutable)
     if (old.immutable) {
       const detail = 'field is immutable when `immutable` is set'
-      if (!secret.immutable) faults.forbidden('immutable', detail)
-      if (!sameJson(secret.data ?? {}, old.data ?? {})) faults.forbidden('data', detail)
+      if (!secret.immutable) errors.forbidden('immutable', detail)
+      if (!sameJson(secret.data ?? {}, old.data ?? {})) errors.forbidden('data', detail)
     }
-    secretFaults(faults, secret)
+    validateSecret(errors, secret)
   },
 }

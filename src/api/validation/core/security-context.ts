@@ -20,23 +20,28 @@ const sysctlForm = '([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[
 const sysctl = new RegExp(`^${sysctlForm}$`)
 
 /** `hostUsers` is true if the pod uses the host's user namespace. */
-export function containerSecurityFaults(faults: FieldErrors, path: string, context: SecurityContext | undefined, hostUsers: boolean): void {
+export function validateContainerSecurity(
+  errors: FieldErrors,
+  path: string,
+  context: SecurityContext | undefined,
+  hostUsers: boolean,
+): void {
   if (!context) return
-  idFaults(faults, `${path}.runAsUser`, context.runAsUser)
-  idFaults(faults, `${path}.runAsGroup`, context.runAsGroup)
+  validateId(errors, `${path}.runAsUser`, context.runAsUser)
+  validateId(errors, `${path}.runAsGroup`, context.runAsGroup)
   const { procMount, allowPrivilegeEscalation, privileged, capabilities } = context
   if (procMount !== undefined) {
-    if (!procMounts.has(procMount)) faults.notSupported(`${path}.procMount`, procMount, procMounts)
-    if (hostUsers && procMount === 'Unmasked') faults.invalid(`${path}.procMount`, procMount, '`hostUsers` must be false to use `Unmasked`')
+    if (!procMounts.has(procMount)) errors.notSupported(`${path}.procMount`, procMount, procMounts)
+    if (hostUsers && procMount === 'Unmasked') errors.invalid(`${path}.procMount`, procMount, '`hostUsers` must be false to use `Unmasked`')
   }
-  seccompFaults(faults, `${path}.seccompProfile`, context.seccompProfile)
+  validateSeccomp(errors, `${path}.seccompProfile`, context.seccompProfile)
   if (allowPrivilegeEscalation === false) {
-    if (privileged) faults.invalid(path, context, 'cannot set `allowPrivilegeEscalation` to false and `privileged` to true')
+    if (privileged) errors.invalid(path, context, 'cannot set `allowPrivilegeEscalation` to false and `privileged` to true')
     if (capabilities?.add?.includes('CAP_SYS_ADMIN'))
-      faults.invalid(path, context, 'cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN')
+      errors.invalid(path, context, 'cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN')
   }
-  windowsFaults(faults, `${path}.windowsOptions`, context.windowsOptions)
-  appArmorFaults(faults, `${path}.appArmorProfile`, context.appArmorProfile)
+  validateWindows(errors, `${path}.windowsOptions`, context.windowsOptions)
+  validateAppArmor(errors, `${path}.appArmorProfile`, context.appArmorProfile)
 }
 
 export interface HostNamespaces {
@@ -46,31 +51,36 @@ export interface HostNamespaces {
   readonly shareProcessNamespace?: boolean
 }
 
-export function podSecurityFaults(faults: FieldErrors, path: string, context: PodSecurityContext | undefined, host: HostNamespaces): void {
+export function validatePodSecurity(
+  errors: FieldErrors,
+  path: string,
+  context: PodSecurityContext | undefined,
+  host: HostNamespaces,
+): void {
   // Defaulting gives every pod an empty security context.
   if (isUnsetOrEmpty(context) && !host.shareProcessNamespace) return
-  idFaults(faults, `${path}.fsGroup`, context?.fsGroup)
-  idFaults(faults, `${path}.runAsUser`, context?.runAsUser)
-  idFaults(faults, `${path}.runAsGroup`, context?.runAsGroup)
-  for (const [i, group] of (context?.supplementalGroups ?? []).entries()) idFaults(faults, `${path}.supplementalGroups[${i}]`, group)
+  validateId(errors, `${path}.fsGroup`, context?.fsGroup)
+  validateId(errors, `${path}.runAsUser`, context?.runAsUser)
+  validateId(errors, `${path}.runAsGroup`, context?.runAsGroup)
+  for (const [i, group] of (context?.supplementalGroups ?? []).entries()) validateId(errors, `${path}.supplementalGroups[${i}]`, group)
   if (host.shareProcessNamespace && host.hostPID)
-    faults.invalid(`${path}.shareProcessNamespace`, true, 'ShareProcessNamespace and HostPID cannot both be enabled')
+    errors.invalid(`${path}.shareProcessNamespace`, true, 'ShareProcessNamespace and HostPID cannot both be enabled')
   if (!context) return
-  sysctlFaults(faults, `${path}.sysctls`, context.sysctls, host)
-  faults.optionalWord(`${path}.fsGroupChangePolicy`, context.fsGroupChangePolicy, changePolicies)
-  seccompFaults(faults, `${path}.seccompProfile`, context.seccompProfile)
-  windowsFaults(faults, `${path}.windowsOptions`, context.windowsOptions)
-  appArmorFaults(faults, `${path}.appArmorProfile`, context.appArmorProfile)
-  faults.optionalWord(`${path}.supplementalGroupsPolicy`, context.supplementalGroupsPolicy, groupPolicies)
-  faults.optionalWord(`${path}.seLinuxChangePolicy`, context.seLinuxChangePolicy, labelPolicies)
+  validateSysctl(errors, `${path}.sysctls`, context.sysctls, host)
+  errors.optionalWord(`${path}.fsGroupChangePolicy`, context.fsGroupChangePolicy, changePolicies)
+  validateSeccomp(errors, `${path}.seccompProfile`, context.seccompProfile)
+  validateWindows(errors, `${path}.windowsOptions`, context.windowsOptions)
+  validateAppArmor(errors, `${path}.appArmorProfile`, context.appArmorProfile)
+  errors.optionalWord(`${path}.supplementalGroupsPolicy`, context.supplementalGroupsPolicy, groupPolicies)
+  errors.optionalWord(`${path}.seLinuxChangePolicy`, context.seLinuxChangePolicy, labelPolicies)
 }
 
-function idFaults(faults: FieldErrors, path: string, id: number | undefined): void {
-  faults.between(path, id, 0, idMax)
+function validateId(errors: FieldErrors, path: string, id: number | undefined): void {
+  errors.between(path, id, 0, idMax)
 }
 
-function sysctlFaults(
-  faults: FieldErrors,
+function validateSysctl(
+  errors: FieldErrors,
   path: string,
   sysctls: PodSecurityContext['sysctls'],
   { hostNetwork, hostIPC }: HostNamespaces,
@@ -78,14 +88,14 @@ function sysctlFaults(
   const seen = new Set<string>()
   for (const [i, { name = '' }] of (sysctls ?? []).entries()) {
     const at = `${path}[${i}].name`
-    if (name === '') faults.required(at)
+    if (name === '') errors.required(at)
     else if (name.length > 253 || !sysctl.test(name))
-      faults.invalid(at, name, `must have at most 253 characters and match regex ^${sysctlForm}$`)
-    else if (seen.has(name)) faults.duplicate(at, name)
+      errors.invalid(at, name, `must have at most 253 characters and match regex ^${sysctlForm}$`)
+    else if (seen.has(name)) errors.duplicate(at, name)
     const dotted = dottedSysctl(name)
-    if (hostNetwork && dotted.startsWith('net.')) faults.invalid(at, name, "may not be specified when 'hostNetwork' is true")
+    if (hostNetwork && dotted.startsWith('net.')) errors.invalid(at, name, "may not be specified when 'hostNetwork' is true")
     const isIpc = ['kernel.shm', 'kernel.msg', 'fs.mqueue.'].some((prefix) => dotted.startsWith(prefix)) || dotted === 'kernel.sem'
-    if (hostIPC && isIpc) faults.invalid(at, name, "may not be specified when 'hostIPC' is true")
+    if (hostIPC && isIpc) errors.invalid(at, name, "may not be specified when 'hostIPC' is true")
     seen.add(name)
   }
 }
@@ -96,39 +106,39 @@ function dottedSysctl(name: string): string {
   return first === '/' ? name.replace(/[./]/g, (mark) => (mark === '/' ? '.' : '/')) : name
 }
 
-function typeFaults(faults: FieldErrors, path: string, type: string | undefined, of: string): void {
-  if (!type) faults.required(path, `type is required when ${of} is set`)
-  else faults.word(path, type, profileTypes)
+function validateType(errors: FieldErrors, path: string, type: string | undefined, of: string): void {
+  if (!type) errors.required(path, `type is required when ${of} is set`)
+  else errors.word(path, type, profileTypes)
 }
 
-function seccompFaults(faults: FieldErrors, path: string, profile: SeccompProfile | undefined): void {
+function validateSeccomp(errors: FieldErrors, path: string, profile: SeccompProfile | undefined): void {
   if (!profile) return
-  typeFaults(faults, `${path}.type`, profile.type, 'seccompProfile')
+  validateType(errors, `${path}.type`, profile.type, 'seccompProfile')
   const { localhostProfile } = profile
   if (profile.type !== 'Localhost') {
     if (localhostProfile !== undefined)
-      faults.invalid(`${path}.localhostProfile`, localhostProfile, 'can only be set when seccomp type is Localhost')
-  } else if (localhostProfile === undefined) faults.required(`${path}.localhostProfile`, 'must be set when seccomp type is Localhost')
-  else mustBeRelativePath(faults, `${path}.localhostProfile`, localhostProfile)
+      errors.invalid(`${path}.localhostProfile`, localhostProfile, 'can only be set when seccomp type is Localhost')
+  } else if (localhostProfile === undefined) errors.required(`${path}.localhostProfile`, 'must be set when seccomp type is Localhost')
+  else mustBeRelativePath(errors, `${path}.localhostProfile`, localhostProfile)
 }
 
 const profileLengthMax = 4095
 
-function appArmorFaults(faults: FieldErrors, path: string, profile: AppArmorProfile | undefined): void {
+function validateAppArmor(errors: FieldErrors, path: string, profile: AppArmorProfile | undefined): void {
   if (!profile) return
-  typeFaults(faults, `${path}.type`, profile.type, 'appArmorProfile')
+  validateType(errors, `${path}.type`, profile.type, 'appArmorProfile')
   const at = `${path}.localhostProfile`
   const { localhostProfile } = profile
   if (profile.type === 'Localhost') {
     if (!localhostProfile?.trim()) {
-      if (localhostProfile) faults.invalid(at, localhostProfile, 'must not be padded with whitespace')
-      else faults.required(at, 'must be set when AppArmor type is Localhost')
+      if (localhostProfile) errors.invalid(at, localhostProfile, 'must not be padded with whitespace')
+      else errors.required(at, 'must be set when AppArmor type is Localhost')
       return
     }
-    if (localhostProfile.trim() !== localhostProfile) faults.invalid(at, localhostProfile, 'must not be padded with whitespace')
-    if (utf8Length(localhostProfile) > profileLengthMax) faults.tooLong(at, profileLengthMax)
+    if (localhostProfile.trim() !== localhostProfile) errors.invalid(at, localhostProfile, 'must not be padded with whitespace')
+    if (utf8Length(localhostProfile) > profileLengthMax) errors.tooLong(at, profileLengthMax)
   } else if (localhostProfile !== undefined && profileTypes.has(profile.type ?? ''))
-    faults.invalid(at, localhostProfile, 'can only be set when AppArmor type is Localhost')
+    errors.invalid(at, localhostProfile, 'can only be set when AppArmor type is Localhost')
 }
 
 const gmsaSpecBytesMax = 64 * 1024
@@ -140,36 +150,36 @@ const dnsDomain = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9
 const foreignToUsers = /["/\\:;|=,+*?<>@[\]]/
 const dotsAndSpaces = /^[. ]+$/
 
-function windowsFaults(faults: FieldErrors, path: string, options: WindowsSecurityContextOptions | undefined): void {
+function validateWindows(errors: FieldErrors, path: string, options: WindowsSecurityContextOptions | undefined): void {
   if (!options) return
   const { gmsaCredentialSpecName, gmsaCredentialSpec, runAsUserName } = options
-  if (gmsaCredentialSpecName !== undefined) mustBeSubdomain(faults, `${path}.gmsaCredentialSpecName`, gmsaCredentialSpecName)
+  if (gmsaCredentialSpecName !== undefined) mustBeSubdomain(errors, `${path}.gmsaCredentialSpecName`, gmsaCredentialSpecName)
   if (gmsaCredentialSpec !== undefined) {
     const at = `${path}.gmsaCredentialSpec`
-    if (gmsaCredentialSpec === '') faults.invalid(at, gmsaCredentialSpec, 'gmsaCredentialSpec cannot be an empty string')
+    if (gmsaCredentialSpec === '') errors.invalid(at, gmsaCredentialSpec, 'gmsaCredentialSpec cannot be an empty string')
     else if (utf8Length(gmsaCredentialSpec) > gmsaSpecBytesMax)
-      faults.invalid(at, gmsaCredentialSpec, 'gmsaCredentialSpec size must be under 64 KiB')
+      errors.invalid(at, gmsaCredentialSpec, 'gmsaCredentialSpec size must be under 64 KiB')
   }
-  if (runAsUserName !== undefined) userNameFaults(faults, `${path}.runAsUserName`, runAsUserName)
+  if (runAsUserName !== undefined) validateUserName(errors, `${path}.runAsUserName`, runAsUserName)
 }
 
 /** Validates a Windows account name of the form "user" or "domain\user". */
-function userNameFaults(faults: FieldErrors, path: string, name: string): void {
-  if (name === '') return faults.invalid(path, name, 'runAsUserName cannot be an empty string')
-  if (controlCharacter.test(name)) return faults.invalid(path, name, 'runAsUserName cannot contain control characters')
+function validateUserName(errors: FieldErrors, path: string, name: string): void {
+  if (name === '') return errors.invalid(path, name, 'runAsUserName cannot be an empty string')
+  if (controlCharacter.test(name)) return errors.invalid(path, name, 'runAsUserName cannot contain control characters')
   const parts = name.split('\\')
-  if (parts.length > 2) return faults.invalid(path, name, 'runAsUserName cannot contain more than one backslash')
+  if (parts.length > 2) return errors.invalid(path, name, 'runAsUserName cannot contain more than one backslash')
   const domain = parts.length === 2 ? (parts[0] ?? '') : undefined
   const user = parts.at(-1) ?? ''
   if (domain !== undefined) {
-    if (domain.length >= domainLengthMax) faults.invalid(path, name, "runAsUserName's Domain length must be under 256 characters")
+    if (domain.length >= domainLengthMax) errors.invalid(path, name, "runAsUserName's Domain length must be under 256 characters")
     if (!netBiosDomain.test(domain) && !dnsDomain.test(domain))
-      faults.invalid(path, name, "runAsUserName's Domain doesn't match the NetBios nor the DNS format")
+      errors.invalid(path, name, "runAsUserName's Domain doesn't match the NetBios nor the DNS format")
   }
-  if (user === '') faults.invalid(path, name, "runAsUserName's User cannot be empty")
+  if (user === '') errors.invalid(path, name, "runAsUserName's User cannot be empty")
   else if (utf8Length(user) > userBytesMax)
-    faults.invalid(path, name, `runAsUserName's User length must not be longer than ${userBytesMax} characters`)
-  if (dotsAndSpaces.test(user)) faults.invalid(path, name, "runAsUserName's User cannot contain only periods or spaces")
+    errors.invalid(path, name, `runAsUserName's User length must not be longer than ${userBytesMax} characters`)
+  if (dotsAndSpaces.test(user)) errors.invalid(path, name, "runAsUserName's User cannot contain only periods or spaces")
   if (foreignToUsers.test(user))
-    faults.invalid(path, name, 'runAsUserName\'s User cannot contain the following characters: "/\\:;|=,+*?<>@[]')
+    errors.invalid(path, name, 'runAsUserName\'s User cannot contain the following characters: "/\\:;|=,+*?<>@[]')
 }

@@ -15,8 +15,8 @@ const special = (
   ] as const
 ).map(([range, detail]) => ({ range: parseCidr(range), detail }))
 
-export function specialAddressFaults(faults: FieldErrors, path: string, text: string): void {
+export function validateSpecialAddress(errors: FieldErrors, path: string, text: string): void {
   const ip = parseIp(text)
-  if (!ip) return faults.invalid(path, text, 'must be a valid IP address')
-  for (const { range, detail } of special) if (range && contains(range, ip)) faults.invalid(path, text, detail)
+  if (!ip) return errors.invalid(path, text, 'must be a valid IP address')
+  for (const { range, detail } of special) if (range && contains(range, ip)) errors.invalid(path, text, detail)
 }

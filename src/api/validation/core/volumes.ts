@@ -15,30 +15,30 @@ import type {
 } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { validatePodCertificateProjection } from '../certificates/pod-certificate-projection.js'
-import { signerNameFaults } from '../certificates/signer-name.js'
+import { validateSignerName } from '../certificates/signer-name.js'
 import { lazily } from '../../../base/lazily.js'
 import type { FieldErrors } from '../field-errors.js'
 import { subdomainErrors } from '../name-errors.js'
 import { isSubdomain, mustBeFreePath, mustBeLabel, mustBeRelativePath, mustBeSubdomain } from '../names.js'
-import { templateMetadataFaults } from '../template-metadata.js'
-import { labelSelectorFaults } from '../selectors.js'
-import { fieldRefFaults, resourceRefFaults } from './container-parts.js'
-import { claimSpecFaults } from './persistent-volume-claim-spec.js'
+import { validateTemplateMetadata } from '../template-metadata.js'
+import { validateLabelSelector } from '../selectors.js'
+import { validateFieldRef, validateResourceRef } from './container-parts.js'
+import { validateClaimSpec } from './persistent-volume-claim-spec.js'
 import {
-  awsElasticBlockStoreFaults,
-  azureDiskFaults,
-  csiDriverNameFaults,
-  fcFaults,
-  flexOptionsFaults,
-  flockerFaults,
-  gcePersistentDiskFaults,
-  hostPathFaults,
-  iscsiFaults,
-  nfsFaults,
-  quobyteFaults,
+  validateAwsElasticBlockStore,
+  validateAzureDisk,
+  validateCsiDriverName,
+  validateFc,
+  validateFlexOptions,
+  validateFlocker,
+  validateGcePersistentDisk,
+  validateHostPath,
+  validateIscsi,
+  validateNfs,
+  validateQuobyte,
   secretNamed,
   type SourceRule,
-  storageOsFaults,
+  validateStorageOs,
   requiredFields,
 } from './volume-sources.js'
 
@@ -54,64 +54,64 @@ const extraNames: Readonly<Record<string, string>> = { cephfs: 'cephFS', downwar
 
 /** The sources, in upstream's order. If several are set, the first is validated and the others are forbidden. */
 const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K]>> } = {
-  emptyDir: (faults, path, { sizeLimit }) => {
+  emptyDir: (errors, path, { sizeLimit }) => {
     if (sizeLimit && amountOf(sizeLimit).nanos < 0n)
-      faults.forbidden(`${path}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')
+      errors.forbidden(`${path}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')
   },
-  hostPath: hostPathFaults,
-  gitRepo: (faults, path, { repository, directory = '' }: GitRepoVolumeSource) => {
-    faults.text(`${path}.repository`, repository)
-    mustBeRelativePath(faults, `${path}.directory`, directory)
+  hostPath: validateHostPath,
+  gitRepo: (errors, path, { repository, directory = '' }: GitRepoVolumeSource) => {
+    errors.text(`${path}.repository`, repository)
+    mustBeRelativePath(errors, `${path}.directory`, directory)
   },
-  gcePersistentDisk: gcePersistentDiskFaults,
-  awsElasticBlockStore: awsElasticBlockStoreFaults,
-  secret: (faults, path, source: SecretVolumeSource) => {
-    faults.text(`${path}.secretName`, source.secretName)
-    filesFaults(faults, path, source)
+  gcePersistentDisk: validateGcePersistentDisk,
+  awsElasticBlockStore: validateAwsElasticBlockStore,
+  secret: (errors, path, source: SecretVolumeSource) => {
+    errors.text(`${path}.secretName`, source.secretName)
+    validateFiles(errors, path, source)
   },
-  nfs: nfsFaults,
-  iscsi: iscsiFaults,
+  nfs: validateNfs,
+  iscsi: validateIscsi,
   glusterfs: requiredFields('endpoints', 'path'),
-  flocker: flockerFaults,
+  flocker: validateFlocker,
   persistentVolumeClaim: requiredFields('claimName'),
   rbd: requiredFields('monitors', 'image'),
-  cinder: (faults, path, source) => {
-    faults.text(`${path}.volumeID`, source.volumeID)
-    secretNamed(faults, `${path}.secretRef`, source.secretRef)
+  cinder: (errors, path, source) => {
+    errors.text(`${path}.volumeID`, source.volumeID)
+    secretNamed(errors, `${path}.secretRef`, source.secretRef)
   },
   cephfs: requiredFields('monitors'),
-  quobyte: quobyteFaults,
-  downwardAPI: (faults, path, { defaultMode, items = [] }: DownwardAPIVolumeSource) => {
-    modeFaults(faults, `${path}.defaultMode`, defaultMode)
-    for (const file of items) fileOfApiFaults(faults, path, file)
+  quobyte: validateQuobyte,
+  downwardAPI: (errors, path, { defaultMode, items = [] }: DownwardAPIVolumeSource) => {
+    validateMode(errors, `${path}.defaultMode`, defaultMode)
+    for (const file of items) validateFileOfApi(errors, path, file)
   },
-  fc: fcFaults,
-  flexVolume: flexOptionsFaults,
-  configMap: (faults, path, source: ConfigMapVolumeSource) => {
-    faults.text(`${path}.name`, source.name)
-    filesFaults(faults, path, source)
+  fc: validateFc,
+  flexVolume: validateFlexOptions,
+  configMap: (errors, path, source: ConfigMapVolumeSource) => {
+    errors.text(`${path}.name`, source.name)
+    validateFiles(errors, path, source)
   },
   azureFile: requiredFields('secretName', 'shareName'),
   vsphereVolume: requiredFields('volumePath'),
   photonPersistentDisk: requiredFields('pdID'),
   portworxVolume: requiredFields('volumeID'),
-  azureDisk: azureDiskFaults,
-  storageos: (faults, path, source) => {
-    storageOsFaults(faults, path, source)
-    secretNamed(faults, `${path}.secretRef`, source.secretRef)
+  azureDisk: validateAzureDisk,
+  storageos: (errors, path, source) => {
+    validateStorageOs(errors, path, source)
+    secretNamed(errors, `${path}.secretRef`, source.secretRef)
   },
-  projected: projectedFaults,
+  projected: validateProjected,
   scaleIO: requiredFields('gateway', 'system', 'volumeName'),
-  csi: (faults, path, { driver, nodePublishSecretRef }: CSIVolumeSource) => {
-    csiDriverNameFaults(faults, `${path}.driver`, driver)
+  csi: (errors, path, { driver, nodePublishSecretRef }: CSIVolumeSource) => {
+    validateCsiDriverName(errors, `${path}.driver`, driver)
     if (!nodePublishSecretRef) return
-    if (!nodePublishSecretRef.name) faults.required(`${path}.nodePublishSecretRef.name`)
-    else mustBeSubdomain(faults, `${path}.name`, nodePublishSecretRef.name)
+    if (!nodePublishSecretRef.name) errors.required(`${path}.nodePublishSecretRef.name`)
+    else mustBeSubdomain(errors, `${path}.name`, nodePublishSecretRef.name)
   },
-  ephemeral: ephemeralFaults,
-  image: (faults, path, { reference, pullPolicy }: ImageVolumeSource, { anyImageReference }) => {
-    if (!anyImageReference) faults.text(`${path}.reference`, reference)
-    faults.word(`${path}.pullPolicy`, pullPolicy, pullPolicies)
+  ephemeral: validateEphemeral,
+  image: (errors, path, { reference, pullPolicy }: ImageVolumeSource, { anyImageReference }) => {
+    if (!anyImageReference) errors.text(`${path}.reference`, reference)
+    errors.word(`${path}.pullPolicy`, pullPolicy, pullPolicies)
   },
 }
 
@@ -123,8 +123,8 @@ interface VolumeOptions {
 }
 
 /** Returns the valid volumes by name. Only those can be mounted. */
-export function volumesFaults(
-  faults: FieldErrors,
+export function validateVolumes(
+  errors: FieldErrors,
   path: string,
   volumes: readonly Volume[] | undefined,
   options: VolumeOptions,
@@ -137,107 +137,107 @@ export function volumesFaults(
     const volume = volumes[i] as Volume
     const at = `${path}[${i}]`
     const name = volume.name ?? ''
-    const before = faults.count
-    sourceFaults(faults, at, volume, options)
-    if (name === '') faults.required(`${at}.name`)
-    else mustBeLabel(faults, `${at}.name`, name)
-    if (good.has(name)) faults.duplicate(`${at}.name`, name)
-    if (faults.count === before) good.set(name, volume)
+    const before = errors.count
+    validateSource(errors, at, volume, options)
+    if (name === '') errors.required(`${at}.name`)
+    else mustBeLabel(errors, `${at}.name`, name)
+    if (good.has(name)) errors.duplicate(`${at}.name`, name)
+    if (errors.count === before) good.set(name, volume)
     const claim = volume.persistentVolumeClaim?.claimName
     if (claim && podName && ownClaims().has(claim))
-      faults.invalid(`${at}.persistentVolumeClaim.claimName`, claim, 'must not reference a PVC that gets created for an ephemeral volume')
+      errors.invalid(`${at}.persistentVolumeClaim.claimName`, claim, 'must not reference a PVC that gets created for an ephemeral volume')
   }
   return good
 }
 
 const noVolumes: ReadonlyMap<string, Volume> = new Map()
 
-function sourceFaults(faults: FieldErrors, path: string, volume: Volume, { podName, anyImageReference }: VolumeOptions): void {
+function validateSource(errors: FieldErrors, path: string, volume: Volume, { podName, anyImageReference }: VolumeOptions): void {
   let found = false
   const given = Object.keys(volume).filter((name) => Object.hasOwn(rules, name)) as typeof sourceNames
   // If several sources are set, visit them in upstream's order.
   for (const name of given.length > 1 ? sourceNames : given) {
     const source = volume[name]
     if (source === undefined) continue
-    if (found) faults.forbidden(`${path}.${extraNames[name] ?? name}`, 'may not specify more than 1 volume type')
+    if (found) errors.forbidden(`${path}.${extraNames[name] ?? name}`, 'may not specify more than 1 volume type')
     else {
-      ;(rules[name] as SourceRule<unknown>)(faults, `${path}.${name}`, source, { name: volume.name ?? '', anyImageReference })
-      if (name === 'ephemeral' && podName && volume.name) ownClaimFaults(faults, `${path}.name`, volume.name, `${podName}-${volume.name}`)
+      ;(rules[name] as SourceRule<unknown>)(errors, `${path}.${name}`, source, { name: volume.name ?? '', anyImageReference })
+      if (name === 'ephemeral' && podName && volume.name) validateOwnClaim(errors, `${path}.name`, volume.name, `${podName}-${volume.name}`)
     }
     found = true
   }
-  if (!found) faults.required(path, 'must specify a volume type')
+  if (!found) errors.required(path, 'must specify a volume type')
 }
 
 /** The claim of an ephemeral volume is named after the pod and the volume. */
-function ownClaimFaults(faults: FieldErrors, path: string, volume: string, claim: string): void {
+function validateOwnClaim(errors: FieldErrors, path: string, volume: string, claim: string): void {
   if (isSubdomain(claim)) return
-  for (const error of subdomainErrors(claim)) faults.invalid(path, volume, `PVC name "${claim}": ${error}`)
+  for (const error of subdomainErrors(claim)) errors.invalid(path, volume, `PVC name "${claim}": ${error}`)
 }
 
 const modeMax = 0o777
 
-function modeFaults(faults: FieldErrors, path: string, mode: number | undefined): void {
+function validateMode(errors: FieldErrors, path: string, mode: number | undefined): void {
   if (mode !== undefined && (mode < 0 || mode > modeMax))
-    faults.invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')
+    errors.invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')
 }
 
-function filesFaults(faults: FieldErrors, path: string, { defaultMode, items }: { defaultMode?: number; items?: KeyToPath[] }): void {
-  modeFaults(faults, `${path}.defaultMode`, defaultMode)
-  for (const [i, item] of (items ?? []).entries()) keyToPathFaults(faults, `${path}.items[${i}]`, item)
+function validateFiles(errors: FieldErrors, path: string, { defaultMode, items }: { defaultMode?: number; items?: KeyToPath[] }): void {
+  validateMode(errors, `${path}.defaultMode`, defaultMode)
+  for (const [i, item] of (items ?? []).entries()) validateKeyToPath(errors, `${path}.items[${i}]`, item)
 }
 
-function keyToPathFaults(faults: FieldErrors, path: string, { key, path: file = '', mode }: KeyToPath): void {
-  faults.text(`${path}.key`, key)
-  faults.text(`${path}.path`, file)
-  mustBeFreePath(faults, `${path}.path`, file)
-  modeFaults(faults, `${path}.mode`, mode)
+function validateKeyToPath(errors: FieldErrors, path: string, { key, path: file = '', mode }: KeyToPath): void {
+  errors.text(`${path}.key`, key)
+  errors.text(`${path}.path`, file)
+  mustBeFreePath(errors, `${path}.path`, file)
+  validateMode(errors, `${path}.mode`, mode)
 }
 
-function fileOfApiFaults(faults: FieldErrors, path: string, file: DownwardAPIVolumeFile): void {
-  faults.text(`${path}.path`, file.path)
-  mustBeFreePath(faults, `${path}.path`, file.path ?? '')
+function validateFileOfApi(errors: FieldErrors, path: string, file: DownwardAPIVolumeFile): void {
+  errors.text(`${path}.path`, file.path)
+  mustBeFreePath(errors, `${path}.path`, file.path ?? '')
   if (file.fieldRef) {
-    fieldRefFaults(faults, `${path}.fieldRef`, file.fieldRef, volumeFields)
-    if (file.resourceFieldRef) faults.invalid(path, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously')
-  } else if (file.resourceFieldRef) resourceRefFaults(faults, `${path}.resourceFieldRef`, file.resourceFieldRef, true)
-  else faults.required(path, 'one of fieldRef and resourceFieldRef is required')
-  modeFaults(faults, `${path}.mode`, file.mode)
+    validateFieldRef(errors, `${path}.fieldRef`, file.fieldRef, volumeFields)
+    if (file.resourceFieldRef) errors.invalid(path, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously')
+  } else if (file.resourceFieldRef) validateResourceRef(errors, `${path}.resourceFieldRef`, file.resourceFieldRef, true)
+  else errors.required(path, 'one of fieldRef and resourceFieldRef is required')
+  validateMode(errors, `${path}.mode`, file.mode)
 }
 
-function projectedFaults(faults: FieldErrors, path: string, { defaultMode, sources }: ProjectedVolumeSource): void {
-  modeFaults(faults, `${path}.defaultMode`, defaultMode)
+function validateProjected(errors: FieldErrors, path: string, { defaultMode, sources }: ProjectedVolumeSource): void {
+  validateMode(errors, `${path}.defaultMode`, defaultMode)
   const taken = new Set<string>()
   const take = (file: string | undefined, value: unknown) => {
     if (!file) return
-    if (taken.has(file)) faults.invalid(path, value, 'conflicting duplicate paths')
+    if (taken.has(file)) errors.invalid(path, value, 'conflicting duplicate paths')
     taken.add(file)
   }
-  sources?.forEach((source, i) => projectionFaults(faults, path, `${path}.sources[${i}]`, source, take))
+  sources?.forEach((source, i) => validateProjection(errors, path, `${path}.sources[${i}]`, source, take))
 }
 
-function projectionFaults(
-  faults: FieldErrors,
+function validateProjection(
+  errors: FieldErrors,
   volumePath: string,
   path: string,
   source: VolumeProjection,
   take: (file: string | undefined, value: unknown) => void,
 ): void {
   let found = 0
-  const keysFaults = (at: string, { name, items }: { name?: string; items?: KeyToPath[] }) => {
+  const validateKeys = (at: string, { name, items }: { name?: string; items?: KeyToPath[] }) => {
     found++
-    faults.text(`${at}.name`, name)
+    errors.text(`${at}.name`, name)
     items?.forEach((item, i) => {
-      keyToPathFaults(faults, `${at}.items[${i}]`, item)
+      validateKeyToPath(errors, `${at}.items[${i}]`, item)
       take(item.path, name)
     })
   }
-  if (source.secret) keysFaults(`${path}.secret`, source.secret)
-  if (source.configMap) keysFaults(`${path}.configMap`, source.configMap)
+  if (source.secret) validateKeys(`${path}.secret`, source.secret)
+  if (source.configMap) validateKeys(`${path}.configMap`, source.configMap)
   if (source.downwardAPI) {
     found++
     for (const file of source.downwardAPI.items ?? []) {
-      fileOfApiFaults(faults, `${path}.downwardAPI`, file)
+      validateFileOfApi(errors, `${path}.downwardAPI`, file)
       take(file.path, file.path)
     }
   }
@@ -245,44 +245,44 @@ function projectionFaults(
     found++
     const { expirationSeconds = 0, path: file } = source.serviceAccountToken
     const at = `${path}.serviceAccountToken.expirationSeconds`
-    if (expirationSeconds < tokenSecondsMin) faults.invalid(at, expirationSeconds, 'may not specify a duration less than 10 minutes')
-    if (expirationSeconds > tokenSecondsMax) faults.invalid(at, expirationSeconds, 'may not specify a duration larger than 2^32 seconds')
+    if (expirationSeconds < tokenSecondsMin) errors.invalid(at, expirationSeconds, 'may not specify a duration less than 10 minutes')
+    if (expirationSeconds > tokenSecondsMax) errors.invalid(at, expirationSeconds, 'may not specify a duration larger than 2^32 seconds')
     // The path of the whole volume, as upstream reports it.
-    if (!file) faults.required(`${volumePath}.path`)
-    else mustBeFreePath(faults, `${volumePath}.path`, file)
+    if (!file) errors.required(`${volumePath}.path`)
+    else mustBeFreePath(errors, `${volumePath}.path`, file)
   }
   if (source.clusterTrustBundle) {
     found++
-    trustBundleFaults(faults, `${path}.clusterTrustBundle`, source.clusterTrustBundle)
+    validateTrustBundle(errors, `${path}.clusterTrustBundle`, source.clusterTrustBundle)
     take(source.clusterTrustBundle.path, source.clusterTrustBundle.path)
   }
   if (source.podCertificate) {
     found++
-    validatePodCertificateProjection(faults, `${path}.podCertificate`, source.podCertificate, (file) => take(file, file))
+    validatePodCertificateProjection(errors, `${path}.podCertificate`, source.podCertificate, (file) => take(file, file))
   }
-  if (found > 1) faults.forbidden(path, 'may not specify more than 1 volume type per source')
+  if (found > 1) errors.forbidden(path, 'may not specify more than 1 volume type per source')
 }
 
-function trustBundleFaults(faults: FieldErrors, path: string, bundle: NonNullable<VolumeProjection['clusterTrustBundle']>): void {
+function validateTrustBundle(errors: FieldErrors, path: string, bundle: NonNullable<VolumeProjection['clusterTrustBundle']>): void {
   const { name, signerName, labelSelector, path: file } = bundle
-  if (name !== undefined && signerName !== undefined) faults.invalid(path, bundle, 'only one of name and signerName may be used')
+  if (name !== undefined && signerName !== undefined) errors.invalid(path, bundle, 'only one of name and signerName may be used')
   else if (name !== undefined) {
-    if (name === '') faults.required(`${path}.name`, 'must be a valid object name')
+    if (name === '') errors.required(`${path}.name`, 'must be a valid object name')
     else
       for (const error of subdomainErrors(name.slice(name.lastIndexOf(':') + 1)))
-        faults.invalid(`${path}.name`, name, `not a valid clustertrustbundlename: ${error}`)
-    if (labelSelector) faults.invalid(`${path}.labelSelector`, labelSelector, 'labelSelector must be unset if name is specified')
+        errors.invalid(`${path}.name`, name, `not a valid clustertrustbundlename: ${error}`)
+    if (labelSelector) errors.invalid(`${path}.labelSelector`, labelSelector, 'labelSelector must be unset if name is specified')
   } else if (signerName !== undefined) {
-    signerNameFaults(faults, `${path}.signerName`, signerName)
-    labelSelectorFaults(faults, `${path}.labelSelector`, labelSelector)
-  } else faults.required(path, 'either name or signerName must be specified')
-  faults.text(`${path}.path`, file)
-  mustBeFreePath(faults, `${path}.path`, file ?? '')
+    validateSignerName(errors, `${path}.signerName`, signerName)
+    validateLabelSelector(errors, `${path}.labelSelector`, labelSelector)
+  } else errors.required(path, 'either name or signerName must be specified')
+  errors.text(`${path}.path`, file)
+  mustBeFreePath(errors, `${path}.path`, file ?? '')
 }
 
-function ephemeralFaults(faults: FieldErrors, path: string, { volumeClaimTemplate }: EphemeralVolumeSource): void {
+function validateEphemeral(errors: FieldErrors, path: string, { volumeClaimTemplate }: EphemeralVolumeSource): void {
   const at = `${path}.volumeClaimTemplate`
-  if (!volumeClaimTemplate) return faults.required(at)
-  templateMetadataFaults(faults, `${at}.metadata`, volumeClaimTemplate.metadata)
-  claimSpecFaults(faults, `${at}.spec`, volumeClaimTemplate.spec ?? {})
+  if (!volumeClaimTemplate) return errors.required(at)
+  validateTemplateMetadata(errors, `${at}.metadata`, volumeClaimTemplate.metadata)
+  validateClaimSpec(errors, `${at}.spec`, volumeClaimTemplate.spec ?? {})
 }

@@ -3,7 +3,7 @@ import type { Endpoint, EndpointPort, EndpointSlice } from '../../types/discover
 import { formatIp, parseIp } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
 import { protocols } from '../core/container-parts.js'
-import { specialAddressFaults } from '../core/special-address.js'
+import { validateSpecialAddress } from '../core/special-address.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isFullyQualified, isIp, isLabel, mustBeIp, mustBeLabel, mustBeLabelValue, mustBeQualified, mustBeSubdomain } from '../names.js'
@@ -19,44 +19,44 @@ const nodesMax = 8
 /** These controllers write only canonical addresses. */
 const controllers = new Set(['endpointslice-controller.k8s.io', 'endpointslicemirroring-controller.k8s.io'])
 
-function sliceFaults(faults: FieldErrors, slice: EndpointSlice, old?: EndpointSlice): void {
+function validateSlice(errors: FieldErrors, slice: EndpointSlice, old?: EndpointSlice): void {
   const { addressType } = slice
   const endpoints = slice.endpoints ?? []
   const ports = slice.ports ?? []
-  faults.word('addressType', addressType, addressTypes)
-  if (endpoints.length > endpointsMax) faults.tooMany('endpoints', endpoints.length, endpointsMax)
+  errors.word('addressType', addressType, addressTypes)
+  if (endpoints.length > endpointsMax) errors.tooMany('endpoints', endpoints.length, endpointsMax)
   // Unchanged endpoints were validated before, possibly by older rules.
   else if (!old || !sameJson(endpoints, old.endpoints ?? []))
-    for (const [i, endpoint] of endpoints.entries()) endpointFaults(faults, `endpoints[${i}]`, endpoint, addressType)
-  if (ports.length > portsMax) return faults.tooMany('ports', ports.length, portsMax)
+    for (const [i, endpoint] of endpoints.entries()) validateEndpoint(errors, `endpoints[${i}]`, endpoint, addressType)
+  if (ports.length > portsMax) return errors.tooMany('ports', ports.length, portsMax)
   const names = new Set<string>()
-  for (const [i, port] of ports.entries()) portFaults(faults, `ports[${i}]`, port, names)
+  for (const [i, port] of ports.entries()) validatePort(errors, `ports[${i}]`, port, names)
 }
 
-function endpointFaults(faults: FieldErrors, path: string, endpoint: Endpoint, addressType: string): void {
+function validateEndpoint(errors: FieldErrors, path: string, endpoint: Endpoint, addressType: string): void {
   const { nodeName, hostname, hints, deprecatedTopology = {} } = endpoint
   const addresses = endpoint.addresses ?? []
-  if (addresses.length === 0) faults.required(`${path}.addresses`, 'must contain at least 1 address')
-  else if (addresses.length > addressesMax) faults.tooMany(`${path}.addresses`, addresses.length, addressesMax)
+  if (addresses.length === 0) errors.required(`${path}.addresses`, 'must contain at least 1 address')
+  else if (addresses.length > addressesMax) errors.tooMany(`${path}.addresses`, addresses.length, addressesMax)
   for (const [i, address] of addresses.entries()) {
     const at = `${path}.addresses[${i}]`
     // Addresses of an unknown type cannot be validated.
     if (!addressTypes.has(addressType)) continue
-    if (addressType === 'FQDN') domainFaults(faults, at, address)
-    else if (!isIp(address)) mustBeIp(faults, at, address)
+    if (addressType === 'FQDN') validateDomain(errors, at, address)
+    else if (!isIp(address)) mustBeIp(errors, at, address)
     else if (addressType === 'IPv6' && canonical(address) !== address)
-      faults.invalid(at, address, `must be in canonical form ("${canonical(address)}")`)
+      errors.invalid(at, address, `must be in canonical form ("${canonical(address)}")`)
     else {
-      if (parseIp(address)?.family !== addressType) faults.invalid(`${path}.addresses`, address, `must be an ${addressType} address`)
-      specialAddressFaults(faults, at, address)
+      if (parseIp(address)?.family !== addressType) errors.invalid(`${path}.addresses`, address, `must be an ${addressType} address`)
+      validateSpecialAddress(errors, at, address)
     }
   }
-  if (nodeName !== undefined) mustBeSubdomain(faults, `${path}.nodeName`, nodeName)
-  if (hostname !== undefined) mustBeLabel(faults, `${path}.hostname`, hostname)
+  if (nodeName !== undefined) mustBeSubdomain(errors, `${path}.nodeName`, nodeName)
+  if (hostname !== undefined) mustBeLabel(errors, `${path}.hostname`, hostname)
   const topology = Object.keys(deprecatedTopology)
-  if (topology.length > 16) faults.tooMany(`${path}.deprecatedTopology`, topology.length, 16)
-  for (const key of topology) mustBeQualified(faults, `${path}.deprecatedTopology`, key)
-  if (hints) hintsFaults(faults, `${path}.hints`, hints)
+  if (topology.length > 16) errors.tooMany(`${path}.deprecatedTopology`, topology.length, 16)
+  for (const key of topology) mustBeQualified(errors, `${path}.deprecatedTopology`, key)
+  if (hints) validateHints(errors, `${path}.hints`, hints)
 }
 
 /** EndpointSlices require IPv6 addresses in canonical form (RFC 5952). */
@@ -66,39 +66,39 @@ function canonical(address: string): string | undefined {
 }
 
 /** Requires at least two labels and ignores a trailing dot. */
-function domainFaults(faults: FieldErrors, path: string, domain: string): void {
+function validateDomain(errors: FieldErrors, path: string, domain: string): void {
   const name = domain.endsWith('.') ? domain.slice(0, -1) : domain
-  if (domain === '') faults.required(path)
-  else if (!isFullyQualified(name, 2)) faults.invalid(path, domain, 'should be a domain with at least two segments separated by dots')
-  else for (const label of name.split('.')) if (!isLabel(label)) mustBeLabel(faults, path, label)
+  if (domain === '') errors.required(path)
+  else if (!isFullyQualified(name, 2)) errors.invalid(path, domain, 'should be a domain with at least two segments separated by dots')
+  else for (const label of name.split('.')) if (!isLabel(label)) mustBeLabel(errors, path, label)
 }
 
-function hintsFaults(faults: FieldErrors, path: string, { forZones = [], forNodes = [] }: NonNullable<Endpoint['hints']>): void {
+function validateHints(errors: FieldErrors, path: string, { forZones = [], forNodes = [] }: NonNullable<Endpoint['hints']>): void {
   for (const [kind, list, max] of [['forZones', forZones, zonesMax] as const, ['forNodes', forNodes, nodesMax] as const]) {
-    if (list.length > max) return faults.tooMany(`${path}.${kind}`, list.length, max)
+    if (list.length > max) return errors.tooMany(`${path}.${kind}`, list.length, max)
     for (const [i, { name = '' }] of list.entries()) {
       const at = `${path}.${kind}[${i}].name`
-      if (list.findIndex((each) => each.name === name) < i) faults.duplicate(at, name)
-      if (kind === 'forZones') mustBeLabelValue(faults, at, name)
-      else mustBeSubdomain(faults, at, name)
+      if (list.findIndex((each) => each.name === name) < i) errors.duplicate(at, name)
+      if (kind === 'forZones') mustBeLabelValue(errors, at, name)
+      else mustBeSubdomain(errors, at, name)
     }
   }
 }
 
-function portFaults(faults: FieldErrors, path: string, { name = '', protocol, appProtocol }: EndpointPort, names: Set<string>): void {
-  if (name !== '' && !isLabel(name)) mustBeLabel(faults, `${path}.name`, name)
-  if (names.has(name)) faults.duplicate(`${path}.name`, name)
+function validatePort(errors: FieldErrors, path: string, { name = '', protocol, appProtocol }: EndpointPort, names: Set<string>): void {
+  if (name !== '' && !isLabel(name)) mustBeLabel(errors, `${path}.name`, name)
+  if (names.has(name)) errors.duplicate(`${path}.name`, name)
   names.add(name)
-  if (protocol === undefined) faults.required(`${path}.protocol`)
-  else faults.optionalWord(`${path}.protocol`, protocol, protocols)
-  if (appProtocol !== undefined) mustBeQualified(faults, `${path}.appProtocol`, appProtocol)
+  if (protocol === undefined) errors.required(`${path}.protocol`)
+  else errors.optionalWord(`${path}.protocol`, protocol, protocols)
+  if (appProtocol !== undefined) mustBeQualified(errors, `${path}.appProtocol`, appProtocol)
 }
 
 export const endpointSliceRules: KindRules<EndpointSlice> = {
-  create: (faults, slice) => sliceFaults(faults, slice),
-  update(faults, slice, old) {
-    sliceFaults(faults, slice, old)
-    if (slice.addressType !== old.addressType) faults.invalid('addressType', slice.addressType, immutable)
+  create: (errors, slice) => validateSlice(errors, slice),
+  update(errors, slice, old) {
+    validateSlice(errors, slice, old)
+    if (slice.addressType !== old.addressType) errors.invalid('addressType', slice.addressType, immutable)
   },
   warnings({ metadata, addressType, endpoints }, old) {
     const isOurs = controllers.has(metadata.labels?.['endpointslice.kubernetes.io/managed-by'] ?? '')

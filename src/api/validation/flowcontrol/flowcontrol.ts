@@ -49,67 +49,67 @@ const catchAllLevel: PriorityLevelConfigurationSpec = {
   limited: { nominalConcurrencyShares: 5, limitResponse: { type: 'Reject' }, lendablePercent: 0 },
 }
 
-function schemaFaults(faults: FieldErrors, { metadata, spec }: FlowSchema): void {
+function validateSchema(errors: FieldErrors, { metadata, spec }: FlowSchema): void {
   const name = metadata.name ?? ''
   const { priorityLevelConfiguration, matchingPrecedence = 0, distinguisherMethod, rules } = spec ?? {}
   const mandatory = Object.hasOwn(mandatorySchemas, name) ? mandatorySchemas[name] : undefined
-  if (mandatory && !sameJson(spec, mandatory)) faults.invalid('spec', spec, `spec of '${name}' must equal the fixed value`)
-  if (matchingPrecedence <= 0) faults.invalid('spec.matchingPrecedence', matchingPrecedence, 'must be a positive value')
+  if (mandatory && !sameJson(spec, mandatory)) errors.invalid('spec', spec, `spec of '${name}' must equal the fixed value`)
+  if (matchingPrecedence <= 0) errors.invalid('spec.matchingPrecedence', matchingPrecedence, 'must be a positive value')
   else if (matchingPrecedence > precedenceMax)
-    faults.invalid('spec.matchingPrecedence', matchingPrecedence, `must not be greater than ${precedenceMax}`)
+    errors.invalid('spec.matchingPrecedence', matchingPrecedence, `must not be greater than ${precedenceMax}`)
   else if (matchingPrecedence === 1 && name !== 'exempt')
-    faults.invalid('spec.matchingPrecedence', matchingPrecedence, "only the schema named 'exempt' may have matchingPrecedence 1")
+    errors.invalid('spec.matchingPrecedence', matchingPrecedence, "only the schema named 'exempt' may have matchingPrecedence 1")
   if (distinguisherMethod && !distinguishers.has(distinguisherMethod.type))
-    faults.notSupported('spec.distinguisherMethod.type', distinguisherMethod.type, distinguishers)
-  if (priorityLevelConfiguration?.name) mustBeSubdomain(faults, 'spec.priorityLevelConfiguration.name', priorityLevelConfiguration.name)
-  else faults.required('spec.priorityLevelConfiguration.name', 'must reference a priority level')
-  for (const [i, rule] of (rules ?? []).entries()) ruleFaults(faults, `spec.rules[${i}]`, rule)
+    errors.notSupported('spec.distinguisherMethod.type', distinguisherMethod.type, distinguishers)
+  if (priorityLevelConfiguration?.name) mustBeSubdomain(errors, 'spec.priorityLevelConfiguration.name', priorityLevelConfiguration.name)
+  else errors.required('spec.priorityLevelConfiguration.name', 'must reference a priority level')
+  for (const [i, rule] of (rules ?? []).entries()) validateRule(errors, `spec.rules[${i}]`, rule)
 }
 
-function ruleFaults(
-  faults: FieldErrors,
+function validateRule(
+  errors: FieldErrors,
   path: string,
   { subjects, resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects,
 ): void {
-  if (!subjects?.length) faults.required(`${path}.subjects`, 'subjects must contain at least one value')
-  for (const [i, subject] of (subjects ?? []).entries()) subjectFaults(faults, `${path}.subjects[${i}]`, subject)
+  if (!subjects?.length) errors.required(`${path}.subjects`, 'subjects must contain at least one value')
+  for (const [i, subject] of (subjects ?? []).entries()) validateSubject(errors, `${path}.subjects[${i}]`, subject)
   if (resourceRules.length === 0 && nonResourceRules.length === 0)
-    faults.required(path, 'at least one of resourceRules and nonResourceRules has to be non-empty')
+    errors.required(path, 'at least one of resourceRules and nonResourceRules has to be non-empty')
   for (const [i, rule] of resourceRules.entries()) {
     const at = `${path}.resourceRules[${i}]`
-    verbsFaults(faults, `${at}.verbs`, rule.verbs)
-    listFaults(faults, `${at}.apiGroups`, rule.apiGroups, 'resource rules must supply at least one api group', 'api groups')
-    listFaults(faults, `${at}.resources`, rule.resources, 'resource rules must supply at least one resource', 'resources')
+    validateVerbs(errors, `${at}.verbs`, rule.verbs)
+    validateList(errors, `${at}.apiGroups`, rule.apiGroups, 'resource rules must supply at least one api group', 'api groups')
+    validateList(errors, `${at}.resources`, rule.resources, 'resource rules must supply at least one resource', 'resources')
     if (!rule.namespaces?.length) {
       if (!rule.clusterScope)
-        faults.required(`${at}.namespaces`, 'resource rules that are not cluster scoped must supply at least one namespace')
+        errors.required(`${at}.namespaces`, 'resource rules that are not cluster scoped must supply at least one namespace')
     } else if (!rule.namespaces.includes('*'))
-      for (const [j, namespace] of rule.namespaces.entries()) mustBeLabel(faults, `${at}.namespaces[${j}]`, namespace)
+      for (const [j, namespace] of rule.namespaces.entries()) mustBeLabel(errors, `${at}.namespaces[${j}]`, namespace)
     else if (rule.namespaces.length > 1)
-      faults.invalid(`${at}.namespaces`, rule.namespaces, "if '*' is present, must not specify other namespaces")
+      errors.invalid(`${at}.namespaces`, rule.namespaces, "if '*' is present, must not specify other namespaces")
   }
   for (const [i, rule] of nonResourceRules.entries()) {
     const at = `${path}.nonResourceRules[${i}]`
     const urls = rule.nonResourceURLs
-    verbsFaults(faults, `${at}.verbs`, rule.verbs)
-    listFaults(faults, `${at}.nonResourceURLs`, urls, 'nonResourceURLs must contain at least one value', 'non-resource URLs')
+    validateVerbs(errors, `${at}.verbs`, rule.verbs)
+    validateList(errors, `${at}.nonResourceURLs`, urls, 'nonResourceURLs must contain at least one value', 'non-resource URLs')
     if (urls?.includes('*')) continue
     for (const [j, url] of (urls ?? []).entries()) {
       const error = urlFault(url)
-      if (error) faults.invalid(`${at}.nonResourceURLs[${j}]`, url, error)
+      if (error) errors.invalid(`${at}.nonResourceURLs[${j}]`, url, error)
     }
   }
 }
 
 /** Requires a non-empty list in which '*' can appear only alone. */
-function listFaults(faults: FieldErrors, path: string, list: readonly string[] | undefined, whenNone: string, others: string): void {
-  if (!list?.length) faults.required(path, whenNone)
-  else if (list.length > 1 && list.includes('*')) faults.invalid(path, list, `if '*' is present, must not specify other ${others}`)
+function validateList(errors: FieldErrors, path: string, list: readonly string[] | undefined, whenNone: string, others: string): void {
+  if (!list?.length) errors.required(path, whenNone)
+  else if (list.length > 1 && list.includes('*')) errors.invalid(path, list, `if '*' is present, must not specify other ${others}`)
 }
 
-function verbsFaults(faults: FieldErrors, path: string, list: readonly string[] | undefined): void {
-  listFaults(faults, path, list, 'verbs must contain at least one value', 'verbs')
-  if (list && !list.includes('*') && list.some((verb) => !verbs.has(verb))) faults.notSupported(path, list, verbs)
+function validateVerbs(errors: FieldErrors, path: string, list: readonly string[] | undefined): void {
+  validateList(errors, path, list, 'verbs must contain at least one value', 'verbs')
+  if (list && !list.includes('*') && list.some((verb) => !verbs.has(verb))) errors.notSupported(path, list, verbs)
 }
 
 function urlFault(url: string): string | undefined {
@@ -120,80 +120,80 @@ function urlFault(url: string): string | undefined {
   return /\*./.test(url) || /[^/]\*$/.test(url) ? 'wildcard can only do suffix matching' : undefined
 }
 
-function subjectFaults(faults: FieldErrors, path: string, { kind, user, group, serviceAccount }: Subject): void {
-  if (!subjectKinds.has(kind)) return faults.notSupported(`${path}.kind`, kind, subjectKinds)
+function validateSubject(errors: FieldErrors, path: string, { kind, user, group, serviceAccount }: Subject): void {
+  if (!subjectKinds.has(kind)) return errors.notSupported(`${path}.kind`, kind, subjectKinds)
   const given = { Group: group, User: user, ServiceAccount: serviceAccount }
   const names = { Group: 'group', User: 'user', ServiceAccount: 'serviceAccount' } as const
   for (const each of ['Group', 'User', 'ServiceAccount'] as const) {
     if (each === kind && !given[each])
-      faults.required(`${path}.${names[each]}`, `${names[each]} is required when subject kind is '${each}'`)
+      errors.required(`${path}.${names[each]}`, `${names[each]} is required when subject kind is '${each}'`)
     if (each !== kind && given[each])
-      faults.forbidden(`${path}.${names[each]}`, `${names[each]} is forbidden when subject kind is not '${each}'`)
+      errors.forbidden(`${path}.${names[each]}`, `${names[each]} is forbidden when subject kind is not '${each}'`)
   }
-  if (kind === 'User' && user) faults.text(`${path}.user.name`, user.name)
-  if (kind === 'Group' && group) faults.text(`${path}.group.name`, group.name)
+  if (kind === 'User' && user) errors.text(`${path}.user.name`, user.name)
+  if (kind === 'Group' && group) errors.text(`${path}.group.name`, group.name)
   if (kind !== 'ServiceAccount' || !serviceAccount) return
   const { name, namespace } = serviceAccount
-  if (!name) faults.required(`${path}.serviceAccount.name`)
-  else if (name !== '*') mustBeSubdomain(faults, `${path}.serviceAccount.name`, name)
-  if (namespace) mustBeLabel(faults, `${path}.serviceAccount.namespace`, namespace)
-  else faults.required(`${path}.serviceAccount.namespace`, 'must specify namespace for service account')
+  if (!name) errors.required(`${path}.serviceAccount.name`)
+  else if (name !== '*') mustBeSubdomain(errors, `${path}.serviceAccount.name`, name)
+  if (namespace) mustBeLabel(errors, `${path}.serviceAccount.namespace`, namespace)
+  else errors.required(`${path}.serviceAccount.namespace`, 'must specify namespace for service account')
 }
 
-function conditionsFaults(faults: FieldErrors, { status }: FlowSchema | PriorityLevelConfiguration): void {
+function validateConditions(errors: FieldErrors, { status }: FlowSchema | PriorityLevelConfiguration): void {
   const types = (status?.conditions ?? []).map(({ type = '' }) => type)
   const repeated = repeatedIndexes(types)
   for (const [i, type] of types.entries()) {
-    if (repeated.has(i)) faults.duplicate(`status.conditions[${i}].type`, type)
-    if (type === '') faults.required(`status.conditions[${i}].type`)
+    if (repeated.has(i)) errors.duplicate(`status.conditions[${i}].type`, type)
+    if (type === '') errors.required(`status.conditions[${i}].type`)
   }
 }
 
-export const flowSchemaRules: KindRules<FlowSchema> = { ...sameRules(schemaFaults), status: conditionsFaults }
+export const flowSchemaRules: KindRules<FlowSchema> = { ...sameRules(validateSchema), status: validateConditions }
 
-function levelFaults(faults: FieldErrors, { metadata, spec }: PriorityLevelConfiguration): void {
+function validateLevel(errors: FieldErrors, { metadata, spec }: PriorityLevelConfiguration): void {
   const name = metadata.name ?? ''
   const { type, limited, exempt } = spec ?? { type: '' }
-  if (name === 'catch-all' && !sameJson(spec, catchAllLevel)) faults.invalid('spec', spec, "spec of 'catch-all' must equal the fixed value")
+  if (name === 'catch-all' && !sameJson(spec, catchAllLevel)) errors.invalid('spec', spec, "spec of 'catch-all' must equal the fixed value")
   // In the exempt priority level, only spec.exempt may change.
   if (name === 'exempt' && (type !== 'Exempt' || limited))
-    faults.invalid('spec', spec, "spec of 'exempt' except the 'spec.exempt' field must equal the fixed value")
-  if ((name === 'exempt') !== (type === 'Exempt')) faults.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'")
+    errors.invalid('spec', spec, "spec of 'exempt' except the 'spec.exempt' field must equal the fixed value")
+  if ((name === 'exempt') !== (type === 'Exempt')) errors.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'")
   if (type === 'Exempt') {
-    if (limited) faults.forbidden('spec.limited', 'must be nil if the type is not Limited')
-    faults.nonNegative('spec.exempt.nominalConcurrencyShares', exempt?.nominalConcurrencyShares)
-    faults.between('spec.exempt.lendablePercent', exempt?.lendablePercent, 0, 100)
+    if (limited) errors.forbidden('spec.limited', 'must be nil if the type is not Limited')
+    errors.nonNegative('spec.exempt.nominalConcurrencyShares', exempt?.nominalConcurrencyShares)
+    errors.between('spec.exempt.lendablePercent', exempt?.lendablePercent, 0, 100)
   } else if (type === 'Limited') {
-    if (exempt) faults.forbidden('spec.exempt', 'must be nil if the type is Limited')
-    if (limited) limitedFaults(faults, 'spec.limited', limited)
-    else faults.required('spec.limited', 'must not be empty when type is Limited')
-  } else faults.notSupported('spec.type', type, ['Exempt', 'Limited'])
+    if (exempt) errors.forbidden('spec.exempt', 'must be nil if the type is Limited')
+    if (limited) validateLimited(errors, 'spec.limited', limited)
+    else errors.required('spec.limited', 'must not be empty when type is Limited')
+  } else errors.notSupported('spec.type', type, ['Exempt', 'Limited'])
 }
 
-function limitedFaults(faults: FieldErrors, path: string, limited: LimitedPriorityLevelConfiguration): void {
+function validateLimited(errors: FieldErrors, path: string, limited: LimitedPriorityLevelConfiguration): void {
   const { nominalConcurrencyShares, limitResponse, lendablePercent, borrowingLimitPercent } = limited
-  faults.nonNegative(`${path}.nominalConcurrencyShares`, nominalConcurrencyShares)
+  errors.nonNegative(`${path}.nominalConcurrencyShares`, nominalConcurrencyShares)
   const at = `${path}.limitResponse`
   const queuing = limitResponse?.queuing
   if (limitResponse?.type === 'Reject') {
-    if (queuing) faults.forbidden(`${at}.queuing`, 'must be nil if limited.limitResponse.type is not Limited')
-  } else if (limitResponse?.type !== 'Queue') faults.notSupported(`${at}.type`, limitResponse?.type ?? '', ['Queue', 'Reject'])
-  else if (!queuing) faults.required(`${at}.queuing`, 'must not be empty if limited.limitResponse.type is Limited')
+    if (queuing) errors.forbidden(`${at}.queuing`, 'must be nil if limited.limitResponse.type is not Limited')
+  } else if (limitResponse?.type !== 'Queue') errors.notSupported(`${at}.type`, limitResponse?.type ?? '', ['Queue', 'Reject'])
+  else if (!queuing) errors.required(`${at}.queuing`, 'must not be empty if limited.limitResponse.type is Limited')
   else {
     const { queueLengthLimit = 0, queues = 0, handSize = 0 } = queuing
     for (const [member, value] of Object.entries({ queueLengthLimit, queues, handSize }))
-      if (value <= 0) faults.invalid(`${at}.queuing.${member}`, value, 'must be positive')
-    if (queues > queuesMax) faults.invalid(`${at}.queuing.queues`, queues, `must not be greater than ${queuesMax}`)
-    if (handSize > queues) faults.invalid(`${at}.queuing.handSize`, handSize, 'should not be greater than queues')
+      if (value <= 0) errors.invalid(`${at}.queuing.${member}`, value, 'must be positive')
+    if (queues > queuesMax) errors.invalid(`${at}.queuing.queues`, queues, `must not be greater than ${queuesMax}`)
+    if (handSize > queues) errors.invalid(`${at}.queuing.handSize`, handSize, 'should not be greater than queues')
     else if (entropyBits(queues, handSize) > entropyBitsMax)
-      faults.invalid(
+      errors.invalid(
         `${at}.queuing.handSize`,
         handSize,
         `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${entropyBitsMax}`,
       )
   }
-  faults.between(`${path}.lendablePercent`, lendablePercent, 0, 100)
-  faults.nonNegative(`${path}.borrowingLimitPercent`, borrowingLimitPercent)
+  errors.between(`${path}.lendablePercent`, lendablePercent, 0, 100)
+  errors.nonNegative(`${path}.borrowingLimitPercent`, borrowingLimitPercent)
 }
 
 /** Returns the number of hash bits that shuffle sharding needs to deal one hand. */
@@ -201,4 +201,4 @@ function entropyBits(deck: number, hand: number): number {
   return Math.ceil(Math.log2(deck) * hand)
 }
 
-export const priorityLevelRules: KindRules<PriorityLevelConfiguration> = { ...sameRules(levelFaults), status: conditionsFaults }
+export const priorityLevelRules: KindRules<PriorityLevelConfiguration> = { ...sameRules(validateLevel), status: validateConditions }

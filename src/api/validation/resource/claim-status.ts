@@ -5,22 +5,22 @@ import { sameJson } from '../../same-json.js'
 import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import { utf8Length } from '../names.js'
-import { nodeSelectorFaults } from '../selectors.js'
+import { validateNodeSelector } from '../selectors.js'
 import {
-  bindingFaults,
+  validateBinding,
   boundedList,
-  configurationFaults,
-  deviceNameFaults,
-  deviceTolerationFaults,
+  validateConfiguration,
+  validateDeviceName,
+  validateDeviceToleration,
   driverNameFaults,
   listMax,
-  poolNameFaults,
-  rawObjectFaults,
+  validatePoolName,
+  validateRawObject,
   requestNames,
-  requestReferenceFaults,
-  requestReferencesFaults,
-  shareFaults,
-  uniqueFaults,
+  validateRequestReference,
+  validateRequestReferences,
+  validateShare,
+  validateUnique,
 } from './device-parts.js'
 
 const consumersMax = 256
@@ -38,71 +38,71 @@ interface DeviceId {
 }
 const idOf = ({ driver, pool, device, shareID = '' }: DeviceId) => JSON.stringify([driver, pool, device, shareID])
 
-export function claimStatusFaults(faults: FieldErrors, { metadata, spec, status = {} }: ResourceClaim, old: ResourceClaim): void {
+export function validateClaimStatus(errors: FieldErrors, { metadata, spec, status = {} }: ResourceClaim, old: ResourceClaim): void {
   const { reservedFor = [], allocation, devices = [] } = status
   const before = old.status?.allocation
-  boundedList(faults, 'status.reservedFor', reservedFor, consumersMax, (at, { resource, name, uid }) => {
-    for (const [member, text] of Object.entries({ resource, name, uid })) if (!text) faults.required(`${at}.${member}`)
+  boundedList(errors, 'status.reservedFor', reservedFor, consumersMax, (at, { resource, name, uid }) => {
+    for (const [member, text] of Object.entries({ resource, name, uid })) if (!text) errors.required(`${at}.${member}`)
   })
-  uniqueFaults(
-    faults,
+  validateUnique(
+    errors,
     'status.reservedFor',
     reservedFor.map(({ uid = '' }) => uid),
   )
   const known = new Set((allocation?.devices?.results ?? []).map(idOf))
-  for (const [i, device] of devices.entries()) deviceStatusFaults(faults, `status.devices[${i}]`, device, known)
-  uniqueFaults(faults, 'status.devices', devices.map(idOf))
-  if (reservedFor.length > 0 && !allocation) faults.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set')
+  for (const [i, device] of devices.entries()) validateDeviceStatus(errors, `status.devices[${i}]`, device, known)
+  validateUnique(errors, 'status.devices', devices.map(idOf))
+  if (reservedFor.length > 0 && !allocation) errors.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set')
   // A ResourceClaim that is being deleted cannot get new consumers.
   else if (metadata.deletionTimestamp && reservedFor.some((one) => !old.status?.reservedFor?.some((other) => sameJson(one, other))))
-    faults.forbidden('status.reservedFor', 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set')
+    errors.forbidden('status.reservedFor', 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set')
   if (before && allocation) {
-    if (!sameJson(allocation, before)) faults.invalid('status.allocation', allocation, immutable)
-  } else if (allocation) allocationFaults(faults, 'status.allocation', allocation, requestNames(spec?.devices ?? {}))
+    if (!sameJson(allocation, before)) errors.invalid('status.allocation', allocation, immutable)
+  } else if (allocation) validateAllocation(errors, 'status.allocation', allocation, requestNames(spec?.devices ?? {}))
 }
 
-function allocationFaults(
-  faults: FieldErrors,
+function validateAllocation(
+  errors: FieldErrors,
   path: string,
   { devices = {}, nodeSelector }: AllocationResult,
   known: ReadonlySet<string>,
 ): void {
-  boundedList(faults, `${path}.devices.results`, devices.results, listMax, (at, result) => {
-    requestReferenceFaults(faults, `${at}.request`, result.request, known)
-    driverNameFaults(faults, `${at}.driver`, result.driver)
-    poolNameFaults(faults, `${at}.pool`, result.pool)
-    deviceNameFaults(faults, `${at}.device`, result.device)
-    bindingFaults(faults, at, result)
+  boundedList(errors, `${path}.devices.results`, devices.results, listMax, (at, result) => {
+    validateRequestReference(errors, `${at}.request`, result.request, known)
+    driverNameFaults(errors, `${at}.driver`, result.driver)
+    validatePoolName(errors, `${at}.pool`, result.pool)
+    validateDeviceName(errors, `${at}.device`, result.device)
+    validateBinding(errors, at, result)
     for (const [i, toleration] of (result.tolerations ?? []).entries())
-      deviceTolerationFaults(faults, `${at}.tolerations[${i}]`, toleration)
-    shareFaults(faults, `${at}.shareID`, result.shareID)
+      validateDeviceToleration(errors, `${at}.tolerations[${i}]`, toleration)
+    validateShare(errors, `${at}.shareID`, result.shareID)
   })
-  boundedList(faults, `${path}.devices.config`, devices.config, 2 * listMax, (at, config) => {
-    faults.word(`${at}.source`, config.source, configSources)
-    requestReferencesFaults(faults, `${at}.requests`, config.requests, known)
-    configurationFaults(faults, at, config)
+  boundedList(errors, `${path}.devices.config`, devices.config, 2 * listMax, (at, config) => {
+    errors.word(`${at}.source`, config.source, configSources)
+    validateRequestReferences(errors, `${at}.requests`, config.requests, known)
+    validateConfiguration(errors, at, config)
   })
-  if (nodeSelector) nodeSelectorFaults(faults, `${path}.nodeSelector`, nodeSelector)
+  if (nodeSelector) validateNodeSelector(errors, `${path}.nodeSelector`, nodeSelector)
 }
 
-function deviceStatusFaults(faults: FieldErrors, path: string, device: AllocatedDeviceStatus, allocated: ReadonlySet<string>): void {
+function validateDeviceStatus(errors: FieldErrors, path: string, device: AllocatedDeviceStatus, allocated: ReadonlySet<string>): void {
   const { data, networkData } = device
   const conditions = device.conditions ?? []
-  driverNameFaults(faults, `${path}.driver`, device.driver)
-  poolNameFaults(faults, `${path}.pool`, device.pool)
-  deviceNameFaults(faults, `${path}.device`, device.device)
-  shareFaults(faults, `${path}.shareID`, device.shareID)
-  if (!allocated.has(idOf(device))) faults.invalid(path, idOf(device), 'must be an allocated device in the claim')
-  if (conditions.length > conditionsMax) faults.tooMany(`${path}.conditions`, conditions.length, conditionsMax)
-  validateStandardConditions(faults, `${path}.conditions`, conditions)
-  if (data !== undefined && data !== null) rawObjectFaults(faults, `${path}.data`, data)
+  driverNameFaults(errors, `${path}.driver`, device.driver)
+  validatePoolName(errors, `${path}.pool`, device.pool)
+  validateDeviceName(errors, `${path}.device`, device.device)
+  validateShare(errors, `${path}.shareID`, device.shareID)
+  if (!allocated.has(idOf(device))) errors.invalid(path, idOf(device), 'must be an allocated device in the claim')
+  if (conditions.length > conditionsMax) errors.tooMany(`${path}.conditions`, conditions.length, conditionsMax)
+  validateStandardConditions(errors, `${path}.conditions`, conditions)
+  if (data !== undefined && data !== null) validateRawObject(errors, `${path}.data`, data)
   if (!networkData) return
   const at = `${path}.networkData`
   const { interfaceName = '', hardwareAddress = '', ips = [] } = networkData
-  if (utf8Length(interfaceName) > interfaceLengthMax) faults.tooLong(`${at}.interfaceName`, interfaceLengthMax)
-  if (utf8Length(hardwareAddress) > hardwareLengthMax) faults.tooLong(`${at}.hardwareAddress`, hardwareLengthMax)
-  boundedList(faults, `${at}.ips`, ips, addressesMax, (place, ip) => {
-    if (!parseCidr(ip)) faults.invalid(place, ip, 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)')
+  if (utf8Length(interfaceName) > interfaceLengthMax) errors.tooLong(`${at}.interfaceName`, interfaceLengthMax)
+  if (utf8Length(hardwareAddress) > hardwareLengthMax) errors.tooLong(`${at}.hardwareAddress`, hardwareLengthMax)
+  boundedList(errors, `${at}.ips`, ips, addressesMax, (place, ip) => {
+    if (!parseCidr(ip)) errors.invalid(place, ip, 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)')
   })
-  uniqueFaults(faults, `${at}.ips`, ips)
+  validateUnique(errors, `${at}.ips`, ips)
 }

@@ -5,9 +5,9 @@ import { utf8Length } from '../names.js'
 const expressionBytesMax = 10 * 1024
 
 /** A device selector must compile, return a bool and stay within the cost limit. */
-export function deviceExpressionFaults(faults: FieldErrors, path: string, expression: string): void {
-  if (utf8Length(expression) > expressionBytesMax) return faults.tooLong(path, expressionBytesMax)
+export function validateDeviceExpression(errors: FieldErrors, path: string, expression: string): void {
+  if (utf8Length(expression) > expressionBytesMax) return errors.tooLong(path, expressionBytesMax)
   const compiled = compileDeviceExpression(expression)
-  if ('fault' in compiled) faults.invalid(path, expression, compiled.fault)
-  else if (isTooCostly(compiled.program)) faults.forbidden(path, 'too complex, exceeds cost limit')
+  if ('fault' in compiled) errors.invalid(path, expression, compiled.fault)
+  else if (isTooCostly(compiled.program)) errors.forbidden(path, 'too complex, exceeds cost limit')
 }

@@ -13,16 +13,16 @@ import { sameJson } from '../../same-json.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBeSubdomain, utf8Length } from '../names.js'
-import { nodeSelectorFaults } from '../selectors.js'
+import { validateNodeSelector } from '../selectors.js'
 import {
-  attributeNameFaults,
-  bindingFaults,
+  validateAttributeName,
+  validateBinding,
   boundedList,
-  deviceNameFaults,
+  validateDeviceName,
   driverNameFaults,
-  poolNameFaults,
-  taintFaults,
-  uniqueFaults,
+  validatePoolName,
+  validateTaint,
+  validateUnique,
 } from './device-parts.js'
 
 const devicesMax = 128
@@ -48,169 +48,169 @@ interface Placed {
 }
 
 /** Validates nodeName, nodeSelector and allNodes, and returns how many of them are set. */
-function validateNodeSelection(faults: FieldErrors, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
-  if (nodeName === '') faults.invalid(`${path}.nodeName`, nodeName, 'must be either unset or set to a non-empty string')
-  else if (nodeName !== undefined) mustBeSubdomain(faults, `${path}.nodeName`, nodeName)
-  if (nodeSelector) nodeSelectorFaults(faults, `${path}.nodeSelector`, nodeSelector)
-  if (allNodes === false) faults.invalid(`${path}.allNodes`, allNodes, 'must be either unset or set to true')
+function validateNodeSelection(errors: FieldErrors, path: string, { nodeName, nodeSelector, allNodes }: Placed): number {
+  if (nodeName === '') errors.invalid(`${path}.nodeName`, nodeName, 'must be either unset or set to a non-empty string')
+  else if (nodeName !== undefined) mustBeSubdomain(errors, `${path}.nodeName`, nodeName)
+  if (nodeSelector) validateNodeSelector(errors, `${path}.nodeSelector`, nodeSelector)
+  if (allNodes === false) errors.invalid(`${path}.allNodes`, allNodes, 'must be either unset or set to true')
   return [nodeName, nodeSelector, allNodes].filter(Boolean).length
 }
 
-function sliceFaults(faults: FieldErrors, { spec }: ResourceSlice, old?: ResourceSlice): void {
+function validateSlice(errors: FieldErrors, { spec }: ResourceSlice, old?: ResourceSlice): void {
   const { driver, pool, nodeSelector, perDeviceNodeSelection, devices, sharedCounters } = spec ?? ({} as ResourceSliceSpec)
-  driverNameFaults(faults, 'spec.driver', driver)
-  poolNameFaults(faults, 'spec.pool.name', pool?.name)
+  driverNameFaults(errors, 'spec.driver', driver)
+  validatePoolName(errors, 'spec.pool.name', pool?.name)
   if ((pool?.resourceSliceCount ?? 0) <= 0)
-    faults.invalid('spec.pool.resourceSliceCount', pool?.resourceSliceCount ?? 0, 'must be greater than zero')
-  faults.nonNegative('spec.pool.generation', pool?.generation)
+    errors.invalid('spec.pool.resourceSliceCount', pool?.resourceSliceCount ?? 0, 'must be greater than zero')
+  errors.nonNegative('spec.pool.generation', pool?.generation)
   const terms = nodeSelector?.nodeSelectorTerms ?? []
   if (nodeSelector && terms.length !== 1)
-    faults.invalid('spec.nodeSelector.nodeSelectorTerms', terms, 'must have exactly one node selector term')
+    errors.invalid('spec.nodeSelector.nodeSelectorTerms', terms, 'must have exactly one node selector term')
   if (perDeviceNodeSelection === false)
-    faults.invalid('spec.perDeviceNodeSelection', perDeviceNodeSelection, 'must be either unset or set to true')
-  const places = validateNodeSelection(faults, 'spec', spec ?? {}) + (perDeviceNodeSelection ? 1 : 0)
+    errors.invalid('spec.perDeviceNodeSelection', perDeviceNodeSelection, 'must be either unset or set to true')
+  const places = validateNodeSelection(errors, 'spec', spec ?? {}) + (perDeviceNodeSelection ? 1 : 0)
   const detail = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required'
-  if (places === 0) faults.required('spec', detail)
-  else if (places > 1) faults.invalid('spec', undefined, `${detail}, but multiple fields are set`)
-  if (sharedCounters && devices) faults.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
+  if (places === 0) errors.required('spec', detail)
+  else if (places > 1) errors.invalid('spec', undefined, `${detail}, but multiple fields are set`)
+  if (sharedCounters && devices) errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
   const isRich = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length)
-  boundedList(faults, 'spec.devices', devices, isRich ? richDevicesMax : devicesMax, (at, device) => {
+  boundedList(errors, 'spec.devices', devices, isRich ? richDevicesMax : devicesMax, (at, device) => {
     const before = old?.spec?.devices?.find(({ name }) => name === device.name)
-    deviceFaults(faults, at, device, before, perDeviceNodeSelection === true)
+    validateDevice(errors, at, device, before, perDeviceNodeSelection === true)
   })
-  uniqueFaults(
-    faults,
+  validateUnique(
+    errors,
     'spec.devices',
     (devices ?? []).map(({ name }) => name),
   )
-  boundedList(faults, 'spec.sharedCounters', sharedCounters, counterSetsMax, (at, { name, counters }) => {
-    countersFaults(faults, at, 'name', name, counters)
+  boundedList(errors, 'spec.sharedCounters', sharedCounters, counterSetsMax, (at, { name, counters }) => {
+    validateCounters(errors, at, 'name', name, counters)
   })
-  uniqueFaults(
-    faults,
+  validateUnique(
+    errors,
     'spec.sharedCounters',
     (sharedCounters ?? []).map(({ name }) => name),
   )
 }
 
-function deviceFaults(faults: FieldErrors, path: string, device: Device, old: Device | undefined, isPlacedAlone: boolean): void {
+function validateDevice(errors: FieldErrors, path: string, device: Device, old: Device | undefined, isPlacedAlone: boolean): void {
   const { attributes = {}, capacity = {}, taints, consumesCounters } = device
-  deviceNameFaults(faults, `${path}.name`, device.name)
+  validateDeviceName(errors, `${path}.name`, device.name)
   const properties = Object.keys(attributes).length + Object.keys(capacity).length
   if (properties > propertiesMax)
-    faults.invalid(path, properties, `the total number of attributes and capacities must not exceed ${propertiesMax}`)
+    errors.invalid(path, properties, `the total number of attributes and capacities must not exceed ${propertiesMax}`)
   for (const [name, attribute] of Object.entries(attributes)) {
-    attributeNameFaults(faults, `${path}.attributes`, name)
-    attributeFaults(faults, `${path}.attributes[${name}]`, attribute)
+    validateAttributeName(errors, `${path}.attributes`, name)
+    validateAttribute(errors, `${path}.attributes[${name}]`, attribute)
   }
   if (!old || !sameJson(capacity, old.capacity ?? {}))
     for (const [name, amount] of Object.entries(capacity)) {
-      attributeNameFaults(faults, `${path}.capacity`, name)
-      capacityFaults(faults, `${path}.capacity[${name}]`, amount, device.allowMultipleAllocations === true)
+      validateAttributeName(errors, `${path}.capacity`, name)
+      validateCapacity(errors, `${path}.capacity[${name}]`, amount, device.allowMultipleAllocations === true)
     }
   if (!old || !sameJson(taints, old.taints))
-    boundedList(faults, `${path}.taints`, taints, taintsMax, (at, taint) => taintFaults(faults, at, taint))
-  boundedList(faults, `${path}.consumesCounters`, consumesCounters, consumptionsMax, (at, { counterSet, counters }) => {
-    countersFaults(faults, at, 'counterSet', counterSet, counters)
+    boundedList(errors, `${path}.taints`, taints, taintsMax, (at, taint) => validateTaint(errors, at, taint))
+  boundedList(errors, `${path}.consumesCounters`, consumesCounters, consumptionsMax, (at, { counterSet, counters }) => {
+    validateCounters(errors, at, 'counterSet', counterSet, counters)
   })
-  uniqueFaults(
-    faults,
+  validateUnique(
+    errors,
     `${path}.consumesCounters`,
     (consumesCounters ?? []).map(({ counterSet }) => counterSet),
   )
   const isPlaced = device.nodeName !== undefined || device.nodeSelector !== undefined || device.allNodes !== undefined
   if (isPlacedAlone) {
-    const places = validateNodeSelection(faults, path, device)
+    const places = validateNodeSelection(errors, path, device)
     const detail = 'exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true'
-    if (places === 0) faults.required(path, detail)
-    else if (places > 1) faults.invalid(path, undefined, detail)
+    if (places === 0) errors.required(path, detail)
+    else if (places > 1) errors.invalid(path, undefined, detail)
   } else if (isPlaced)
-    faults.invalid(path, undefined, '`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true')
-  bindingFaults(faults, path, device)
+    errors.invalid(path, undefined, '`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true')
+  validateBinding(errors, path, device)
 }
 
-function attributeFaults(faults: FieldErrors, path: string, { bool, int, string, version: release }: DeviceAttribute): void {
+function validateAttribute(errors: FieldErrors, path: string, { bool, int, string, version: release }: DeviceAttribute): void {
   if ([bool, int, string, release].filter((value) => value !== undefined).length !== 1)
-    faults.invalid(path, '', 'exactly one value must be specified')
+    errors.invalid(path, '', 'exactly one value must be specified')
   for (const [member, text] of [['string', string] as const, ['version', release] as const])
-    if (text !== undefined && utf8Length(text) > valueBytesMax) faults.tooLong(`${path}.${member}`, valueBytesMax)
+    if (text !== undefined && utf8Length(text) > valueBytesMax) errors.tooLong(`${path}.${member}`, valueBytesMax)
   if (release !== undefined && !version.test(release))
-    faults.invalid(`${path}.version`, release, 'must be a string compatible with semver.org spec 2.0.0')
+    errors.invalid(`${path}.version`, release, 'must be a string compatible with semver.org spec 2.0.0')
 }
 
-function countersFaults(
-  faults: FieldErrors,
+function validateCounters(
+  errors: FieldErrors,
   path: string,
   member: 'name' | 'counterSet',
   name: string | undefined,
   counters: Readonly<Record<string, Counter>> | undefined,
 ): void {
-  if (name) mustBeLabel(faults, `${path}.${member}`, name)
-  else faults.required(`${path}.${member}`)
+  if (name) mustBeLabel(errors, `${path}.${member}`, name)
+  else errors.required(`${path}.${member}`)
   const names = Object.keys(counters ?? {})
-  if (names.length === 0) faults.required(`${path}.counters`)
-  else if (names.length > countersMax) faults.tooMany(`${path}.counters`, names.length, countersMax)
-  else for (const counter of names) mustBeLabel(faults, `${path}.counters`, counter)
+  if (names.length === 0) errors.required(`${path}.counters`)
+  else if (names.length > countersMax) errors.tooMany(`${path}.counters`, names.length, countersMax)
+  else for (const counter of names) mustBeLabel(errors, `${path}.counters`, counter)
 }
 
-function capacityFaults(faults: FieldErrors, path: string, { value, requestPolicy }: DeviceCapacity, isShared: boolean): void {
+function validateCapacity(errors: FieldErrors, path: string, { value, requestPolicy }: DeviceCapacity, isShared: boolean): void {
   if (!requestPolicy) return
   const at = `${path}.requestPolicy`
-  if (!isShared) return faults.forbidden(at, 'allowMultipleAllocations must be true')
+  if (!isShared) return errors.forbidden(at, 'allowMultipleAllocations must be true')
   const { validValues = [], validRange } = requestPolicy
   if (validValues.length > 0 && validRange)
-    return faults.forbidden(at, 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time')
+    return errors.forbidden(at, 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time')
   // Go prints a pointer that is nil as null.
   if (!requestPolicy.default) {
-    if (validValues.length > 0 || validRange) faults.required(`${at}.default`, 'required when validValues or validRange is set')
-  } else if (validValues.length > 0) valuesFaults(faults, `${at}.validValues`, validValues, requestPolicy.default, value)
-  else if (validRange) rangeFaults(faults, `${at}.validRange`, validRange, requestPolicy.default, value)
+    if (validValues.length > 0 || validRange) errors.required(`${at}.default`, 'required when validValues or validRange is set')
+  } else if (validValues.length > 0) validateValues(errors, `${at}.validValues`, validValues, requestPolicy.default, value)
+  else if (validRange) validateRange(errors, `${at}.validRange`, validRange, requestPolicy.default, value)
 }
 
 const isMore = (a: string, b: string) => compareAmounts(amountOf(a), amountOf(b)) > 0
 
-function valuesFaults(faults: FieldErrors, path: string, values: readonly string[], byDefault: string, most: string): void {
+function validateValues(errors: FieldErrors, path: string, values: readonly string[], byDefault: string, most: string): void {
   for (const [i, value] of values.entries())
-    if (i > 0 && isMore(values[i - 1] ?? '', value)) faults.invalid(`${path}[${i}]`, value, 'values must be sorted in ascending order')
-  boundedList(faults, path, values, optionsMax, (at, value) => {
-    if (isMore(value, most)) faults.invalid(at, value, `option is larger than capacity value: ${most}`)
+    if (i > 0 && isMore(values[i - 1] ?? '', value)) errors.invalid(`${path}[${i}]`, value, 'values must be sorted in ascending order')
+  boundedList(errors, path, values, optionsMax, (at, value) => {
+    if (isMore(value, most)) errors.invalid(at, value, `option is larger than capacity value: ${most}`)
   })
-  uniqueFaults(
-    faults,
+  validateUnique(
+    errors,
     path,
     values.map((value) => String(amountOf(value).nanos)),
   )
   if (!values.some((value) => amountOf(value).nanos === amountOf(byDefault).nanos))
-    faults.invalid(path, byDefault, 'default value is not valid according to the requestPolicy')
+    errors.invalid(path, byDefault, 'default value is not valid according to the requestPolicy')
 }
 
 type ValidRange = NonNullable<CapacityRequestPolicy['validRange']>
 
-function rangeFaults(faults: FieldErrors, path: string, { min, max, step }: ValidRange, byDefault: string, most: string): void {
-  if (min === undefined) return faults.required(`${path}.min`, 'required when validRange is defined')
-  if (isMore(min, most)) faults.invalid(`${path}.min`, min, `min is larger than capacity value: ${most}`)
-  if (isMore(min, byDefault)) faults.invalid(`${path}.min`, byDefault, `default is less than min: ${min}`)
+function validateRange(errors: FieldErrors, path: string, { min, max, step }: ValidRange, byDefault: string, most: string): void {
+  if (min === undefined) return errors.required(`${path}.min`, 'required when validRange is defined')
+  if (isMore(min, most)) errors.invalid(`${path}.min`, min, `min is larger than capacity value: ${most}`)
+  if (isMore(min, byDefault)) errors.invalid(`${path}.min`, byDefault, `default is less than min: ${min}`)
   if (max !== undefined) {
-    if (isMore(min, max)) faults.invalid(`${path}.max`, min, `min is larger than max: ${max}`)
-    if (isMore(max, most)) faults.invalid(`${path}.max`, max, `max is larger than capacity value: ${most}`)
-    if (isMore(byDefault, max)) faults.invalid(`${path}.max`, byDefault, `default is more than max: ${max}`)
+    if (isMore(min, max)) errors.invalid(`${path}.max`, min, `min is larger than max: ${max}`)
+    if (isMore(max, most)) errors.invalid(`${path}.max`, max, `max is larger than capacity value: ${most}`)
+    if (isMore(byDefault, max)) errors.invalid(`${path}.max`, byDefault, `default is more than max: ${max}`)
   }
   if (step === undefined) return
   const [start, stride] = [amountOf(min).nanos, amountOf(step).nanos]
-  if (stride <= 0n) return faults.invalid(`${path}.step`, step, 'must be greater than zero')
-  if (start + stride > amountOf(most).nanos) faults.invalid(`${path}.step`, step, `one step is larger than capacity value: ${most}`)
+  if (stride <= 0n) return errors.invalid(`${path}.step`, step, 'must be greater than zero')
+  if (start + stride > amountOf(most).nanos) errors.invalid(`${path}.step`, step, `one step is larger than capacity value: ${most}`)
   for (const value of max === undefined ? [byDefault] : [byDefault, max])
     if ((amountOf(value).nanos - start) % stride !== 0n)
-      faults.invalid(`${path}.step`, value, `value is not a multiple of a given step (${step}) from (${min})`)
+      errors.invalid(`${path}.step`, value, `value is not a multiple of a given step (${step}) from (${min})`)
 }
 
 export const resourceSliceRules: KindRules<ResourceSlice> = {
-  create: (faults, slice) => sliceFaults(faults, slice),
-  update(faults, slice, old) {
-    sliceFaults(faults, slice, old)
-    if (slice.spec?.pool?.name !== old.spec?.pool?.name) faults.invalid('spec.pool.name', slice.spec?.pool?.name ?? null, immutable)
+  create: (errors, slice) => validateSlice(errors, slice),
+  update(errors, slice, old) {
+    validateSlice(errors, slice, old)
+    if (slice.spec?.pool?.name !== old.spec?.pool?.name) errors.invalid('spec.pool.name', slice.spec?.pool?.name ?? null, immutable)
     for (const name of ['driver', 'nodeName'] as const)
-      if (slice.spec?.[name] !== old.spec?.[name]) faults.invalid(`spec.${name}`, slice.spec?.[name] ?? null, immutable)
+      if (slice.spec?.[name] !== old.spec?.[name]) errors.invalid(`spec.${name}`, slice.spec?.[name] ?? null, immutable)
   },
   warnings: ({ spec: { driver = '' } = { pool: {} } as ResourceSliceSpec }) =>
     driver === driver.toLowerCase()

@@ -16,17 +16,17 @@ function systemClassError(name: string, value: number, globalDefault: boolean): 
 }
 
 export const priorityClassRules: KindRules<PriorityClass> = {
-  create(faults: FieldErrors, { metadata, value = 0, globalDefault = false, preemptionPolicy }) {
+  create(errors: FieldErrors, { metadata, value = 0, globalDefault = false, preemptionPolicy }) {
     const name = metadata.name ?? ''
     if (name.startsWith('system-')) {
       const problem = systemClassError(name, value, globalDefault)
       if (problem)
-        faults.forbidden('metadata.name', `priority class names with 'system-' prefix are reserved for system use only. error: ${problem}`)
-    } else if (value > userValueMax) faults.forbidden('value', `maximum allowed value of a user defined priority is ${userValueMax}`)
-    if (preemptionPolicy !== undefined) faults.word('preemptionPolicy', preemptionPolicy, policies)
+        errors.forbidden('metadata.name', `priority class names with 'system-' prefix are reserved for system use only. error: ${problem}`)
+    } else if (value > userValueMax) errors.forbidden('value', `maximum allowed value of a user defined priority is ${userValueMax}`)
+    if (preemptionPolicy !== undefined) errors.word('preemptionPolicy', preemptionPolicy, policies)
   },
-  update(faults, one, old) {
-    if (one.value !== old.value) faults.forbidden('value', 'may not be changed in an update.')
-    if (one.preemptionPolicy !== old.preemptionPolicy) faults.invalid('preemptionPolicy', one.preemptionPolicy ?? null, immutable)
+  update(errors, one, old) {
+    if (one.value !== old.value) errors.forbidden('value', 'may not be changed in an update.')
+    if (one.preemptionPolicy !== old.preemptionPolicy) errors.invalid('preemptionPolicy', one.preemptionPolicy ?? null, immutable)
   },
 }

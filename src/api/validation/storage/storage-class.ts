@@ -4,7 +4,7 @@ import { sameJson } from '../../same-json.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeQualified, utf8Length } from '../names.js'
-import { topologyTermsFaults } from '../selectors.js'
+import { validateTopologyTerms } from '../selectors.js'
 import { labelAdvice } from '../warnings.js'
 
 const reclaimPolicies = new Set(['Delete', 'Retain'])
@@ -12,40 +12,40 @@ const bindingModes = new Set(['Immediate', 'WaitForFirstConsumer'])
 const parametersMax = 512
 const parametersBytesMax = 256 * 1024
 
-function classFaults(faults: FieldErrors, one: StorageClass): void {
+function validateClass(errors: FieldErrors, one: StorageClass): void {
   const { provisioner = '', parameters, reclaimPolicy, volumeBindingMode, allowedTopologies } = one
-  provisionerFaults(faults, 'provisioner', provisioner)
-  parametersFaults(faults, parameters, false)
-  if (reclaimPolicy) faults.optionalWord('reclaimPolicy', reclaimPolicy, reclaimPolicies)
-  if (volumeBindingMode === undefined) faults.required('volumeBindingMode')
-  else faults.optionalWord('volumeBindingMode', volumeBindingMode, bindingModes)
-  topologyTermsFaults(faults, 'allowedTopologies', allowedTopologies)
+  validateProvisioner(errors, 'provisioner', provisioner)
+  validateParameters(errors, parameters, false)
+  if (reclaimPolicy) errors.optionalWord('reclaimPolicy', reclaimPolicy, reclaimPolicies)
+  if (volumeBindingMode === undefined) errors.required('volumeBindingMode')
+  else errors.optionalWord('volumeBindingMode', volumeBindingMode, bindingModes)
+  validateTopologyTerms(errors, 'allowedTopologies', allowedTopologies)
 }
 
-function provisionerFaults(faults: FieldErrors, path: string, name = ''): void {
-  if (name === '') faults.required(path)
-  else mustBeQualified(faults, path, name.toLowerCase())
+function validateProvisioner(errors: FieldErrors, path: string, name = ''): void {
+  if (name === '') errors.required(path)
+  else mustBeQualified(errors, path, name.toLowerCase())
 }
 
-function parametersFaults(faults: FieldErrors, parameters: Readonly<Record<string, string>> | undefined, mustBeThere: boolean): void {
+function validateParameters(errors: FieldErrors, parameters: Readonly<Record<string, string>> | undefined, mustBeThere: boolean): void {
   const entries = Object.entries(parameters ?? {})
-  if (entries.length > parametersMax) return faults.tooLong('parameters', parametersMax)
+  if (entries.length > parametersMax) return errors.tooLong('parameters', parametersMax)
   let bytes = 0
   for (const [key, value] of entries) {
-    if (key === '') faults.invalid('parameters', key, 'field can not be empty.')
+    if (key === '') errors.invalid('parameters', key, 'field can not be empty.')
     bytes += utf8Length(key) + utf8Length(value)
   }
-  if (bytes > parametersBytesMax) faults.tooLong('parameters', parametersBytesMax)
-  if (mustBeThere && entries.length === 0) faults.required('parameters', 'must contain at least one key/value pair')
+  if (bytes > parametersBytesMax) errors.tooLong('parameters', parametersBytesMax)
+  if (mustBeThere && entries.length === 0) errors.required('parameters', 'must contain at least one key/value pair')
 }
 
 export const storageClassRules: KindRules<StorageClass> = {
-  create: classFaults,
-  update(faults, one, old) {
-    classFaults(faults, one)
-    if (!sameJson(one.parameters ?? {}, old.parameters ?? {})) faults.invalid('parameters', one.parameters ?? null, immutable)
+  create: validateClass,
+  update(errors, one, old) {
+    validateClass(errors, one)
+    if (!sameJson(one.parameters ?? {}, old.parameters ?? {})) errors.invalid('parameters', one.parameters ?? null, immutable)
     for (const name of ['provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const)
-      if (one[name] !== old[name]) faults.invalid(name, one[name] ?? null, immutable)
+      if (one[name] !== old[name]) errors.invalid(name, one[name] ?? null, immutable)
   },
   warnings(one) {
     return (one.allowedTopologies ?? []).flatMap(({ matchLabelExpressions = [] }, i) =>
@@ -54,16 +54,16 @@ export const storageClassRules: KindRules<StorageClass> = {
   },
 }
 
-function attributesFaults(faults: FieldErrors, { driverName, parameters }: VolumeAttributesClass): void {
-  provisionerFaults(faults, 'driverName', driverName)
-  parametersFaults(faults, parameters, true)
+function validateAttributes(errors: FieldErrors, { driverName, parameters }: VolumeAttributesClass): void {
+  validateProvisioner(errors, 'driverName', driverName)
+  validateParameters(errors, parameters, true)
 }
 
 export const volumeAttributesClassRules: KindRules<VolumeAttributesClass> = {
-  create: attributesFaults,
-  update(faults, one, old) {
-    if (one.driverName !== old.driverName) faults.forbidden('driverName', 'updates to driverName are forbidden.')
-    if (!sameJson(one.parameters ?? {}, old.parameters ?? {})) faults.forbidden('parameters', 'updates to parameters are forbidden.')
-    attributesFaults(faults, one)
+  create: validateAttributes,
+  update(errors, one, old) {
+    if (one.driverName !== old.driverName) errors.forbidden('driverName', 'updates to driverName are forbidden.')
+    if (!sameJson(one.parameters ?? {}, old.parameters ?? {})) errors.forbidden('parameters', 'updates to parameters are forbidden.')
+    validateAttributes(errors, one)
   },
 }

@@ -5,9 +5,9 @@ import { validationErrors } from './validate.js'
 export type Row = readonly [what: string, object: object, ...faults: string[]]
 
 export function testValidation(key: string, rows: readonly Row[], old?: object, subresource?: string): void {
-  for (const [what, object, ...faults] of rows)
+  for (const [what, object, ...errors] of rows)
     it(`${key}: ${what}`, () => {
       const named = { metadata: { name: 'a' }, ...object }
-      expect(validationErrors(key, named, old && { metadata: { name: 'a' }, ...old }, subresource).sort()).toEqual(faults.sort())
+      expect(validationErrors(key, named, old && { metadata: { name: 'a' }, ...old }, subresource).sort()).toEqual(errors.sort())
     })
 }

@@ -9,13 +9,13 @@ import { kindRules } from '../kinds.js'
 export function validationErrors(key: string, object: object, old?: object, subresource = ''): string[] {
   const rules = kindRules[key] as KindRules<UnknownObject> | undefined
   if (!rules) throw new Error(`no rules of ${key}`)
-  const faults = new FieldErrors()
+  const errors = new FieldErrors()
   const [now, before] = [complete(key, object), old && complete(key, old)]
-  if (!before) rules.create(faults, now)
-  else if (subresource === '') rules.update(faults, now, before)
-  else if (subresource === 'status') rules.status?.(faults, now, before)
-  else rules.subresources?.[subresource]?.(faults, now, before)
-  return faults.list.map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
+  if (!before) rules.create(errors, now)
+  else if (subresource === '') rules.update(errors, now, before)
+  else if (subresource === 'status') rules.status?.(errors, now, before)
+  else rules.subresources?.[subresource]?.(errors, now, before)
+  return errors.list.map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
 }
 
 export function complete(key: string, object: object): UnknownObject {

@@ -25,10 +25,10 @@ export function claimStatusAuthorization(authorizer: Authorizer): AdmissionPlugi
       const isAllowed = async (asked: string, of: { subresource: string; namespace: string; name: string }) =>
         (await authorizer.authorize({ user, verb: asked, resource: { group, version: 'v1', resource: 'resourceclaims', ...of } }))
           .verdict === 'allow'
-      const faults = new FieldErrors()
+      const errors = new FieldErrors()
       const isBound = !sameJson(now.allocation, before.allocation) || !sameJson(now.reservedFor, before.reservedFor)
       if (isBound && !(await isAllowed(verb, { subresource: 'binding', namespace: '', name: '' })))
-        faults.forbidden(
+        errors.forbidden(
           'status.allocation',
           `changing status.allocation or status.reservedFor requires "${verb}" on resourceclaims/binding`,
         )
@@ -37,12 +37,12 @@ export function claimStatusAuthorization(authorizer: Authorizer): AdmissionPlugi
         let isDriver = false
         for (const asked of verbs) isDriver ||= await isAllowed(asked, { subresource: 'driver', namespace, name })
         if (!isDriver)
-          faults.forbidden(
+          errors.forbidden(
             'status.devices',
             `changing status.devices of ${name} requires "${verbs.join('" or "')}" on resourceclaims/driver`,
           )
       }
-      if (faults.count > 0) throw invalid(request.kind, nameOf(request), faults.list)
+      if (errors.count > 0) throw invalid(request.kind, nameOf(request), errors.list)
     },
   }
 }

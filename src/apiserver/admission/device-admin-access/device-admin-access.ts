@@ -26,8 +26,8 @@ export function deviceAdminAccess(access: ServerAccess): AdmissionPlugin {
       const { metadata } = await namespaces.get('', request.namespace)
       if (metadata.labels?.[label] === 'true') return
       const detail = `admin access to devices requires the \`${label}: true\` label on the containing namespace`
-      const fault: FieldError = { reason: 'FieldValueForbidden', path: field, detail }
-      throw invalid(request.kind, nameOf(request), [fault])
+      const error: FieldError = { reason: 'FieldValueForbidden', path: field, detail }
+      throw invalid(request.kind, nameOf(request), [error])
     },
   }
 }

@@ -23,19 +23,19 @@ export const podSecurityKind: ConfigKind<PodSecurityConfiguration> = {
   apiVersions: ['pod-security.admission.config.k8s.io/v1', 'pod-security.admission.config.k8s.io/v1beta1'],
   kind: 'PodSecurityConfiguration',
   read: shape,
-  validate({ defaults, exemptions }, faults) {
+  validate({ defaults, exemptions }, errors) {
     for (const [name, value] of Object.entries(defaults)) {
       if (value === undefined) continue
-      if (!name.endsWith('-version')) faults.word(`defaults.${name}`, value, levels)
-      else if (!/^(latest|v1\.(0|[1-9]\d*))$/.test(value)) faults.invalid(`defaults.${name}`, value, 'must be "latest" or "v1.x"')
+      if (!name.endsWith('-version')) errors.word(`defaults.${name}`, value, levels)
+      else if (!/^(latest|v1\.(0|[1-9]\d*))$/.test(value)) errors.invalid(`defaults.${name}`, value, 'must be "latest" or "v1.x"')
     }
-    for (const [name, values] of Object.entries(exemptions)) entryFaults(faults, `exemptions.${name}`, values)
+    for (const [name, values] of Object.entries(exemptions)) validateEntry(errors, `exemptions.${name}`, values)
   },
 }
 
-function entryFaults(faults: FieldErrors, path: string, values: readonly string[]): void {
+function validateEntry(errors: FieldErrors, path: string, values: readonly string[]): void {
   for (const [index, value] of values.entries()) {
-    if (value === '') faults.required(`${path}[${index}]`)
-    else if (values.indexOf(value) !== index) faults.duplicate(`${path}[${index}]`, value)
+    if (value === '') errors.required(`${path}[${index}]`)
+    else if (values.indexOf(value) !== index) errors.duplicate(`${path}[${index}]`, value)
   }
 }

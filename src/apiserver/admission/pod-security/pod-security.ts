@@ -192,17 +192,17 @@ function policyOf(labels: Labels, mode: (typeof modes)[number], level: Level): s
 function checkLabels(request: AdmissionRequest): void {
   const { metadata } = request.object as unknown as Namespace
   const old = (request.oldObject as unknown as Namespace | undefined)?.metadata.labels ?? {}
-  const faults = modes.flatMap((mode) => labelFaults(metadata.labels ?? {}, mode))
+  const errors = modes.flatMap((mode) => validateLabel(metadata.labels ?? {}, mode))
   // An existing invalid label must not block the update or deletion of a namespace.
-  const added = faults.filter((fault) => {
-    const key = fault.path.slice('metadata.labels['.length, -1)
+  const added = errors.filter((error) => {
+    const key = error.path.slice('metadata.labels['.length, -1)
     return old[key] !== metadata.labels?.[key]
   })
   if (added.length > 0) throw invalid({ group: '', kind: 'Namespace' }, metadata.name ?? '', added)
 }
 
-function labelFaults(labels: Labels, mode: string): FieldError[] {
-  const fault = (key: string, detail: string): FieldError => ({
+function validateLabel(labels: Labels, mode: string): FieldError[] {
+  const error = (key: string, detail: string): FieldError => ({
     path: `metadata.labels[${key}]`,
     reason: 'FieldValueInvalid',
     value: labels[key],
@@ -211,7 +211,7 @@ function labelFaults(labels: Labels, mode: string): FieldError[] {
   const [key, versionKey] = [prefix + mode, `${prefix}${mode}-version`]
   const [level, version] = [labels[key], labels[versionKey]]
   return [
-    ...(level === undefined || levels.some((known) => known === level) ? [] : [fault(key, `must be one of ${levels.join(', ')}`)]),
-    ...(version === undefined || versionPattern.test(version) ? [] : [fault(versionKey, 'must be "latest" or "v1.x"')]),
+    ...(level === undefined || levels.some((known) => known === level) ? [] : [error(key, `must be one of ${levels.join(', ')}`)]),
+    ...(version === undefined || versionPattern.test(version) ? [] : [error(versionKey, 'must be "latest" or "v1.x"')]),
   ]
 }

@@ -50,39 +50,39 @@ export function readAuthenticationConfiguration(
     apiVersions: ['apiserver.config.k8s.io/v1', 'apiserver.config.k8s.io/v1beta1'],
     kind: 'AuthenticationConfiguration',
     read: shape,
-    validate: (value, faults) => validate(value, faults, ownIssuers),
+    validate: (value, errors) => validate(value, errors, ownIssuers),
   }
   return readConfigFile(textOfFile, source, kind)
 }
 
-function validate({ jwt, anonymous }: AuthenticationConfiguration, faults: FieldErrors, ownIssuers: readonly string[]): void {
-  if (jwt.length > issuersMax) return faults.tooMany('jwt', jwt.length, issuersMax)
-  const urls = new Unique(faults)
-  const discoveryUrls = new Unique(faults)
+function validate({ jwt, anonymous }: AuthenticationConfiguration, errors: FieldErrors, ownIssuers: readonly string[]): void {
+  if (jwt.length > issuersMax) return errors.tooMany('jwt', jwt.length, issuersMax)
+  const urls = new Unique(errors)
+  const discoveryUrls = new Unique(errors)
   for (const [index, one] of jwt.entries()) {
     const at = `jwt[${index}]`
-    issuerFaults(faults, `${at}.issuer`, one.issuer, ownIssuers)
+    validateIssuer(errors, `${at}.issuer`, one.issuer, ownIssuers)
     urls.add(`${at}.issuer.url`, one.issuer.url)
     discoveryUrls.add(`${at}.issuer.discoveryURL`, one.issuer.discoveryURL)
-    claimRuleFaults(faults, `${at}.claimValidationRules`, one.claimValidationRules)
-    validateClaimMappings(faults, `${at}.claimMappings`, one)
-    const expressions = new Unique(faults)
+    validateClaimRule(errors, `${at}.claimValidationRules`, one.claimValidationRules)
+    validateClaimMappings(errors, `${at}.claimMappings`, one)
+    const expressions = new Unique(errors)
     for (const [place, { expression }] of one.userValidationRules.entries()) {
       const path = `${at}.userValidationRules[${place}].expression`
-      if (expression === '') faults.required(path)
-      else if (expressions.add(path, expression)) compiled(faults, path, expression, compileUserRule)
+      if (expression === '') errors.required(path)
+      else if (expressions.add(path, expression)) compiled(errors, path, expression, compileUserRule)
     }
   }
   if (anonymous && !anonymous.enabled && anonymous.conditions.length > 0)
-    faults.invalid('anonymous.conditions', anonymous.conditions, 'enabled should be set to true when conditions are defined')
+    errors.invalid('anonymous.conditions', anonymous.conditions, 'enabled should be set to true when conditions are defined')
 }
 
 /** Reports duplicate strings, except empty ones. */
 class Unique {
   readonly #faults: FieldErrors
   readonly #seen = new Set<string>()
-  constructor(faults: FieldErrors) {
-    this.#faults = faults
+  constructor(errors: FieldErrors) {
+    this.#faults = errors
   }
   add(path: string, value: string): boolean {
     if (value === '') return true
@@ -95,70 +95,70 @@ class Unique {
   }
 }
 
-function issuerFaults(faults: FieldErrors, path: string, issuer: JwtConfiguration['issuer'], ownIssuers: readonly string[]): void {
+function validateIssuer(errors: FieldErrors, path: string, issuer: JwtConfiguration['issuer'], ownIssuers: readonly string[]): void {
   const { url, discoveryURL, audiences, audienceMatchPolicy, certificateAuthority, egressSelectorType } = issuer
-  if (url === '') faults.required(`${path}.url`)
-  else urlFaults(faults, `${path}.url`, url)
-  if (ownIssuers.includes(url)) faults.invalid(`${path}.url`, url, `URL must not overlap with disallowed issuers: ${ownIssuers.join(', ')}`)
+  if (url === '') errors.required(`${path}.url`)
+  else validateUrl(errors, `${path}.url`, url)
+  if (ownIssuers.includes(url)) errors.invalid(`${path}.url`, url, `URL must not overlap with disallowed issuers: ${ownIssuers.join(', ')}`)
   if (discoveryURL !== '') {
-    urlFaults(faults, `${path}.discoveryURL`, discoveryURL)
+    validateUrl(errors, `${path}.discoveryURL`, discoveryURL)
     if (discoveryURL.replace(/\/+$/, '') === url.replace(/\/+$/, ''))
-      faults.invalid(`${path}.discoveryURL`, discoveryURL, 'discoveryURL must be different from URL')
+      errors.invalid(`${path}.discoveryURL`, discoveryURL, 'discoveryURL must be different from URL')
   }
-  if (audiences.length === 0) faults.required(`${path}.audiences`, 'at least one audience is required')
-  const unique = new Unique(faults)
+  if (audiences.length === 0) errors.required(`${path}.audiences`, 'at least one audience is required')
+  const unique = new Unique(errors)
   for (const [index, audience] of audiences.entries()) {
-    if (audience === '') faults.required(`${path}.audiences[${index}]`)
+    if (audience === '') errors.required(`${path}.audiences[${index}]`)
     unique.add(`${path}.audiences[${index}]`, audience)
   }
   if (audiences.length > 1 && audienceMatchPolicy !== 'MatchAny')
-    faults.invalid(`${path}.audienceMatchPolicy`, audienceMatchPolicy, 'audienceMatchPolicy must be MatchAny for multiple audiences')
+    errors.invalid(`${path}.audienceMatchPolicy`, audienceMatchPolicy, 'audienceMatchPolicy must be MatchAny for multiple audiences')
   if (audiences.length <= 1 && audienceMatchPolicy !== '' && audienceMatchPolicy !== 'MatchAny')
-    faults.invalid(`${path}.audienceMatchPolicy`, audienceMatchPolicy, 'audienceMatchPolicy must be empty or MatchAny for single audience')
+    errors.invalid(`${path}.audienceMatchPolicy`, audienceMatchPolicy, 'audienceMatchPolicy must be empty or MatchAny for single audience')
   if (certificateAuthority !== '' && !certificateAuthority.includes('-----BEGIN CERTIFICATE-----'))
-    faults.invalid(`${path}.certificateAuthority`, '<omitted>', 'must contain PEM-encoded certificates')
-  if (egressSelectorType !== '') faults.forbidden(`${path}.egressSelectorType`, 'egress selectors are not implemented by Quorate')
+    errors.invalid(`${path}.certificateAuthority`, '<omitted>', 'must contain PEM-encoded certificates')
+  if (egressSelectorType !== '') errors.forbidden(`${path}.egressSelectorType`, 'egress selectors are not implemented by Quorate')
 }
 
-function urlFaults(faults: FieldErrors, path: string, value: string): void {
-  if (!URL.canParse(value)) return faults.invalid(path, value, 'must be a URL')
+function validateUrl(errors: FieldErrors, path: string, value: string): void {
+  if (!URL.canParse(value)) return errors.invalid(path, value, 'must be a URL')
   const { protocol, username, password, search, hash } = new URL(value)
-  if (protocol !== 'https:') faults.invalid(path, value, 'URL scheme must be https')
-  if (username !== '' || password !== '') faults.invalid(path, '<omitted>', 'URL must not contain a username or password')
-  if (search !== '') faults.invalid(path, value, 'URL must not contain a query')
-  if (hash !== '') faults.invalid(path, value, 'URL must not contain a fragment')
+  if (protocol !== 'https:') errors.invalid(path, value, 'URL scheme must be https')
+  if (username !== '' || password !== '') errors.invalid(path, '<omitted>', 'URL must not contain a username or password')
+  if (search !== '') errors.invalid(path, value, 'URL must not contain a query')
+  if (hash !== '') errors.invalid(path, value, 'URL must not contain a fragment')
 }
 
-function claimRuleFaults(faults: FieldErrors, path: string, rules: JwtConfiguration['claimValidationRules']): void {
-  const claims = new Unique(faults)
-  const expressions = new Unique(faults)
+function validateClaimRule(errors: FieldErrors, path: string, rules: JwtConfiguration['claimValidationRules']): void {
+  const claims = new Unique(errors)
+  const expressions = new Unique(errors)
   for (const [index, { claim, requiredValue, expression, message }] of rules.entries()) {
     const at = `${path}[${index}]`
-    if (claim !== '' && expression !== '') faults.invalid(at, claim, "claim and expression can't both be set")
-    else if (claim === '' && expression === '') faults.required(at, 'claim or expression is required')
+    if (claim !== '' && expression !== '') errors.invalid(at, claim, "claim and expression can't both be set")
+    else if (claim === '' && expression === '') errors.required(at, 'claim or expression is required')
     else if (claim !== '') {
-      if (message !== '') faults.invalid(`${at}.message`, message, 'may not be specified when claim is set')
+      if (message !== '') errors.invalid(`${at}.message`, message, 'may not be specified when claim is set')
       claims.add(`${at}.claim`, claim)
     } else {
-      if (requiredValue !== '') faults.invalid(`${at}.requiredValue`, requiredValue, 'may not be specified when expression is set')
-      if (expressions.add(`${at}.expression`, expression)) compiled(faults, `${at}.expression`, expression, compileClaimRule)
+      if (requiredValue !== '') errors.invalid(`${at}.requiredValue`, requiredValue, 'may not be specified when expression is set')
+      if (expressions.add(`${at}.expression`, expression)) compiled(errors, `${at}.expression`, expression, compileClaimRule)
     }
   }
 }
 
-function validateClaimMappings(faults: FieldErrors, path: string, { claimMappings, claimValidationRules }: JwtConfiguration): void {
+function validateClaimMappings(errors: FieldErrors, path: string, { claimMappings, claimValidationRules }: JwtConfiguration): void {
   const { username, groups, uid, extra } = claimMappings
-  if (username.claim === '' && username.expression === '') faults.required(`${path}.username`, 'claim or expression is required')
-  for (const [name, mapping] of Object.entries({ username, groups })) validateClaimOrExpression(faults, `${path}.${name}`, mapping)
-  if (uid.claim !== '' && uid.expression !== '') faults.invalid(`${path}.uid`, '', "claim and expression can't both be set")
-  else if (uid.expression !== '') compiled(faults, `${path}.uid.expression`, uid.expression, compileMapping)
-  const keys = new Unique(faults)
+  if (username.claim === '' && username.expression === '') errors.required(`${path}.username`, 'claim or expression is required')
+  for (const [name, mapping] of Object.entries({ username, groups })) validateClaimOrExpression(errors, `${path}.${name}`, mapping)
+  if (uid.claim !== '' && uid.expression !== '') errors.invalid(`${path}.uid`, '', "claim and expression can't both be set")
+  else if (uid.expression !== '') compiled(errors, `${path}.uid.expression`, uid.expression, compileMapping)
+  const keys = new Unique(errors)
   for (const [index, { key, valueExpression }] of extra.entries()) {
     const at = `${path}.extra[${index}]`
-    extraKeyFaults(faults, `${at}.key`, key)
+    validateExtraKey(errors, `${at}.key`, key)
     keys.add(`${at}.key`, key)
-    if (valueExpression === '') faults.required(`${at}.valueExpression`)
-    else compiled(faults, `${at}.valueExpression`, valueExpression, compileMapping)
+    if (valueExpression === '') errors.required(`${at}.valueExpression`)
+    else compiled(errors, `${at}.valueExpression`, valueExpression, compileMapping)
   }
   // An unverified email address must not become a username, so an expression must check email_verified.
   const others = [username.expression, ...extra.map((one) => one.valueExpression), ...claimValidationRules.map((rule) => rule.expression)]
@@ -166,33 +166,33 @@ function validateClaimMappings(faults: FieldErrors, path: string, { claimMapping
     /\bclaims\s*\.\s*\??\s*email\b(?!_)/.test(username.expression) &&
     !others.some((one) => /\bclaims\s*\.\s*\??\s*email_verified\b/.test(one))
   )
-    faults.invalid(
+    errors.invalid(
       `${path}.username.expression`,
       username.expression,
       'claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression',
     )
 }
 
-function validateClaimOrExpression(faults: FieldErrors, path: string, { claim, prefix, expression }: Mapping): void {
-  if (claim !== '' && expression !== '') return faults.invalid(path, '', "claim and expression can't both be set")
+function validateClaimOrExpression(errors: FieldErrors, path: string, { claim, prefix, expression }: Mapping): void {
+  if (claim !== '' && expression !== '') return errors.invalid(path, '', "claim and expression can't both be set")
   if (claim !== '' && prefix === undefined)
-    faults.required(`${path}.prefix`, 'prefix is required when claim is set. It can be set to an empty string to disable prefixing')
+    errors.required(`${path}.prefix`, 'prefix is required when claim is set. It can be set to an empty string to disable prefixing')
   if (expression === '') return
-  if (prefix !== undefined) faults.invalid(`${path}.prefix`, prefix, 'may not be specified when expression is set')
-  compiled(faults, `${path}.expression`, expression, compileMapping)
+  if (prefix !== undefined) errors.invalid(`${path}.prefix`, prefix, 'may not be specified when expression is set')
+  compiled(errors, `${path}.expression`, expression, compileMapping)
 }
 
-function extraKeyFaults(faults: FieldErrors, path: string, key: string): void {
+function validateExtraKey(errors: FieldErrors, path: string, key: string): void {
   const slash = key.indexOf('/')
   const domain = key.slice(0, Math.max(slash, 0))
   if (slash < 1 || !isSubdomain(domain) || !/^[\w.~!$&'()*+,;=:@%/-]+$/.test(key.slice(slash + 1)))
-    faults.invalid(path, key, 'must be a domain-prefixed path (such as "acme.io/foo")')
-  if (key !== key.toLowerCase()) faults.invalid(path, key, 'must be lowercase')
+    errors.invalid(path, key, 'must be a domain-prefixed path (such as "acme.io/foo")')
+  if (key !== key.toLowerCase()) errors.invalid(path, key, 'must be lowercase')
   if (/(^|\.)(kubernetes|k8s)\.io$/.test(domain))
-    faults.invalid(path, key, 'k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use')
+    errors.invalid(path, key, 'k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use')
 }
 
-function compiled(faults: FieldErrors, path: string, expression: string, compile: (source: string) => object): void {
+function compiled(errors: FieldErrors, path: string, expression: string, compile: (source: string) => object): void {
   const outcome = compile(expression)
-  if ('fault' in outcome) faults.invalid(path, expression, String(outcome.fault))
+  if ('fault' in outcome) errors.invalid(path, expression, String(outcome.fault))
 }

@@ -61,8 +61,8 @@ function readPolicy(line: string, source: string): Policy {
   }
   if (document.apiVersion !== apiVersion || document.kind !== 'Policy')
     throw fail(`no kind ${JSON.stringify(document.kind ?? '')} is registered for version ${JSON.stringify(document.apiVersion ?? '')}`)
-  const faults = validateShape(policyShape, document.spec, 'spec')
-  if (faults.length > 0) throw fail(faults.map((fault) => describeFieldError(fault, true)).join('; '))
+  const errors = validateShape(policyShape, document.spec, 'spec')
+  if (errors.length > 0) throw fail(errors.map((error) => describeFieldError(error, true)).join('; '))
   return policyShape.decode(document.spec)
 }
 

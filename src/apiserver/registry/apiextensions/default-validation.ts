@@ -52,7 +52,7 @@ function validateDefaultsRecursively(
   }
   const inItems = within && !isEmbedded ? { within: { ...within, around: (value: unknown) => within.around([value]) } } : {}
   return [
-    ...(own === undefined || own === null ? [] : valueFaults(schema, own, `${path}.default`, isRoot, isEmbedded ? undefined : within)),
+    ...(own === undefined || own === null ? [] : validateValue(schema, own, `${path}.default`, isRoot, isEmbedded ? undefined : within)),
     ...(items ? validateDefaultsRecursively(items, `${path}.items`, inItems) : []),
     ...propertiesOf(schema).flatMap(([name, member]) => validateDefaultsRecursively(member, `${path}.properties[${name}]`, inside(name))),
   ]
@@ -61,15 +61,15 @@ function validateDefaultsRecursively(
 /** Placeholder values for the type fields that are not being checked. */
 const anyType = { apiVersion: 'validation/v1', kind: 'Validation' }
 
-function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boolean, within: Resource | undefined): FieldError[] {
+function validateValue(schema: Schema, value: unknown, path: string, isRoot: boolean, within: Resource | undefined): FieldError[] {
   const invalid = (detail: string): FieldError => ({ path, reason: 'FieldValueInvalid', value, detail })
   if (within) {
-    const [first] = embeddedFaults(within.schema, within.around(value))
+    const [first] = validateEmbedded(within.schema, within.around(value))
     if (first) return [invalid(`must result in valid metadata: ${first.path}: ${first.detail ?? ''}`)]
     return validateAgainstSchema(schema, value, path, isRoot)
   }
   const unpruned = isPruned(schema, value) ? [] : [invalid('must not have unknown fields')]
-  const embedded = embeddedFaults(schema, value).map((fault) => ({ ...fault, path: childPath(path, fault.path) }))
+  const embedded = validateEmbedded(schema, value).map((error) => ({ ...error, path: childPath(path, error.path) }))
   return [...unpruned, ...(embedded.length > 0 ? embedded : validateAgainstSchema(schema, value, path, isRoot))]
 }
 
@@ -77,7 +77,7 @@ function valueFaults(schema: Schema, value: unknown, path: string, isRoot: boole
 function validateAgainstSchema(schema: Schema, value: unknown, path: string, isRoot: boolean): FieldError[] {
   // Ignore x-kubernetes-int-or-string here, so that only the plain OpenAPI constraints apply.
   const { default: _, 'x-kubernetes-int-or-string': __, ...rest } = schema
-  const shape = validateWith(compileValidator(rest, patterns), value).map((fault) => ({ ...fault, path: below(path, fault.path) }))
+  const shape = validateWith(compileValidator(rest, patterns), value).map((error) => ({ ...error, path: below(path, error.path) }))
   return shape.length > 0 ? shape : brokenRules(schema, value, path, isRoot)
 }
 
@@ -101,7 +101,7 @@ function withoutMetadata(schema: Schema) {
   )
 }
 
-function embeddedFaults(schema: Schema, value: unknown): readonly FieldError[] {
+function validateEmbedded(schema: Schema, value: unknown): readonly FieldError[] {
   if (typeof value !== 'object' || value === null) return []
   const malformed = compileMalformed(schema)?.(value) ?? []
   // Report only the first malformed field.

@@ -9,9 +9,9 @@ import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/typ
 import { FieldErrors, immutable } from '../../../api/validation/field-errors.js'
 import { isSubdomain, mustBeLabel1035, mustBeSubdomain } from '../../../api/validation/names.js'
 import { approvalAnnotation, approvalOf, isProtectedGroup } from './approval.js'
-import { conversionFaults } from './conversion-validation.js'
-import { namesFaults, requiredNames } from './names-validation.js'
-import { type Versioned, versionPartsFaults } from './version-validation.js'
+import { validateConversion } from './conversion-validation.js'
+import { validateNames, requiredNames } from './names-validation.js'
+import { type Versioned, validateVersionParts } from './version-validation.js'
 
 type Definition = CustomResourceDefinition
 type Spec = Definition['spec']
@@ -23,46 +23,46 @@ export function validateCustomResourceDefinition(given: Definition, old: Definit
   const versions = (given.spec.versions as Spec['versions'] | null) ?? []
   const definition = { ...given, spec: { ...given.spec, versions } }
   const { metadata, spec, status } = definition
-  const faults = new FieldErrors()
+  const errors = new FieldErrors()
   if (!old)
     for (const member of ['name', 'generateName'] as const)
       if (metadata[member] && metadata[member] !== `${spec.names?.plural ?? ''}.${spec.group ?? ''}`)
-        faults.invalid(`metadata.${member}`, metadata[member], 'must be spec.names.plural+"."+spec.group')
-  specFaults(faults, definition, old)
-  if (old) immutableFaults(faults, definition, old)
-  namesFaults(faults, 'status.acceptedNames', status?.acceptedNames)
-  storedVersionFaults(faults, definition)
-  approvalFaults(faults, definition, old)
+        errors.invalid(`metadata.${member}`, metadata[member], 'must be spec.names.plural+"."+spec.group')
+  validateSpec(errors, definition, old)
+  if (old) validateImmutable(errors, definition, old)
+  validateNames(errors, 'status.acceptedNames', status?.acceptedNames)
+  validateStoredVersion(errors, definition)
+  validateApproval(errors, definition, old)
   if (spec.preserveUnknownFields === true && old?.spec.preserveUnknownFields !== true) {
     const detail = 'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead'
-    faults.invalid('spec.preserveUnknownFields', true, detail)
+    errors.invalid('spec.preserveUnknownFields', true, detail)
   }
-  return [...faults.list]
+  return [...errors.list]
 }
 
 /** Validates an update of the status subresource. */
 export function validateCustomResourceDefinitionStatus({ status }: Definition): FieldError[] {
-  const faults = new FieldErrors()
-  namesFaults(faults, 'status.acceptedNames', status?.acceptedNames)
-  return [...faults.list]
+  const errors = new FieldErrors()
+  validateNames(errors, 'status.acceptedNames', status?.acceptedNames)
+  return [...errors.list]
 }
 
-function specFaults(faults: FieldErrors, { spec }: Definition, old: Definition | undefined): void {
-  if (!spec.group) faults.required('spec.group')
-  else if (!isSubdomain(spec.group)) mustBeSubdomain(faults, 'spec.group', spec.group)
-  else if (!spec.group.includes('.')) faults.invalid('spec.group', spec.group, 'should be a domain with at least one dot')
-  faults.word('spec.scope', spec.scope, scopes)
+function validateSpec(errors: FieldErrors, { spec }: Definition, old: Definition | undefined): void {
+  if (!spec.group) errors.required('spec.group')
+  else if (!isSubdomain(spec.group)) mustBeSubdomain(errors, 'spec.group', spec.group)
+  else if (!spec.group.includes('.')) errors.invalid('spec.group', spec.group, 'should be a domain with at least one dot')
+  errors.word('spec.scope', spec.scope, scopes)
   for (const [i, { schema }] of spec.versions.entries())
-    if (!schema?.openAPIV3Schema) faults.required(`spec.versions[${i}].schema.openAPIV3Schema`)
+    if (!schema?.openAPIV3Schema) errors.required(`spec.versions[${i}].schema.openAPIV3Schema`)
   if (spec.preserveUnknownFields && spec.versions.some(({ schema }) => hasDefaults(schema?.openAPIV3Schema)))
-    faults.invalid('spec.preserveUnknownFields', true, 'must be false in order to use defaults in the schema')
+    errors.invalid('spec.preserveUnknownFields', true, 'must be false in order to use defaults in the schema')
   const { each, shared } = sharedParts(spec)
-  versionFaults(faults, spec, each, old)
-  requiredNames(faults, 'spec.names', spec.names)
-  namesFaults(faults, 'spec.names', spec.names)
+  validateVersion(errors, spec, each, old)
+  requiredNames(errors, 'spec.names', spec.names)
+  validateNames(errors, 'spec.names', spec.names)
   const hasStatus = spec.versions.some(({ subresources }) => subresources?.status)
-  versionPartsFaults(faults, shared, { path: 'spec', schemaName: 'validation', hasStatus, old: schemasOf(old) })
-  conversionFaults(faults, spec, old)
+  validateVersionParts(errors, shared, { path: 'spec', schemaName: 'validation', hasStatus, old: schemasOf(old) })
+  validateConversion(errors, spec, old)
 }
 
 function hasDefaults(schema: JSONSchemaProps | undefined): boolean {
@@ -86,19 +86,19 @@ function sharedParts({ versions }: Spec): { readonly each: readonly Versioned[];
   return { each, shared }
 }
 
-function versionFaults(faults: FieldErrors, { versions }: Spec, parts: readonly Versioned[], old: Definition | undefined): void {
+function validateVersion(errors: FieldErrors, { versions }: Spec, parts: readonly Versioned[], old: Definition | undefined): void {
   for (const [i, version] of versions.entries()) {
     const path = `spec.versions[${i}]`
-    mustBeLabel1035(faults, `${path}.name`, version.name ?? '')
-    deprecationFaults(faults, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
+    mustBeLabel1035(errors, `${path}.name`, version.name ?? '')
+    validateDeprecation(errors, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
     const hasStatus = version.subresources?.status !== undefined
-    versionPartsFaults(faults, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: schemasOf(old) })
+    validateVersionParts(errors, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: schemasOf(old) })
   }
   const names = versions.map(({ name }) => name)
-  if (new Set(names).size < names.length) faults.invalid('spec.versions', names, 'must contain unique version names')
+  if (new Set(names).size < names.length) errors.invalid('spec.versions', names, 'must contain unique version names')
   if (versions.filter(({ storage }) => storage).length !== 1)
-    faults.invalid('spec.versions', names.length === 0 ? null : names, 'must have exactly one version marked as storage version')
-  if (names[0]) mustBeLabel1035(faults, 'spec.version', names[0])
+    errors.invalid('spec.versions', names.length === 0 ? null : names, 'must have exactly one version marked as storage version')
+  if (names[0]) mustBeLabel1035(errors, 'spec.version', names[0])
 }
 
 /** Returns the stored schemas, whose existing errors an update may keep. */
@@ -109,23 +109,23 @@ function schemasOf(old: Definition | undefined): Versioned['schema'][] {
 const warningBytesMax = 256
 const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
 
-function deprecationFaults(faults: FieldErrors, path: string, deprecated = false, warning: string | undefined): void {
+function validateDeprecation(errors: FieldErrors, path: string, deprecated = false, warning: string | undefined): void {
   if (warning === undefined) return
-  if (!deprecated) return faults.invalid(path, warning, 'can only be set for deprecated versions')
+  if (!deprecated) return errors.invalid(path, warning, 'can only be set for deprecated versions')
   const size = (text: string) => new TextEncoder().encode(text).length
-  if (size(warning) > warningBytesMax) faults.invalid(path, warning, `must be <= ${warningBytesMax} characters long`)
-  if (warning === '') faults.invalid(path, warning, 'must not be an empty string')
+  if (size(warning) > warningBytesMax) errors.invalid(path, warning, `must be <= ${warningBytesMax} characters long`)
+  if (warning === '') errors.invalid(path, warning, 'must not be an empty string')
   const at = warning.search(unprintable)
   if (at >= 0) {
     const index = size(warning.slice(0, at))
-    faults.invalid(path, warning, `must only contain printable UTF-8 characters; non-printable character found at index ${index}`)
+    errors.invalid(path, warning, `must only contain printable UTF-8 characters; non-printable character found at index ${index}`)
   }
 }
 
 /** Rejects changes to the fields that locate or identify stored objects. Scope and kind become immutable once the CRD is established. */
-function immutableFaults(faults: FieldErrors, { spec }: Definition, { spec: before, status }: Definition): void {
+function validateImmutable(errors: FieldErrors, { spec }: Definition, { spec: before, status }: Definition): void {
   const keep = (path: string, value: unknown, was: unknown) => {
-    if (value !== was) faults.invalid(path, value, immutable)
+    if (value !== was) errors.invalid(path, value, immutable)
   }
   if (status?.conditions?.some((condition) => condition.type === 'Established' && condition.status === 'True')) {
     keep('spec.scope', spec.scope, before.scope)
@@ -135,28 +135,28 @@ function immutableFaults(faults: FieldErrors, { spec }: Definition, { spec: befo
   keep('spec.names.plural', spec.names.plural, before.names.plural)
 }
 
-function storedVersionFaults(faults: FieldErrors, { spec, status }: Definition): void {
+function validateStoredVersion(errors: FieldErrors, { spec, status }: Definition): void {
   const path = 'status.storedVersions'
   const stored = status?.storedVersions ?? []
   const versions = spec.versions
-  if (stored.length === 0) return faults.invalid(path, null, 'must have at least one stored version')
+  if (stored.length === 0) return errors.invalid(path, null, 'must have at least one stored version')
   const left = new Set(stored)
   // For a duplicate version name, the second `delete` returns false.
   for (const { name, storage } of versions)
-    if (!left.delete(name) && storage) faults.invalid(path, stored, `must have the storage version ${name}`)
+    if (!left.delete(name) && storage) errors.invalid(path, stored, `must have the storage version ${name}`)
   for (const [i, name] of stored.entries()) {
     if (!left.has(name)) continue
     const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`
-    faults.invalid(`${path}[${i}]`, name, detail)
+    errors.invalid(`${path}[${i}]`, name, detail)
   }
 }
 
-function approvalFaults(faults: FieldErrors, { metadata, spec }: Definition, old: Definition | undefined): void {
+function validateApproval(errors: FieldErrors, { metadata, spec }: Definition, old: Definition | undefined): void {
   if (!isProtectedGroup(spec.group ?? '')) return
   const { state, reason } = approvalOf(metadata)
   // An update that leaves the approval state unchanged is allowed.
   if (old && approvalOf(old.metadata).state === state) return
   const path = `metadata.annotations[${approvalAnnotation}]`
-  if (state === 'missing') faults.required(path, reason)
-  if (state === 'invalid') faults.invalid(path, metadata.annotations?.[approvalAnnotation], reason)
+  if (state === 'missing') errors.required(path, reason)
+  if (state === 'invalid') errors.invalid(path, metadata.annotations?.[approvalAnnotation], reason)
 }

@@ -9,28 +9,28 @@ const required = (path: string, detail: string): FieldError => ({ path, reason: 
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired']
 
 /** A rule that fails these checks is not compiled. */
-export function ruleFormFaults(rule: ValidationRule, schema: JSONSchemaProps, path: string): FieldError[] {
-  const faults: FieldError[] = []
+export function validateRuleForm(rule: ValidationRule, schema: JSONSchemaProps, path: string): FieldError[] {
+  const errors: FieldError[] = []
   const text = (rule.rule ?? '').trim()
   const message = (rule.message ?? '').trim()
   const hasBreaks = (value: string) => /[\n\r]/.test(value)
-  if (text === '') faults.push(required(`${path}.rule`, 'rule is not specified'))
-  else if (rule.message && message === '') faults.push(invalid(`${path}.message`, rule.message, 'must be non-empty if specified'))
-  else if (hasBreaks(message)) faults.push(invalid(`${path}.message`, rule.message, 'must not contain line breaks'))
+  if (text === '') errors.push(required(`${path}.rule`, 'rule is not specified'))
+  else if (rule.message && message === '') errors.push(invalid(`${path}.message`, rule.message, 'must be non-empty if specified'))
+  else if (hasBreaks(message)) errors.push(invalid(`${path}.message`, rule.message, 'must not contain line breaks'))
   else if (hasBreaks(text) && message === '')
-    faults.push(required(`${path}.message`, 'message must be specified if rule contains line breaks'))
+    errors.push(required(`${path}.message`, 'message must be specified if rule contains line breaks'))
   if (rule.messageExpression && rule.messageExpression.trim() === '')
-    faults.push(required(`${path}.messageExpression`, 'messageExpression must be non-empty if specified'))
+    errors.push(required(`${path}.messageExpression`, 'messageExpression must be non-empty if specified'))
   if (rule.reason !== undefined && !reasons.includes(rule.reason))
-    faults.push({
+    errors.push({
       path: `${path}.reason`,
       reason: 'FieldValueNotSupported',
       value: rule.reason,
       detail: `supported values: ${reasons.map((each) => JSON.stringify(each)).join(', ')}`,
     })
-  if (!rule.fieldPath) return faults
-  if (rule.fieldPath.trim() === '') faults.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be non-empty if specified'))
-  if (hasBreaks(rule.fieldPath)) faults.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must not contain line breaks'))
-  if (ruleFieldPath(rule.fieldPath, schema) === undefined) faults.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be a valid path'))
-  return faults
+  if (!rule.fieldPath) return errors
+  if (rule.fieldPath.trim() === '') errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be non-empty if specified'))
+  if (hasBreaks(rule.fieldPath)) errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must not contain line breaks'))
+  if (ruleFieldPath(rule.fieldPath, schema) === undefined) errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be a valid path'))
+  return errors
 }

@@ -45,9 +45,9 @@ interface Place {
 function check(schema: Schema, place: Place, isReadable: (path: string) => boolean): FieldError[] {
   const own = schema['x-kubernetes-validations'] ?? []
   const type = place.type ?? (own.length > 0 ? schemaType(schema, 'selfType', place.root) : undefined)
-  const faults = childrenOf(schema, { ...place, type }).flatMap(([child, at]) => check(child, at, isReadable))
-  if (own.length > 0 && isReadable(place.path)) append(faults, expressionFaults(own, type, place))
-  return faults
+  const errors = childrenOf(schema, { ...place, type }).flatMap(([child, at]) => check(child, at, isReadable))
+  if (own.length > 0 && isReadable(place.path)) append(errors, validateExpression(own, type, place))
+  return errors
 }
 
 function childrenOf(schema: Schema, place: Place): [Schema, Place][] {
@@ -78,7 +78,7 @@ function elementsMax({ type, additionalProperties, maxProperties, maxItems }: Sc
   return maxProperties === undefined ? undefined : Math.max(0, maxProperties)
 }
 
-function expressionFaults(rules: readonly ValidationRule[], type: SchemaType | undefined, place: Place): FieldError[] {
+function validateExpression(rules: readonly ValidationRule[], type: SchemaType | undefined, place: Place): FieldError[] {
   const base = `${place.path}.x-kubernetes-validations`
   if (!type)
     return [{ path: base, reason: 'InternalError', detail: 'failed to construct type information for x-kubernetes-validations rules' }]
@@ -88,30 +88,30 @@ function expressionFaults(rules: readonly ValidationRule[], type: SchemaType | u
 
 function validateCompiledRule(compiled: CompiledRule, type: SchemaType, place: Place, path: string): FieldError[] {
   const { rule, program, fault, message, messageFault, usesOldSelf } = compiled
-  const faults: FieldError[] = []
+  const errors: FieldError[] = []
   const hint = sizeHint(type)
   if (program) {
     const often = place.cardinality ?? Math.floor(requestBytesMax / (type.minBytes + 1))
     const { max } = program.estimate(hint)
     const cost = max === 0 || often === 0 ? 0 : max * often
-    if (cost > estimatedCostLimit) faults.push(forbidden(`${path}.rule`, costText('estimated rule cost', cost, estimatedCostLimit)))
+    if (cost > estimatedCostLimit) errors.push(forbidden(`${path}.rule`, costText('estimated rule cost', cost, estimatedCostLimit)))
     observe(place.total, `${path}.rule`, cost)
   }
-  if (fault !== undefined) faults.push(invalid(`${path}.rule`, shown(rule), fault))
-  if (messageFault !== undefined) faults.push(invalid(`${path}.messageExpression`, shown(rule), messageFault))
+  if (fault !== undefined) errors.push(invalid(`${path}.rule`, shown(rule), fault))
+  if (messageFault !== undefined) errors.push(invalid(`${path}.messageExpression`, shown(rule), messageFault))
   if (message) {
     const { max } = message.estimate(hint)
     if (max > estimatedCostLimit)
-      faults.push(forbidden(`${path}.messageExpression`, costText('estimated messageExpression cost', max, estimatedCostLimit)))
+      errors.push(forbidden(`${path}.messageExpression`, costText('estimated messageExpression cost', max, estimatedCostLimit)))
     observe(place.total, `${path}.messageExpression`, max)
   }
   if (usesOldSelf && place.uncorrelated !== undefined)
-    faults.push(
+    errors.push(
       invalid(`${path}.rule`, rule.rule, `oldSelf cannot be used on the uncorrelatable portion of the schema within ${place.uncorrelated}`),
     )
   if (!usesOldSelf && rule.optionalOldSelf !== undefined)
-    faults.push(invalid(`${path}.optionalOldSelf`, rule.optionalOldSelf, 'may not be set if oldSelf is not used in rule'))
-  return faults
+    errors.push(invalid(`${path}.optionalOldSelf`, rule.optionalOldSelf, 'may not be set if oldSelf is not used in rule'))
+  return errors
 }
 
 /** A rule as upstream's messages show it. */

@@ -4,7 +4,7 @@ import { checkedFormat } from '../../../api/structural/formats.js'
 import { additionalOf, innerSchemas, itemsOf, propertiesOf } from '../../../api/structural/members.js'
 import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
-import { ruleFormFaults } from './rule-form-validation.js'
+import { validateRuleForm } from './rule-form-validation.js'
 
 type Schema = JSONSchemaProps
 
@@ -31,42 +31,42 @@ interface Place {
   readonly inMetadata?: boolean
 }
 
-export function schemaFaults(schema: Schema, path: string): FieldError[] {
+export function validateSchema(schema: Schema, path: string): FieldError[] {
   const nullable = schema.nullable ? [forbidden(`${path}.nullable`, 'nullable cannot be true at the root')] : []
   return [...nullable, ...validateSchemaNode(schema, path, { root: true })]
 }
 
 function validateSchemaNode(schema: Schema, path: string, place: Place): FieldError[] {
-  const faults = validateKeywords(schema, path, place)
+  const errors = validateKeywords(schema, path, place)
   const { additionalProperties, properties } = schema
   if (additionalProperties !== undefined && properties && Object.keys(properties).length > 0 && additionalProperties !== true)
-    faults.push(forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive'))
-  for (const [child, at, below] of childrenOf(schema, path, place)) append(faults, validateSchemaNode(child, at, below))
+    errors.push(forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive'))
+  for (const [child, at, below] of childrenOf(schema, path, place)) append(errors, validateSchemaNode(child, at, below))
   if (schema['x-kubernetes-preserve-unknown-fields'] === false)
-    faults.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined'))
+    errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined'))
   const rules = (schema['x-kubernetes-validations'] ?? []).flatMap((rule, i) =>
-    ruleFormFaults(rule, schema, `${path}.x-kubernetes-validations[${i}]`),
+    validateRuleForm(rule, schema, `${path}.x-kubernetes-validations[${i}]`),
   )
-  return [...faults, ...mapTypeFaults(schema, path), ...listTypeFaults(schema, path), ...listMemberFaults(schema, path), ...rules]
+  return [...errors, ...validateMapType(schema, path), ...validateListType(schema, path), ...validateListMember(schema, path), ...rules]
 }
 
 const unserved = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const
 
 function validateKeywords(schema: Schema, path: string, { noDefaults, inMetadata }: Place): FieldError[] {
   const { type } = schema
-  const faults = unserved
+  const errors = unserved
     .filter((word) => isSet(word, schema[word]))
     .map((word) => forbidden(`${path}.${word}`, `${word} is not supported`))
   if (noDefaults !== undefined && schema.default !== undefined && schema.default !== null)
-    faults.push(forbidden(`${path}.default`, `must not be set ${noDefaults}`))
-  if (type === 'null') faults.push(forbidden(`${path}.type`, 'type cannot be set to null, use nullable as an alternative'))
-  if (type && !types.includes(type)) faults.push(unsupported(`${path}.type`, type, types))
-  if (Array.isArray(schema.items)) faults.push(forbidden(`${path}.items`, 'items must be a schema object and not an array'))
+    errors.push(forbidden(`${path}.default`, `must not be set ${noDefaults}`))
+  if (type === 'null') errors.push(forbidden(`${path}.type`, 'type cannot be set to null, use nullable as an alternative'))
+  if (type && !types.includes(type)) errors.push(unsupported(`${path}.type`, type, types))
+  if (Array.isArray(schema.items)) errors.push(forbidden(`${path}.items`, 'items must be a schema object and not an array'))
   if (inMetadata && schema['x-kubernetes-embedded-resource'])
-    faults.push(forbidden(`${path}.x-kubernetes-embedded-resource`, 'must not be used inside of resource meta'))
+    errors.push(forbidden(`${path}.x-kubernetes-embedded-resource`, 'must not be used inside of resource meta'))
   if (schema.uniqueItems === true)
-    faults.push(forbidden(`${path}.uniqueItems`, 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic'))
-  return faults
+    errors.push(forbidden(`${path}.uniqueItems`, 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic'))
+  return errors
 }
 
 /** Returns the first keyword in the schema tree that structural schemas do not support. */
@@ -130,7 +130,7 @@ function foreignChildren({ definitions = {}, dependencies = {}, items }: Schema,
   ]
 }
 
-function mapTypeFaults({ type, 'x-kubernetes-map-type': mapType }: Schema, path: string): FieldError[] {
+function validateMapType({ type, 'x-kubernetes-map-type': mapType }: Schema, path: string): FieldError[] {
   if (mapType === undefined) return []
   const detail = 'must be object if x-kubernetes-map-type is specified'
   const misplaced = type ? invalid(`${path}.type`, type, detail) : required(`${path}.type`, detail)
@@ -143,27 +143,27 @@ function mapTypeFaults({ type, 'x-kubernetes-map-type': mapType }: Schema, path:
 
 const listTypes = ['atomic', 'set', 'map']
 
-function listTypeFaults(schema: Schema, path: string): FieldError[] {
+function validateListType(schema: Schema, path: string): FieldError[] {
   const { type } = schema
   const listType = schema['x-kubernetes-list-type']
   const keys = schema['x-kubernetes-list-map-keys'] ?? []
-  const faults: FieldError[] = []
+  const errors: FieldError[] = []
   if (listType !== undefined && type !== 'array') {
     const detail = 'must be array if x-kubernetes-list-type is specified'
-    faults.push(type ? invalid(`${path}.type`, type, detail) : required(`${path}.type`, detail))
-  } else if (listType === 'set') faults.push(...setItemFaults(itemsOf(schema), `${path}.items`))
+    errors.push(type ? invalid(`${path}.type`, type, detail) : required(`${path}.type`, detail))
+  } else if (listType === 'set') errors.push(...validateSetItem(itemsOf(schema), `${path}.items`))
   if (listType !== undefined && !listTypes.includes(listType))
-    faults.push(unsupported(`${path}.x-kubernetes-list-type`, listType, listTypes))
+    errors.push(unsupported(`${path}.x-kubernetes-list-type`, listType, listTypes))
   if (keys.length > 0 && listType !== 'map') {
     const detail = 'must be map if x-kubernetes-list-map-keys is non-empty'
     const at = `${path}.x-kubernetes-list-type`
-    faults.push(listType === undefined ? required(at, detail) : invalid(at, listType, detail))
+    errors.push(listType === undefined ? required(at, detail) : invalid(at, listType, detail))
   }
-  return listType === 'map' ? [...faults, ...mapListFaults(schema, keys, path)] : faults
+  return listType === 'map' ? [...errors, ...validateMapList(schema, keys, path)] : errors
 }
 
 /** The items of a set must be atomic, because their whole value is their identity. */
-function setItemFaults(items: Schema | undefined, path: string): FieldError[] {
+function validateSetItem(items: Schema | undefined, path: string): FieldError[] {
   const detail = 'must be atomic as item of a list with x-kubernetes-list-type=set'
   const check = (word: 'x-kubernetes-list-type' | 'x-kubernetes-map-type', standard: string) => {
     const value = items?.[word]
@@ -173,50 +173,50 @@ function setItemFaults(items: Schema | undefined, path: string): FieldError[] {
   return items?.type === 'object' ? check('x-kubernetes-map-type', 'granular') : []
 }
 
-function mapListFaults(schema: Schema, keys: readonly string[], path: string): FieldError[] {
+function validateMapList(schema: Schema, keys: readonly string[], path: string): FieldError[] {
   const keysPath = `${path}.x-kubernetes-list-map-keys`
   const items = itemsOf(schema)
-  const faults = keys.length === 0 ? [required(keysPath, 'must not be empty if x-kubernetes-list-type is map')] : []
-  if (schema.items === undefined) return [...faults, required(`${path}.items`, 'must have a schema if x-kubernetes-list-type is map')]
-  if (!items) return [...faults, invalid(`${path}.items`, schema.items, 'must only have a single schema if x-kubernetes-list-type is map')]
+  const errors = keys.length === 0 ? [required(keysPath, 'must not be empty if x-kubernetes-list-type is map')] : []
+  if (schema.items === undefined) return [...errors, required(`${path}.items`, 'must have a schema if x-kubernetes-list-type is map')]
+  if (!items) return [...errors, invalid(`${path}.items`, schema.items, 'must only have a single schema if x-kubernetes-list-type is map')]
   if (items.type !== 'object')
-    return [...faults, invalid(`${path}.items.type`, items.type ?? '', "must be object if parent array's x-kubernetes-list-type is map")]
+    return [...errors, invalid(`${path}.items.type`, items.type ?? '', "must be object if parent array's x-kubernetes-list-type is map")]
   const repeated = repeatedIndexes(keys)
   for (const [i, key] of keys.entries()) {
     const member = (items.properties as Record<string, Schema> | undefined)?.[key]
-    if (!member) faults.push(invalid(keysPath, keys, 'entries must all be names of item properties'))
+    if (!member) errors.push(invalid(keysPath, keys, 'entries must all be names of item properties'))
     else if (member.type === 'array' || member.type === 'object')
-      faults.push(
+      errors.push(
         invalid(
           `${path}.items.properties[${key}].type`,
           member.type,
           "must be a scalar type if parent array's x-kubernetes-list-type is map",
         ),
       )
-    if (repeated.has(i)) faults.push(invalid(keysPath, keys, 'must not contain duplicate entries'))
+    if (repeated.has(i)) errors.push(invalid(keysPath, keys, 'must not contain duplicate entries'))
   }
-  return faults
+  return errors
 }
 
 /** Items of set and map lists cannot be nullable, and map keys must always have a value. */
-function listMemberFaults(schema: Schema, path: string): FieldError[] {
+function validateListMember(schema: Schema, path: string): FieldError[] {
   const listType = schema['x-kubernetes-list-type']
   const items = itemsOf(schema)
   if (!items || (listType !== 'set' && listType !== 'map')) return []
-  const faults = items.nullable
+  const errors = items.nullable
     ? [forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`)]
     : []
-  if (listType === 'set') return faults
+  if (listType === 'set') return errors
   const requiredKeys = new Set(items.required)
   for (const key of schema['x-kubernetes-list-map-keys'] ?? []) {
     const member = (items.properties as Record<string, Schema> | undefined)?.[key]
     const at = `${path}.items.properties[${key}]`
     const why = 'this property is in x-kubernetes-list-map-keys, so it'
     if (member && !requiredKeys.has(key) && member.default === undefined)
-      faults.push(required(`${at}.default`, `${why} must have a default or be a required property`))
-    if (member?.nullable) faults.push(forbidden(`${at}.nullable`, `${why} cannot be nullable`))
+      errors.push(required(`${at}.default`, `${why} must have a default or be a required property`))
+    if (member?.nullable) errors.push(forbidden(`${at}.nullable`, `${why} cannot be nullable`))
   }
-  return faults
+  return errors
 }
 
 /** Returns the unrecognized formats in a schema tree. */

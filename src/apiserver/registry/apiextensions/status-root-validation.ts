@@ -57,7 +57,7 @@ const atRoot = [
 ]
 
 /** Validates the root schema of a CRD that has the status subresource. */
-export function statusRootFaults(schema: JSONSchemaProps, path: string): FieldError[] {
+export function validateStatusRoot(schema: JSONSchemaProps, path: string): FieldError[] {
   const word = notAtRoot.find((each) => (each === 'type' ? schema.type && schema.type !== 'object' : isSet(schema[each])))
   if (word === undefined) return []
   if (word === 'type') {

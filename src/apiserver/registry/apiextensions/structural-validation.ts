@@ -16,8 +16,8 @@ const invalid = (path: string, value: unknown, detail: string): FieldError => ({
 const required = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueRequired', detail })
 const forbidden = (path: string, detail: string): FieldError => ({ path, reason: 'FieldValueForbidden', detail })
 
-export function structuralFaults(schema: Schema, path: string): FieldError[] {
-  return shapeFaults(schema, 'root', path)
+export function validateStructural(schema: Schema, path: string): FieldError[] {
+  return validateShape(schema, 'root', path)
 }
 
 /** Returns the schemas of items, properties and additionalProperties, with their paths. */
@@ -31,26 +31,26 @@ function children(schema: Schema, path: string): [Schema, Level, string][] {
   ]
 }
 
-function shapeFaults(schema: Schema, level: Level, path: string): FieldError[] {
+function validateShape(schema: Schema, level: Level, path: string): FieldError[] {
   const { type, properties } = schema
   const isEmbedded = schema['x-kubernetes-embedded-resource'] === true
   const isFree = schema['x-kubernetes-preserve-unknown-fields'] === true
   const isIntOrString = schema['x-kubernetes-int-or-string'] === true
-  const faults = children(schema, path).flatMap((child) => shapeFaults(...child))
-  if (type === 'array' && schema.items === undefined) faults.push(required(`${path}.items`, 'must be specified'))
+  const errors = children(schema, path).flatMap((child) => validateShape(...child))
+  if (type === 'array' && schema.items === undefined) errors.push(required(`${path}.items`, 'must be specified'))
   if (level === 'root' && schema.additionalProperties !== undefined)
-    faults.push(forbidden(`${path}.additionalProperties`, 'must not be used at the root'))
+    errors.push(forbidden(`${path}.additionalProperties`, 'must not be used at the root'))
   const mustBeFalse = (word: string) => invalid(`${path}.${word}`, true, 'must be false if x-kubernetes-int-or-string is true')
-  if (isIntOrString && isFree) faults.push(mustBeFalse('x-kubernetes-preserve-unknown-fields'))
-  if (isIntOrString && isEmbedded) faults.push(mustBeFalse('x-kubernetes-embedded-resource'))
+  if (isIntOrString && isFree) errors.push(mustBeFalse('x-kubernetes-preserve-unknown-fields'))
+  if (isIntOrString && isEmbedded) errors.push(mustBeFalse('x-kubernetes-embedded-resource'))
   if (isEmbedded && !isFree && Object.keys(properties ?? {}).length === 0) {
     const detail = 'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields'
-    faults.push(required(`${path}.properties`, detail))
+    errors.push(required(`${path}.properties`, detail))
   }
-  append(faults, [...typeFaults(schema, level, path), ...conditionsOf(schema, path, intOrStringKeyword(schema))])
+  append(errors, [...validateType(schema, level, path), ...conditionsOf(schema, path, intOrStringKeyword(schema))])
   if (isEmbedded && schema.additionalProperties !== undefined)
-    faults.push(forbidden(`${path}.additionalProperties`, 'must not be used if x-kubernetes-embedded-resource is set'))
-  return level === 'root' || isEmbedded ? [...faults, ...typeMemberFaults(schema, level, path)] : faults
+    errors.push(forbidden(`${path}.additionalProperties`, 'must not be used if x-kubernetes-embedded-resource is set'))
+  return level === 'root' || isEmbedded ? [...errors, ...validateTypeMember(schema, level, path)] : errors
 }
 
 const nameless: Readonly<Record<Level, string>> = {
@@ -59,23 +59,23 @@ const nameless: Readonly<Record<Level, string>> = {
   field: 'for specified object fields',
 }
 
-function typeFaults(schema: Schema, level: Level, path: string): FieldError[] {
+function validateType(schema: Schema, level: Level, path: string): FieldError[] {
   const { type } = schema
   const at = `${path}.type`
   const isTypeless = schema['x-kubernetes-int-or-string'] === true || schema['x-kubernetes-preserve-unknown-fields'] === true
-  const faults: FieldError[] = []
+  const errors: FieldError[] = []
   if (schema['x-kubernetes-embedded-resource'] && type !== 'object') {
     const detail = 'must be object if x-kubernetes-embedded-resource is true'
-    faults.push(type ? invalid(at, type, detail) : required(at, detail))
-  } else if (!type && !isTypeless) faults.push(required(at, `must not be empty ${nameless[level]}`))
-  if (level === 'root' && type && type !== 'object') faults.push(invalid(at, type, 'must be object at the root'))
-  return faults
+    errors.push(type ? invalid(at, type, detail) : required(at, detail))
+  } else if (!type && !isTypeless) errors.push(required(at, `must not be empty ${nameless[level]}`))
+  if (level === 'root' && type && type !== 'object') errors.push(invalid(at, type, 'must be object at the root'))
+  return errors
 }
 
 /** Checks the types of apiVersion, kind and metadata. In the root's metadata, a schema can restrict only name and generateName. */
-function typeMemberFaults({ properties = {} }: Schema, level: Level, path: string): FieldError[] {
+function validateTypeMember({ properties = {} }: Schema, level: Level, path: string): FieldError[] {
   const members = properties as Readonly<Record<string, Schema | undefined>>
-  const faults = (
+  const errors = (
     [
       ['kind', 'string'],
       ['apiVersion', 'string'],
@@ -85,17 +85,17 @@ function typeMemberFaults({ properties = {} }: Schema, level: Level, path: strin
     const member = members[name]
     return !member || member.type === type ? [] : [invalid(`${path}.properties[${name}].type`, member.type ?? '', `must be ${type}`)]
   })
-  if (level !== 'root' || !members.metadata) return faults
+  if (level !== 'root' || !members.metadata) return errors
   const { properties: names = {}, type: _, default: __, ...rest } = members.metadata
   const narrows = Object.keys(names).every((name) => name === 'name' || name === 'generateName')
   if (!narrows || Object.keys(rest).length > 0)
-    faults.push(
+    errors.push(
       forbidden(
         `${path}.properties[metadata]`,
         'must not specify anything other than name and generateName, but metadata is implicitly specified',
       ),
     )
-  return faults
+  return errors
 }
 
 const integerOrString = [{ type: 'integer' }, { type: 'string' }]
@@ -108,18 +108,18 @@ function intOrStringKeyword({ anyOf, allOf }: Schema): 'anyOf' | 'allOf' | undef
 
 /** Checks a schema's allOf, anyOf, oneOf, not and pattern. `allowed` names the keyword that holds the int-or-string types. */
 function conditionsOf(schema: Schema, path: string, allowed?: 'anyOf' | 'allOf'): FieldError[] {
-  const faults = (['anyOf', 'allOf', 'oneOf'] as const).flatMap((word) =>
+  const errors = (['anyOf', 'allOf', 'oneOf'] as const).flatMap((word) =>
     word === 'anyOf' && allowed === 'anyOf'
       ? []
       : (schema[word] ?? []).flatMap((inner, i) =>
-          conditionFaults(inner, `${path}.${word}[${i}]`, word === 'allOf' && i === 0 && allowed === 'allOf' ? 'anyOf' : undefined),
+          validateCondition(inner, `${path}.${word}[${i}]`, word === 'allOf' && i === 0 && allowed === 'allOf' ? 'anyOf' : undefined),
         ),
   )
-  if (schema.not) append(faults, conditionFaults(schema.not, `${path}.not`))
+  if (schema.not) append(errors, validateCondition(schema.not, `${path}.not`))
   const pattern = schema.pattern ? patternOf(schema.pattern) : undefined
   if (typeof pattern === 'string')
-    faults.push(invalid(`${path}.pattern`, schema.pattern, `must be a valid regular expression, but isn't: ${pattern}`))
-  return faults
+    errors.push(invalid(`${path}.pattern`, schema.pattern, `must be a valid regular expression, but isn't: ${pattern}`))
+  return errors
 }
 
 /** The keywords that are forbidden in value validations, each with the word that its error message uses. */
@@ -139,16 +139,16 @@ const shapeWords = {
   'x-kubernetes-validations': 'empty',
 } as const satisfies Partial<Record<keyof Schema, string>>
 
-function conditionFaults(schema: Schema, path: string, allowed?: 'anyOf'): FieldError[] {
-  const faults = conditionsOf(schema, path, allowed)
+function validateCondition(schema: Schema, path: string, allowed?: 'anyOf'): FieldError[] {
+  const errors = conditionsOf(schema, path, allowed)
   const items = itemsOf(schema)
-  if (items) append(faults, conditionFaults(items, `${path}.items`))
-  for (const [name, member] of propertiesOf(schema)) append(faults, conditionFaults(member, `${path}.properties[${name}]`))
+  if (items) append(errors, validateCondition(items, `${path}.items`))
+  for (const [name, member] of propertiesOf(schema)) append(errors, validateCondition(member, `${path}.properties[${name}]`))
   for (const [word, wanted] of Object.entries(shapeWords) as [keyof typeof shapeWords, string][]) {
     const value: unknown = schema[word]
     const isUnset = value === undefined || (wanted !== 'undefined' && (value === false || value === '' || sameJson(value, [])))
-    if (!isUnset) faults.push(forbidden(`${path}.${word}`, `must be ${wanted} to be structural`))
+    if (!isUnset) errors.push(forbidden(`${path}.${word}`, `must be ${wanted} to be structural`))
   }
-  if (schema.properties?.metadata) faults.push(forbidden(`${path}.properties[metadata]`, 'must not be specified in a nested context'))
-  return faults
+  if (schema.properties?.metadata) errors.push(forbidden(`${path}.properties[metadata]`, 'must not be specified in a nested context'))
+  return errors
 }

@@ -5,9 +5,9 @@ import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../../
 import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import { validateDefaults } from './default-validation.js'
 import { validateCelRules } from './rule-validation.js'
-import { unsupportedKeyword, schemaFaults } from './schema-validation.js'
-import { statusRootFaults } from './status-root-validation.js'
-import { structuralFaults } from './structural-validation.js'
+import { unsupportedKeyword, validateSchema } from './schema-validation.js'
+import { validateStatusRoot } from './status-root-validation.js'
+import { validateStructural } from './structural-validation.js'
 
 type Schema = JSONSchemaProps
 
@@ -25,32 +25,32 @@ export interface Place {
   readonly old: readonly Versioned['schema'][]
 }
 
-export function versionPartsFaults(faults: FieldErrors, parts: Versioned, place: Place): void {
+export function validateVersionParts(errors: FieldErrors, parts: Versioned, place: Place): void {
   const { path, schemaName, hasStatus } = place
   const { schema, subresources, additionalPrinterColumns = [], selectableFields } = parts
   const openApi = schema?.openAPIV3Schema
   if (openApi) {
     const at = `${path}.${schemaName}.openAPIV3Schema`
-    const found = wholeSchemaFaults(openApi, at, hasStatus)
-    faults.addAll(found.length > 0 ? withoutExistingErrors(found, at, place) : found)
+    const found = validateWholeSchema(openApi, at, hasStatus)
+    errors.addAll(found.length > 0 ? withoutExistingErrors(found, at, place) : found)
   }
-  scaleFaults(faults, `${path}.subresources`, subresources?.scale)
-  for (const [i, column] of additionalPrinterColumns.entries()) columnFaults(faults, `${path}.additionalPrinterColumns[${i}]`, column)
+  validateScale(errors, `${path}.subresources`, subresources?.scale)
+  for (const [i, column] of additionalPrinterColumns.entries()) validateColumn(errors, `${path}.additionalPrinterColumns[${i}]`, column)
   if (!selectableFields?.length) return
-  if (openApi) selectableFaults(faults, `${path}.selectableFields`, selectableFields, openApi)
-  else faults.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
+  if (openApi) validateSelectable(errors, `${path}.selectableFields`, selectableFields, openApi)
+  else errors.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
 }
 
-function wholeSchemaFaults(schema: Schema, path: string, hasStatus: boolean): readonly FieldError[] {
+function validateWholeSchema(schema: Schema, path: string, hasStatus: boolean): readonly FieldError[] {
   const foreign = unsupportedKeyword(schema)
-  const shape = foreign === undefined ? structuralFaults(schema, path) : []
+  const shape = foreign === undefined ? validateStructural(schema, path) : []
   const structural = foreign === undefined && shape.length === 0 ? validateDefaults(schema, path) : shape
-  const general = schemaFaults(schema, path)
+  const general = validateSchema(schema, path)
   // CEL rules are compiled only where the whole subtree is valid.
   const isReadable = (part: string) =>
-    foreign === undefined && structural.length === 0 && !general.some((fault) => fault.path.startsWith(part))
+    foreign === undefined && structural.length === 0 && !general.some((error) => error.path.startsWith(part))
   const found = [
-    ...(hasStatus ? statusRootFaults(schema, path) : []),
+    ...(hasStatus ? validateStatusRoot(schema, path) : []),
     ...structural,
     ...general,
     ...validateCelRules(schema, path, isReadable),
@@ -64,8 +64,8 @@ function withoutExistingErrors(found: readonly FieldError[], at: string, { old, 
   const known = new Set<string>()
   const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
   for (const schema of old)
-    if (schema?.openAPIV3Schema) for (const fault of wholeSchemaFaults(schema.openAPIV3Schema, at, hasStatus)) known.add(form(fault))
-  return found.filter((fault) => !known.has(form(fault)))
+    if (schema?.openAPIV3Schema) for (const error of validateWholeSchema(schema.openAPIV3Schema, at, hasStatus)) known.add(form(error))
+  return found.filter((error) => !known.has(form(error)))
 }
 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string']
@@ -73,31 +73,31 @@ const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 
 
 type PrinterColumn = NonNullable<Versioned['additionalPrinterColumns']>[number]
 
-function columnFaults(faults: FieldErrors, path: string, { name, type, format, jsonPath }: PrinterColumn): void {
-  if (!name) faults.required(`${path}.name`)
+function validateColumn(errors: FieldErrors, path: string, { name, type, format, jsonPath }: PrinterColumn): void {
+  if (!name) errors.required(`${path}.name`)
   const known = `must be one of ${columnTypes.join(',')}`
-  if (!type) faults.required(`${path}.type`, known)
-  else if (!columnTypes.includes(type)) faults.invalid(`${path}.type`, type, known)
-  if (format && !columnFormats.includes(format)) faults.invalid(`${path}.format`, format, `must be one of ${columnFormats.join(',')}`)
-  if (!jsonPath) faults.required(`${path}.JSONPath`)
-  else simplePathFaults(faults, `${path}.JSONPath`, jsonPath)
+  if (!type) errors.required(`${path}.type`, known)
+  else if (!columnTypes.includes(type)) errors.invalid(`${path}.type`, type, known)
+  if (format && !columnFormats.includes(format)) errors.invalid(`${path}.format`, format, `must be one of ${columnFormats.join(',')}`)
+  if (!jsonPath) errors.required(`${path}.JSONPath`)
+  else validateSimplePath(errors, `${path}.JSONPath`, jsonPath)
 }
 
-function simplePathFaults(faults: FieldErrors, path: string, value: string): boolean {
+function validateSimplePath(errors: FieldErrors, path: string, value: string): boolean {
   if (value.startsWith('.')) return false
-  faults.invalid(path, value, 'must be a simple json path starting with .')
+  errors.invalid(path, value, 'must be a simple json path starting with .')
   return true
 }
 
-function scaleFaults(faults: FieldErrors, path: string, scale: NonNullable<Versioned['subresources']>['scale']): void {
+function validateScale(errors: FieldErrors, path: string, scale: NonNullable<Versioned['subresources']>['scale']): void {
   if (!scale) return
   const check = (name: keyof typeof scale, prefixes: readonly string[], detail: string) => {
     const at = `${path}.scale.${name}`
     const value = scale[name]
     if (!value) {
-      if (name !== 'labelSelectorPath') faults.required(at)
-    } else if (!simplePathFaults(faults, at, value) && !prefixes.some((prefix) => value.startsWith(prefix)))
-      faults.invalid(at, value, detail)
+      if (name !== 'labelSelectorPath') errors.required(at)
+    } else if (!validateSimplePath(errors, at, value) && !prefixes.some((prefix) => value.startsWith(prefix)))
+      errors.invalid(at, value, detail)
   }
   check('specReplicasPath', ['.spec.'], 'should be a json path under .spec')
   check('statusReplicasPath', ['.status.'], 'should be a json path under .status')
@@ -108,26 +108,26 @@ const selectableMax = 8
 const selectableTypes = new Set(['string', 'boolean', 'integer'])
 
 /** Validates selectableFields (KEP-4358). */
-function selectableFaults(faults: FieldErrors, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
+function validateSelectable(errors: FieldErrors, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
   const seen = new Set<string>()
   for (const [i, { jsonPath }] of fields.entries()) {
     const at = `${path}[${i}].jsonPath`
     if (!jsonPath) {
-      faults.required(at)
+      errors.required(at)
       continue
     }
     const field = findField(jsonPath, schema, { brackets: false })
     if (typeof field === 'string') {
-      faults.invalid(at, jsonPath, `is an invalid path: ${field}`)
+      errors.invalid(at, jsonPath, `is an invalid path: ${field}`)
       continue
     }
-    if (field.root === 'metadata') faults.invalid(at, jsonPath, 'must not point to fields in metadata')
+    if (field.root === 'metadata') errors.invalid(at, jsonPath, 'must not point to fields in metadata')
     if (!selectableTypes.has(field.schema.type ?? '')) {
       const detail = 'must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.'
-      faults.invalid(at, jsonPath, detail)
+      errors.invalid(at, jsonPath, detail)
     }
-    if (seen.has(field.path)) faults.duplicate(at, jsonPath)
+    if (seen.has(field.path)) errors.duplicate(at, jsonPath)
     seen.add(field.path)
   }
-  if (seen.size > selectableMax) faults.tooMany(path, seen.size, selectableMax)
+  if (seen.size > selectableMax) errors.tooMany(path, seen.size, selectableMax)
 }

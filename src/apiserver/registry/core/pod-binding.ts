@@ -9,8 +9,8 @@ import type { StrategyContext } from '../strategy.js'
 export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContext): void {
   const binding = body as unknown as Binding
   const name = pod.metadata.name ?? ''
-  const faults = targetFaults(binding)
-  if (faults.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, faults)
+  const errors = validateTarget(binding)
+  if (errors.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, errors)
   const conflictError = (why: string, resource = 'pods/binding') => conflict({ group: '', resource }, name, why)
   const { uid, resourceVersion } = binding.metadata
   // A failed precondition names "pods" instead of "pods/binding".
@@ -37,18 +37,18 @@ export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContex
   status.conditions = conditions
 }
 
-function targetFaults({ target }: Binding): FieldError[] {
-  const faults: FieldError[] = []
+function validateTarget({ target }: Binding): FieldError[] {
+  const errors: FieldError[] = []
   if (target?.kind && target.kind !== 'Node')
-    faults.push({
+    errors.push({
       path: 'target.kind',
       reason: 'FieldValueNotSupported',
       value: target.kind,
       detail: 'supported values: "Node", "<empty>"',
     })
-  if (!target?.name) faults.push({ path: 'target.name', reason: 'FieldValueRequired', detail: '' })
-  else if (faults.length === 0)
+  if (!target?.name) errors.push({ path: 'target.name', reason: 'FieldValueRequired', detail: '' })
+  else if (errors.length === 0)
     for (const detail of subdomainErrors(target.name))
-      faults.push({ path: 'target.name', reason: 'FieldValueInvalid', value: target.name, detail })
-  return faults
+      errors.push({ path: 'target.name', reason: 'FieldValueInvalid', value: target.name, detail })
+  return errors
 }

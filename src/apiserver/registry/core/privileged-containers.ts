@@ -39,29 +39,29 @@ type UpdateRule = KindRules<UnknownObject>['update']
 function withCheck(rules: KindRules<UnknownObject>, path: string): KindRules<UnknownObject> {
   const checked =
     (rule: UpdateRule): UpdateRule =>
-    (faults, object, old) => {
-      rule(faults, object, old)
-      check(faults, object, path)
+    (errors, object, old) => {
+      rule(errors, object, old)
+      check(errors, object, path)
     }
   return {
     ...rules,
-    create(faults, object) {
-      rules.create(faults, object)
-      check(faults, object, path)
+    create(errors, object) {
+      rules.create(errors, object)
+      check(errors, object, path)
     },
-    update: checked((faults, object, old) => rules.update(faults, object, old)),
+    update: checked((errors, object, old) => rules.update(errors, object, old)),
     subresources: Object.fromEntries(Object.entries(rules.subresources ?? {}).map(([name, rule]) => [name, checked(rule)])),
   }
 }
 
-function check(faults: FieldErrors, object: UnknownObject, path: string): void {
+function check(errors: FieldErrors, object: UnknownObject, path: string): void {
   const spec = path.split('.').reduce<unknown>((at, key) => (isRecord(at) ? at[key] : undefined), object) as PodSpec | undefined
   if (!spec) return
   let hasHostProcess = false
   for (const [{ image = '', securityContext }, at] of everyContainer(path, spec)) {
     const isAddOn = object.metadata.namespace === 'kube-system' && addOnImage.test(image)
-    if (securityContext?.privileged && !isAddOn) faults.forbidden(`${at}.securityContext.privileged`, 'disallowed by cluster policy')
+    if (securityContext?.privileged && !isAddOn) errors.forbidden(`${at}.securityContext.privileged`, 'disallowed by cluster policy')
     if (securityContext?.windowsOptions?.hostProcess ?? spec.securityContext?.windowsOptions?.hostProcess) hasHostProcess = true
   }
-  if (hasHostProcess) faults.forbidden(path, 'hostProcess containers are disallowed by cluster policy')
+  if (hasHostProcess) errors.forbidden(path, 'hostProcess containers are disallowed by cluster policy')
 }

@@ -1,5 +1,5 @@
 /** Converts the parts of a kind configuration that apply to the control plane components and to all kubelets. */
-import { type Shape, shapeFaults } from '../../../api/codec/config-shape.js'
+import { type Shape, validateShape } from '../../../api/codec/config-shape.js'
 import { isIp, isSubdomain, isWildcardSubdomain } from '../../../api/validation/names.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { withFlagValues } from '../../../components/kubelet/config-sources.js'
@@ -58,7 +58,7 @@ function switches({ featureGates = {}, runtimeConfig = {} }: KindConfig): Patche
 }
 
 function volumesOf({ value, field }: PatchField, review: Review): ExtraVolume[] {
-  const [fault] = shapeFaults(volumesShape, value)
+  const [fault] = validateShape(volumesShape, value)
   if (fault) return review.reject(`${field}${fault.path}`, fault.detail ?? 'is not valid')
   return (value as (ExtraVolume | null)[]).flatMap((volume, index) => {
     if (!volume?.name || !volume.hostPath || !volume.mountPath)
