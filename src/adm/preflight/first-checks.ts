@@ -22,7 +22,7 @@ export const firstChecks: readonly Check<FirstPreflight>[] = [
     id: 'ExternalEtcdVersion',
     async run({ machine, cluster: { etcd } }) {
       if (!etcd.external || !hasFiles(etcd.external, machine.files)) return undefined
-      const faults = await machine.etcdFaults(etcd.external)
+      const faults = await machine.etcdProblems(etcd.external)
       if (faults.length === 0) return undefined
       return fail(
         `cannot use the external etcd cluster: ${faults.join('; ')}`,

@@ -45,7 +45,7 @@ export interface CheckedMachine {
   /** Returns whether systemd starts the service at boot. */
   isServiceEnabled(name: string): Promise<boolean>
   /** Returns an error message, with the URL, for each member of an external etcd that is unreachable or too old. */
-  etcdFaults(etcd: ExternalEtcd): Promise<string[]>
+  etcdProblems(etcd: ExternalEtcd): Promise<string[]>
   freeBytes(directory: string): number
   /** Returns the number of CPUs that this process may use. */
   cpuCount(): number
@@ -83,7 +83,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
     isAddressTaken,
     isServiceActive: async (name) => hasSystemd(files) && isServiceActive(name),
     isServiceEnabled: async (name) => hasSystemd(files) && isServiceEnabled(name),
-    etcdFaults: (etcd) => etcdFaults(etcd, files),
+    etcdProblems: (etcd) => etcdProblems(etcd, files),
     freeBytes: (directory) => files.freeBytes(directory),
     cpuCount: availableParallelism,
     memoryBytes: totalmem,
@@ -164,7 +164,7 @@ async function cniVersions(plugin: string): Promise<readonly string[] | undefine
   }
 }
 
-async function etcdFaults({ endpoints, caFile, certFile, keyFile }: ExternalEtcd, files: NodeFiles): Promise<string[]> {
+async function etcdProblems({ endpoints, caFile, certFile, keyFile }: ExternalEtcd, files: NodeFiles): Promise<string[]> {
   const read = (path: string) => (path ? files.read(path) : undefined)
   const [ca, cert, key] = [read(caFile), read(certFile), read(keyFile)]
   const tls = { ...(ca ? { ca } : {}), ...(cert && key ? { cert, key } : {}) }

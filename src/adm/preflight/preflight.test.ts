@@ -18,7 +18,7 @@ interface Fake {
   readonly runtimeFault?: string
   readonly freeBytes?: number
   readonly taken?: boolean
-  readonly etcdFaults?: string[]
+  readonly etcdProblems?: string[]
   readonly services?: readonly string[]
   readonly ranges?: string
   readonly nameless?: true
@@ -83,7 +83,7 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
       freeBytes: () => fake.freeBytes ?? 2 ** 34,
       isAddressTaken: async () => fake.taken ?? false,
       isServiceActive: async (name) => fake.services?.includes(name) ?? false,
-      etcdFaults: async () => fake.etcdFaults ?? [],
+      etcdProblems: async () => fake.etcdProblems ?? [],
       cpuCount: () => fake.cpus ?? 2,
       memoryBytes: () => fake.memory ?? 2 ** 31,
       syncMs: () => fake.syncMs ?? 1,
@@ -141,7 +141,7 @@ describe('preflight', () => {
     ['FileContent--proc-sys-net-ipv6-conf-default-forwarding', { ranges: '10.96.0.0/12,fd00::/108' }],
     ['FileAvailable--etc-kubernetes-pki-ca.crt', { files: { '/etc/kubernetes/pki/ca.crt': 'x' } }],
     ['ExternalEtcdClientCertificates', { config: external }],
-    ['ExternalEtcdVersion', { config: external, files: etcdFiles, etcdFaults: ['https://a:2379: no connection within 5000 ms'] }],
+    ['ExternalEtcdVersion', { config: external, files: etcdFiles, etcdProblems: ['https://a:2379: no connection within 5000 ms'] }],
   ])('%s fails with its ID and a fix', async (id, fake) => {
     const error = await runChecks(all, context(fake), []).catch((thrown: unknown) => thrown)
     expect(error).toMatchObject({ code: 'PreflightFailed' })

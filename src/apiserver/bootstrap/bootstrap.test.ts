@@ -42,9 +42,9 @@ describe('bootstrap', () => {
     await bindings.update({ ...other, roleRef: { ...other.roleRef, name: 'view' } })
 
     await bootstrap(access, silentLogger)
-    const mended = await roles.get('', 'system:kube-scheduler')
-    expect(mended.rules).toContainEqual(role.rules?.[0])
-    expect(mended.rules).toContainEqual(extra)
+    const repaired = await roles.get('', 'system:kube-scheduler')
+    expect(repaired.rules).toContainEqual(role.rules?.[0])
+    expect(repaired.rules).toContainEqual(extra)
     expect((await bindings.get('', 'system:kube-scheduler')).subjects?.map(({ name }) => name)).toEqual(['jane', 'system:kube-scheduler'])
     expect((await bindings.get('', 'system:node-proxier')).roleRef.name).toBe('system:node-proxier')
   })

@@ -64,7 +64,7 @@ const soonGrowth = 1.5
 
 /** The kubelet could not run the probe, so the previous result still applies. */
 export class ProbeUnavailableError extends Error {
-  override readonly name = 'NoVerdict'
+  override readonly name = 'ProbeUnavailableError'
 }
 
 export class Prober implements ProbeResults {

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import * as rpc from '../etcd/rpc.js'
-import { grpcCode, RpcFault } from '../../base/node/grpc/status.js'
+import { grpcCode, RpcHandlerError } from '../../base/node/grpc/status.js'
 import { toEtcdError, etcdErrors } from './errors.js'
 import type { KvService } from './kv.js'
 import { requestBytesMax } from './member.js'
@@ -39,7 +39,9 @@ export function jsonGateway(kv: KvService, next: RequestListener): RequestListen
     const route = path.startsWith(root) ? routes.get(path.slice(root.length)) : undefined
     if (!route) return next(request, response)
     const answered =
-      request.method === 'POST' ? serveRoute(route, request) : Promise.reject(new RpcFault(grpcCode.unimplemented, 'Method Not Allowed'))
+      request.method === 'POST'
+        ? serveRoute(route, request)
+        : Promise.reject(new RpcHandlerError(grpcCode.unimplemented, 'Method Not Allowed'))
     answered.then(
       (value) => send(response, 200, value),
       (error: unknown) => {
@@ -89,10 +91,10 @@ function parse(text: string): object {
   try {
     value = JSON.parse(text)
   } catch (error) {
-    throw new RpcFault(grpcCode.invalidArgument, (error as Error).message)
+    throw new RpcHandlerError(grpcCode.invalidArgument, (error as Error).message)
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value
-  throw new RpcFault(grpcCode.invalidArgument, 'proto: syntax error: unexpected token')
+  throw new RpcHandlerError(grpcCode.invalidArgument, 'proto: syntax error: unexpected token')
 }
 
 /** Parses the fields of a request, in either spelling (rangeEnd or range_end). Unknown fields are ignored. */
@@ -113,7 +115,7 @@ function read(name: string, value: unknown, standard: unknown): unknown {
   if (chosen !== undefined) return chosen
   const isNumber = !(standard instanceof Uint8Array) && typeof standard !== 'boolean' && /^-?\d{1,19}$/.test(String(value))
   if (isNumber) return typeof standard === 'number' ? Number(value) : String(value)
-  throw new RpcFault(grpcCode.invalidArgument, `proto: invalid value for field ${name}: ${JSON.stringify(value)}`)
+  throw new RpcHandlerError(grpcCode.invalidArgument, `proto: invalid value for field ${name}: ${JSON.stringify(value)}`)
 }
 
 /** Converts a response field to JSON. Returns undefined for a default value. */

@@ -12,7 +12,7 @@ import {
   validateConfiguration,
   validateDeviceName,
   validateDeviceToleration,
-  driverNameFaults,
+  validateDriverName,
   listMax,
   validatePoolName,
   validateRawObject,
@@ -69,7 +69,7 @@ function validateAllocation(
 ): void {
   boundedList(errors, `${path}.devices.results`, devices.results, listMax, (at, result) => {
     validateRequestReference(errors, `${at}.request`, result.request, known)
-    driverNameFaults(errors, `${at}.driver`, result.driver)
+    validateDriverName(errors, `${at}.driver`, result.driver)
     validatePoolName(errors, `${at}.pool`, result.pool)
     validateDeviceName(errors, `${at}.device`, result.device)
     validateBinding(errors, at, result)
@@ -88,7 +88,7 @@ function validateAllocation(
 function validateDeviceStatus(errors: FieldErrors, path: string, device: AllocatedDeviceStatus, allocated: ReadonlySet<string>): void {
   const { data, networkData } = device
   const conditions = device.conditions ?? []
-  driverNameFaults(errors, `${path}.driver`, device.driver)
+  validateDriverName(errors, `${path}.driver`, device.driver)
   validatePoolName(errors, `${path}.pool`, device.pool)
   validateDeviceName(errors, `${path}.device`, device.device)
   validateShare(errors, `${path}.shareID`, device.shareID)

@@ -15,7 +15,7 @@ const effects = new Set(['NoExecute', 'NoSchedule', 'None'])
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
 /** DRA driver names follow the rules for CSI driver names. */
-export const driverNameFaults = validateCsiDriverName
+export const validateDriverName = validateCsiDriverName
 
 export function validatePoolName(errors: FieldErrors, path: string, name = ''): void {
   if (name === '') return errors.required(path)
@@ -35,7 +35,7 @@ export function validateAttributeName(errors: FieldErrors, path: string, name: s
   if (parts.length > 2) return
   const identifier = parts.at(-1) ?? ''
   if (parts.length === 2) {
-    if (parts[0]) driverNameFaults(errors, path, parts[0])
+    if (parts[0]) validateDriverName(errors, path, parts[0])
     else errors.invalid(path, '', 'the domain must not be empty')
     if (!identifier) return errors.invalid(path, '', 'the name must not be empty')
   }
@@ -68,7 +68,7 @@ export function validateSelectors(errors: FieldErrors, path: string, selectors: 
 
 export function validateConfiguration(errors: FieldErrors, path: string, { opaque }: DeviceClassConfiguration): void {
   if (!opaque) return errors.required(`${path}.opaque`)
-  driverNameFaults(errors, `${path}.opaque.driver`, opaque.driver)
+  validateDriverName(errors, `${path}.opaque.driver`, opaque.driver)
   validateRawObject(errors, `${path}.opaque.parameters`, opaque.parameters)
 }
 

@@ -19,7 +19,7 @@ import {
   validateBinding,
   boundedList,
   validateDeviceName,
-  driverNameFaults,
+  validateDriverName,
   validatePoolName,
   validateTaint,
   validateUnique,
@@ -58,7 +58,7 @@ function validateNodeSelection(errors: FieldErrors, path: string, { nodeName, no
 
 function validateSlice(errors: FieldErrors, { spec }: ResourceSlice, old?: ResourceSlice): void {
   const { driver, pool, nodeSelector, perDeviceNodeSelection, devices, sharedCounters } = spec ?? ({} as ResourceSliceSpec)
-  driverNameFaults(errors, 'spec.driver', driver)
+  validateDriverName(errors, 'spec.driver', driver)
   validatePoolName(errors, 'spec.pool.name', pool?.name)
   if ((pool?.resourceSliceCount ?? 0) <= 0)
     errors.invalid('spec.pool.resourceSliceCount', pool?.resourceSliceCount ?? 0, 'must be greater than zero')

@@ -20,7 +20,7 @@ export interface WebhookCall {
 
 /** The webhook responded with a status other than 2xx. */
 export class WebhookStatusError extends Error {
-  override readonly name = 'WebhookRefusal'
+  override readonly name = 'WebhookStatusError'
 }
 
 /** Calls a webhook and resolves to the body of a successful response. `signal` cancels the call. */

@@ -67,7 +67,7 @@ export function reviewOf(version: Version, uid: string, request: AdmissionReques
 
 /** The webhook responded with an invalid AdmissionReview. */
 export class InvalidReviewResponse extends Error {
-  override readonly name = 'InvalidAnswer'
+  override readonly name = 'InvalidReviewResponse'
 }
 
 const invalid = (why: string) => new InvalidReviewResponse(`received invalid webhook response: ${why}`)

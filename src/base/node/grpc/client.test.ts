@@ -10,7 +10,7 @@ import { VirtualClock } from '../../virtual-clock.js'
 import { GrpcClient } from './client.js'
 import { frameMessage } from './framing.js'
 import { listen } from './listen.js'
-import { RpcFault } from './status.js'
+import { RpcHandlerError } from './status.js'
 import { type Method, serveGrpc } from './server.js'
 
 test('a deadline goes out in whole milliseconds of at most eight digits, as "gRPC over HTTP/2" wants it', async () => {
@@ -186,7 +186,7 @@ test('a stream yields its messages and then throws the status of the server', as
       yield Uint8Array.of(1)
       yield nothing
       await once(gate, 'read')
-      throw new RpcFault(9, 'busy: 100% ü\n!')
+      throw new RpcHandlerError(9, 'busy: 100% ü\n!')
     },
   })
   const messages = client.stream('/s/m', nothing)[Symbol.asyncIterator]()

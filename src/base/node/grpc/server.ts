@@ -7,13 +7,13 @@ import { messageOf } from '../../errors.js'
 import { frameMessage, MessageError, MessageReader } from './framing.js'
 import { type HttpOne, serveHttpOne, sharedPlaintextServer } from './http-one.js'
 import { type GrpcServer, type ListenAddress, listen, messageBytesMax } from './listen.js'
-import { grpcCode, RpcFault } from './status.js'
+import { grpcCode, RpcHandlerError } from './status.js'
 
 /** The server's end of one call. */
 export interface Call {
   /** False when the peer reads too slowly: wait for `onDrain`. */
   send(bytes: Uint8Array): boolean
-  end(fault?: RpcFault): void
+  end(fault?: RpcHandlerError): void
   onDrain: () => void
 }
 
@@ -67,7 +67,7 @@ export function serveGrpc(methods: Methods, address: ListenAddress, httpOne?: Ht
     else
       respondWithStatus(
         stream,
-        new RpcFault(
+        new RpcHandlerError(
           grpcCode.unimplemented,
           `unknown method ${path.slice(path.lastIndexOf('/') + 1)} for service ${path.slice(1, path.lastIndexOf('/'))}`,
         ),
@@ -86,10 +86,10 @@ function serve(stream: ServerHttp2Stream, method: Method): void {
     } catch (error) {
       call.end(
         error instanceof MessageError
-          ? new RpcFault(grpcCode.resourceExhausted, `grpc: ${error.message}`)
-          : error instanceof RpcFault
+          ? new RpcHandlerError(grpcCode.resourceExhausted, `grpc: ${error.message}`)
+          : error instanceof RpcHandlerError
             ? error
-            : new RpcFault(grpcCode.internal, messageOf(error)),
+            : new RpcHandlerError(grpcCode.internal, messageOf(error)),
       )
     }
   })
@@ -106,15 +106,15 @@ function single(method: Exclude<Method, { stream: unknown }>, call: StreamCall):
   }
   return {
     message(bytes) {
-      if (request) throw new RpcFault(grpcCode.internal, 'more than one request message')
+      if (request) throw new RpcHandlerError(grpcCode.internal, 'more than one request message')
       request = bytes
       answer(bytes).then(
         () => call.end(),
-        (error: unknown) => call.end(error instanceof RpcFault ? error : new RpcFault(grpcCode.unknown, messageOf(error))),
+        (error: unknown) => call.end(error instanceof RpcHandlerError ? error : new RpcHandlerError(grpcCode.unknown, messageOf(error))),
       )
     },
     finished() {
-      if (!request) call.end(new RpcFault(grpcCode.internal, 'no request message'))
+      if (!request) call.end(new RpcHandlerError(grpcCode.internal, 'no request message'))
     },
     closed() {},
   }
@@ -136,7 +136,7 @@ class StreamCall implements Call {
     return this.#stream.write(frameMessage(bytes))
   }
 
-  end(fault?: RpcFault): void {
+  end(fault?: RpcHandlerError): void {
     if (this.#ended || isOver(this.#stream)) return
     this.#ended = true
     if (fault && !this.#stream.headersSent) return respondWithStatus(this.#stream, fault)
@@ -165,12 +165,12 @@ function isOver(stream: ServerHttp2Stream): boolean {
 }
 
 /** Sends a response that has only a status. */
-function respondWithStatus(stream: ServerHttp2Stream, fault: RpcFault): void {
+function respondWithStatus(stream: ServerHttp2Stream, fault: RpcHandlerError): void {
   if (isOver(stream)) return
   stream.respond({ ':status': 200, 'content-type': 'application/grpc', ...statusOf(fault) }, { endStream: true })
 }
 
-function statusOf(fault: RpcFault | undefined): Record<string, string> {
+function statusOf(fault: RpcHandlerError | undefined): Record<string, string> {
   if (!fault) return { 'grpc-status': '0' }
   // Only these characters need escaping, and @grpc/grpc-js does not decode escapes of others, such as the colon.
   const message = fault.message.replaceAll(/[^ -$&-~]+/g, encodeURIComponent)

@@ -46,8 +46,8 @@ export class GrpcError extends Error {
 }
 
 /** A server method throws this error to respond with a specific status. */
-export class RpcFault extends Error {
-  override readonly name = 'RpcFault'
+export class RpcHandlerError extends Error {
+  override readonly name = 'RpcHandlerError'
   constructor(
     readonly code: number,
     message: string,

@@ -21,9 +21,9 @@ export type PoliciesOf = (pod: Pod) => readonly NetworkPolicy[]
 export async function policiesFor(cluster: ClusterView, direction: Direction): Promise<PoliciesOf> {
   const policies = (await cluster.list(resources.networkPolicies)).filter((policy) => typesOf(policy).includes(direction))
   if (policies.length === 0) return () => []
-  const isJudged = await namespacesWithoutOthers(cluster)
+  const isEvaluated = await namespacesWithoutOthers(cluster)
   const compiled = policies
-    .filter(({ metadata }) => isJudged(metadata.namespace ?? ''))
+    .filter(({ metadata }) => isEvaluated(metadata.namespace ?? ''))
     .map((policy) => ({ policy, selector: labelSelectorOf(policy.spec?.podSelector ?? {}) }))
   const byNamespace = new Map(
     grouped(compiled, ({ policy }) => policy.metadata.namespace ?? '').map((group) => [group[0].policy.metadata.namespace, group]),

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { silentLogger } from '../../../base/logger.js'
 import { type Method, serveGrpc } from '../../../base/node/grpc/server.js'
-import { grpcCode, RpcFault } from '../../../base/node/grpc/status.js'
+import { grpcCode, RpcHandlerError } from '../../../base/node/grpc/status.js'
 import { realClock } from '../../../base/real-clock.js'
 import { CriClient } from './api/client.js'
 import { statusResponse } from './api/messages.js'
@@ -59,7 +59,7 @@ describe.skipIf(process.platform === 'win32')('the cgroup driver of a runtime', 
   })
 
   it('is not guessed when RuntimeConfig fails', async () => {
-    await expect(query('{}', () => Promise.reject(new RpcFault(grpcCode.unavailable, 'restarting')))).rejects.toThrow('restarting')
+    await expect(query('{}', () => Promise.reject(new RpcHandlerError(grpcCode.unavailable, 'restarting')))).rejects.toThrow('restarting')
   })
 })
 

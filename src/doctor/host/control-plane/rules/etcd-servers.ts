@@ -26,11 +26,11 @@ export const wrongEtcdServers: Rule = async (site) => {
     ...etcds.flatMap((etcd) => listFlag(etcd, 'listen-peer-urls')),
     ...members.flatMap(({ peerUrls }) => peerUrls),
   ])
-  const judged = servers.map((url) => ({ url, ...mistakeIn(url, site, clientUrls, peers) }))
-  const wrong = judged.filter(({ why }) => why !== undefined)
+  const checked = servers.map((url) => ({ url, ...mistakeIn(url, site, clientUrls, peers) }))
+  const wrong = checked.filter(({ why }) => why !== undefined)
   const [first] = wrong
   if (!first && (servers.length > 0 || !site.isFailing)) return undefined
-  const repaired = [...new Set(judged.flatMap(({ url, why, meant }) => (why === undefined ? url : (meant ?? []))))]
+  const repaired = [...new Set(checked.flatMap(({ url, why, meant }) => (why === undefined ? url : (meant ?? []))))]
   const expected = (repaired.length > 0 ? repaired : usualServers(site, clientUrls)).join(',')
   const problem = wrongFlag(site, 'etcd-servers', first ? `but ${first.why}` : 'which kube-apiserver needs', expected)
   return {
