@@ -36,18 +36,15 @@ puts JSON.generate(SEEN)
 `
 
 describe('Vagrant VMs', () => {
-  it.skipIf(!existsSync('/usr/bin/ruby'))(
-    'each have their own name and address in the Vagrantfile (needs ruby)',
-    () => {
-      const { status, stdout, stderr } = spawnSync('ruby', ['-e', reader], { input: vagrantfile(options), encoding: 'utf8' })
-      expect(status, stderr).toBe(0)
-      const seen = JSON.parse(stdout) as [string, ...unknown[]][]
-      const networks = seen.filter(([name]) => name.endsWith('.vm.network')).map(([, , named]) => (named as { ip: string }).ip)
-      expect(networks).toEqual(['192.168.56.11', '192.168.56.12', '192.168.56.13', '192.168.56.101', '192.168.56.102'])
-      expect(seen).toContainEqual(['config.vm.box=', 'bento/debian-13', {}])
-      expect(seen.filter(([name]) => name.endsWith('.vm.provision'))).toHaveLength(5)
-    },
-  )
+  it.skipIf(!existsSync('/usr/bin/ruby'))('each have their own name and address in the Vagrantfile (needs ruby)', () => {
+    const { status, stdout, stderr } = spawnSync('ruby', ['-e', reader], { input: vagrantfile(options), encoding: 'utf8' })
+    expect(status, stderr).toBe(0)
+    const seen = JSON.parse(stdout) as [string, ...unknown[]][]
+    const networks = seen.filter(([name]) => name.endsWith('.vm.network')).map(([, , named]) => (named as { ip: string }).ip)
+    expect(networks).toEqual(['192.168.56.11', '192.168.56.12', '192.168.56.13', '192.168.56.101', '192.168.56.102'])
+    expect(seen).toContainEqual(['config.vm.box=', 'bento/debian-13', {}])
+    expect(seen.filter(([name]) => name.endsWith('.vm.provision'))).toHaveLength(5)
+  })
 
   it.skipIf(!existsSync('/usr/bin/ruby'))('use the box name and URL exactly as specified (needs ruby)', () => {
     const [box, boxUrl] = ["it's #{1 + 1} $& \\", "https://example.com/a'b\\'.box?c=#{d}"]
