@@ -54,7 +54,7 @@ export function runsWithoutCluster(root: string): Promise<string[]> {
   return runScript(root, async ({ record, home }) => {
     writeFileSync(join(home, 'bad.yaml'), 'kind: Unknown\n')
     const json = ['version', 'list', 'doctor --list', 'drill list', 'config images list', 'design', 'design --zones 3 --etcd external']
-    for (const line of json) await record(`${line} -o json`)
+    for (const line of [...json, 'envtest']) await record(`${line} -o json`)
     const others = ['--help', '--version', 'unknown', 'up --unknown', 'up --workers x', 'status', 'doctor', 'delete', 'token generate']
     for (const line of [...others, 'kube-scheduler --unknown', 'config validate --config bad.yaml']) await record(line)
   })
@@ -69,7 +69,8 @@ export function runsWithEmbeddedStore(root: string): Promise<string[]> {
     for (const line of [...readOnly, 'certs check-expiration --rootfs clusters/default/nodes/cp-1']) await record(`${line} -o json`)
     await record('doctor -n default -o json', 'healthy')
     for (const line of ['kill unknown', 'doctor -n unknown', 'drill check', 'load images.tar -o json']) await record(line)
-    for (const line of ['node add', 'node remove worker-2', 'stop worker-1', 'start worker-1']) await record(`${line} -o json`)
+    for (const line of ['node add', 'node remove worker-2', 'stop worker-1', 'start worker-1', 'pause worker-1', 'resume worker-1'])
+      await record(`${line} -o json`)
 
     // This drill kills the load balancer.
     for (const line of ['drill start release', 'drill hint']) await record(`${line} -o json`)

@@ -35,6 +35,9 @@ const parts: Record<string, (root: string) => string[] | Promise<string[]>> = {
 /** Error codes that cannot occur because the feature whose absence they reported exists. */
 const obsolete = new Set(['NotImplemented'])
 
+/** These commands need containers, a lab or a long run, so their JSON keys are not recorded. */
+const notRecorded = ['load', 'crictl', 'service', 'partition', 'heal', 'dashboard', 'e2e', 'explore', 'drill exam']
+
 function recorded(part: string): { release: string; fact: string }[] {
   return readdirSync(releases).flatMap((release) => {
     const file = join(releases, release, `${part}.txt`)
@@ -57,10 +60,9 @@ test.for(Object.entries(parts))('%s of every release still holds', { timeout: ti
   ).toEqual([])
 })
 
-test('every released command that has -o json is run', () => {
+test('every released command that has -o json is run or listed as not recorded', () => {
   const runs = Object.keys(parts).flatMap((part) => (part.startsWith('runs-') ? recorded(part).map(({ fact }) => fact) : []))
   const commands = recorded('commands').flatMap(({ fact }) => /^(.*) -o = json$/.exec(fact)?.[1] ?? [])
   const notRun = commands.filter((command) => !runs.some((run) => run.startsWith(`${command} `) && /-o json.*: [.[]/.test(run)))
-  // It needs a node with containerd, so test/system/up-containers.test.ts checks its keys.
-  expect([...new Set(notRun)]).toEqual(['quorate load'])
+  expect(notRun.filter((command) => !notRecorded.some((name) => `${command} `.startsWith(`quorate ${name} `)))).toEqual([])
 })
