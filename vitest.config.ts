@@ -29,7 +29,8 @@ export default defineConfig({
     pool: 'threads',
     isolate: false,
     maxWorkers: 2,
-    testTimeout: 20_000,
+    // The first test that loads a component also waits for its source to compile, which is slow on a busy machine.
+    testTimeout: 60_000,
     hookTimeout: 60_000,
     coverage: {
       include: ['src/**/*.ts'],
