@@ -27,6 +27,7 @@ async function backend(name: string): Promise<Backend & { server: Server; socket
   return { name, host: '127.0.0.1', port: (server.address() as AddressInfo).port, server, sockets }
 }
 
+/** Call it only once the balancer listens. Otherwise the balancer can get the freed port and forward to itself. */
 function kill({ server, sockets }: { server: Server; sockets: Set<Socket> }): void {
   server.close()
   for (const socket of sockets) socket.destroy()
@@ -160,8 +161,8 @@ describe('the load balancer', () => {
 
   it('keeps a client waiting for a backend that is only starting', async () => {
     const a = await backend('a')
-    kill(a)
     const balancer = await balance([a])
+    kill(a)
     const answered = ask(balancer, 'x')
     a.server.listen(a.port, '127.0.0.1')
     expect((await answered).answer).toBe('a:x')
@@ -169,8 +170,8 @@ describe('the load balancer', () => {
 
   it('closes a connection that no backend accepts', async () => {
     const a = await backend('a')
-    kill(a)
     const balancer = await balance([a], { sick: new Set(['a']) })
+    kill(a)
     const socket = connect(balancer.port, '127.0.0.1')
     socket.on('error', () => undefined)
     await once(socket, 'close')

@@ -88,17 +88,17 @@ describe('server-side apply over the API', () => {
       base,
       JSON.stringify({ ...head, spec: { replicas: 1, selector: { matchLabels: labels }, template }, status: { replicas: 9 } }),
     )
-    await raw(`${base}/status`, JSON.stringify({ ...head, status: { replicas: 1 } }), 'fieldManager=controller')
+    await raw(`${base}/status`, JSON.stringify({ ...head, status: { replicas: 1 } }), 'fieldManager=two')
     const scale = (replicas: number) =>
       JSON.stringify({ apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'web' }, spec: { replicas } })
     expect((await raw(`${base}/scale`, scale(3), 'fieldManager=scaler')).code).toBe(409)
     expect((await raw(`${base}/scale`, scale(3), 'fieldManager=scaler&force=true')).code).toBe(200)
-    // Entries from the same second sort by name. The scale entry has no time, so it comes first.
+    // Entries sort by time and then by name, which agree here. The scale entry has no time, so it comes first.
     const web = await client.resource<UnknownObject>(deployments).get('default', 'web')
     expect(web.metadata.managedFields?.map((entry) => [entry.manager, entry.subresource, entry.apiVersion])).toEqual([
       ['scaler', 'scale', 'apps/v1'],
-      ['controller', 'status', 'apps/v1'],
       ['one', undefined, 'apps/v1'],
+      ['two', 'status', 'apps/v1'],
     ])
     expect((web.spec as { replicas: number }).replicas).toBe(3)
   })
