@@ -1,4 +1,4 @@
-/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's field for field. */
+/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's, apart from the proxy mode. */
 import { createHash } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { osLabel } from '../api/well-known.js'
