@@ -54,7 +54,7 @@ const turnMs = 10
 export class FamilySync {
   readonly family: IpFamily
   readonly pending: PendingChanges = new PendingChanges()
-  /** The number of ready endpoints on this node, for each Service that has some. */
+  /** The number of ready endpoints on this node, for each Service that has some. It counts only rules that the kernel has. */
   readonly localEndpoints: Map<string, number> = new Map()
   /** Resolves after the first sync, if it succeeds or no Service needs this family. */
   readonly ready: Promise<void>
@@ -118,9 +118,13 @@ export class FamilySync {
     this.#reportPending()
     const keys = replaces ? new Set([...Array.from(this.#source.services(), keyOf), ...taken.keys]) : taken.keys
     try {
-      await this.#compute(rules, keys)
+      const localCounts = await this.#compute(rules, keys)
       if (replaces) await nft.run(rules.replacement(await readAffinityEntries(run, family)))
       else await this.#writeDifference(rules)
+      for (const [key, count] of localCounts) {
+        if (count > 0) this.localEndpoints.set(key, count)
+        else this.localEndpoints.delete(key)
+      }
       for (const policy of ['internal', 'external'] as const)
         metrics.noLocalEndpoints.set([family, policy], rules.countNoLocalEndpoints(policy))
       await this.#source.written(keys)
@@ -153,19 +157,20 @@ export class FamilySync {
     return Array.from(this.#source.services()).some(({ spec }) => spec?.ipFamilies?.includes(this.family))
   }
 
-  async #compute(rules: FamilyRules, keys: ReadonlySet<string>): Promise<void> {
+  /** Updates the rules of these Services, and returns their numbers of local endpoints. */
+  async #compute(rules: FamilyRules, keys: ReadonlySet<string>): Promise<Map<string, number>> {
     const { clock, nodeName } = this.#settings
     const source = this.#source
     const topology = topologyOf(nodeName, source.node())
+    const localCounts = new Map<string, number>()
     let turnFromMs = clock.monotonic()
     for (const key of keys) {
-      const local = rules.put(key, source.service(key), source.slices(key), topology)
-      if (local > 0) this.localEndpoints.set(key, local)
-      else this.localEndpoints.delete(key)
+      localCounts.set(key, rules.put(key, source.service(key), source.slices(key), topology))
       if (clock.monotonic() - turnFromMs < turnMs) continue
       await nextTurn()
       turnFromMs = clock.monotonic()
     }
+    return localCounts
   }
 
   async #writeDifference(rules: FamilyRules): Promise<void> {

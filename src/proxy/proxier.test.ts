@@ -154,7 +154,7 @@ describe.skipIf(why !== '')(`a proxier${why && ` (skipped: ${why})`}`, () => {
     await vi.waitFor(async () => expect(await ask()).toBe('b 10.244.0.2'), soon)
     await setEndpoints('dns', [c], 'UDP')
     await vi.waitFor(async () => expect(await ask()).toBe('c 10.244.0.2'), soon)
-    expect(metrics.text()).toMatch(/kubeproxy_conntrack_reconciler_deleted_entries_total{ip_family="IPv4"} [1-9]/)
+    await expect.poll(() => metrics.text(), soon).toMatch(/kubeproxy_conntrack_reconciler_deleted_entries_total{ip_family="IPv4"} [1-9]/)
   })
 
   it('sends the retry of a DNS query to another replica when the first is unreachable', async () => {
