@@ -13,7 +13,7 @@ import { ownMember } from './own-member.js'
 const clientUrlsAnnotation = 'kubeadm.kubernetes.io/etcd.advertise-client-urls'
 const retryMs = 200
 /** Slightly longer than etcd takes to consider a new member healthy. */
-export const removalTimeoutMs = 8_000
+const removalTimeoutMs = 8_000
 
 /** Returns the client URLs of the members, from the annotations of their static pods. */
 export async function memberEndpoints(client: Client): Promise<string[]> {

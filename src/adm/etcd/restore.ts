@@ -13,11 +13,13 @@ import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../storage
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type EtcdClusterState, hexId } from './cluster-state.js'
 import { type MemberMachine, memberSettings, setDataAside, startMember, stopMember } from './member-machine.js'
-import { retryUntilTimeout, removalTimeoutMs } from './membership.js'
+import { retryUntilTimeout } from './membership.js'
 import { changeMembers } from './operations.js'
 import { surveyMembers } from './survey.js'
 
 const run = promisify(execFile)
+/** After the leader is removed, the next request can still go to it and hang until its own timeout. This leaves time to repeat it. */
+const removalTimeoutMs = 30_000
 
 export interface RestoreOptions {
   readonly file: string
