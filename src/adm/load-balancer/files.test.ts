@@ -36,7 +36,8 @@ describe('the configuration of a load balancer', () => {
     }
   })
 
-  it.skipIf(!existsSync('/usr/sbin/keepalived') || !link)('is accepted by keepalived (needs keepalived and a network)', () => {
+  const canCheck = existsSync('/usr/sbin/keepalived') && link !== '' && process.getuid?.() === 0
+  it.skipIf(!canCheck)('is accepted by keepalived (needs root, keepalived and a network)', () => {
     const { status, words } = runChecker(
       '/usr/sbin/keepalived',
       ['--config-test', '--use-file'],
