@@ -44,7 +44,7 @@ export function thirdPartyCluster(): { readonly scene: Scene; readonly credentia
       env: Object.entries(variables).map(([name, value]) => ({ name, value })),
       envFrom: [{ configMapRef: { name: 'files' } }],
       args,
-      workingDir: `/work/${c('wd5ecret')}`,
+      workingDir: `/shop/${c('wd5ecret')}`,
       readinessProbe: { grpc: { port: 80, service: c('grpcT0ken') } },
       livenessProbe: { httpGet: { port: 80, host: `a:${c('probeHost7')}@db`, path: `/live;jsessionid=${c('A1B2C3D4E5')}` } },
       securityContext: { windowsOptions: { gmsaCredentialSpec: `{"PluginInput":"${c('gmsa-Vault9')}"}` } },
