@@ -3,7 +3,7 @@ import { hostNameOf, isRequestUri, parseRequestUri, portOf, urlError } from './r
 
 const errorOf = (text: string) => {
   const url = parseRequestUri(text)
-  return 'fault' in url ? url.fault : undefined
+  return 'error' in url ? url.error : undefined
 }
 
 describe('a request URI', () => {

@@ -13,46 +13,46 @@ export interface ParsedUrl {
 
 /** A parse error. The message is Go's, because API clients see it. */
 export interface UrlError {
-  readonly fault: string
+  readonly error: string
 }
 
 /** Whether the text is a request URI: an absolute URI, or a path from the root. */
-export const isRequestUri = (text: string) => !('fault' in readUrl(text, true))
+export const isRequestUri = (text: string) => !('error' in readUrl(text, true))
 
 /** Validates the text as a request URI, in which "#" is an ordinary character, and then parses it as a URL with a fragment. */
 export function parseRequestUri(text: string): ParsedUrl | UrlError {
   const requestUri = readUrl(text, true)
-  if ('fault' in requestUri) return parseError(text, requestUri)
+  if ('error' in requestUri) return parseError(text, requestUri)
   const [whole, fragment] = cut(text, '#')
   const url = readUrl(whole, false)
-  if ('fault' in url) return parseError(whole, url)
+  if ('error' in url) return parseError(whole, url)
   const wrong = escapeError(fragment)
-  return wrong === undefined ? url : parseError(text, { fault: wrong })
+  return wrong === undefined ? url : parseError(text, { error: wrong })
 }
 
 /** Returns the parse error of an absolute or relative URL, if any. */
 export function urlError(text: string): string | undefined {
   const [whole, fragment] = cut(text, '#')
   const url = readUrl(whole, false)
-  const error = 'fault' in url ? url.fault : escapeError(fragment)
-  return error === undefined ? undefined : parseError(text, { fault: error }).fault
+  const error = 'error' in url ? url.error : escapeError(fragment)
+  return error === undefined ? undefined : parseError(text, { error }).error
 }
 
-const parseError = (text: string, { fault }: UrlError): UrlError => ({ fault: `parse ${JSON.stringify(text)}: ${fault}` })
+const parseError = (text: string, { error }: UrlError): UrlError => ({ error: `parse ${JSON.stringify(text)}: ${error}` })
 
 function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlError {
-  if (hasControl(text)) return { fault: 'net/url: invalid control character in URL' }
-  if (text === '' && isRequest) return { fault: 'empty url' }
+  if (hasControl(text)) return { error: 'net/url: invalid control character in URL' }
+  if (text === '' && isRequest) return { error: 'empty url' }
   if (text === '*') return { scheme: '', host: '', path: '*', query: new Map() }
-  if (text.startsWith(':')) return { fault: 'missing protocol scheme' }
+  if (text.startsWith(':')) return { error: 'missing protocol scheme' }
   const [, name = ''] = /^([A-Za-z][A-Za-z0-9+.-]*):/.exec(text) ?? []
   const scheme = name.toLowerCase()
   const [whole, query] = cut(name === '' ? text : text.slice(name.length + 1), '?')
   if (!whole.startsWith('/')) {
     // An opaque URL such as "mailto:user" has no path.
     if (scheme !== '') return { scheme, host: '', path: '', query: queryOf(query) }
-    if (isRequest) return { fault: 'invalid URI for request' }
-    if (/^[^/]*:/.test(whole)) return { fault: 'first path segment in URL cannot contain colon' }
+    if (isRequest) return { error: 'invalid URI for request' }
+    if (/^[^/]*:/.test(whole)) return { error: 'first path segment in URL cannot contain colon' }
   }
   let host = ''
   let path = whole
@@ -63,10 +63,10 @@ function readUrl(text: string, isRequest: boolean): ParsedUrl | UrlError {
     const at = authority.lastIndexOf('@')
     host = authority.slice(at + 1)
     const error = hostError(host, scheme) ?? (at >= 0 ? userInfoError(authority.slice(0, at)) : undefined)
-    if (error !== undefined) return { fault: error }
+    if (error !== undefined) return { error }
   }
   const error = escapeError(path)
-  return error === undefined ? { scheme, host, path: escapedPath(path), query: queryOf(query) } : { fault: error }
+  return error === undefined ? { scheme, host, path: escapedPath(path), query: queryOf(query) } : { error }
 }
 
 const port = /:\d*$/

@@ -80,7 +80,7 @@ export function measuredAuthorizer(inner: Authorizer, metrics: Metrics, clock: C
   const results = { allow: of('allowed'), deny: of('denied'), 'no opinion': of('no-opinion') }
   const broken = of('error')
   const done = (decision: Decision, ms: number): Decision => {
-    const result = decision.error !== undefined && decision.verdict !== 'allow' ? broken : results[decision.verdict]
+    const result = decision.error !== undefined && decision.outcome !== 'allow' ? broken : results[decision.outcome]
     result.count()
     result.observe(ms / 1000)
     return decision

@@ -10,9 +10,9 @@ const componentUser = /^(system:(apiserver$|kube-|nodes$|node:)|quorate:fleet$)/
 export function isFromKubernetes({ name }: UserInfo, request: ApiRequest): boolean {
   if (componentUser.test(name)) return true
   // An operator can also run in kube-system.
-  return name.startsWith('system:serviceaccount:kube-system:') && userAgentOf(request).startsWith('kube-controller-manager')
+  return name.startsWith('system:serviceaccount:kube-system:') && requestUserAgent(request).startsWith('kube-controller-manager')
 }
 
-export function userAgentOf({ credentials }: ApiRequest): string {
+export function requestUserAgent({ credentials }: ApiRequest): string {
   return credentials.header('user-agent') ?? ''
 }

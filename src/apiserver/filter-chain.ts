@@ -170,10 +170,10 @@ export class FilterChain {
   }
 
   #authorize(attributes: Attributes, audit?: RequestAudit): Promise<void> | undefined {
-    const enforce = ({ verdict, reason, error }: Decision) => {
-      audit?.annotate('authorization.k8s.io/decision', verdict === 'allow' ? 'allow' : 'forbid')
+    const enforce = ({ outcome, reason, error }: Decision) => {
+      audit?.annotate('authorization.k8s.io/decision', outcome === 'allow' ? 'allow' : 'forbid')
       audit?.annotate('authorization.k8s.io/reason', reason)
-      if (verdict === 'allow') return
+      if (outcome === 'allow') return
       // An authorizer that failed might have allowed the request, so respond with 500 instead of 403.
       throw error === undefined ? forbiddenRequest(attributes, reason) : internalError(error)
     }

@@ -65,10 +65,10 @@ it('recreates deleted default objects', async () => {
 it('responds with 503 instead of 404 until it has loaded the CRDs', async () => {
   const server = serverOn(openMemoryStore({ clock: realClock() }))
   const things = restClient(server.transport(admin)).resource({ group: 'example.com', version: 'v1', resource: 'things' })
-  const refusal = () => things.list().catch((error: StatusError) => error.status)
-  expect(await refusal()).toMatchObject({ code: 503, reason: 'ServiceUnavailable', details: { retryAfterSeconds: 5 } })
+  const rejection = () => things.list().catch((error: StatusError) => error.status)
+  expect(await rejection()).toMatchObject({ code: 503, reason: 'ServiceUnavailable', details: { retryAfterSeconds: 5 } })
   await server.start()
-  expect(await refusal()).toMatchObject({ code: 404 })
+  expect(await rejection()).toMatchObject({ code: 404 })
   await server.stop()
 })
 
@@ -142,11 +142,11 @@ describe('API server', () => {
     await maps().delete('default', 'm3')
     const { metadata } = await maps().create(configMap('m4'))
     await server.cacherDeps.store.compact(Number(metadata.resourceVersion))
-    const refusal: unknown = await maps()
+    const rejection: unknown = await maps()
       .list({ namespace: 'default', limit: 2, continue: first.continue })
       .catch((error: unknown) => error)
-    expect(refusal).toMatchObject({ reason: 'Expired', code: 410 })
-    const { continue: next } = (refusal as StatusError).status.metadata as { continue: string }
+    expect(rejection).toMatchObject({ reason: 'Expired', code: 410 })
+    const { continue: next } = (rejection as StatusError).status.metadata as { continue: string }
     const rest = await maps().list({ namespace: 'default', continue: next })
     expect([...first.items, ...rest.items].map((object) => object.metadata.name).filter((name) => name?.startsWith('m'))).toEqual([
       'm0',

@@ -442,7 +442,7 @@ function decisionCounter(metrics: Metrics): (choice: AuthorizerChoice) => (decis
   const decisions = metrics.counter('apiserver_authorization_decisions_total', help, ['decision', 'name', 'type'])
   return ({ name, type }) => {
     const [allowed, denied] = [decisions.of(['allowed', name, type]), decisions.of(['denied', name, type])]
-    return ({ verdict }) => (verdict === 'allow' ? allowed() : denied())
+    return ({ outcome }) => (outcome === 'allow' ? allowed() : denied())
   }
 }
 

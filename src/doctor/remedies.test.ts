@@ -44,8 +44,8 @@ describe.skipIf(!hasShell('sh'))('pasted into /bin/sh', () => {
 
 test("a webhook's Service name cannot select another path of the API", async () => {
   const view = viewCluster(patient.client, { nowMs: patient.clock.now() })
-  const { fault } = await backendOf(view, { namespace: 'default', name: 'kubernetes?x', port: 443 })
-  expect(fault).toMatch(/^Service default\/kubernetes\?x does not exist/)
+  const { problem } = await backendOf(view, { namespace: 'default', name: 'kubernetes?x', port: 443 })
+  expect(problem).toMatch(/^Service default\/kubernetes\?x does not exist/)
 })
 
 test.each(['doctor', 'drills', 'design'])('every command with a value in src/%s is built with sh', (folder) => {

@@ -132,7 +132,7 @@ function tryPlan(scenario: Scenario, fault: PlannedFault, expected: Baseline['st
       const problem = await trial.step(step)
       let differences = await compare()
       // An operator may be backing off, or be slower than in the first run.
-      const deadline = performance.now() + settings.patienceMs
+      const deadline = performance.now() + settings.recoveryTimeoutMs
       while (!problem && differences.length > 0 && performance.now() < deadline && !(await trial.finish())) differences = await compare()
       if (step >= fault.step && !trial.hasFired) return result('not-reached')
       if (differences.length === 0 && !problem) continue

@@ -20,12 +20,12 @@ export interface TrialSettings {
   /** A step is over when the cluster has been quiet for this long. */
   readonly quietMs: number
   /** The time that the operator has to recover from a fault. */
-  readonly patienceMs: number
+  readonly recoveryTimeoutMs: number
 }
 
 /** `go run` may have to compile first. */
 const startTimeoutMs = 120_000
-const patienceFactor = 5
+const timeoutFactor = 5
 const restartsMax = 5
 const pollMs = 20
 /** Kubernetes derives these objects from others, and gives them names or addresses that depend on timing. */
@@ -91,7 +91,7 @@ export class Trial {
   async finish(step?: Step): Promise<string | undefined> {
     const { quietMs } = this.#settings
     // Only a recovery is under test. Before the fault, a slow step must not be taken for a failure.
-    const patienceMs = this.#settings.patienceMs * (this.hasFired ? 1 : patienceFactor)
+    const recoveryTimeoutMs = this.#settings.recoveryTimeoutMs * (this.hasFired ? 1 : timeoutFactor)
     let deadline = 0
     for (;;) {
       if (!this.operator.isRunning) {
@@ -99,7 +99,7 @@ export class Trial {
         if (problem) return problem
         deadline = 0
       }
-      deadline ||= performance.now() + patienceMs
+      deadline ||= performance.now() + recoveryTimeoutMs
       const problem = await this.#waitBriefly(step, quietMs).then(() => undefined, messageOf)
       if (this.operator.isRunning && (problem === undefined || performance.now() > deadline))
         return problem?.replace(/^timed out after \d+ ms/, 'timed out').replace(/ within \d+ ms/, '')

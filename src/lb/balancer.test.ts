@@ -53,8 +53,8 @@ async function balance(backends: readonly Backend[], troubles: Troubles = {}): P
       signal.throwIfAborted()
       return leaving.has(name) ? 'leaving' : sick.has(name) ? 'failing' : 'ready'
     },
-    isThere: async ({ name }) => !dark.has(name),
-    limits: { checkEveryMs: 5, patienceMs: 50, doubtMs: 50 },
+    isReachable: async ({ name }) => !dark.has(name),
+    limits: { checkEveryMs: 5, backendWaitMs: 50, probeAfterMs: 50 },
   })
   ended.push(() => balancer.close())
   return balancer

@@ -31,7 +31,7 @@ export interface BalancerOptions {
   /** Checks a backend's health. A timeout counts as 'failing', and any other rejection as 'leaving'. */
   readonly healthOf: (backend: Backend, signal: AbortSignal) => Promise<BackendHealth>
   /** Returns whether the backend's host is reachable. Defaults to a TCP probe. */
-  readonly isThere?: (backend: Backend) => Promise<boolean>
+  readonly isReachable?: (backend: Backend) => Promise<boolean>
   readonly clock: Clock
   readonly logger: Logger
   readonly limits?: Partial<BalancerLimits>
@@ -44,10 +44,10 @@ export interface BalancerLimits {
   /** The first check interval for an unhealthy backend. It doubles up to `checkEveryMs`. */
   readonly recheckMs: number
   /** How long a client waits for a backend to accept its connection. It covers the startup of a cluster. */
-  readonly patienceMs: number
+  readonly backendWaitMs: number
   readonly checkTimeoutMs: number
   /** A health check that takes longer triggers a probe of the host. */
-  readonly doubtMs: number
+  readonly probeAfterMs: number
   /**
    * This many consecutive failed checks make a backend unhealthy. A reported shutdown does so immediately. One successful check makes it
    * healthy again.
@@ -76,9 +76,9 @@ const defaults: BalancerLimits = {
   connectTimeoutMs: 1_000,
   checkEveryMs: 1_000,
   recheckMs: 100,
-  patienceMs: 3_000,
+  backendWaitMs: 3_000,
   checkTimeoutMs: 2_000,
-  doubtMs: 500,
+  probeAfterMs: 500,
   checksToFall: 2,
 }
 
@@ -157,7 +157,7 @@ interface Serving {
 /** Connects a client to the first backend that accepts the connection. */
 async function serve(client: Socket, { targets, limits, options }: Serving): Promise<void> {
   const { clock, logger } = options
-  const deadline = clock.monotonic() + limits.patienceMs
+  const deadline = clock.monotonic() + limits.backendWaitMs
   const sent: Buffer[] = []
   for (;;) {
     for (const target of inOrder(targets)) {
@@ -270,23 +270,23 @@ function markUnhealthy(target: Target, why: string, logger: Logger): void {
 
 async function checkBackend(
   backend: Backend,
-  { checkTimeoutMs, doubtMs }: BalancerLimits,
-  { healthOf, clock, isThere = (each) => answersTcp(each, probeTimeoutMs, clock) }: BalancerOptions,
+  { checkTimeoutMs, probeAfterMs }: BalancerLimits,
+  { healthOf, clock, isReachable = (each) => answersTcp(each, probeTimeoutMs, clock) }: BalancerOptions,
 ): Promise<BackendHealth | 'gone'> {
   const ending = new AbortController()
-  let verdict: 'failing' | 'gone' = 'failing'
+  let outcome: 'failing' | 'gone' = 'failing'
   const cancelTimeout = clock.timer(checkTimeoutMs, () => ending.abort(new Error(`no response within ${checkTimeoutMs} ms`)))
   const probeHost = async () => {
-    if (await isThere(backend)) return
-    verdict = 'gone'
+    if (await isReachable(backend)) return
+    outcome = 'gone'
     ending.abort(new Error('its host is unreachable'))
   }
-  const cancelProbe = clock.timer(doubtMs, () => void probeHost())
+  const cancelProbe = clock.timer(probeAfterMs, () => void probeHost())
   try {
     return await healthOf(backend, ending.signal)
   } catch {
     // A connection error means that the server is draining or has exited. In both cases, its existing connections need no action.
-    return ending.signal.aborted ? verdict : 'leaving'
+    return ending.signal.aborted ? outcome : 'leaving'
   } finally {
     cancelTimeout()
     cancelProbe()

@@ -30,7 +30,7 @@ const firstWindowMs = 1_000
 /** Bounds the connections to a fleet, where one server responds for thousands of nodes. */
 const lanes = 16
 /** If no kubelet has responded for this long, the remaining nodes are left out, because their fleet probably hangs. */
-const patienceMs = 15_000
+const silenceMaxMs = 15_000
 
 export class OnDemandSampler {
   readonly #options: SamplerOptions
@@ -93,7 +93,7 @@ export class OnDemandSampler {
     const queue = nodes.values()
     const lane = async (): Promise<void> => {
       for (const node of queue) {
-        if (clock.monotonic() - respondedMs > patienceMs) return
+        if (clock.monotonic() - respondedMs > silenceMaxMs) return
         try {
           pages.set(node, readPage(await read(node), clock.now()))
           respondedMs = clock.monotonic()

@@ -9,7 +9,7 @@ import { handNode, heartbeat, playedStatus, scenarioNodes } from './hand-node.js
 const pollMs = 200
 /** A state counts as settled once it has not changed for this long. */
 const holdMs = 500
-const patienceMs = 60_000
+const defaultTimeoutMs = 60_000
 const heartbeatMs = 8_000
 
 interface ApiResponse {
@@ -80,7 +80,7 @@ export class Replayer {
   }
 
   async #until({ do: what, path = '', equals, gone, timeoutMs }: Until, variables: Map<string, string>, keep?: Kept): Promise<void> {
-    const endMs = performance.now() + (timeoutMs ?? patienceMs)
+    const endMs = performance.now() + (timeoutMs ?? defaultTimeoutMs)
     for (;;) {
       const { code, object } = await this.send('GET', what.slice('GET '.length))
       const value = code === 200 ? readField(object, path) : `code ${code}`
@@ -91,7 +91,7 @@ export class Replayer {
   }
 
   async #settled({ do: what, fields, timeoutMs }: Settled, expect: unknown, variables: Map<string, string>): Promise<string | undefined> {
-    const endMs = performance.now() + (timeoutMs ?? patienceMs)
+    const endMs = performance.now() + (timeoutMs ?? defaultTimeoutMs)
     let sinceMs: number | undefined
     for (;;) {
       const { code, object } = await this.send('GET', what.slice('GET '.length))
@@ -111,7 +111,7 @@ export class Replayer {
       spec?.nodeName === handNode &&
       (metadata.deletionTimestamp !== undefined) === wantsEnding &&
       (play.status === 'gone' || !['Succeeded', 'Failed'].includes(status?.phase ?? ''))
-    const endMs = performance.now() + patienceMs
+    const endMs = performance.now() + defaultTimeoutMs
     let chosen: Pod[] = []
     while (chosen.length !== play.count) {
       if (performance.now() > endMs) throw new Error(`${play.count} pods of ${play.select} to play, got ${chosen.length}`)

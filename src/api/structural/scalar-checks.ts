@@ -10,19 +10,19 @@ export type PatternCompiler = (pattern: string) => (text: string) => boolean
 
 export interface Context {
   readonly path: Path
-  readonly faults: FieldError[]
+  readonly errors: FieldError[]
 }
 
 /** The path of an error that concerns the whole object. */
 export const wholeObject = '<nil>'
 
-export function addError({ faults, path }: Context, reason: FieldError['reason'], value: unknown, detail: string): void {
-  faults.push({ path: pathText(path) || wholeObject, reason, value, detail })
+export function addError({ errors, path }: Context, reason: FieldError['reason'], value: unknown, detail: string): void {
+  errors.push({ path: pathText(path) || wholeObject, reason, value, detail })
 }
 
 /** Adds an error for which upstream reports no path. */
-export function addRootError({ faults }: Context, detail: string): void {
-  faults.push({ path: wholeObject, reason: 'FieldValueInvalid', value: '', detail })
+export function addRootError({ errors }: Context, detail: string): void {
+  errors.push({ path: wholeObject, reason: 'FieldValueInvalid', value: '', detail })
 }
 
 type Check<T> = (value: T, context: Context) => void

@@ -20,9 +20,9 @@ import { type Context, addError, addRootError, formatCheck, numberCheck, type Pa
 type Validator = (value: unknown, before: Correlation | undefined, context: Context) => number
 
 export function validateWith(validator: Validator, object: unknown, before?: Correlation): FieldError[] {
-  const context: Context = { path: [], faults: [] }
+  const context: Context = { path: [], errors: [] }
   ratcheted(validator, object, before, context)
-  return deduplicated(context.faults)
+  return deduplicated(context.errors)
 }
 
 /** Errors beyond this are only counted in a response, so they are not compared. */
@@ -40,10 +40,10 @@ function deduplicated(errors: readonly FieldError[]): FieldError[] {
 
 /** Runs a validator and discards its errors if the value is unchanged. */
 function ratcheted(validator: Validator, value: unknown, before: Correlation | undefined, context: Context): number {
-  const { faults } = context
-  const known = faults.length
+  const { errors } = context
+  const known = errors.length
   const fitting = validator(value, before, context)
-  if (faults.length > known && before?.isUnchanged()) faults.length = known
+  if (errors.length > known && before?.isUnchanged()) errors.length = known
   return fitting
 }
 
@@ -134,7 +134,7 @@ function itemChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validat
   return (value, before, context) => {
     const list = value as readonly unknown[]
     let fitting = 0
-    for (let i = 0; item && i < list.length && context.faults.length < errorsMax; i++) {
+    for (let i = 0; item && i < list.length && context.errors.length < errorsMax; i++) {
       context.path.push(i)
       fitting += ratcheted(item, list[i], before?.item(i), context)
       context.path.pop()
@@ -156,7 +156,7 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
     return undefined
   return (value, before, context) => {
     const object = value as Record<string, unknown>
-    const { path, faults } = context
+    const { path, errors } = context
     const names = Object.keys(object)
     if (minProperties !== undefined && names.length < minProperties)
       addError(context, 'FieldValueInvalid', names.length, `${pathText(path)} in body should have at least ${minProperties} properties`)
@@ -164,7 +164,7 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
       addError(context, 'FieldValueTooMany', names.length, atMost(maxProperties))
     let fitting = 0
     for (const name of names) {
-      if (faults.length >= errorsMax) break
+      if (errors.length >= errorsMax) break
       const check = members.get(name) ?? additional
       if (!check && isClosed) addError(context, 'FieldValueInvalid', name, `${pathText(path, name)} in body is a forbidden property`)
       if (!check) continue
@@ -173,13 +173,13 @@ function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Valid
       path.pop()
     }
     for (const name of required)
-      if (!Object.hasOwn(object, name)) faults.push({ path: pathText(path, name), reason: 'FieldValueRequired', detail: '' })
+      if (!Object.hasOwn(object, name)) errors.push({ path: pathText(path, name), reason: 'FieldValueRequired', detail: '' })
     return fitting
   }
 }
 
 interface Outcome {
-  readonly faults: readonly FieldError[]
+  readonly errors: readonly FieldError[]
   readonly fitting: number
 }
 
@@ -192,7 +192,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   const compile = (schemas: readonly JSONSchemaProps[] = []) => schemas.map((each) => compileLazily(each, patterns))
   const run = (validator: Validator, value: unknown, before: Correlation | undefined, { path }: Context): Outcome => {
     const errors: FieldError[] = []
-    return { fitting: validator(value, before, { path, faults: errors }), faults: errors }
+    return { fitting: validator(value, before, { path, errors }), errors }
   }
   const checks: Validator[] = []
   const add = (schemas: readonly JSONSchemaProps[] | undefined, combine: (outcomes: readonly Outcome[], context: Context) => number) => {
@@ -205,11 +205,11 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
         ),
       )
   }
-  const isGood = ({ faults }: Outcome) => faults.length === 0
+  const isGood = ({ errors }: Outcome) => errors.length === 0
   /** Reports the failed combinator, followed by the errors of the closest alternative. */
   const fail = (context: Context, rule: string, meant?: Outcome) => {
     addRootError(context, `${JSON.stringify(pathText(context.path))} must ${rule}`)
-    append(context.faults, meant?.faults)
+    append(context.errors, meant?.errors)
     return meant?.fitting ?? 0
   }
   add(schema.anyOf, (outcomes, context) => {
@@ -224,7 +224,7 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   })
   add(schema.allOf, (outcomes, context) => {
     if (!outcomes.every(isGood)) fail(context, `validate all the schemas (allOf)${outcomes.some(isGood) ? '' : '. None validated'}`)
-    for (const { faults } of outcomes) append(context.faults, faults)
+    for (const { errors } of outcomes) append(context.errors, errors)
     return outcomes.reduce((sum, { fitting }) => sum + fitting, 0)
   })
   add(schema.not && [schema.not], ([outcome], context) => (outcome && isGood(outcome) ? fail(context, 'not validate the schema (not)') : 0))

@@ -46,11 +46,12 @@ export function checkService(
 }
 
 /** Returns the updated conditions, or undefined if they are unchanged. lastTransitionTime changes only with the status. */
-export function withAvailability({ status }: APIService, verdict: Availability, nowMs: number): APIServiceCondition[] | undefined {
+export function withAvailability({ status }: APIService, availability: Availability, nowMs: number): APIServiceCondition[] | undefined {
   const conditions = status?.conditions ?? []
   const known = conditions.find(({ type }) => type === 'Available')
-  if (known?.status === verdict.status && known.reason === verdict.reason && known.message === verdict.message) return undefined
-  const since = known?.status === verdict.status ? known.lastTransitionTime : undefined
-  const next: APIServiceCondition = { type: 'Available', ...verdict, lastTransitionTime: since ?? timestamp(nowMs) }
+  if (known?.status === availability.status && known.reason === availability.reason && known.message === availability.message)
+    return undefined
+  const since = known?.status === availability.status ? known.lastTransitionTime : undefined
+  const next: APIServiceCondition = { type: 'Available', ...availability, lastTransitionTime: since ?? timestamp(nowMs) }
   return [...conditions.filter((each) => each !== known), next]
 }

@@ -124,8 +124,8 @@ class AvailableController {
     await Promise.all([behind.services.synced(), behind.slices.synced()])
     const { namespace, name } = api.service
     const slices = behind.slices.list(namespace).filter((slice) => serviceOf(slice) === name)
-    const fault = checkService(api, behind.services.get(`${namespace}/${name}`), slices)
-    if (fault) return this.#explained(api, fault, undefined)
+    const unavailable = checkService(api, behind.services.get(`${namespace}/${name}`), slices)
+    if (unavailable) return this.#explained(api, unavailable, undefined)
     try {
       this.#deps.remotes.setDiscovery(api, await this.#discover(api))
       return passed

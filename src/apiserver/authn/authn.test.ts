@@ -177,7 +177,7 @@ describe('service-account tokens', () => {
     const why = async (text: string, asked = audiences) => {
       const error = await Promise.resolve()
         .then(() => tokens.authenticateToken(text, asked))
-        .catch((refusal: unknown) => refusal)
+        .catch((rejection: unknown) => rejection)
       return (error as InvalidTokenError).why
     }
     expect(await why(token, ['other'])).toBe(`token audiences ["${issuer}"] is invalid for the target audiences ["other"]`)

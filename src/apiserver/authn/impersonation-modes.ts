@@ -140,6 +140,6 @@ async function allow({ real, authorizer }: Impersonation, verb: string, resource
 }
 
 async function allowOne(authorizer: Authorizer, asked: Attributes): Promise<void> {
-  const { verdict, reason } = await authorizer.authorize(asked)
-  if (verdict !== 'allow') throw forbiddenRequest(asked, reason)
+  const { outcome, reason } = await authorizer.authorize(asked)
+  if (outcome !== 'allow') throw forbiddenRequest(asked, reason)
 }

@@ -21,7 +21,7 @@ function allowing(rights: readonly string[], asked: string[] = []): Authorizer {
     authorize({ verb, resource }: Attributes) {
       const text = `${verb} ${resource?.resource}/${resource?.subresource} ${resource?.name}`
       asked.push(text)
-      return { verdict: rights.includes(text) ? 'allow' : 'no opinion', reason: '' }
+      return { outcome: rights.includes(text) ? 'allow' : 'no opinion', reason: '' }
     },
   }
 }

@@ -12,9 +12,10 @@ export function parseTokenFile(text: string, warn: (message: string) => void = (
     // A spreadsheet saves an empty row as commas.
     if (/^[\s,]*$/.test(line) || line.startsWith('#')) continue
     const fields = csvFields(line)
-    if (!fields || fields.length < 3) throw fault(index, 'must have at least three comma-separated columns: token, user name and user UID')
+    if (!fields || fields.length < 3)
+      throw lineError(index, 'must have at least three comma-separated columns: token, user name and user UID')
     const [token = '', name = '', uid = '', groups = ''] = fields.map((field) => field.trim())
-    if (token === '' || name === '') throw fault(index, 'has an empty token or user name')
+    if (token === '' || name === '') throw lineError(index, 'has an empty token or user name')
     const list = groups
       .split(',')
       .map((group) => group.trim())
@@ -26,7 +27,7 @@ export function parseTokenFile(text: string, warn: (message: string) => void = (
   return users
 }
 
-function fault(index: number, what: string): QuorateError {
+function lineError(index: number, what: string): QuorateError {
   return new QuorateError('TokenFileInvalid', `line ${index + 1} of the token file ${what}`, {
     remedy: 'Use the format `token,user,uid,"group1,group2"`, with one token on each line.',
   })

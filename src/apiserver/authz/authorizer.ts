@@ -24,7 +24,7 @@ export interface Attributes {
 
 /** The result of one authorizer. 'no opinion' leaves the decision to the next authorizer. */
 export interface Decision {
-  readonly verdict: 'allow' | 'deny' | 'no opinion'
+  readonly outcome: 'allow' | 'deny' | 'no opinion'
   readonly reason: string
   /** Describes an error during the evaluation, such as an unreachable webhook. Another authorizer can still allow the request. */
   readonly error?: string

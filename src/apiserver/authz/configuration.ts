@@ -88,7 +88,7 @@ function validateWebhook(errors: FieldErrors, path: string, given: WebhookConfig
     const compiled = expression.trim() === '' ? undefined : compileCondition(expression)
     if (!compiled) errors.required(at)
     else if (seen.has(expression)) errors.duplicate(at, expression)
-    else if ('fault' in compiled) errors.invalid(at, expression, compiled.fault)
+    else if ('error' in compiled) errors.invalid(at, expression, compiled.error)
     seen.add(expression)
   }
 }

@@ -1,6 +1,6 @@
 import type { Attributes, Authorizer, Decision } from './authorizer.js'
 
-const noOpinion: Decision = { verdict: 'no opinion', reason: '' }
+const noOpinion: Decision = { outcome: 'no opinion', reason: '' }
 
 /** Returns an authorizer that uses the first allow or deny decision. If there is none, it joins all reasons and errors. */
 export function unionAuthorizers(authorizers: readonly Authorizer[]): Authorizer {
@@ -10,9 +10,9 @@ export function unionAuthorizers(authorizers: readonly Authorizer[]): Authorizer
       const decision = authorizers[at]?.authorize(asked) ?? noOpinion
       if (decision instanceof Promise)
         return decision.then((settled) =>
-          settled.verdict === 'no opinion' ? authorizeFrom(at + 1, asked, joined(combined, settled)) : settled,
+          settled.outcome === 'no opinion' ? authorizeFrom(at + 1, asked, joined(combined, settled)) : settled,
         )
-      if (decision.verdict !== 'no opinion') return decision
+      if (decision.outcome !== 'no opinion') return decision
       combined = joined(combined, decision)
     }
     return combined
@@ -37,7 +37,7 @@ function joined(before: Decision, { reason, error }: Decision): Decision {
   if (reason === '' && error === undefined) return before
   const errors = [before.error, error].filter((one) => one !== undefined).join('; ')
   return {
-    verdict: 'no opinion',
+    outcome: 'no opinion',
     reason: [before.reason, reason].filter((one) => one !== '').join('\n'),
     ...(errors === '' ? {} : { error: errors }),
   }
@@ -50,26 +50,26 @@ const everything = {
 
 export const alwaysAllow: Authorizer = {
   name: 'AlwaysAllow',
-  authorize: () => ({ verdict: 'allow', reason: '' }),
+  authorize: () => ({ outcome: 'allow', reason: '' }),
   rulesFor: () => ({ ...everything, incomplete: false }),
 }
 
 export const alwaysDeny: Authorizer = {
   name: 'AlwaysDeny',
-  authorize: () => ({ verdict: 'no opinion', reason: 'Everything is forbidden.' }),
+  authorize: () => ({ outcome: 'no opinion', reason: 'Everything is forbidden.' }),
   rulesFor: () => ({ resourceRules: [], nonResourceRules: [], incomplete: false }),
 }
 
 /** Allows every request from system:masters, so that an administrator can recover from broken RBAC. */
 export const privilegedGroup: Authorizer = {
   name: 'system:masters',
-  authorize: ({ user }) => (user.groups.includes('system:masters') ? { verdict: 'allow', reason: '' } : noOpinion),
+  authorize: ({ user }) => (user.groups.includes('system:masters') ? { outcome: 'allow', reason: '' } : noOpinion),
 }
 
 /** Wraps an authorizer to call `decided` for each allow or deny decision. */
 export function observed(authorizer: Authorizer, decided: (decision: Decision) => void): Authorizer {
   const report = (decision: Decision): Decision => {
-    if (decision.verdict !== 'no opinion') decided(decision)
+    if (decision.outcome !== 'no opinion') decided(decision)
     return decision
   }
   return {

@@ -200,8 +200,8 @@ class ComponentServer {
     if (path === '/metrics') return respondText(responder, 200, await metrics.text(), metricsHeaders)
     if (path === '/metrics/slis') return respondText(responder, 200, health.metrics.text(), metricsHeaders)
     if (path === '/configz' && configz) return responder.respond(200, jsonHeaders, [Buffer.from(JSON.stringify(configz()))])
-    const verdict = await health.answer(path, request.query)
-    if (verdict) return respondText(responder, verdict.status, verdict.text)
+    const response = await health.answer(path, request.query)
+    if (response) return respondText(responder, response.status, response.text)
     if (await handle?.(request, responder, user)) return
     respondText(responder, 404, '404 page not found\n')
   }

@@ -43,7 +43,7 @@ function recordAuthor({ object, oldObject, user }: AdmissionRequest): void {
 async function protectDefinition(request: AdmissionRequest, authorizer: Authorizer): Promise<void> {
   const { name, object, oldObject, user } = request
   if (name !== ruleResource || sameJson(object?.spec, oldObject?.spec)) return
-  const { verdict } = await authorizer.authorize({ user, verb: '*', resource: everything })
-  if (verdict !== 'allow')
+  const { outcome } = await authorizer.authorize({ user, verb: '*', resource: everything })
+  if (outcome !== 'allow')
     throw admissionForbidden(request, 'only a cluster administrator can define FaultRules, because they write as their authors')
 }

@@ -8,7 +8,7 @@ import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import type { PostStartHook } from '../bootstrap/post-start-hook.js'
-import { isFromKubernetes, testHelperUser, userAgentOf } from '../control-plane-users.js'
+import { isFromKubernetes, testHelperUser, requestUserAgent } from '../control-plane-users.js'
 import type { Responder } from '../handler.js'
 import type { Resources } from '../resources.js'
 import { parseBody } from '../rest/body.js'
@@ -152,7 +152,7 @@ export class FaultInjector {
     const target = {
       ...info,
       user: user.name,
-      userAgent: userAgentOf(request),
+      userAgent: requestUserAgent(request),
       isFromKubernetes: isFromKubernetes(user, request),
       // A deletion can have its options in the body. The body of a proxy request is not for this server.
       isDryRun: info.verb === 'delete' && info.subresource === '' ? (await deletionOptions(request)).dryRun : request.query.has('dryRun'),

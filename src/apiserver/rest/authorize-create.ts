@@ -6,6 +6,6 @@ import type { RestDeps, RestRequest } from './context.js'
 export async function authorizeCreate({ info, user }: RestRequest, { authorizer }: RestDeps): Promise<void> {
   const { group, version, resource, subresource, namespace, name } = info
   const attributes = { user, verb: 'create', resource: { group, version, resource, subresource, namespace, name } }
-  const { verdict, reason, error } = await authorizer.authorize(attributes)
-  if (verdict !== 'allow') throw error === undefined ? forbiddenRequest(attributes, reason) : internalError(error)
+  const { outcome, reason, error } = await authorizer.authorize(attributes)
+  if (outcome !== 'allow') throw error === undefined ? forbiddenRequest(attributes, reason) : internalError(error)
 }

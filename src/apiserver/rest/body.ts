@@ -166,9 +166,9 @@ export function decodeObject(
   }
   if (unknown.length > 0 || (twice.length > 0 && validation !== 'Ignore')) {
     const text = schema && textsOf.get(twice)
-    const faults = text ? errorsInOrder(text, unknown) : [...twice, ...unknown.map(unknownField)]
-    if (validation === 'Strict') throw new UndecodableError(info, `strict decoding error: ${strictText(twice, faults)}`)
-    for (const fault of faults) warn(fault)
+    const errors = text ? errorsInOrder(text, unknown) : [...twice, ...unknown.map(unknownField)]
+    if (validation === 'Strict') throw new UndecodableError(info, `strict decoding error: ${strictText(twice, errors)}`)
+    for (const error of errors) warn(error)
   }
   codec.applyDefaults(object)
   return object
@@ -181,8 +181,8 @@ const errorsInOrder = (text: string, unknown: readonly string[]) =>
   strictViolations(text, new Set(unknown)).map(({ path, isUnknown }) => (isUnknown ? unknownField(path) : duplicateField(path)))
 
 /** Joins strict decoding errors. YAML's duplicate-key errors form one multiline entry. */
-function strictText(twice: readonly string[], faults: readonly string[]): string {
+function strictText(twice: readonly string[], errors: readonly string[]): string {
   const isYaml = twice[0]?.startsWith('line ')
-  if (!isYaml) return faults.join(', ')
-  return [`yaml: unmarshal errors:\n  ${twice.join('\n  ')}`, ...faults.slice(twice.length)].join(', ')
+  if (!isYaml) return errors.join(', ')
+  return [`yaml: unmarshal errors:\n  ${twice.join('\n  ')}`, ...errors.slice(twice.length)].join(', ')
 }

@@ -95,8 +95,8 @@ function handlerOf(request: RestRequest, { rest, virtual, observed, connect }: D
 
 /** Rejects a name that is not a valid path segment, before any lookup. */
 function assertNameInPath(name: string): void {
-  const faults = pathSegmentErrors(name)
-  if (faults.length > 0) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${faults.join(', ')}`)
+  const errors = pathSegmentErrors(name)
+  if (errors.length > 0) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${errors.join(', ')}`)
 }
 
 const ofItems = new Set(['get', 'update', 'patch', 'delete'])

@@ -25,7 +25,7 @@ function codecOf(kind: Kind) {
 
 interface Outcome {
   readonly object?: UnknownObject
-  readonly refusal?: string
+  readonly rejection?: string
   readonly warnings: readonly string[]
 }
 
@@ -38,7 +38,7 @@ function read(body: string | Uint8Array, type: string, kind: Kind = 'ConfigMap')
     return { object: decodeObject(codecOf(kind), value, 'Warn', (message) => warnings.push(message), twice), warnings }
   } catch (error) {
     if (!(error instanceof StatusError) || error.code !== 400) throw error
-    return { refusal: error.message, warnings }
+    return { rejection: error.message, warnings }
   }
 }
 
@@ -91,7 +91,7 @@ describe('hostile bodies', () => {
     ['a compressed body', json, Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0), /not valid UTF-8/],
     ['messages in messages', protobufType, deepProtobuf(2_000), /max depth/],
   ])('%s are rejected', (_, type, body, why) => {
-    expect(read(body, type, type === protobufType ? 'CustomResourceDefinition' : 'ConfigMap').refusal).toMatch(why)
+    expect(read(body, type, type === protobufType ? 'CustomResourceDefinition' : 'ConfigMap').rejection).toMatch(why)
     if (type !== protobufType) {
       const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body
       expect(() => parseConfiguration(bytes)).toThrow(StatusError)
@@ -101,14 +101,14 @@ describe('hostile bodies', () => {
   it('a number that overflows is rejected in JSON and is a string in YAML, as in Kubernetes', () => {
     const digits = '9'.repeat(100_000)
     const body = `{"data":{"a":${digits}}}`
-    expect(read(body, json, 'ConfigMap').refusal).toMatch(/cannot unmarshal number/)
+    expect(read(body, json, 'ConfigMap').rejection).toMatch(/cannot unmarshal number/)
     expect(read(`data:\n  a: ${digits}`, yaml, 'ConfigMap').object).toMatchObject({ data: { a: digits } })
     expect(parseConfiguration(new TextEncoder().encode(body)).configuration).toEqual({ data: { a: digits } })
   })
 
   it('the maximum nesting depth is accepted', () => {
     expect(parseBody(new TextEncoder().encode(nested('[', ']', depthMax)), json, { kind: 'ConfigMap' })).toHaveLength(1)
-    expect(read(deepProtobuf(200), protobufType, 'CustomResourceDefinition').refusal).toBeUndefined()
+    expect(read(deepProtobuf(200), protobufType, 'CustomResourceDefinition').rejection).toBeUndefined()
   })
 
   it.each([

@@ -27,12 +27,12 @@ export async function deleteUnreadable(rest: RestRequest, deps: RestDeps, dryRun
 
 async function authorize({ served, info, user }: RestRequest, { authorizer }: RestDeps): Promise<void> {
   const { group, version, resource, subresource, namespace, name } = info
-  const { verdict, reason, error } = await authorizer.authorize({
+  const { outcome, reason, error } = await authorizer.authorize({
     user,
     verb,
     resource: { group, version, resource, subresource, namespace, name },
   })
-  if (verdict !== 'allow') throw forbidden(served.info, name, `not permitted to do "${verb}", reason: ${error ?? reason}`)
+  if (outcome !== 'allow') throw forbidden(served.info, name, `not permitted to do "${verb}", reason: ${error ?? reason}`)
 }
 
 /** Returns undefined if the key does not exist. An unavailable store is an error, and never counts as an unreadable object. */

@@ -19,11 +19,11 @@ const group = 'authorization.k8s.io'
 /** Returns the authorization.k8s.io reviews, which `kubectl auth can-i`, extension API servers and kubelets use. */
 export function accessReviews(authorizer: Authorizer): VirtualResource[] {
   const review = async (spec: SubjectAccessReviewSpec, user: UserInfo): Promise<SubjectAccessReviewStatus> => {
-    const { verdict, reason, error } = await authorizer.authorize(attributesOf(spec, user))
+    const { outcome, reason, error } = await authorizer.authorize(attributesOf(spec, user))
     const errors = [...(error === undefined ? [] : [error]), ...selectorErrors(spec.resourceAttributes)]
     return {
-      allowed: verdict === 'allow',
-      ...(verdict === 'deny' ? { denied: true } : {}),
+      allowed: outcome === 'allow',
+      ...(outcome === 'deny' ? { denied: true } : {}),
       ...(reason ? { reason } : {}),
       ...(errors.length > 0 ? { evaluationError: errors.join('; ') } : {}),
     }

@@ -59,7 +59,7 @@ function setUp() {
   return { access, create, before: (change: () => void) => void (beforeUpdate = change) }
 }
 
-async function refusal(promise: Promise<unknown>) {
+async function rejection(promise: Promise<unknown>) {
   const error = await promise.then(
     () => undefined,
     (thrown: unknown) => thrown,
@@ -83,7 +83,7 @@ describe('access reviews', () => {
 
   it('are rejected with missing or conflicting attributes, or another namespace', async () => {
     const { create } = setUp()
-    const at = async (key: string, spec: object) => (await refusal(create(key, { spec }))).causes
+    const at = async (key: string, spec: object) => (await rejection(create(key, { spec }))).causes
     expect(await at(reviews, { resourceAttributes: { verb: 'get' } })).toEqual(['spec.user'])
     expect(await at(reviews, { user: 'z' })).toEqual(['spec.resourceAttributes'])
     expect(await at(reviews, { user: 'z', resourceAttributes: { labelSelector: {} } })).toEqual([
@@ -91,7 +91,7 @@ describe('access reviews', () => {
     ])
     const local = 'authorization.k8s.io/localsubjectaccessreviews'
     expect(await at(local, { user: 'z', resourceAttributes: { namespace: 'other' } })).toEqual(['spec.resourceAttributes.namespace'])
-    const { details } = await refusal(create(reviews, { spec: { user: 'z' } }))
+    const { details } = await rejection(create(reviews, { spec: { user: 'z' } }))
     expect(details).not.toHaveProperty('kind')
   })
 
@@ -104,7 +104,7 @@ describe('access reviews', () => {
       nonResourceRules: [],
       incomplete: false,
     })
-    expect(await refusal(create(key, { spec: {} }))).toMatchObject({ code: 400 })
+    expect(await rejection(create(key, { spec: {} }))).toMatchObject({ code: 400 })
   })
 })
 
@@ -137,7 +137,7 @@ describe('token reviews and requests', () => {
     const { create } = setUp()
     expect((await create(reviews, { spec: { token: 't' } }))['status']).toMatchObject({ authenticated: true, user: { username: 'jane' } })
     expect((await create(reviews, { spec: { token: 'garbage' } }))['status']).toEqual({ user: {}, error: 'invalid bearer token' })
-    expect(await refusal(create(reviews, { spec: {} }))).toMatchObject({ code: 400 })
+    expect(await rejection(create(reviews, { spec: {} }))).toMatchObject({ code: 400 })
   })
 
   it('validate the expiration and the bound object', async () => {
@@ -147,10 +147,12 @@ describe('token reviews and requests', () => {
       spec: { serviceAccountName: 'default', nodeName: 'n' },
     } as KubeObject)
     const ask = (spec: object) => create(request, { spec })
-    expect(await refusal(ask({ expirationSeconds: 30 }))).toMatchObject({ code: 422, causes: ['spec.expirationSeconds'] })
-    expect(await refusal(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'ConfigMap', name: 'a' } }))).toMatchObject({ code: 400 })
-    expect(await refusal(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'none' } }))).toMatchObject({ code: 404 })
-    expect(await refusal(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'other' } }))).toMatchObject({ code: 409 })
+    expect(await rejection(ask({ expirationSeconds: 30 }))).toMatchObject({ code: 422, causes: ['spec.expirationSeconds'] })
+    expect(await rejection(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'ConfigMap', name: 'a' } }))).toMatchObject({ code: 400 })
+    expect(await rejection(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'none' } }))).toMatchObject({ code: 404 })
+    expect(await rejection(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'other' } }))).toMatchObject({
+      code: 409,
+    })
     await ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'pod' } })
   })
 
@@ -181,7 +183,7 @@ describe('evictions', () => {
     const { access, create } = setUp()
     access.add(resources.pods, pod('Running'))
     access.add(resources.podDisruptionBudgets, budget({ disruptionsAllowed: 1 }))
-    expect(await refusal(create('/pods/eviction', { deleteOptions: { dryRun: ['Some'] } }))).toMatchObject({ code: 422 })
+    expect(await rejection(create('/pods/eviction', { deleteOptions: { dryRun: ['Some'] } }))).toMatchObject({ code: 422 })
     expect(await create('/pods/eviction', {})).toMatchObject({ status: 'Success', code: 201 })
     expect(exists(access)).toBe(false)
     expect(access.lister(resources.podDisruptionBudgets).get('ns/guard')).toMatchObject({
@@ -192,7 +194,10 @@ describe('evictions', () => {
       },
     })
     access.add(resources.pods, pod('Running'))
-    expect(await refusal(create('/pods/eviction', {}))).toMatchObject({ code: 429, details: { causes: [{ reason: 'DisruptionBudget' }] } })
+    expect(await rejection(create('/pods/eviction', {}))).toMatchObject({
+      code: 429,
+      details: { causes: [{ reason: 'DisruptionBudget' }] },
+    })
     expect(exists(access)).toBe(true)
   })
 
@@ -222,7 +227,7 @@ describe('evictions', () => {
       access.add(resources.pods, version(then, '1'))
       access.add(resources.podDisruptionBudgets, budget({}))
       before(() => access.add(resources.pods, version(now, '2')))
-      expect(await refusal(create('/pods/eviction', {}))).toMatchObject({ code: 429 })
+      expect(await rejection(create('/pods/eviction', {}))).toMatchObject({ code: 429 })
       expect(exists(access)).toBe(true)
     }
   })

@@ -110,8 +110,8 @@ async function runCreate(given: string | undefined, flags: CreateFlags): Promise
   if (flags.certificateKey !== undefined && !flags.printJoinCommand)
     throw new QuorateError('BadUsage', 'cannot use --certificate-key without --print-join-command')
   const tokens = tokensOf(given, flags).map((token) => ({ ...token, token: token.token || generateToken() }))
-  const faults = tokens.flatMap((token) => validateToken(token, 'token'))
-  if (faults.length > 0) throw new QuorateError('BadUsage', faults.map(fieldErrorText).join('\n'))
+  const errors = tokens.flatMap((token) => validateToken(token, 'token'))
+  if (errors.length > 0) throw new QuorateError('BadUsage', errors.map(fieldErrorText).join('\n'))
   await withClient(flags, async (client) => {
     for (const token of tokens) await createToken(client, token, realClock().now())
     const [{ token } = { token: '' }] = tokens

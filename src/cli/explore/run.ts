@@ -24,7 +24,7 @@ export async function runExplore(file: string, command: readonly string[], flags
   // The operator is in a process group of its own, so it gets no signal from the terminal. The exit handlers end it.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(130))
   const progress = terminalProgress(realClock(), process.stderr)
-  const settings = { command, quietMs: flags.quiet, patienceMs: flags.patience, triesAll: flags.all === true }
+  const settings = { command, quietMs: flags.quiet, recoveryTimeoutMs: flags.patience, triesAll: flags.all === true }
   const exploration = await explore(scenario, { ...settings, onProgress: (text) => progress.done(text) })
   const { plans, verdict } = exploration
   const failures = plans.filter(({ differences }) => differences.length > 0)

@@ -35,10 +35,10 @@ function commaList(text: string): string[] {
 export function allowedOrigins(flags: Flags): string[] {
   const patterns = flags.list('cors-allowed-origins')
   for (const pattern of patterns) {
-    const fault = checkOriginPattern(pattern)
-    if (fault)
+    const error = checkOriginPattern(pattern)
+    if (error)
       throw new FlagError(
-        `--cors-allowed-origins has an invalid regular expression: ${fault}`,
+        `--cors-allowed-origins has an invalid regular expression: ${error}`,
         'Specify a pattern such as ^https://console\\.example\\.com(:|$).',
       )
   }

@@ -65,7 +65,7 @@ const pod = (of: Made = {}): Pod => ({
   },
 })
 const none = new Set<string>()
-const verdict = (job: Job, pods: Pod[]) => jobOutcomeOf(job, assess(job, pods, none), nowMs)?.reason
+const outcomeReason = (job: Job, pods: Pod[]) => jobOutcomeOf(job, assess(job, pods, none), nowMs)?.reason
 const scaling = (job: Job, pods: Pod[], failures = noFailures) => {
   const step = scalingOf(job, assess(job, pods, none), failures, nowMs)
   return step.kind === 'remove' ? { remove: step.pods.map((each) => each.metadata.name) } : step
@@ -155,23 +155,23 @@ describe('counting', () => {
 
 describe('the outcome of a Job', () => {
   it('is failure when more pods have failed than backoffLimit', () => {
-    expect(verdict(jobOf({ backoffLimit: 1 }), [pod(failed)])).toBeUndefined()
-    expect(verdict(jobOf({ backoffLimit: 1 }), [pod(failed), pod(failed)])).toBe('BackoffLimitExceeded')
-    expect(verdict(jobOf({ backoffLimit: 0 }), [pod(failed)])).toBe('BackoffLimitExceeded')
+    expect(outcomeReason(jobOf({ backoffLimit: 1 }), [pod(failed)])).toBeUndefined()
+    expect(outcomeReason(jobOf({ backoffLimit: 1 }), [pod(failed), pod(failed)])).toBe('BackoffLimitExceeded')
+    expect(outcomeReason(jobOf({ backoffLimit: 0 }), [pod(failed)])).toBe('BackoffLimitExceeded')
   })
   it('depends on container restarts with restartPolicy OnFailure', () => {
     const template = { spec: { containers: [], restartPolicy: 'OnFailure' as const } }
-    expect(verdict(jobOf({ backoffLimit: 3, template }), [pod({ restarts: 2 })])).toBeUndefined()
-    expect(verdict(jobOf({ backoffLimit: 3, template }), [pod({ restarts: 2 }), pod({ restarts: 1 })])).toBe('BackoffLimitExceeded')
+    expect(outcomeReason(jobOf({ backoffLimit: 3, template }), [pod({ restarts: 2 })])).toBeUndefined()
+    expect(outcomeReason(jobOf({ backoffLimit: 3, template }), [pod({ restarts: 2 }), pod({ restarts: 1 })])).toBe('BackoffLimitExceeded')
   })
   it('is failure after activeDeadlineSeconds, unless the Job is suspended', () => {
-    expect(verdict(jobOf({ activeDeadlineSeconds: 10 }), [pod()])).toBe('DeadlineExceeded')
-    expect(verdict(jobOf({ activeDeadlineSeconds: 11 }), [pod()])).toBeUndefined()
-    expect(verdict(jobOf({ activeDeadlineSeconds: 10, suspend: true }), [pod()])).toBeUndefined()
+    expect(outcomeReason(jobOf({ activeDeadlineSeconds: 10 }), [pod()])).toBe('DeadlineExceeded')
+    expect(outcomeReason(jobOf({ activeDeadlineSeconds: 11 }), [pod()])).toBeUndefined()
+    expect(outcomeReason(jobOf({ activeDeadlineSeconds: 10, suspend: true }), [pod()])).toBeUndefined()
   })
   it('does not change once it is recorded', () => {
     const conditions = [{ type: 'FailureTarget', status: 'True', reason: 'Because' }]
-    expect(verdict(jobOf({}, { conditions }), [])).toBe('Because')
+    expect(outcomeReason(jobOf({}, { conditions }), [])).toBe('Because')
   })
   it('is completion only after the last active pod finishes', () => {
     expect(isComplete(jobOf(), 3, 0)).toBe(true)
@@ -180,10 +180,10 @@ describe('the outcome of a Job', () => {
   })
   it('is failure with failed indexes, once all finish or maxFailedIndexes is exceeded (KEP-3850)', () => {
     const job = (more: Partial<JobSpec> = {}) => jobOf({ ...indexed, completions: 2, backoffLimitPerIndex: 1, ...more })
-    expect(verdict(job(), [pod({ ...failed, index: 0, failures: 0 })])).toBeUndefined()
-    expect(verdict(job(), [pod({ ...failed, index: 0, failures: 1 })])).toBeUndefined()
-    expect(verdict(job({ maxFailedIndexes: 0 }), [pod({ ...failed, index: 0, failures: 1 })])).toBe('MaxFailedIndexesExceeded')
-    expect(verdict(job(), [pod({ ...failed, index: 0, failures: 1 }), pod({ ...done, index: 1 })])).toBe('FailedIndexes')
+    expect(outcomeReason(job(), [pod({ ...failed, index: 0, failures: 0 })])).toBeUndefined()
+    expect(outcomeReason(job(), [pod({ ...failed, index: 0, failures: 1 })])).toBeUndefined()
+    expect(outcomeReason(job({ maxFailedIndexes: 0 }), [pod({ ...failed, index: 0, failures: 1 })])).toBe('MaxFailedIndexesExceeded')
+    expect(outcomeReason(job(), [pod({ ...failed, index: 0, failures: 1 }), pod({ ...done, index: 1 })])).toBe('FailedIndexes')
   })
   it('is success when the success policy is met (KEP-3998)', () => {
     const policy = (rule: object) => jobOf({ ...indexed, completions: 5, successPolicy: { rules: [rule] } })
@@ -213,9 +213,9 @@ describe('the pod failure policy (KEP-3329)', () => {
     expect(matchFailurePolicy(policy, pod(failed))).toEqual({ counts: true })
   })
   it('fails the Job, or does not count the failure', () => {
-    expect(verdict(jobOf({ podFailurePolicy: policy }), [pod({ ...failed, exitCode: 42 })])).toBe('PodFailurePolicy')
+    expect(outcomeReason(jobOf({ podFailurePolicy: policy }), [pod({ ...failed, exitCode: 42 })])).toBe('PodFailurePolicy')
     const disrupted = pod({ ...failed, conditions: [{ type: 'DisruptionTarget', status: 'True' }] })
-    expect(verdict(jobOf({ podFailurePolicy: policy, backoffLimit: 0 }), [disrupted])).toBeUndefined()
+    expect(outcomeReason(jobOf({ podFailurePolicy: policy, backoffLimit: 0 }), [disrupted])).toBeUndefined()
   })
   it('FailIndex fails the index at once', () => {
     const rules = [{ action: 'FailIndex' as const, onExitCodes: { operator: 'In' as const, values: [3] } }]

@@ -107,7 +107,7 @@ test('a store that refuses to start is reported with its own error and recovery 
 })
 
 test('a store that cannot be queried for alarms is listed as not checked', async () => {
-  const storeAnswers = async () => [{ url: 'unix:///store.sock', node: 'store', fault: 'no response', isUnknown: true }]
+  const storeAnswers = async () => [{ url: 'unix:///store.sock', node: 'store', problem: 'no response', isUnknown: true }]
   const { notChecked } = await examine(hostChecks, { nowMs, hosts: [], shared: [], storeAnswers })
   expect(notChecked).toEqual([{ check: 'store-alarms', why: 'cannot query etcd at unix:///store.sock: no response' }])
 })

@@ -14,9 +14,9 @@ const timeoutMs = 2_000
 export async function queryStore(cluster: LocalCluster, endpoint: StoreEndpoint, clock: Clock): Promise<EtcdAnswer> {
   const { node, url, pki } = endpoint
   if (cluster.isOn(node)) return { ...(await query(clock, endpoint.localUrl, pki)), url, node }
-  if (cluster.store.kind === 'embedded') return { url, node, fault: 'the store is not running' }
+  if (cluster.store.kind === 'embedded') return { url, node, problem: 'the store is not running' }
   const startCommand = commandOn(cluster.name, `${endpoint.isPaused() ? 'resume' : 'start'} ${node}`)
-  return { url, node, fault: 'its process is not running', startCommand }
+  return { url, node, problem: 'its process is not running', startCommand }
 }
 
 async function query(clock: Clock, url: string, pki?: string): Promise<Omit<EtcdAnswer, 'url'>> {
@@ -24,14 +24,14 @@ async function query(clock: Clock, url: string, pki?: string): Promise<Omit<Etcd
   try {
     client = new MemberClient({ url, clock, timeoutMs, ...(pki === undefined ? {} : { tls: tlsIn(pki) }) })
   } catch (error) {
-    return { fault: messageOf(error), isUnknown: true }
+    return { problem: messageOf(error), isUnknown: true }
   }
   try {
     const [status, members] = await Promise.all([client.status(), client.members()])
     return { status: { ...status, members } }
   } catch (error) {
-    const fault = describeMemberError(error)
-    return { fault, isUnknown: pki === undefined || /certificate|tls|ssl/i.test(fault) }
+    const problem = describeMemberError(error)
+    return { problem, isUnknown: pki === undefined || /certificate|tls|ssl/i.test(problem) }
   } finally {
     client.close()
   }

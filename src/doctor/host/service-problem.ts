@@ -1,4 +1,4 @@
-/** The faults of a systemd unit itself, which are the same for the kubelet, the container runtime and etcd. */
+/** The problems of a systemd unit itself, which are the same for the kubelet, the container runtime and etcd. */
 import { posix } from 'node:path'
 import { sh } from '../../base/shell-word.js'
 import type { Finding } from '../check.js'
@@ -14,17 +14,17 @@ export const stateText = ({ name, state, fileState }: Unit): string => `${name}.
 /** Returns the reason why systemd cannot start the program of a service that is not running. */
 export async function unstartable(host: VisibleHost, unit: Unit): Promise<HostProblem | undefined> {
   const { name, loadState, files, environmentFiles } = unit
-  const fault = (problem: string, remedy: string, script: string) => serviceProblem(host, unit, problem, remedy, script)
+  const unitProblem = (problem: string, remedy: string, script: string) => serviceProblem(host, unit, problem, remedy, script)
   if (loadState === 'masked')
-    return fault('is masked', 'Unmask and start it.', sh`systemctl unmask ${name} && systemctl enable --now ${name}`)
+    return unitProblem('is masked', 'Unmask and start it.', sh`systemctl unmask ${name} && systemctl enable --now ${name}`)
   if (loadState === 'not-found')
-    return fault(
+    return unitProblem(
       `does not exist: the unit file ${name}.service is missing`,
       `Restore the unit file from another node, or reinstall the package. Then reload systemd, and enable and start ${name}.`,
       sh`systemctl list-unit-files ${`${name}*`}`,
     )
   if (loadState !== 'loaded')
-    return fault(
+    return unitProblem(
       `has an invalid setting in ${files.join(' or ')}`,
       'Correct the setting. A drop-in must clear ExecStart= before it sets it.',
       sh`systemd-analyze verify ${name}.service`,
@@ -34,7 +34,7 @@ export async function unstartable(host: VisibleHost, unit: Unit): Promise<HostPr
   if (unit.needsReload && ![...unit.execStart, ...unit.environment.values()].every(isOnDisk)) return notReloaded(host, unit)
   for (const { path, isOptional } of environmentFiles)
     if (!isOptional && (await host.view.run(['test', '-e', path])).code === 1)
-      return fault(
+      return unitProblem(
         `cannot start, because its EnvironmentFile ${path} does not exist`,
         'Restore the file, or correct the path.',
         sh`systemctl cat ${name}`,
@@ -73,7 +73,7 @@ export function serviceRisks(host: VisibleHost, unit: Unit): readonly HostProble
     ...(fileState === 'disabled' ? [atBoot(sh`systemctl enable ${name}`)] : []),
     ...(fileState === 'masked' ? [atBoot(sh`systemctl unmask ${name} && systemctl enable ${name}`)] : []),
     ...(needsReload ? [notReloaded(host, unit)] : []),
-  ].map((fault) => ({ ...fault, isRisk: true }))
+  ].map((risk) => ({ ...risk, isRisk: true }))
 }
 
 function serviceProblem({ node, view }: VisibleHost, unit: Unit, problem: string, remedy: string, script: string): HostProblem {
@@ -88,18 +88,18 @@ async function wrongProgram(host: VisibleHost, unit: Unit, texts: readonly strin
   for (const [at, path] of unit.execStart.slice(0, 2).entries()) {
     if (!path.startsWith('/')) return undefined
     const file = unit.files.findLast((_, index) => texts[index]?.includes(path)) ?? ''
-    const fault = (problem: string, remedy: string, script: string) =>
+    const unitProblem = (problem: string, remedy: string, script: string) =>
       serviceProblem(host, unit, `cannot start: ExecStart in ${file} runs ${path}, which ${problem}`, remedy, script)
     if ((await view.run(['test', '-f', path])).code === 0) {
       if (at > 0 || (await view.run(['test', '-x', path])).code === 0) continue
-      return fault('is not executable', 'Make it executable.', `${sh`chmod +x ${path}`} && ${restart}`)
+      return unitProblem('is not executable', 'Make it executable.', `${sh`chmod +x ${path}`} && ${restart}`)
     }
     const overridden = texts.flatMap((text) => /^ExecStart=(\/.*)$/m.exec(text)?.[1]?.split(/\s+/)[at] ?? [])
     const found = await Promise.all([...overridden, posix.basename(path), unit.name].map(lookUp))
     const right = found.find((each) => each.startsWith('/') && each !== path)
     return right
-      ? fault('does not exist', `Change the path to ${right}.`, `${replaceText(file, path, right)} && ${restart}`)
-      : fault('does not exist', 'Install the program, or correct the path.', sh`systemctl cat ${unit.name}`)
+      ? unitProblem('does not exist', `Change the path to ${right}.`, `${replaceText(file, path, right)} && ${restart}`)
+      : unitProblem('does not exist', 'Install the program, or correct the path.', sh`systemctl cat ${unit.name}`)
   }
   return undefined
 }

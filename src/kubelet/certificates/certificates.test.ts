@@ -168,15 +168,15 @@ it('a client reloads a rotated pair, and keeps the one that expires later', asyn
 })
 
 it('explains why the cluster would reject a certificate', async () => {
-  const fault = (cert: string, nodeName = 'worker-1') => certificateProblem({ cert, ca: clusterCa.cert, nodeName, nowMs: clock.now() })
+  const problem = (cert: string, nodeName = 'worker-1') => certificateProblem({ cert, ca: clusterCa.cert, nodeName, nowMs: clock.now() })
   const good = await leaf(10)
-  expect(fault(good.cert)).toBeUndefined()
-  expect(fault(good.cert, 'worker-2')).toMatch(
+  expect(problem(good.cert)).toBeUndefined()
+  expect(problem(good.cert, 'worker-2')).toMatch(
     /has the subject "O=system:nodes, CN=system:node:worker-1", but this node needs CN=system:node:worker-2/,
   )
-  expect(fault((await leaf(10, { organizations: ['dev'] })).cert)).toContain('needs CN=system:node:worker-1 and O=system:nodes')
+  expect(problem((await leaf(10, { organizations: ['dev'] })).cert)).toContain('needs CN=system:node:worker-1 and O=system:nodes')
   const other = await createCa('another', { nowMs: clock.now() })
-  expect(fault((await leaf(10, {}, other)).cert)).toContain('is not signed by the CA in its kubeconfig: its issuer is "CN=another"')
+  expect(problem((await leaf(10, {}, other)).cert)).toContain('is not signed by the CA in its kubeconfig: its issuer is "CN=another"')
   await clock.advance(11 * dayMs)
-  expect(fault(good.cert)).toContain('is valid only from')
+  expect(problem(good.cert)).toContain('is valid only from')
 })

@@ -9,7 +9,7 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
   images.push({ id: 'pause', sizeBytes: 10, pinned: true })
   const used = new Set(['old', 'middle', 'new', 'used'])
   const disk = { capacityBytes: 100, availableBytes: more.availableBytes ?? 10 }
-  const faults: string[] = []
+  const warnings: string[] = []
   const collector = new ImageCollector({
     clock,
     logger: silentLogger,
@@ -17,7 +17,7 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
     lowPercent: 80,
     minAgeMs: 120_000,
     maxAgeMs: more.maxAgeMs ?? 0,
-    onWarning: (_reason, message) => faults.push(message),
+    onWarning: (_reason, message) => warnings.push(message),
     store: {
       images: () => Promise.resolve([...images]),
       inUse: () => Promise.resolve(new Set(used)),
@@ -32,7 +32,7 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
       },
     },
   })
-  return { clock, collector, used, disk, faults, ids: () => images.map(({ id }) => id) }
+  return { clock, collector, used, disk, warnings, ids: () => images.map(({ id }) => id) }
 }
 
 describe('image garbage collection', () => {
@@ -53,7 +53,7 @@ describe('image garbage collection', () => {
   })
 
   it('keeps recent, used and pinned images, and reports that it could not free enough', async () => {
-    const { clock, collector, used, faults, ids } = setUp({ availableBytes: 0 })
+    const { clock, collector, used, warnings, ids } = setUp({ availableBytes: 0 })
     used.clear()
     used.add('used')
     await collector.collect()
@@ -62,7 +62,7 @@ describe('image garbage collection', () => {
     await collector.collect()
     expect(ids()).toEqual(['new', 'used', 'pause'])
     used.add('new')
-    expect(faults).toEqual([
+    expect(warnings).toEqual([
       'Failed to garbage collect required amount of images. Attempted to free 20 bytes, but only found 0 bytes eligible to free.',
     ])
   })

@@ -93,7 +93,7 @@ test.each([
   ['kernel.msgmax', {}, undefined],
   ['kernel.msgmax', { hostIPC: true }, '"kernel.msgmax" not allowed with host IPC enabled'],
   ['net.ipv4.tcp_syncookies', { hostNetwork: true }, '"net.ipv4.tcp_syncookies" not allowed with host Net enabled'],
-])('a sysctl must be allowed and must not affect a host namespace: %s %o', (name, spec, fault) => {
+])('a sysctl must be allowed and must not affect a host namespace: %s %o', (name, spec, error) => {
   const pod = podOf({ ...spec, securityContext: { sysctls: [{ name, value: '1' }] } })
-  expect(sysctlFailure(pod, ['kernel.msg*'])?.message).toBe(fault && `forbidden sysctl: ${fault}`)
+  expect(sysctlFailure(pod, ['kernel.msg*'])?.message).toBe(error && `forbidden sysctl: ${error}`)
 })

@@ -11,12 +11,12 @@ test('a resize above the capacity is infeasible, and one above the free amount i
   usage.add('web', share('500m'))
   usage.add('other', share('1'))
   const node = { metadata: { name: 'n' }, status: { allocatable: { cpu: '2' } } }
-  const refusal = (cpu: string) => checkResizeFit({ wanted: share(cpu), allocated: share('500m'), node, usage })
-  expect(refusal('3')).toEqual({
+  const fitError = (cpu: string) => checkResizeFit({ wanted: share(cpu), allocated: share('500m'), node, usage })
+  expect(fitError('3')).toEqual({
     reason: 'Infeasible',
     message: "Node didn't have enough capacity: cpu, requested: 3000, capacity: 2000",
   })
-  expect(refusal('1500m')).toMatchObject({ reason: 'Deferred' })
-  expect(refusal('1')).toBeUndefined()
-  expect(refusal('100m')).toBeUndefined()
+  expect(fitError('1500m')).toMatchObject({ reason: 'Deferred' })
+  expect(fitError('1')).toBeUndefined()
+  expect(fitError('100m')).toBeUndefined()
 })

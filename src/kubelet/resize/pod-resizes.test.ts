@@ -7,10 +7,10 @@ import { SimKubelet } from '../testdata/sim-kubelet.js'
 /** A simulated runtime that records resizes and can fail them. */
 class ResizableRuntime extends SimRuntime {
   readonly given: string[] = []
-  fault: string | undefined
+  error: string | undefined
 
   async resizePod(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void> {
-    if (this.fault) throw new RuntimeError('ResizeError', this.fault)
+    if (this.error) throw new RuntimeError('ResizeError', this.error)
     const { name, resources: now } = pod.spec?.containers[0] ?? { name: '' }
     this.given.push(`${had.get(name)?.requests?.cpu} -> ${now?.requests?.cpu}`)
   }
@@ -82,11 +82,11 @@ test("the resize policy RestartContainer overrides the pod's restart policy", as
 
 test('a runtime error is reported and retried', async () => {
   await run('web', '500m')
-  node.runtime.fault = 'attempting to set container "c" memory limit (1) below current usage (2)'
+  node.runtime.error = 'attempting to set container "c" memory limit (1) below current usage (2)'
   await resize('web', '1')
-  expect(await condition('web', 'PodResizeInProgress')).toMatchObject({ reason: 'Error', message: node.runtime.fault })
+  expect(await condition('web', 'PodResizeInProgress')).toMatchObject({ reason: 'Error', message: node.runtime.error })
   expect(await cpuOf('web')).toEqual(['1', '500m'])
-  node.runtime.fault = undefined
+  node.runtime.error = undefined
   await node.turns(10_000)
   expect(await cpuOf('web')).toEqual(['1', '1'])
   expect(await condition('web', 'PodResizeInProgress')).toBeUndefined()

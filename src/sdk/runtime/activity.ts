@@ -2,7 +2,7 @@
 import type { KubeObject } from '../../api/object.js'
 import type { Status } from '../../api/types/meta-v1.js'
 import { concat } from '../../apiserver/cacher/events.js'
-import { isFromKubernetes, testHelperUser, userAgentOf } from '../../apiserver/control-plane-users.js'
+import { isFromKubernetes, testHelperUser, requestUserAgent } from '../../apiserver/control-plane-users.js'
 import { type FaultRule, faultRules } from '../../apiserver/faults/fault-rule.js'
 import type { SentResponse } from '../../apiserver/filter-chain.js'
 import { parseBody } from '../../apiserver/rest/body.js'
@@ -69,7 +69,7 @@ function describe(response: SentResponse): string {
   const body = bodyOf<KubeObject & Status>(response.body)
   const name = [info.namespace, info.name || body?.metadata?.name].filter((part, at, all) => part && part !== all[at - 1]).join('/')
   const target = info.isResource ? [[info.resource, info.subresource].filter(Boolean).join('/'), name].filter(Boolean).join(' ') : info.path
-  const agent = userAgentOf(request).split(/[/ ]/)[0]
+  const agent = requestUserAgent(request).split(/[/ ]/)[0]
   const client =
     user?.name === testHelperUser ? 'the test' : `${user?.name ?? 'unauthenticated'}${agent && agent !== user?.name ? ` (${agent})` : ''}`
   return `${client}: ${info.verb} ${target}${status >= 400 ? ` failed with ${status}: ${body?.message ?? ''}` : ''}`

@@ -91,8 +91,8 @@ describe('a call that the client cancels', () => {
   it('does not crash the server, however early it is canceled', async () => {
     const clock = new VirtualClock()
     const server = await serveEtcd({ engine: openMemoryStore({ clock }), clock, address: { host: '127.0.0.1', port: 0 } })
-    const faults: unknown[] = []
-    const note = (error: unknown) => faults.push(error)
+    const errors: unknown[] = []
+    const note = (error: unknown) => errors.push(error)
     process.on('uncaughtException', note)
     const session = connect(`http://127.0.0.1:${server.port}`)
     const headers = { ':method': 'POST', 'content-type': 'application/grpc' }
@@ -108,7 +108,7 @@ describe('a call that the client cancels', () => {
     await new Promise((resolve) => session.close(() => resolve(undefined)))
     await server.close()
     process.off('uncaughtException', note)
-    expect(faults).toEqual([])
+    expect(errors).toEqual([])
   })
 })
 

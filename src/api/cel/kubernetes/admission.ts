@@ -96,17 +96,17 @@ export function admissionEnvironment({ params, authorizer }: AdmissionVariables,
   return found
 }
 
-export type CompiledExpression = { readonly program: Program } | { readonly fault: string }
+export type CompiledExpression = { readonly program: Program } | { readonly error: string }
 
 /** Compiles an expression whose type must be in `wanted`. An empty list allows any type. */
 export function compileExpression(environment: Environment, source: string, wanted: readonly Type[] = []): CompiledExpression {
   const compiled: Compilation = environment.compile(source)
-  if ('issues' in compiled) return { fault: `compilation failed: ${issuesText(source, compiled.issues)}` }
+  if ('issues' in compiled) return { error: `compilation failed: ${issuesText(source, compiled.issues)}` }
   const { program } = compiled
   const type = typeText(program.type)
   if (wanted.length === 0 || wanted.some((each) => typeText(each) === type)) return { program }
   const texts = wanted.map(typeText)
-  return { fault: `must evaluate to ${texts.length > 1 ? `one of [${texts.join(' ')}]` : texts[0]} but got ${type}` }
+  return { error: `must evaluate to ${texts.length > 1 ? `one of [${texts.join(' ')}]` : texts[0]} but got ${type}` }
 }
 
 /** The variables of a policy: each may use those before it. */
@@ -118,9 +118,9 @@ export class PolicyVariables {
   /** Returns the compilation error, if any. An invalid variable becomes dyn, so that its uses do not repeat the error. */
   declare(environment: Environment, name: string, source: string): string | undefined {
     const compiled = compileExpression(this.within(environment), source)
-    if ('fault' in compiled) {
+    if ('error' in compiled) {
       this.#fields.set(name, { type: dynType })
-      return compiled.fault
+      return compiled.error
     }
     this.#fields.set(name, { type: compiled.program.type })
     this.#programs.set(name, compiled.program)

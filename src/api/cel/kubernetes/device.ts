@@ -25,12 +25,12 @@ let environment: Environment | undefined
 export function compileDeviceExpression(expression: string): CompiledExpression {
   environment ??= kubernetesEnvironment(compatibleMinor).extend({ libraries: [bindingsLibrary], variables: { device } })
   const compiled = compileExpression(environment, expression)
-  if ('fault' in compiled) return compiled
+  if ('error' in compiled) return compiled
   // Accept dyn, because the type of an attribute is known only at run time.
   const { type } = compiled.program
   return type.kind === 'bool' || type.kind === 'dyn'
     ? compiled
-    : { fault: `must evaluate to bool or the unknown type, not ${typeText(type)}` }
+    : { error: `must evaluate to bool or the unknown type, not ${typeText(type)}` }
 }
 
 /** The largest sizes that a ResourceSlice allows, by the path under `device`. */

@@ -28,7 +28,7 @@ const always = (name: string, rule: string) => (text: string) => (stringFormats[
 
 function validateUri(text: string): string[] {
   const url = isRequestUri(text) ? undefined : parseRequestUri(text)
-  return url && 'fault' in url ? [url.fault] : []
+  return url && 'error' in url ? [url.error] : []
 }
 
 const formats: Readonly<Record<string, Format>> = {
@@ -57,8 +57,8 @@ const validationCost: CallCost = {
   estimate: (args) => ({ cost: scaled(scaled(args[1]?.size ?? unknownSize, traversalFactor), patternSizeMax * patternFactor) }),
 }
 
-function validate({ errors: faults }: Format, text: string): CelValue {
-  const found = faults(text)
+function validate({ errors }: Format, text: string): CelValue {
+  const found = errors(text)
   return found.length === 0 ? noOptional : new CelOptional(new ArrayList(found))
 }
 

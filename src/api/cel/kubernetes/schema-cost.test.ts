@@ -37,7 +37,7 @@ function cost(make: Make, rule: string, max: number | undefined): number {
   const type = schemaType(make(max) as JSONSchemaProps, 'selfType')
   if (!type) throw new Error('no type')
   const compiled = compileRule({ rule }, ruleEnvironments(type))
-  if (!compiled.program) throw new Error(compiled.fault)
+  if (!compiled.program) throw new Error(compiled.error)
   return compiled.program.estimate(sizeHint(type)).max
 }
 

@@ -19,7 +19,7 @@ class Url extends Compared<string> {
 
 function urlOf(text: string): CelValue {
   const parts = parseRequestUri(text)
-  return 'fault' in parts ? new CelError(`URL parse error during conversion from string: ${parts.fault}`) : new Url(text, parts)
+  return 'error' in parts ? new CelError(`URL parse error during conversion from string: ${parts.error}`) : new Url(text, parts)
 }
 
 function queryOf({ parts }: Url): CelValue {

@@ -10,9 +10,9 @@ export interface CompiledRule {
   readonly rule: ValidationRule
   /** This is absent if the rule is invalid or empty. */
   readonly program?: Program
-  readonly fault?: string
+  readonly error?: string
   readonly message?: Program
-  readonly messageFault?: string
+  readonly messageError?: string
   readonly usesOldSelf: boolean
 }
 
@@ -35,15 +35,15 @@ export function compileRule(rule: ValidationRule, environments: RuleEnvironments
   if (!rule.rule?.trim()) return none
   const environment = rule.optionalOldSelf ? environments.optional : environments.plain
   const compiled = environment.compile(rule.rule)
-  if ('issues' in compiled) return { ...none, fault: `compilation failed: ${issuesText(rule.rule, compiled.issues)}` }
+  if ('issues' in compiled) return { ...none, error: `compilation failed: ${issuesText(rule.rule, compiled.issues)}` }
   const { program } = compiled
   const usesOldSelf = program.uses.has('oldSelf')
-  if (program.type.kind !== 'bool') return { ...none, fault: 'cel expression must evaluate to a bool' }
+  if (program.type.kind !== 'bool') return { ...none, error: 'cel expression must evaluate to a bool' }
   const found = { rule, program, usesOldSelf }
   if (!rule.messageExpression) return found
   const message = environment.compile(rule.messageExpression)
   if ('issues' in message)
-    return { ...found, messageFault: `messageExpression compilation failed: ${issuesText(rule.messageExpression, message.issues)}` }
-  if (message.program.type.kind !== 'string') return { ...found, messageFault: 'messageExpression must evaluate to a string' }
+    return { ...found, messageError: `messageExpression compilation failed: ${issuesText(rule.messageExpression, message.issues)}` }
+  if (message.program.type.kind !== 'string') return { ...found, messageError: 'messageExpression must evaluate to a string' }
   return { ...found, message: message.program }
 }

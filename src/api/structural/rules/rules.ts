@@ -25,10 +25,10 @@ export function compileRules(schema: JSONSchemaProps, root: boolean): SchemaRule
   const node = compileNode(schema, type)
   return {
     validate(value, old, path = '', warn) {
-      const run: Run = { faults: [], steps: path === '' ? [] : [path], budget: runtimeCostBudget, warn }
+      const run: Run = { errors: [], steps: path === '' ? [] : [path], budget: runtimeCostBudget, warn }
       if (node)
         visit(node, value, { old, own: old === undefined ? undefined : new Correlation(schema, value, old), around: undefined }, run)
-      return run.faults
+      return run.errors
     },
   }
 }
@@ -55,7 +55,7 @@ interface Node {
 }
 
 interface Run {
-  readonly faults: FieldError[]
+  readonly errors: FieldError[]
   /** The current path, as steps such as ".name", "[0]" and "[key]". */
   readonly steps: string[]
   /** The remaining cost budget. Evaluation stops when it is negative. */
@@ -137,8 +137,8 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
   const oldSelf = old === undefined || old === null ? undefined : node.type.adapt(old)
   for (const compiled of rules) {
     if (run.budget < 0) return
-    const { program, rule, usesOldSelf, fault } = compiled
-    if (fault !== undefined) report(run, node, undefined, `rule compile error: ${fault}`)
+    const { program, rule, usesOldSelf, error } = compiled
+    if (error !== undefined) report(run, node, undefined, `rule compile error: ${error}`)
     if (!program) continue
     // Skip a transition rule if there is no old value.
     if (usesOldSelf && oldSelf === undefined && !rule.optionalOldSelf) continue
@@ -160,7 +160,7 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
     if (isOld && !run.warn) continue
     const broken = ruleError(run, node, { compiled, value }, messageOf(run, compiled, variables))
     if (isOld) run.warn?.(describeFieldError(broken, true))
-    else run.faults.push(broken)
+    else run.errors.push(broken)
   }
 }
 
@@ -197,7 +197,7 @@ interface Broken {
 }
 
 function report(run: Run, node: Node, broken: Broken | undefined, detail: string): void {
-  run.faults.push(ruleError(run, node, broken, detail))
+  run.errors.push(ruleError(run, node, broken, detail))
 }
 
 function ruleError({ steps }: Run, { schema }: Node, broken: Broken | undefined, detail: string): FieldError {

@@ -51,7 +51,7 @@ function validateMutation(errors: FieldErrors, path: string, mutation: Mutation,
     else if (!given.expression?.trim()) errors.required(`${path}.${at}.expression`, 'expression is not specified')
     else {
       const compiled = compileExpression(environment, given.expression, [type])
-      if ('fault' in compiled) errors.invalid(`${path}.${at}.expression`, given.expression, compiled.fault)
+      if ('error' in compiled) errors.invalid(`${path}.${at}.expression`, given.expression, compiled.error)
     }
   }
   if (!kind) errors.required(`${path}.patchType`)

@@ -100,7 +100,7 @@ export function validateMatchCondition(
     if (expression.trim() === '') errors.required(`${at}.expression`)
     else {
       const compiled = compileExpression(environment, expression, [boolType])
-      if ('fault' in compiled) errors.invalid(`${at}.expression`, expression, compiled.fault)
+      if ('error' in compiled) errors.invalid(`${at}.expression`, expression, compiled.error)
     }
     if (name === '') errors.required(`${at}.name`)
     else if (!isQualifiedName(name)) errors.invalid(`${at}.name`, name, 'must be a qualified name')

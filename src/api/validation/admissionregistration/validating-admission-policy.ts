@@ -35,7 +35,7 @@ function create(errors: FieldErrors, { metadata, spec }: ValidatingAdmissionPoli
       errors.required(`${path}.valueExpression`, `must not exceed ${expressionBytesMax / 1024}kB in length`)
     else {
       const compiled = compileExpression(scope.environment, valueExpression, [stringType, nullType])
-      if ('fault' in compiled) errors.invalid(`${path}.valueExpression`, valueExpression, compiled.fault)
+      if ('error' in compiled) errors.invalid(`${path}.valueExpression`, valueExpression, compiled.error)
     }
   }
 }
@@ -47,13 +47,13 @@ function validateValidation(errors: FieldErrors, path: string, validation: Valid
   if (expression.trim() === '') errors.required(`${path}.expression`, 'expression is not specified')
   else {
     const compiled = compileExpression(scope.environment, expression, [boolType])
-    if ('fault' in compiled) errors.invalid(`${path}.expression`, expression, compiled.fault)
+    if ('error' in compiled) errors.invalid(`${path}.expression`, expression, compiled.error)
   }
   if (messageExpression !== '' && messageExpression.trim() === '')
     errors.invalid(`${path}.messageExpression`, messageExpression, 'must be non-empty if specified')
   else if (messageExpression !== '') {
     const compiled = compileExpression(scope.ofMessages(), messageExpression, [stringType])
-    if ('fault' in compiled) errors.invalid(`${path}.messageExpression`, messageExpression, compiled.fault)
+    if ('error' in compiled) errors.invalid(`${path}.messageExpression`, messageExpression, compiled.error)
   }
   if (message !== '' && text === '') errors.invalid(`${path}.message`, message, 'must be non-empty if specified')
   else if (hasBreaks(text)) errors.invalid(`${path}.message`, message, 'must not contain line breaks')

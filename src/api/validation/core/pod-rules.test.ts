@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { validationErrors } from '../testdata/validate.js'
 
-type Row = readonly [what: string, spec: object, ...faults: string[]]
+type Row = readonly [what: string, spec: object, ...errors: string[]]
 const container = (more: object) => ({ containers: [{ name: 'c', image: 'i', ...more }] })
 const from = (valueFrom: object) => container({ env: [{ name: 'A', valueFrom }] })
 const env = 'spec.containers[0].env[0].valueFrom'

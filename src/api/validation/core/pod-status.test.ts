@@ -44,7 +44,7 @@ const rule = (action: string) => ({
   restartPolicy: 'Never',
   restartPolicyRules: [{ action, exitCodes: { operator: 'In', values: [42] } }],
 })
-const reanimated: readonly (readonly [what: string, spec: object, exitCode: number, ...faults: string[]])[] = [
+const reanimated: readonly (readonly [what: string, spec: object, exitCode: number, ...errors: string[]])[] = [
   ['a container that never restarts', restarting({}), 1, 'Forbidden status.containerStatuses[0].state'],
   ['a container that a rule restarts', restarting(rule('Restart')), 42],
   ['a container whose exit code matches no rule', restarting(rule('Restart')), 1, 'Forbidden status.containerStatuses[0].state'],

@@ -95,7 +95,7 @@ function validateRule(
     validateList(errors, `${at}.nonResourceURLs`, urls, 'nonResourceURLs must contain at least one value', 'non-resource URLs')
     if (urls?.includes('*')) continue
     for (const [j, url] of (urls ?? []).entries()) {
-      const error = urlFault(url)
+      const error = urlError(url)
       if (error) errors.invalid(`${at}.nonResourceURLs[${j}]`, url, error)
     }
   }
@@ -112,7 +112,7 @@ function validateVerbs(errors: FieldErrors, path: string, list: readonly string[
   if (list && !list.includes('*') && list.some((verb) => !verbs.has(verb))) errors.notSupported(path, list, verbs)
 }
 
-function urlFault(url: string): string | undefined {
+function urlError(url: string): string | undefined {
   if (url === '') return 'must not be empty'
   if (!url.startsWith('/')) return 'must start with slash'
   if (url.includes(' ')) return 'must not contain white-space'

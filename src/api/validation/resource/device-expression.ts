@@ -8,6 +8,6 @@ const expressionBytesMax = 10 * 1024
 export function validateDeviceExpression(errors: FieldErrors, path: string, expression: string): void {
   if (utf8Length(expression) > expressionBytesMax) return errors.tooLong(path, expressionBytesMax)
   const compiled = compileDeviceExpression(expression)
-  if ('fault' in compiled) errors.invalid(path, expression, compiled.fault)
+  if ('error' in compiled) errors.invalid(path, expression, compiled.error)
   else if (isTooCostly(compiled.program)) errors.forbidden(path, 'too complex, exceeds cost limit')
 }

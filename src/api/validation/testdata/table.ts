@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { validationErrors } from './validate.js'
 
 /** A test case, consisting of a title, an object and all expected errors. */
-export type Row = readonly [what: string, object: object, ...faults: string[]]
+export type Row = readonly [what: string, object: object, ...errors: string[]]
 
 export function testValidation(key: string, rows: readonly Row[], old?: object, subresource?: string): void {
   for (const [what, object, ...errors] of rows)

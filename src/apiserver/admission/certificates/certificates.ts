@@ -69,7 +69,7 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
 function requireSigner(authorizer: Authorizer, verb: string, request: AdmissionRequest, why: string): void | Promise<void> {
   const { spec } = (request.oldObject ?? request.object) as unknown as CertificateSigningRequest
   const signer = spec.signerName
-  const check = (decision: Decision, then: () => void | Promise<void>) => (decision.verdict === 'allow' ? undefined : then())
+  const check = (decision: Decision, then: () => void | Promise<void>) => (decision.outcome === 'allow' ? undefined : then())
   const ask = (name: string) => authorizer.authorize(aboutSigner(request.user, verb, name))
   const after = (decision: Decision | Promise<Decision>, then: () => void | Promise<void>): void | Promise<void> =>
     decision instanceof Promise ? decision.then((settled) => check(settled, then)) : check(decision, then)

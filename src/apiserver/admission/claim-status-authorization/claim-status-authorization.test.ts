@@ -18,7 +18,7 @@ async function forbidden(granted: string[], [before, now]: [object, object], mor
   const plugin = claimStatusAuthorization({
     name: 'some',
     authorize: ({ verb, resource }) => ({
-      verdict: granted.includes(`${verb} ${resource?.subresource} ${resource?.name}`.trim()) ? 'allow' : 'no opinion',
+      outcome: granted.includes(`${verb} ${resource?.subresource} ${resource?.name}`.trim()) ? 'allow' : 'no opinion',
       reason: '',
     }),
   })

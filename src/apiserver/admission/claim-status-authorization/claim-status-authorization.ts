@@ -24,7 +24,7 @@ export function claimStatusAuthorization(authorizer: Authorizer): AdmissionPlugi
       const verb = request.isPatch ? 'patch' : 'update'
       const isAllowed = async (asked: string, of: { subresource: string; namespace: string; name: string }) =>
         (await authorizer.authorize({ user, verb: asked, resource: { group, version: 'v1', resource: 'resourceclaims', ...of } }))
-          .verdict === 'allow'
+          .outcome === 'allow'
       const errors = new FieldErrors()
       const isBound = !sameJson(now.allocation, before.allocation) || !sameJson(now.reservedFor, before.reservedFor)
       if (isBound && !(await isAllowed(verb, { subresource: 'binding', namespace: '', name: '' })))

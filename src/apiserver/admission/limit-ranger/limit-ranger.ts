@@ -24,11 +24,12 @@ export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
       const limits = items(request)
       // Skip terminating objects, so that their finalizers can be removed.
       if (limits.length === 0 || request.oldObject?.metadata.deletionTimestamp) return
-      const faults =
+      const violations =
         resourceText(request.resource) === 'pods'
           ? podViolations(request.object as unknown as Pod, limits)
           : claimViolations(request.object as unknown as PersistentVolumeClaim, limits)
-      if (faults.length > 0) throw admissionForbidden(request, faults.length === 1 ? (faults[0] ?? '') : `[${faults.join(', ')}]`)
+      if (violations.length > 0)
+        throw admissionForbidden(request, violations.length === 1 ? (violations[0] ?? '') : `[${violations.join(', ')}]`)
     },
   }
 }

@@ -18,28 +18,28 @@ export function podAmounts(pod: Pod): { requests: Amounts; limits: Amounts } {
 
 /** Returns the violated constraints. `requestsOnly` is for PVCs, where the maximum applies to the request. */
 export function limitViolations(item: LimitRangeItem, what: string, requests: Amounts, limits: Amounts, requestsOnly = false): string[] {
-  const faults: string[] = []
+  const violations: string[] = []
   for (const [name, bound] of amountsOf(item.min)) {
     const [request, limit] = [requests.get(name), limits.get(name)]
     const title = `minimum ${name} usage per ${what} is ${formatAmount(bound)}`
-    if (!request) faults.push(`${title}.  No request is specified`)
-    else if (compareAmounts(request, bound) < 0) faults.push(`${title}, but request is ${formatAmount(request)}`)
-    else if (!requestsOnly && limit && compareAmounts(limit, bound) < 0) faults.push(`${title}, but limit is ${formatAmount(limit)}`)
+    if (!request) violations.push(`${title}.  No request is specified`)
+    else if (compareAmounts(request, bound) < 0) violations.push(`${title}, but request is ${formatAmount(request)}`)
+    else if (!requestsOnly && limit && compareAmounts(limit, bound) < 0) violations.push(`${title}, but limit is ${formatAmount(limit)}`)
   }
   for (const [name, bound] of amountsOf(item.max)) {
     const [request, limit] = [requests.get(name), limits.get(name)]
     const title = `maximum ${name} usage per ${what} is ${formatAmount(bound)}`
     if (requestsOnly) {
-      if (!request) faults.push(`${title}.  No request is specified`)
-      else if (compareAmounts(request, bound) > 0) faults.push(`${title}, but request is ${formatAmount(request)}`)
+      if (!request) violations.push(`${title}.  No request is specified`)
+      else if (compareAmounts(request, bound) > 0) violations.push(`${title}, but request is ${formatAmount(request)}`)
       continue
     }
-    if (!limit) faults.push(`${title}.  No limit is specified`)
-    else if (compareAmounts(limit, bound) > 0) faults.push(`${title}, but limit is ${formatAmount(limit)}`)
-    else if (request && compareAmounts(request, bound) > 0) faults.push(`${title}, but request is ${formatAmount(request)}`)
+    if (!limit) violations.push(`${title}.  No limit is specified`)
+    else if (compareAmounts(limit, bound) > 0) violations.push(`${title}, but limit is ${formatAmount(limit)}`)
+    else if (request && compareAmounts(request, bound) > 0) violations.push(`${title}, but request is ${formatAmount(request)}`)
   }
-  for (const [name, ratio] of amountsOf(item.maxLimitRequestRatio)) faults.push(...ratioViolations(name, ratio, what, requests, limits))
-  return faults
+  for (const [name, ratio] of amountsOf(item.maxLimitRequestRatio)) violations.push(...ratioViolations(name, ratio, what, requests, limits))
+  return violations
 }
 
 function ratioViolations(name: string, ratio: Amount, what: string, requests: Amounts, limits: Amounts): string[] {

@@ -36,15 +36,15 @@ export function namespaceLifecycle(access: ServerAccess): AdmissionPlugin {
 function check(namespace: Namespace | undefined, request: AdmissionRequest): void {
   if (!namespace) throw notFound({ group: '', resource: 'namespaces' }, request.namespace)
   if (!namespace.metadata.deletionTimestamp && namespace.status?.phase !== 'Terminating') return
-  const refusal = admissionForbidden(
+  const denial = admissionForbidden(
     request,
     `unable to create new content in namespace ${request.namespace} because it is being terminated`,
   )
   // The cause lets controllers distinguish this error from missing permissions and stop retrying.
   throw new StatusError({
-    ...refusal.status,
+    ...denial.status,
     details: {
-      ...refusal.status.details,
+      ...denial.status.details,
       causes: [
         {
           reason: 'NamespaceTerminating',

@@ -56,7 +56,7 @@ describe('NodeRestriction', () => {
     const authorizer: Authorizer = {
       name: 'role',
       authorize: ({ verb, resource }) => ({
-        verdict: verb === 'request-serviceaccounts-token-audience' && resource?.resource === 'granted' ? 'allow' : 'no opinion',
+        outcome: verb === 'request-serviceaccounts-token-audience' && resource?.resource === 'granted' ? 'allow' : 'no opinion',
         reason: '',
       }),
     }

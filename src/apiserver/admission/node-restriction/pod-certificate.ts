@@ -45,8 +45,8 @@ export async function checkPodCertificateRequest(
     namespace,
     name: serviceAccountName,
   }
-  const { verdict } = await authorizer.authorize({ user, verb: 'request-serviceaccounts-podcertificate-signer', resource })
-  if (verdict !== 'allow') {
+  const { outcome } = await authorizer.authorize({ user, verb: 'request-serviceaccounts-podcertificate-signer', resource })
+  if (outcome !== 'allow') {
     throw admissionForbidden(
       request,
       `pod "${namespace}/${podName}" does not mount a podCertificate projected volume for signer "${signerName}"`,

@@ -28,8 +28,8 @@ export async function checkTokenRequest(
   const [audience = '', ...more] = spec?.audiences ?? []
   if (more.length > 0) throw admissionForbidden(request, `node may only request 0 or 1 audiences`)
   if (audiencesOf(access, pod).has(audience)) return
-  const { verdict } = await authorizer.authorize(aboutAudience(request, audience))
-  if (verdict !== 'allow')
+  const { outcome } = await authorizer.authorize(aboutAudience(request, audience))
+  if (outcome !== 'allow')
     throw admissionForbidden(request, `${request.user.name} is not authorized to request tokens for audience ${JSON.stringify(audience)}`)
 }
 

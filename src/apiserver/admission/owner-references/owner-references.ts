@@ -13,8 +13,8 @@ type ResourceAttributes = NonNullable<Attributes['resource']>
  */
 export function ownerReferencesPermissionEnforcement({ authorizer, resources }: AdmissionDeps): AdmissionPlugin {
   const require = async (request: AdmissionRequest, verb: string, resource: ResourceAttributes, why: string) => {
-    const { verdict, reason, error = '<nil>' } = await authorizer.authorize({ user: request.user, verb, resource })
-    if (verdict !== 'allow') throw admissionForbidden(request, `${why}: ${reason}, ${error}`)
+    const { outcome, reason, error = '<nil>' } = await authorizer.authorize({ user: request.user, verb, resource })
+    if (outcome !== 'allow') throw admissionForbidden(request, `${why}: ${reason}, ${error}`)
   }
   return {
     name: 'OwnerReferencesPermissionEnforcement',

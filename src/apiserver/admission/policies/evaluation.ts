@@ -95,8 +95,8 @@ export class AdmissionEvaluation {
     if (known) return known
     const { authorizer, request } = this.#input
     const answer = authorizer.authorize(attributesOf(attributes, request))
-    const shown = ({ verdict, reason, error }: Decision): CheckedDecision => ({
-      allowed: verdict === 'allow',
+    const shown = ({ outcome, reason, error }: Decision): CheckedDecision => ({
+      allowed: outcome === 'allow',
       reason,
       ...(error === undefined ? {} : { error }),
     })

@@ -20,7 +20,7 @@ export type ConditionOutcome = { readonly matches: boolean } | { readonly error:
 export function compileConditions(conditions: readonly MatchCondition[] = [], environment: Environment): CompiledCondition[] {
   return conditions.map(({ expression }) => {
     const compiled = compileExpression(environment, expression, [boolType])
-    return { expression, program: 'program' in compiled ? compiled.program : compiled.fault }
+    return { expression, program: 'program' in compiled ? compiled.program : compiled.error }
   })
 }
 

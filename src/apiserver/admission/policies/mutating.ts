@@ -92,7 +92,7 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
       const isPatch = mutation.patchType === 'JSONPatch'
       const expression = (isPatch ? mutation.jsonPatch : mutation.applyConfiguration)?.expression ?? ''
       const compiled = compileExpression(environment, expression, [isPatch ? patchListType : configurationType])
-      return { mutation, program: 'program' in compiled ? compiled.program : compiled.fault }
+      return { mutation, program: 'program' in compiled ? compiled.program : compiled.error }
     }),
   }
 }
@@ -105,10 +105,10 @@ async function applyPolicy(
 ): Promise<boolean> {
   const { policy, matcher, bindings } = candidate.active
   if (!(await run.selects(matcher, request))) return false
-  const fault = run.misconfiguration(policy.spec?.paramKind)
-  if (fault !== undefined) {
+  const misconfiguration = run.misconfiguration(policy.spec?.paramKind)
+  if (misconfiguration !== undefined) {
     if (policy.spec?.failurePolicy === 'Ignore') return false
-    throw refusal(request, `policy "${policy.metadata.name}" denied request: ${fault}`, 'Forbidden')
+    throw denial(request, `policy "${policy.metadata.name}" denied request: ${misconfiguration}`, 'Forbidden')
   }
   let isBound = false
   for (const { binding, matcher: narrower } of bindings) {
@@ -117,11 +117,7 @@ async function applyPolicy(
       await objects.in(candidate.view)
     } catch (error) {
       if (policy.spec?.failurePolicy === 'Ignore') return false
-      throw refusal(
-        request,
-        `policy "${policy.metadata.name}" denied request: failed to configure policy: ${messageOf(error)}`,
-        'Forbidden',
-      )
+      throw denial(request, `policy "${policy.metadata.name}" denied request: failed to configure policy: ${messageOf(error)}`, 'Forbidden')
     }
     isBound = true
     const attempt = async (work: () => Promise<void>) => {
@@ -131,7 +127,7 @@ async function applyPolicy(
         if (!(error instanceof MutationFailure)) throw error
         if (policy.spec?.failurePolicy === 'Ignore') return
         const message = `policy '${policy.metadata.name}' with binding '${binding.metadata.name}' denied request: ${error.message}`
-        throw refusal(request, message, error.reason)
+        throw denial(request, message, error.reason)
       }
     }
     await attempt(() => applyBinding(request, candidate, binding, { run, deps, objects, attempt }))
@@ -140,7 +136,7 @@ async function applyPolicy(
 }
 
 /** Returns a 403 error whose message lacks the usual "... is forbidden" prefix. */
-const refusal = (request: AdmissionRequest, message: string, reason: MutationFailure['reason']) =>
+const denial = (request: AdmissionRequest, message: string, reason: MutationFailure['reason']) =>
   new StatusError({ ...denied(request, message, reason, 403).status, message })
 
 interface Application {

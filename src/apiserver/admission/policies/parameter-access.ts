@@ -24,7 +24,7 @@ export function parameterAccess({ access, authorizer, resources }: AdmissionDeps
     const gv = kind ? parseApiVersion(kind.apiVersion ?? '') : { group: '*', version: '*' }
     const resource = kind && resourceOfKind(resources, kind)?.info.resource
     const about = { ...gv, resource: resource ?? '*', subresource: '', namespace, name }
-    return (await authorizer.authorize({ user, verb, resource: about })).verdict === 'allow'
+    return (await authorizer.authorize({ user, verb, resource: about })).outcome === 'allow'
   }
   return {
     name: 'ParameterAccess',
@@ -38,7 +38,7 @@ export function parameterAccess({ access, authorizer, resources }: AdmissionDeps
         )
         if (!now || sameJson(now, before) || (await isAllowed(user, 'get', now, '*', '*'))) return
         const kind = `(kind=${now.kind}, apiVersion=${now.apiVersion})`
-        throw refusal(
+        throw denial(
           request,
           'spec.paramKind',
           `user ${userText(user)} must have "get" permission on all objects of the referenced paramKind ${kind}`,
@@ -52,7 +52,7 @@ export function parameterAccess({ access, authorizer, resources }: AdmissionDeps
         .get(policyName)
       const verb = paramRef.name ? 'get' : 'list'
       if (await isAllowed(user, verb, policy?.spec?.paramKind, paramRef.namespace ?? '', paramRef.name ?? '')) return
-      throw refusal(
+      throw denial(
         request,
         'spec.paramRef',
         policy
@@ -65,7 +65,7 @@ export function parameterAccess({ access, authorizer, resources }: AdmissionDeps
 
 const bindingsOf = (policies: string) => policies.replace('policies', 'policybindings')
 
-function refusal(request: AdmissionRequest, path: string, detail: string) {
+function denial(request: AdmissionRequest, path: string, detail: string) {
   return invalid(request.kind, nameOf(request), [{ reason: 'FieldValueForbidden', path, detail }])
 }
 

@@ -81,7 +81,7 @@ function compile({ spec = {} }: Policy): CompiledPolicy {
   const environment = variables.within(base)
   const programOf = (source: string, wanted: readonly Type[]) => {
     const compiled = compileExpression(environment, source, wanted)
-    return 'program' in compiled ? compiled.program : compiled.fault
+    return 'program' in compiled ? compiled.program : compiled.error
   }
   return {
     conditions: compileConditions(spec.matchConditions, base),
@@ -115,10 +115,10 @@ async function evaluatePolicies(
   for (const candidate of candidates) {
     const { policy, matcher, bindings } = candidate.active
     if (!(await run.selects(matcher, request))) continue
-    const fault = run.misconfiguration(policy.spec?.paramKind)
-    if (fault !== undefined) {
-      const text = `ValidatingAdmissionPolicy '${policy.metadata.name}' denied request: ${fault}`
-      if (policy.spec?.failurePolicy !== 'Ignore') denial ??= { message: fault, reason: 'Invalid', text }
+    const error = run.misconfiguration(policy.spec?.paramKind)
+    if (error !== undefined) {
+      const text = `ValidatingAdmissionPolicy '${policy.metadata.name}' denied request: ${error}`
+      if (policy.spec?.failurePolicy !== 'Ignore') denial ??= { message: error, reason: 'Invalid', text }
       continue
     }
     for (const { binding, matcher: narrower } of bindings) {

@@ -24,7 +24,7 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
       verb,
       resource: { group, version: 'v1', resource, subresource: '', namespace: request.namespace, name },
     })
-    const yes = (decision: Decision) => decision.verdict === 'allow'
+    const yes = (decision: Decision) => decision.outcome === 'allow'
     return asked instanceof Promise ? asked.then(yes) : yes(asked)
   }
   return {
@@ -61,8 +61,8 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
 /** Checks the role's name, because the lookup happens before validation. */
 function assertRoleName(name: string | undefined): void {
   if (!name) throw badRequest('Name parameter required.')
-  const [fault] = pathSegmentErrors(name)
-  if (fault) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${fault}`)
+  const [error] = pathSegmentErrors(name)
+  if (error) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${error}`)
 }
 
 const everything: readonly PolicyRule[] = [

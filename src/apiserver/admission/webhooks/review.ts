@@ -98,11 +98,11 @@ export function readReviewResponse({ version, uid, mutates }: SentReview, text: 
   }
 }
 
-function parsed(text: string, refusal: (why: string) => Error): unknown {
+function parsed(text: string, toError: (why: string) => Error): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw refusal(jsonSyntaxError(text) ?? messageOf(error))
+    throw toError(jsonSyntaxError(text) ?? messageOf(error))
   }
 }
 

@@ -79,15 +79,15 @@ function validate({ jwt, anonymous }: AuthenticationConfiguration, errors: Field
 
 /** Reports duplicate strings, except empty ones. */
 class Unique {
-  readonly #faults: FieldErrors
+  readonly #errors: FieldErrors
   readonly #seen = new Set<string>()
   constructor(errors: FieldErrors) {
-    this.#faults = errors
+    this.#errors = errors
   }
   add(path: string, value: string): boolean {
     if (value === '') return true
     if (this.#seen.has(value)) {
-      this.#faults.duplicate(path, value)
+      this.#errors.duplicate(path, value)
       return false
     }
     this.#seen.add(value)
@@ -194,5 +194,5 @@ function validateExtraKey(errors: FieldErrors, path: string, key: string): void 
 
 function compiled(errors: FieldErrors, path: string, expression: string, compile: (source: string) => object): void {
   const outcome = compile(expression)
-  if ('fault' in outcome) errors.invalid(path, expression, String(outcome.fault))
+  if ('error' in outcome) errors.invalid(path, expression, String(outcome.error))
 }

@@ -99,6 +99,6 @@ function assertRulePassed(value: unknown, expression: string, message: string): 
 
 /** The configuration is already validated, so compilation cannot have failed. */
 function programOf(compiled: ReturnType<typeof compileMapping>): Program {
-  if ('fault' in compiled) throw new Error(`assertion failed: ${compiled.fault}`)
+  if ('error' in compiled) throw new Error(`assertion failed: ${compiled.error}`)
   return compiled.program
 }

@@ -44,13 +44,13 @@ export function serviceAccountTokens(options: ServiceAccountTokenOptions): Token
     const audiences = audiencesOf(found.claims, asked, options.issuers)
     const now = clock.now() / 1000
     assertInTime(found.claims, now)
-    const conclude = (fault: string | undefined): TokenResponse => {
-      if (fault !== undefined) throw new InvalidTokenError(fault)
+    const conclude = (rejection: string | undefined): TokenResponse => {
+      if (rejection !== undefined) throw new InvalidTokenError(rejection)
       options.used?.(useOf(found.claims, now))
       return { user: found.user, audiences }
     }
-    const fault = rejectionOf(found.claims, token)
-    return fault instanceof Promise ? fault.then(conclude) : conclude(fault)
+    const rejection = rejectionOf(found.claims, token)
+    return rejection instanceof Promise ? rejection.then(conclude) : conclude(rejection)
   }
   return {
     name: 'service-account tokens',

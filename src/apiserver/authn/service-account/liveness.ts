@@ -70,9 +70,9 @@ function when<T>(value: T | Promise<T>, fn: (value: T) => Rejection): Rejection 
 /** Returns the first rejection. It stays synchronous as long as the checks do. */
 function firstRejection(checks: readonly Check[], from = 0): Rejection | Promise<Rejection> {
   for (let at = from; at < checks.length; at++) {
-    const fault = checks[at]?.()
-    if (fault instanceof Promise) return fault.then((settled) => settled ?? firstRejection(checks, at + 1))
-    if (fault !== undefined) return fault
+    const rejection = checks[at]?.()
+    if (rejection instanceof Promise) return rejection.then((settled) => settled ?? firstRejection(checks, at + 1))
+    if (rejection !== undefined) return rejection
   }
   return undefined
 }

@@ -19,7 +19,7 @@ describe('ABAC', () => {
     'policy.jsonl',
   )
   const may = (user: UserInfo, verb: string, resource?: ReturnType<typeof of>, path?: string) =>
-    (authorizer.authorize({ user, verb, ...(resource ? { resource } : {}), ...(path ? { path } : {}) }) as { verdict: string }).verdict ===
+    (authorizer.authorize({ user, verb, ...(resource ? { resource } : {}), ...(path ? { path } : {}) }) as { outcome: string }).outcome ===
     'allow'
 
   it('allows the actions of a policy line to its user or group', () => {

@@ -30,7 +30,7 @@ export function abacAuthorizer(textOfFile: string, source: string): Authorizer {
     name: 'ABAC',
     authorize(attributes) {
       const allowed = policies.some((policy) => isSubject(policy, attributes.user) && allows(policy, attributes))
-      return allowed ? { verdict: 'allow', reason: '' } : { verdict: 'no opinion', reason: 'No policy matched.' }
+      return allowed ? { outcome: 'allow', reason: '' } : { outcome: 'no opinion', reason: 'No policy matched.' }
     },
     rulesFor(user, namespace) {
       const own = policies.filter((policy) => isSubject(policy, user) && isOne(policy.namespace, namespace))

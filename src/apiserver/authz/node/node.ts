@@ -20,8 +20,8 @@ export interface NodeAuthorizer extends Authorizer {
   stop(): void
 }
 
-const allow: Decision = { verdict: 'allow', reason: '' }
-const noOpinion = (reason: string): Decision => ({ verdict: 'no opinion', reason })
+const allow: Decision = { outcome: 'allow', reason: '' }
+const noOpinion = (reason: string): Decision => ({ outcome: 'no opinion', reason })
 
 /**
  * Lets a kubelet read the objects that its pods use and write its own objects (KEP-279, and KEP-4601 for selectors). Other requests fall
@@ -45,13 +45,13 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
 
   const compiled = nodeRules.map(compileRule)
   const byRules = (asked: Attributes): Decision =>
-    compiled.some((rule) => ruleAllows(rule, asked)) ? allow : { verdict: 'no opinion', reason: '' }
+    compiled.some((rule) => ruleAllows(rule, asked)) ? allow : { outcome: 'no opinion', reason: '' }
   const rules = rulesOf({ references, pods, attachments, slices, certificateRequests, byRules })
   return {
     name: 'Node',
     authorize(asked) {
       const node = nodeNameOf(asked.user)
-      if (node === undefined) return { verdict: 'no opinion', reason: '' }
+      if (node === undefined) return { outcome: 'no opinion', reason: '' }
       if (node === '') return noOpinion(`unknown node for user ${JSON.stringify(asked.user.name)}`)
       const of = asked.resource
       const rule = of && rules.get(of.group ? `${of.resource}.${of.group}` : of.resource)

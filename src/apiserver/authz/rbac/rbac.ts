@@ -18,7 +18,7 @@ export interface RbacAuthorizer extends Authorizer {
   stop(): void
 }
 
-const noOpinion: Decision = { verdict: 'no opinion', reason: '' }
+const noOpinion: Decision = { outcome: 'no opinion', reason: '' }
 
 /** Returns a synchronous authorizer that uses the cached roles and bindings. Rules are compiled once per role object. */
 export function rbacAuthorizer(access: ServerAccess): RbacAuthorizer {
@@ -67,7 +67,7 @@ export function rbacAuthorizer(access: ServerAccess): RbacAuthorizer {
         by = binding
         return ruleAllows(rule, asked)
       })
-      return allowed && by ? { verdict: 'allow', reason: allowedBy(by, asked) } : noOpinion
+      return allowed && by ? { outcome: 'allow', reason: allowedBy(by, asked) } : noOpinion
     },
     rulesFor: (user, namespace) => ruleSet(policyRules(user, namespace)),
     policyRules,

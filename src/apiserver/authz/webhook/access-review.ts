@@ -62,10 +62,10 @@ export type Condition = (spec: SubjectAccessReviewSpec) => boolean | CelError
 
 const costLimit = 1_000_000
 
-export function compileCondition(expression: string): { readonly condition: Condition } | { readonly fault: string } {
+export function compileCondition(expression: string): { readonly condition: Condition } | { readonly error: string } {
   const { specSchema, environment } = compiler()
   const compiled = compileExpression(environment, expression, [boolType])
-  if ('fault' in compiled) return compiled
+  if ('error' in compiled) return compiled
   return {
     condition(spec) {
       const { value } = compiled.program.evaluate({ request: specSchema.adapt(spec) }, costLimit)

@@ -47,8 +47,8 @@ describe('an authorization webhook', () => {
   it('receives the request attributes with selectors, and is called again when the cached decision expires', async () => {
     const { sent, ask, clock } = webhook(() => ({ allowed: true, reason: 'fine' }))
     expect(await Promise.all([ask(), ask()])).toEqual([
-      { verdict: 'allow', reason: 'fine' },
-      { verdict: 'allow', reason: 'fine' },
+      { outcome: 'allow', reason: 'fine' },
+      { outcome: 'allow', reason: 'fine' },
     ])
     expect(sent).toHaveLength(1)
     expect(sent[0]).toMatchObject({
@@ -76,27 +76,27 @@ describe('an authorization webhook', () => {
   })
 
   it('may deny, or have no opinion', async () => {
-    expect(await webhook(() => ({ allowed: false, denied: true, reason: 'no' })).ask()).toEqual({ verdict: 'deny', reason: 'no' })
-    expect(await webhook(() => ({ allowed: false })).ask()).toEqual({ verdict: 'no opinion', reason: '' })
+    expect(await webhook(() => ({ allowed: false, denied: true, reason: 'no' })).ask()).toEqual({ outcome: 'deny', reason: 'no' })
+    expect(await webhook(() => ({ allowed: false })).ask()).toEqual({ outcome: 'no opinion', reason: '' })
   })
 
   it('is called only if all conditions match, and applies failurePolicy to a condition error', async () => {
     const conditions = ["has(request.resourceAttributes) && request.resourceAttributes.namespace == 'ns'", "request.user != 'root'"].map(
       (expression) => {
         const compiled = compileCondition(expression)
-        if ('fault' in compiled) throw new Error(compiled.fault)
+        if ('error' in compiled) throw new Error(compiled.error)
         return compiled.condition
       },
     )
     const { ask, sent } = webhook(() => ({ allowed: true }), { conditions })
-    expect((await ask()).verdict).toBe('allow')
-    expect((await ask({ ...asked, user: { name: 'root', groups: [] } })).verdict).toBe('no opinion')
-    expect((await ask({ user: asked.user, verb: 'get', path: '/healthz' })).verdict).toBe('no opinion')
+    expect((await ask()).outcome).toBe('allow')
+    expect((await ask({ ...asked, user: { name: 'root', groups: [] } })).outcome).toBe('no opinion')
+    expect((await ask({ user: asked.user, verb: 'get', path: '/healthz' })).outcome).toBe('no opinion')
     expect(sent).toHaveLength(1)
     const failing = compileCondition("request.nonResourceAttributes.path == '/x'")
-    if ('fault' in failing) throw new Error(failing.fault)
+    if ('error' in failing) throw new Error(failing.error)
     const strict = webhook(() => ({ allowed: true }), { conditions: [failing.condition], failurePolicy: 'Deny' })
-    expect((await strict.ask()).verdict).toBe('deny')
+    expect((await strict.ask()).outcome).toBe('deny')
   })
 
   it('is retried when unreachable, and then follows its failurePolicy', async () => {
@@ -108,7 +108,7 @@ describe('an authorization webhook', () => {
       while (!settled) await clock.advance(500)
       return { ...settled, tries: sent.length }
     }
-    expect(await outcome('NoOpinion')).toEqual({ verdict: 'no opinion', reason: '', error: 'webhook authorizer "remote": away', tries: 5 })
-    expect(await outcome('Deny')).toMatchObject({ verdict: 'deny' })
+    expect(await outcome('NoOpinion')).toEqual({ outcome: 'no opinion', reason: '', error: 'webhook authorizer "remote": away', tries: 5 })
+    expect(await outcome('Deny')).toMatchObject({ outcome: 'deny' })
   })
 })

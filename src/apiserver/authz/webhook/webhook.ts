@@ -28,19 +28,19 @@ const keyLengthMax = 10_000
 const triesMax = 5
 const firstRetryMs = 500
 
-const skipped: Decision = { verdict: 'no opinion', reason: '' }
+const skipped: Decision = { outcome: 'no opinion', reason: '' }
 
 export function webhookAuthorizer(options: WebhookAuthorizerOptions): Authorizer {
   const { name, conditions, clock, failurePolicy } = options
   const cache = new LRUCache<string, { readonly decision: Decision; readonly untilMs: number }>({ max: cacheSizeMax })
   const inFlight = new Map<string, Promise<Decision>>()
-  const failed = (error: string): Decision => ({ verdict: failurePolicy === 'Deny' ? 'deny' : 'no opinion', reason: '', error })
+  const failed = (error: string): Decision => ({ outcome: failurePolicy === 'Deny' ? 'deny' : 'no opinion', reason: '', error })
   const ask = async (key: string, spec: SubjectAccessReviewSpec): Promise<Decision> => {
     try {
       const status = await sendReview(spec, options)
       options.evaluated('success')
       const decision = decisionOf(status)
-      const ms = decision.verdict === 'allow' ? options.authorizedMs : options.unauthorizedMs
+      const ms = decision.outcome === 'allow' ? options.authorizedMs : options.unauthorizedMs
       if (ms > 0 && key.length <= keyLengthMax) cache.set(key, { decision, untilMs: clock.monotonic() + ms })
       return decision
     } catch (error) {
@@ -107,6 +107,6 @@ async function sendReview(
 }
 
 function decisionOf({ allowed, denied, reason = '' }: SubjectAccessReviewStatus): Decision {
-  if (denied && allowed) return { verdict: 'deny', reason, error: 'webhook subject access review returned both allow and deny response' }
-  return { verdict: denied ? 'deny' : allowed ? 'allow' : 'no opinion', reason }
+  if (denied && allowed) return { outcome: 'deny', reason, error: 'webhook subject access review returned both allow and deny response' }
+  return { outcome: denied ? 'deny' : allowed ? 'allow' : 'no opinion', reason }
 }

@@ -87,7 +87,7 @@ function validateExpression(rules: readonly ValidationRule[], type: SchemaType |
 }
 
 function validateCompiledRule(compiled: CompiledRule, type: SchemaType, place: Place, path: string): FieldError[] {
-  const { rule, program, fault, message, messageFault, usesOldSelf } = compiled
+  const { rule, program, error, message, messageError, usesOldSelf } = compiled
   const errors: FieldError[] = []
   const hint = sizeHint(type)
   if (program) {
@@ -97,8 +97,8 @@ function validateCompiledRule(compiled: CompiledRule, type: SchemaType, place: P
     if (cost > estimatedCostLimit) errors.push(forbidden(`${path}.rule`, costText('estimated rule cost', cost, estimatedCostLimit)))
     observe(place.total, `${path}.rule`, cost)
   }
-  if (fault !== undefined) errors.push(invalid(`${path}.rule`, shown(rule), fault))
-  if (messageFault !== undefined) errors.push(invalid(`${path}.messageExpression`, shown(rule), messageFault))
+  if (error !== undefined) errors.push(invalid(`${path}.rule`, shown(rule), error))
+  if (messageError !== undefined) errors.push(invalid(`${path}.messageExpression`, shown(rule), messageError))
   if (message) {
     const { max } = message.estimate(hint)
     if (max > estimatedCostLimit)

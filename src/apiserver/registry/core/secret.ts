@@ -13,8 +13,8 @@ export const secretStrategy: Strategy<Secret> = {
   warnings({ type, data = {} }) {
     if (type !== 'kubernetes.io/tls') return []
     const [certificates = '', key = ''] = [data['tls.crt'], data['tls.key']].map((text) => atob(text ?? ''))
-    const fault = keyPairError(certificates, key)
-    return fault ? [fault] : []
+    const error = keyPairError(certificates, key)
+    return error ? [error] : []
   },
   selectableFields: {
     type: (secret) => secret.type ?? '',

@@ -13,7 +13,7 @@ import { grpcCode, RpcHandlerError } from './status.js'
 export interface Call {
   /** False when the peer reads too slowly: wait for `onDrain`. */
   send(bytes: Uint8Array): boolean
-  end(fault?: RpcHandlerError): void
+  end(error?: RpcHandlerError): void
   onDrain: () => void
 }
 
@@ -136,12 +136,12 @@ class StreamCall implements Call {
     return this.#stream.write(frameMessage(bytes))
   }
 
-  end(fault?: RpcHandlerError): void {
+  end(error?: RpcHandlerError): void {
     if (this.#ended || isOver(this.#stream)) return
     this.#ended = true
-    if (fault && !this.#stream.headersSent) return respondWithStatus(this.#stream, fault)
+    if (error && !this.#stream.headersSent) return respondWithStatus(this.#stream, error)
     this.#respond()
-    this.#stream.once('wantTrailers', () => this.#stream.sendTrailers(statusOf(fault)))
+    this.#stream.once('wantTrailers', () => this.#stream.sendTrailers(statusOf(error)))
     this.#stream.end()
   }
 
@@ -165,14 +165,14 @@ function isOver(stream: ServerHttp2Stream): boolean {
 }
 
 /** Sends a response that has only a status. */
-function respondWithStatus(stream: ServerHttp2Stream, fault: RpcHandlerError): void {
+function respondWithStatus(stream: ServerHttp2Stream, error: RpcHandlerError): void {
   if (isOver(stream)) return
-  stream.respond({ ':status': 200, 'content-type': 'application/grpc', ...statusOf(fault) }, { endStream: true })
+  stream.respond({ ':status': 200, 'content-type': 'application/grpc', ...statusOf(error) }, { endStream: true })
 }
 
-function statusOf(fault: RpcHandlerError | undefined): Record<string, string> {
-  if (!fault) return { 'grpc-status': '0' }
+function statusOf(error: RpcHandlerError | undefined): Record<string, string> {
+  if (!error) return { 'grpc-status': '0' }
   // Only these characters need escaping, and @grpc/grpc-js does not decode escapes of others, such as the colon.
-  const message = fault.message.replaceAll(/[^ -$&-~]+/g, encodeURIComponent)
-  return { 'grpc-status': String(fault.code), 'grpc-message': message }
+  const message = error.message.replaceAll(/[^ -$&-~]+/g, encodeURIComponent)
+  return { 'grpc-status': String(error.code), 'grpc-message': message }
 }

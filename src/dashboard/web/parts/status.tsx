@@ -36,9 +36,9 @@ export function Status({ tone, label }: State): ReactNode {
   )
 }
 
-export function Verdict({ tone, children }: { readonly tone: Tone; readonly children: ReactNode }): ReactNode {
+export function StatusMessage({ tone, children }: { readonly tone: Tone; readonly children: ReactNode }): ReactNode {
   return (
-    <p className="verdict">
+    <p className="status-message">
       <ToneIcon tone={tone} />
       <span>{children}</span>
     </p>

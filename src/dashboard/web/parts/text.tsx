@@ -1,6 +1,6 @@
 import { Check, Copy } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
-import { Verdict } from './status.js'
+import { StatusMessage } from './status.js'
 
 /** Shows the parts of a message that are between backticks as code. */
 export function Prose({ text }: { readonly text: string }): ReactNode {
@@ -10,9 +10,9 @@ export function Prose({ text }: { readonly text: string }): ReactNode {
 export function ErrorText({ error }: { readonly error: Error }): ReactNode {
   return (
     <div role="alert">
-      <Verdict tone="bad">
+      <StatusMessage tone="bad">
         <Prose text={error.message} />
-      </Verdict>
+      </StatusMessage>
     </div>
   )
 }

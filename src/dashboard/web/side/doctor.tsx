@@ -5,7 +5,7 @@ import type { DoctorReport } from '../../model.js'
 import { useSection } from '../data/live.js'
 import { useAction } from '../data/requests.js'
 import { timeOfDay } from '../parts/format.js'
-import { type State, Status, Verdict } from '../parts/status.js'
+import { type State, Status, StatusMessage } from '../parts/status.js'
 import { Finding } from './finding.js'
 
 const verdicts: Readonly<Record<DoctorReport['verdict'], State>> = {
@@ -27,7 +27,7 @@ export function Doctor(): ReactNode {
           {state === 'running' ? 'Checking…' : 'Check again'}
         </button>
       </div>
-      {error && <Verdict tone="bad">The doctor failed: {error}</Verdict>}
+      {error && <StatusMessage tone="bad">The doctor failed: {error}</StatusMessage>}
       {report && (
         <>
           <p className="muted">

@@ -4,7 +4,7 @@ import type { DrillChoice, DrillOutcome, DrillVerb, RunningDrill } from '../../m
 import { useNow, useSection } from '../data/live.js'
 import { useAction, usePolled } from '../data/requests.js'
 import { wholeSeconds } from '../parts/format.js'
-import { Status, Verdict } from '../parts/status.js'
+import { Status, StatusMessage } from '../parts/status.js'
 import { Command, ErrorText, Prose } from '../parts/text.js'
 
 type Act = (verb: DrillVerb, id?: string) => void
@@ -61,7 +61,7 @@ function Task({
         {filesDirectory && <dd>{filesDirectory}</dd>}
       </dl>
       {hints.map((hint) => (
-        <p key={hint} className="verdict">
+        <p key={hint} className="status-message">
           <Lightbulb className="icon tone-warning" role="img" aria-label="Hint" />
           <span>
             <Prose text={hint} />
@@ -104,9 +104,9 @@ function Problems({ problems }: { readonly problems: readonly string[] }): React
     <>
       <h3>Not done yet</h3>
       {problems.map((problem) => (
-        <Verdict key={problem} tone="bad">
+        <StatusMessage key={problem} tone="bad">
           {problem}
-        </Verdict>
+        </StatusMessage>
       ))}
     </>
   )

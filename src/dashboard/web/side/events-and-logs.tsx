@@ -3,7 +3,7 @@ import type { EventView, Subject } from '../../model.js'
 import { useSection } from '../data/live.js'
 import { usePolled } from '../data/requests.js'
 import { timeOfDay } from '../parts/format.js'
-import { Verdict } from '../parts/status.js'
+import { StatusMessage } from '../parts/status.js'
 import { Prose } from '../parts/text.js'
 
 /** Each refresh is a request to the cluster, so a cluster that may be in production is asked less often. */
@@ -23,12 +23,12 @@ export function Events({ of }: { readonly of: Subject }): ReactNode {
       {(error || !events) && <Unavailable error={error} />}
       {events?.length === 0 && !error && <p className="muted">There are no recent events.</p>}
       {events?.map(({ atMs, isWarning, reason, message, count }, at) => (
-        <Verdict key={at} tone={isWarning ? 'warning' : 'good'}>
+        <StatusMessage key={at} tone={isWarning ? 'warning' : 'good'}>
           <strong>{reason}</strong>{' '}
           <span className="muted small number">{`${timeOfDay(atMs)}${count > 1 ? ` · ${count} times` : ''}`}</span>
           <br />
           {message}
-        </Verdict>
+        </StatusMessage>
       ))}
     </section>
   )

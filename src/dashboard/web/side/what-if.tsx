@@ -4,7 +4,7 @@ import { counted } from '../../../base/counted.js'
 import type { LossView, Subject } from '../../model.js'
 import { useIsStale, useNodes, useSection } from '../data/live.js'
 import { wholeSeconds } from '../parts/format.js'
-import { Verdict } from '../parts/status.js'
+import { StatusMessage } from '../parts/status.js'
 import { marginTones } from '../top/margin.js'
 
 const linesMax = 5
@@ -19,9 +19,9 @@ export function WhatIf({ of, loss }: { readonly of: Subject; readonly loss: Loss
     <section className="what-if" aria-label="What if">
       <h3>If {of.name} were lost</h3>
       <h4>Margin afterward</h4>
-      {margin && <Verdict tone={marginTones[margin.level]}>{margin.sentence}</Verdict>}
-      {!margin && isVisible && <Verdict tone="good">The control plane would not be affected.</Verdict>}
-      {!margin && !isVisible && <Verdict tone="unknown">The control plane is not visible.</Verdict>}
+      {margin && <StatusMessage tone={marginTones[margin.level]}>{margin.sentence}</StatusMessage>}
+      {!margin && isVisible && <StatusMessage tone="good">The control plane would not be affected.</StatusMessage>}
+      {!margin && !isVisible && <StatusMessage tone="unknown">The control plane is not visible.</StatusMessage>}
       <Group
         title="Leaders"
         items={leaders}
@@ -42,12 +42,14 @@ export function WhatIf({ of, loss }: { readonly of: Subject; readonly loss: Loss
       />
       {pods.moves + pods.waits + pods.lost > 0 && <h4>Pods</h4>}
       {pods.moves > 0 && (
-        <Verdict tone="warning">{counted(pods.moves, 'pod')} would be recreated after eviction, if other nodes have room.</Verdict>
+        <StatusMessage tone="warning">
+          {counted(pods.moves, 'pod')} would be recreated after eviction, if other nodes have room.
+        </StatusMessage>
       )}
       {pods.waits > 0 && (
-        <Verdict tone="bad">{counted(pods.waits, 'StatefulSet pod')} would wait until the node returns or is deleted.</Verdict>
+        <StatusMessage tone="bad">{counted(pods.waits, 'StatefulSet pod')} would wait until the node returns or is deleted.</StatusMessage>
       )}
-      {pods.lost > 0 && <Verdict tone="bad">{counted(pods.lost, 'pod')} without a controller would not be recreated.</Verdict>}
+      {pods.lost > 0 && <StatusMessage tone="bad">{counted(pods.lost, 'pod')} without a controller would not be recreated.</StatusMessage>}
       {isStale && <p className="muted small">This prediction uses stale data from the API.</p>}
     </section>
   )
@@ -67,40 +69,40 @@ function Group<T>({ title, items, line, none }: GroupProps<T>): ReactNode {
       <h4>{title}</h4>
       {items.slice(0, linesMax).map(line)}
       {items.length > linesMax && <p className="muted small">{(items.length - linesMax).toLocaleString('en-US')} more are affected.</p>}
-      {items.length === 0 && <Verdict tone={none ? 'good' : 'unknown'}>{none ?? 'The dashboard cannot read them.'}</Verdict>}
+      {items.length === 0 && <StatusMessage tone={none ? 'good' : 'unknown'}>{none ?? 'The dashboard cannot read them.'}</StatusMessage>}
     </>
   )
 }
 
 function leaderLine({ name, leaseMs }: Leader): ReactNode {
   return (
-    <Verdict key={name} tone="warning">
+    <StatusMessage key={name} tone="warning">
       <strong>{name}</strong>{' '}
       {leaseMs === undefined ? 'would need an election.' : `would have no leader for about ${wholeSeconds(leaseMs)}.`}
-    </Verdict>
+    </StatusMessage>
   )
 }
 
 function strandedLine({ name }: Leader): ReactNode {
   return (
-    <Verdict key={name} tone="bad">
+    <StatusMessage key={name} tone="bad">
       <strong>{name}</strong> would have no leader until the control plane is back.
-    </Verdict>
+    </StatusMessage>
   )
 }
 
 function serviceLine({ name, before, after }: Reduction): ReactNode {
   return (
-    <Verdict key={name} tone={after === 0 ? 'bad' : 'warning'}>
+    <StatusMessage key={name} tone={after === 0 ? 'bad' : 'warning'}>
       <strong>{name}</strong> {after === 0 ? 'would have no endpoint left.' : `would keep ${after} of ${before} endpoints.`}
-    </Verdict>
+    </StatusMessage>
   )
 }
 
 function budgetLine({ name, after, needed }: Reduction): ReactNode {
   return (
-    <Verdict key={name} tone={after < needed ? 'bad' : 'good'}>
+    <StatusMessage key={name} tone={after < needed ? 'bad' : 'good'}>
       <strong>{name}</strong> would {after < needed ? 'be violated' : 'hold'}, with {counted(after, 'healthy pod')} and {needed} required.
-    </Verdict>
+    </StatusMessage>
   )
 }

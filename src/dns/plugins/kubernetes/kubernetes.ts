@@ -67,8 +67,8 @@ class KubernetesLink implements Link {
     )
     lines.info('waiting for Kubernetes API before starting server')
     const giveUp = new AbortController()
-    const patience = clock.sleep(this.#options.startupTimeoutMs, giveUp.signal).catch(() => undefined)
-    await Promise.race([synced, patience])
+    const timeout = clock.sleep(this.#options.startupTimeoutMs, giveUp.signal).catch(() => undefined)
+    await Promise.race([synced, timeout])
     giveUp.abort()
     if (!this.#synced) lines.warning('starting server with unsynced Kubernetes API')
   }

@@ -23,7 +23,7 @@ const recoveredMs = 60_000
 
 interface Crash extends PodContainer {
   readonly name: string
-  readonly fault: CrashCause
+  readonly problem: CrashCause
   readonly lastRun: ContainerStateTerminated | undefined
 }
 
@@ -43,11 +43,11 @@ export const crashLoop: Check = {
     const crashes = containers.map(async (seen): Promise<readonly Crash[]> => {
       if (!(await isCrashing(cluster, seen))) return []
       const lastRun = lastRunOf(seen.status)
-      const fault = crashCause(seen, lastRun, await containerEvents(cluster, seen))
-      return [{ ...seen, lastRun, fault, name: containerText(seen, workload(seen.pod)) }]
+      const problem = crashCause(seen, lastRun, await containerEvents(cluster, seen))
+      return [{ ...seen, lastRun, problem, name: containerText(seen, workload(seen.pod)) }]
     })
-    const faults = grouped((await Promise.all(crashes)).flat(), ({ name, fault }) => `${name} ${fault.says}`)
-    return Promise.all(faults.map((fault) => findingOf(cluster, fault)))
+    const groups = grouped((await Promise.all(crashes)).flat(), ({ name, problem }) => `${name} ${problem.says}`)
+    return Promise.all(groups.map((group) => findingOf(cluster, group)))
   },
 }
 
@@ -87,16 +87,16 @@ function wasStoppedGracefully(status: ContainerStatus | undefined): boolean {
 }
 
 async function findingOf(cluster: ClusterView, crashes: readonly [Crash, ...Crash[]]): Promise<Finding> {
-  const [{ pod, container, status, lastRun, fault }, ...others] = crashes
+  const [{ pod, container, status, lastRun, problem }, ...others] = crashes
   const log = await cluster.lastLines(pod, container.name, { previous: !status?.state?.terminated })
   const shown = shownLines(log)
   const reported = clipped(lastRun?.message ?? '')
   // The termination message often repeats the cause or the log.
-  const isNews = reported && !fault.why && !shown.some((line) => reported.includes(line.slice('log: '.length)))
+  const isNews = reported && !problem.why && !shown.some((line) => reported.includes(line.slice('log: '.length)))
   return {
     ...(await causeOf(cluster, crashes[0], log)),
     about: crashes.map((each) => subjectOf('Pod', each.pod)),
-    because: fault.because ?? (await servicesBlamed(cluster, pod, log)),
+    because: problem.because ?? (await servicesBlamed(cluster, pod, log)),
     evidence: [
       `${podsText([pod, ...others.map((each) => each.pod)])}: ${endText(crashes[0], cluster.nowMs)}`,
       ...(isNews ? [reported] : []),
@@ -107,14 +107,14 @@ async function findingOf(cluster: ClusterView, crashes: readonly [Crash, ...Cras
   }
 }
 
-async function causeOf(cluster: ClusterView, { name, pod, container, fault, lastRun }: Crash, log: readonly string[]) {
+async function causeOf(cluster: ClusterView, { name, pod, container, problem, lastRun }: Crash, log: readonly string[]) {
   // All versions of runtimes and shells quote this kernel error.
-  if ([fault.why ?? '', ...log].some((line) => line.includes('exec format error')))
+  if ([problem.why ?? '', ...log].some((line) => line.includes('exec format error')))
     return {
       cause: `${name} cannot run: its image is built for a different CPU architecture than its node (exec format error)`,
       remedy: 'Build the image for the CPU architecture of the nodes, for example with `docker buildx build --platform`.',
     }
-  const { says, why, remedy, commands, because } = fault
+  const { says, why, remedy, commands, because } = problem
   const range = lastRun?.reason === 'OOMKilled' ? await memoryLimitSource(cluster, pod, container) : undefined
   if (range)
     return {
@@ -153,10 +153,10 @@ function hasRecovered(status: ContainerStatus | undefined, nowMs: number): boole
   return nowMs - Date.parse(status.state?.running?.startedAt ?? '') > Math.max(recoveredMs, 2 * lastRunMs)
 }
 
-function endText({ status, lastRun, fault }: Crash, nowMs: number): string {
+function endText({ status, lastRun, problem }: Crash, nowMs: number): string {
   const { reason, message } = status?.state?.waiting ?? {}
   const state = reason ? `waiting (${reason})` : status?.state?.running ? 'running' : 'terminated'
-  if (!lastRun) return `${state}${message && !fault.why ? `: ${clipped(message)}` : ''}`
+  if (!lastRun) return `${state}${message && !problem.why ? `: ${clipped(message)}` : ''}`
   const ago = lastRun.finishedAt ? ` ${humanDuration(nowMs - Date.parse(lastRun.finishedAt))} ago` : ''
   const restarts = status?.restartCount ?? 0
   const often = restarts === 0 ? '' : `, restarted ${restarts === 1 ? 'once' : `${restarts} times`}`

@@ -35,23 +35,23 @@ export const evicted: Check = {
     const groups = grouped(ended, ({ pod, says, isNode }) =>
       isNode ? `${pod.spec?.nodeName} ${pod.status?.reason} ${says}` : `${subjectText(workload(pod))} ${says}`,
     )
-    return groups.map((fault): Finding => {
-      const [{ pod, says, isNode, agoMs }, ...others] = fault
+    return groups.map((group): Finding => {
+      const [{ pod, says, isNode, agoMs }, ...others] = group
       const which = podsText([pod, ...others.map((each) => each.pod)])
       const reason = pod.status?.reason ?? ''
       const node = { kind: 'Node', namespace: '', name: pod.spec?.nodeName ?? '' }
       return {
         cause: isNode
           ? `${subjectText(node)} ${says} ${which}${admissionFailure.test(reason) ? ` with reason ${reason}` : ''}`
-          : `${subjectText(workload(pod))} ${fault.length > 1 ? `was evicted ${fault.length} times` : 'was evicted'}: ${says.replace(/\.$/, '')}`,
-        about: fault.map((each) => subjectOf('Pod', each.pod)),
-        ...(isNode ? { because: [node, ...fault.flatMap((each) => staticComponent(each.pod))] } : {}),
+          : `${subjectText(workload(pod))} ${group.length > 1 ? `was evicted ${group.length} times` : 'was evicted'}: ${says.replace(/\.$/, '')}`,
+        about: group.map((each) => subjectOf('Pod', each.pod)),
+        ...(isNode ? { because: [node, ...group.flatMap((each) => staticComponent(each.pod))] } : {}),
         evidence: [`${which}: ${reason} ${humanDuration(agoMs)} ago: ${clipped(pod.status?.message ?? '')}`],
         remedy: isNode
           ? 'Set resource requests that match actual usage so that the scheduler spreads the pods, or add capacity to the node.'
           : 'Raise the limit named in the eviction message, or reduce the amount of data that the pod writes.',
         // It is a failure if a pod has no controller to replace it, or if its replacements keep exceeding the limit.
-        ...(fault.some((each) => workload(each.pod).kind === 'Pod') || (!isNode && fault.length >= repeatedMin) ? {} : { isRisk: true }),
+        ...(group.some((each) => workload(each.pod).kind === 'Pod') || (!isNode && group.length >= repeatedMin) ? {} : { isRisk: true }),
       }
     })
   },

@@ -30,13 +30,13 @@ export const imagePull: Check = {
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const waiting = (await activeContainers(cluster)).filter(({ status }) => reasons.has(status?.state?.waiting?.reason ?? ''))
-    const faults = grouped(waiting, ({ pod, container }) => `${subjectText(workload(pod))} ${container.name} ${container.image}`)
-    return Promise.all(faults.map((fault) => findingOf(cluster, fault, subjectText(workload(fault[0].pod)))))
+    const groups = grouped(waiting, ({ pod, container }) => `${subjectText(workload(pod))} ${container.name} ${container.image}`)
+    return Promise.all(groups.map((group) => findingOf(cluster, group, subjectText(workload(group[0].pod)))))
   },
 }
 
-async function findingOf(cluster: ClusterView, fault: readonly [PodContainer, ...PodContainer[]], owner: string): Promise<Finding> {
-  const [{ pod, container, status }, ...others] = fault
+async function findingOf(cluster: ClusterView, group: readonly [PodContainer, ...PodContainer[]], owner: string): Promise<Finding> {
+  const [{ pod, container, status }, ...others] = group
   const { reason = '', message = '' } = status?.state?.waiting ?? {}
   const pull = (await cluster.eventsOf(subjectOf('Pod', pod))).find((event) => event.reason === 'Failed' && event.message?.includes('pull'))
   const missing = (await unlessForbidden(missingPullSecrets(cluster, pod))) ?? []
@@ -44,10 +44,10 @@ async function findingOf(cluster: ClusterView, fault: readonly [PodContainer, ..
   const reported = message.includes(': ') || !pull?.message ? message : pull.message
   const secrets = (pod.spec?.imagePullSecrets ?? []).flatMap(({ name }) => name ?? [])
   const { why, remedy } = pullFailure(container.image ?? '', reported, secrets)
-  const isThere = container.imagePullPolicy === 'Always' && (await hasImage(cluster, pod, container.image ?? ''))
+  const isOnNode = container.imagePullPolicy === 'Always' && (await hasImage(cluster, pod, container.image ?? ''))
   return {
     cause: `image ${container.image} of ${owner} cannot be pulled: ${missing.length > 0 ? missingSecretsText(missing) + (await elsewhereText(cluster, missing)) : why}`,
-    about: fault.map((each) => subjectOf('Pod', each.pod)),
+    about: group.map((each) => subjectOf('Pod', each.pod)),
     because: manifestSubjects(pod),
     evidence: [
       `${podsText([pod, ...others.map((each) => each.pod)])}: container ${container.name} is waiting: ${reason}${reported ? `: ${pullText(reported)}` : ''}`,
@@ -55,7 +55,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [PodContainer, ..
     remedy:
       missing.length > 0
         ? 'Create the Secret with your credentials for the registry.'
-        : isThere
+        : isOnNode
           ? `Set imagePullPolicy: IfNotPresent. Node ${pod.spec?.nodeName} already has the image, but the policy Always forces a pull.`
           : remedy,
     commands: missing

@@ -11,7 +11,7 @@ import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
 
 /** Migrations and downloads can take several minutes. */
-const patienceMs = 5 * 60_000
+const reportAfterMs = 5 * 60_000
 /** A Service that is installed together with the pod exists after this time. */
 const unknownMs = 60_000
 
@@ -39,8 +39,8 @@ export const initBlocked: Check = {
       const log = await cluster.lastLines(each.pod, each.container.name)
       return { ...each, log, name: containerText(each, workload(each.pod)), service: await unknownService(cluster, each.pod, log) }
     })
-    const blocked = (await Promise.all(seen)).filter((each) => each.service || runsMs(each, cluster.nowMs) > patienceMs)
-    return Promise.all(grouped(blocked, ({ name }) => name).map((fault) => findingOf(cluster, fault)))
+    const blocked = (await Promise.all(seen)).filter((each) => each.service || runsMs(each, cluster.nowMs) > reportAfterMs)
+    return Promise.all(grouped(blocked, ({ name }) => name).map((group) => findingOf(cluster, group)))
   },
 }
 
@@ -49,8 +49,8 @@ function runsMs({ status }: PodContainer, nowMs: number): number {
   return startedAt ? nowMs - Date.parse(startedAt) : 0
 }
 
-async function findingOf(cluster: ClusterView, fault: readonly [Blocked, ...Blocked[]]): Promise<Finding> {
-  const [first, ...others] = fault
+async function findingOf(cluster: ClusterView, group: readonly [Blocked, ...Blocked[]]): Promise<Finding> {
+  const [first, ...others] = group
   const { pod, container, log, name, service } = first
   const command = [...(container.command ?? []), ...(container.args ?? [])].join(' ')
   const ran = humanDuration(runsMs(first, cluster.nowMs))
@@ -58,7 +58,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Blocked, ...Bloc
     cause: service
       ? `${name} is waiting for Service ${service}, which does not exist`
       : `${name} has been running for ${ran} and blocks the pod's other containers`,
-    about: fault.map((each) => subjectOf('Pod', each.pod)),
+    about: group.map((each) => subjectOf('Pod', each.pod)),
     because: await servicesBlamed(cluster, pod, [...log, command]),
     evidence: [
       `${podsText([pod, ...others.map((each) => each.pod)])}: waiting ${ran} for init container ${container.name}${command ? `, which runs: ${clipped(command)}` : ''}`,

@@ -103,27 +103,27 @@ function ofServices(
   if (!subjects[0] || probedPorts(container).some((port) => ports.includes(port))) return []
   // A container that declares several ports may log only one of them.
   if ((container.ports?.length ?? 0) > 1) return []
-  const verdict = mismatch(logs.flat(), ports, subjectText(subjects[0]))
-  if (!verdict) return []
-  const finding = { ...findingOf(owner, verdict), about: subjects, because: subjects }
+  const conclusion = mismatch(logs.flat(), ports, subjectText(subjects[0]))
+  if (!conclusion) return []
+  const finding = { ...findingOf(owner, conclusion), about: subjects, because: subjects }
   const hasFailingClient = servers.some(({ service }) => errorWords.has(service.metadata.name) || errorWords.has(service.spec?.clusterIP))
-  const isDeclared = container.ports?.some(({ containerPort }) => containerPort === verdict.otherPort)
-  if (!verdict.otherPort || isDeclared || hasFailingClient) return [finding]
+  const isDeclared = container.ports?.some(({ containerPort }) => containerPort === conclusion.otherPort)
+  if (!conclusion.otherPort || isDeclared || hasFailingClient) return [finding]
   // The server may also listen on the Service's port without logging it.
-  return secondProtocol.test(verdict.line) && ports.some((port) => mentions(container, port)) ? [] : [{ ...finding, isRisk: true }]
+  return secondProtocol.test(conclusion.line) && ports.some((port) => mentions(container, port)) ? [] : [{ ...finding, isRisk: true }]
 }
 
 async function ofProbes(cluster: ClusterView, { pods, owner, logs }: WorkloadLog, container: Container): Promise<readonly Finding[]> {
   const log = logs.flat()
-  const verdict = errorLine(log) ? undefined : mismatch(log, probedPorts(container), 'its probe')
-  if (!verdict) return []
+  const conclusion = errorLine(log) ? undefined : mismatch(log, probedPorts(container), 'its probe')
+  if (!conclusion) return []
   const [pod] = pods
   const status = pod.status?.containerStatuses?.[0]
   const events = await containerEvents(cluster, { pod, container, status })
   const answers = (['Startup', 'Readiness', 'Liveness'] as const).map((kind) => probeError(events, kind))
   if (answers.some((answer) => answer?.includes('statuscode'))) return []
   const about = pods.map((each) => subjectOf('Pod', each)).flatMap((subject) => [subject, specSubject(subject)])
-  return [{ ...findingOf(owner, verdict), about, isLatent: true }]
+  return [{ ...findingOf(owner, conclusion), about, isLatent: true }]
 }
 
 const findingOf = (owner: string, { why, remedy, line }: Mismatch): Omit<Finding, 'about'> => ({

@@ -13,7 +13,7 @@ export interface Failure {
   readonly importedVariables?: readonly string[]
 }
 
-/** A rule returns a verdict whose `why` continues "container main of Deployment shop/web fails: ". */
+/** A rule returns a conclusion whose `why` continues "container main of Deployment shop/web fails: ". */
 export type Rule = (failure: Failure, line: string) => Conclusion | undefined
 
 const linkName = ({ metadata }: Service): string => `${metadata.name?.toUpperCase().replaceAll('-', '_')}_PORT`

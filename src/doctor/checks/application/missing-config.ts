@@ -48,8 +48,8 @@ export const missingConfig: Check = {
     const missing = (await Promise.all(pods.map((pod) => missingOf(cluster, pod)))).flat()
     const workload = await workloadOf(cluster)
     const owners = (pods: readonly Missing[]) => [...new Set(pods.map(({ pod }) => subjectText(workload(pod))))]
-    const faults = grouped(missing, ({ pod, kind, name, key }) => `${kind} ${pod.metadata.namespace} ${name} ${key}`)
-    return Promise.all(faults.map((fault) => withSimulation(cluster, findingOf(fault, owners(fault)), fault[0], writerOf)))
+    const groups = grouped(missing, ({ pod, kind, name, key }) => `${kind} ${pod.metadata.namespace} ${name} ${key}`)
+    return Promise.all(groups.map((group) => withSimulation(cluster, findingOf(group, owners(group)), group[0], writerOf)))
   },
 }
 
@@ -80,8 +80,8 @@ async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missi
     if (!names.has(`${pod.metadata.namespace}/${name}`)) return [{ ...found, key: undefined }]
     if (keys.length === 0) return []
     const present = await (kind === 'secret' ? cluster.secretKeys(pod.metadata.namespace ?? '', name) : keysOf(cluster, pod, name))
-    const isThere = kind === 'secret' ? isNotReportedMissing(pod, name, reported) : (key: string) => present.includes(key)
-    return keys.filter((key) => !isThere(key)).map((key) => ({ ...found, key, present }))
+    const hasKey = kind === 'secret' ? isNotReportedMissing(pod, name, reported) : (key: string) => present.includes(key)
+    return keys.filter((key) => !hasKey(key)).map((key) => ({ ...found, key, present }))
   })
   // Several containers may need the same object or key.
   return grouped((await Promise.all(missing)).flat(), ({ kind, name, key }) => `${kind} ${name} ${key}`).map(([first]) => first)
@@ -113,19 +113,19 @@ function isNotReportedMissing({ metadata }: Pod, name: string, reported: readonl
     )
 }
 
-function findingOf(fault: readonly [Missing, ...Missing[]], owners: readonly string[]): Finding {
-  const [{ pod, kind, name, key, told }, ...others] = fault
+function findingOf(group: readonly [Missing, ...Missing[]], owners: readonly string[]): Finding {
+  const [{ pod, kind, name, key, told }, ...others] = group
   const namespace = pod.metadata.namespace ?? ''
   const object = `${kind === 'secret' ? 'Secret' : 'ConfigMap'} ${namespace}/${name}`
   const who = `${owners.slice(0, ownersMax).join(', ')}${owners.length > ownersMax ? ` and ${owners.length - ownersMax} more` : ''}`
   return {
     cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}`}, so ${who} cannot start`,
-    about: fault.map((each) => subjectOf('Pod', each.pod)),
+    about: group.map((each) => subjectOf('Pod', each.pod)),
     ...(name === rootCaConfigMap ? { because: controllerManagerSubjects } : {}),
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])} cannot start`, ...told.slice(0, 2).map(clipped)],
-    ...adviceOf(fault[0]),
+    ...adviceOf(group[0]),
     // The missing object does not block pods that are not scheduled yet.
-    ...(fault.every((each) => !each.pod.spec?.nodeName) ? { isRisk: true } : {}),
+    ...(group.every((each) => !each.pod.spec?.nodeName) ? { isRisk: true } : {}),
   }
 }
 

@@ -12,9 +12,9 @@ import { isCrashing } from './crash-loop.js'
 import { servicesBlamed } from './services-blamed.js'
 import { unknownService, unknownServiceAdvice } from './unknown-service.js'
 
-const patienceMs = 60_000
+const reportAfterMs = 60_000
 /** A container with a startup probe is expected to start slowly. */
-const startupPatienceMs = 5 * 60_000
+const startupReportAfterMs = 5 * 60_000
 
 interface Unready extends PodContainer {
   readonly name: string
@@ -40,13 +40,13 @@ export const notReady: Check = {
       const isStarting = seen.container.startupProbe !== undefined && !seen.status?.started
       const probe = isStarting ? seen.container.startupProbe : seen.container.readinessProbe
       const sinceMs = unreadySinceMs(seen)
-      const allowedMs = (isStarting ? startupPatienceMs : patienceMs) + (probe?.initialDelaySeconds ?? 0) * 1000
+      const allowedMs = (isStarting ? startupReportAfterMs : reportAfterMs) + (probe?.initialDelaySeconds ?? 0) * 1000
       if (sinceMs === undefined || cluster.nowMs - sinceMs < allowedMs) return []
       return [{ ...seen, probe, sinceMs, kind: isStarting ? 'Startup' : 'Readiness', name: containerText(seen, workload(seen.pod)) }]
     })
     const isCrash = await Promise.all(unready.map((each) => isCrashing(cluster, each)))
     const lasting = unready.filter((_, i) => !isCrash[i])
-    return Promise.all(grouped(lasting, ({ name, kind }) => `${name} ${kind}`).map((fault) => findingOf(cluster, fault)))
+    return Promise.all(grouped(lasting, ({ name, kind }) => `${name} ${kind}`).map((group) => findingOf(cluster, group)))
   },
 }
 
@@ -59,8 +59,8 @@ function unreadySinceMs(seen: PodContainer): number | undefined {
   return Math.max(Date.parse(startedAt), ready?.status === 'False' ? Date.parse(ready.lastTransitionTime ?? startedAt) : 0)
 }
 
-async function findingOf(cluster: ClusterView, fault: readonly [Unready, ...Unready[]]): Promise<Finding> {
-  const [first, ...others] = fault
+async function findingOf(cluster: ClusterView, group: readonly [Unready, ...Unready[]]): Promise<Finding> {
+  const [first, ...others] = group
   const { pod, container, probe, kind, name, sinceMs } = first
   const answer = probeError(await containerEvents(cluster, first), kind)
   const log = await cluster.lastLines(pod, container.name)
@@ -75,7 +75,7 @@ async function findingOf(cluster: ClusterView, fault: readonly [Unready, ...Unre
       : ''
   return {
     cause: `${name} ${which}${why}`,
-    about: fault.map((each) => subjectOf('Pod', each.pod)),
+    about: group.map((each) => subjectOf('Pod', each.pod)),
     because: await servicesBlamed(cluster, pod, log),
     evidence: [
       `${podsText([pod, ...others.map((each) => each.pod)])}: running, but not ready for ${humanDuration(cluster.nowMs - sinceMs)}`,

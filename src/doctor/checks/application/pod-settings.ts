@@ -68,14 +68,16 @@ async function findingsOf(
     const lines = [...(await failingLog(cluster, pod, container.name)), ...runtimeErrors(pod, container)]
     const importedVariables = lines.length > 0 ? await importedBy(cluster, pod, container) : []
     for (const line of lines.slice(-linesMax).reverse()) {
-      const [verdict] = [...specRules, ...addressRules].flatMap((rule) => rule({ pod, container, services, importedVariables }, line) ?? [])
-      if (!verdict) continue
+      const [conclusion] = [...specRules, ...addressRules].flatMap(
+        (rule) => rule({ pod, container, services, importedVariables }, line) ?? [],
+      )
+      if (!conclusion) continue
       const finding: Finding = {
-        cause: `container ${container.name} of ${owner} fails: ${verdict.why}`,
+        cause: `container ${container.name} of ${owner} fails: ${conclusion.why}`,
         about: pods.map((each) => subjectOf('Pod', each)).flatMap((subject) => [subject, specSubject(subject)]),
         evidence: [podsText(pods), `log: ${clipped(line)}`],
-        remedy: verdict.remedy,
-        commands: verdict.commands,
+        remedy: conclusion.remedy,
+        commands: conclusion.commands,
         confidence: 'likely',
         isLatent: true,
       }

@@ -6,7 +6,7 @@ import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 
 /** Load balancers take a minute or two to register a new target. */
-const patienceMs = 3 * 60_000
+const reportAfterMs = 3 * 60_000
 
 interface Gated {
   readonly pod: Pod
@@ -29,11 +29,11 @@ export const readinessGate: Check = {
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const gated = (await cluster.list(resources.pods)).filter(isActivePod).flatMap((pod) => gatesOf(pod, cluster.nowMs))
-    return grouped(gated, ({ pod, gate, says }) => `${subjectText(workload(pod))} ${gate} ${says === undefined}`).map((fault) => {
-      const [{ pod, gate, says, waitsMs }, ...others] = fault
+    return grouped(gated, ({ pod, gate, says }) => `${subjectText(workload(pod))} ${gate} ${says === undefined}`).map((group) => {
+      const [{ pod, gate, says, waitsMs }, ...others] = group
       return {
         cause: `${subjectText(workload(pod))} is not ready: its readiness gate ${gate} ${says === undefined ? 'has never been set' : 'is not True'}`,
-        about: fault.map((each) => subjectOf('Pod', each.pod)),
+        about: group.map((each) => subjectOf('Pod', each.pod)),
         evidence: [
           `${podsText([pod, ...others.map((each) => each.pod)])}: all containers have been ready for ${humanDuration(waitsMs)}`,
           ...(says ? [`${gate}: ${says}`] : []),
@@ -49,7 +49,7 @@ function gatesOf(pod: Pod, nowMs: number): readonly Gated[] {
   const conditions = new Map(pod.status?.conditions?.map((condition) => [condition.type, condition]))
   const ready = conditions.get('ContainersReady')
   const waitsMs = nowMs - Date.parse(ready?.lastTransitionTime ?? pod.metadata.creationTimestamp ?? '')
-  if (ready?.status !== 'True' || waitsMs < patienceMs) return []
+  if (ready?.status !== 'True' || waitsMs < reportAfterMs) return []
   return (pod.spec?.readinessGates ?? []).flatMap(({ conditionType: gate }) => {
     const { status, reason, message } = conditions.get(gate) ?? {}
     if (status === 'True') return []

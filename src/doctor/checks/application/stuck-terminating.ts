@@ -10,7 +10,7 @@ import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
 
 /** The time allowed after the grace period for unmounting volumes and running finalizers. */
-const patienceMs = 60_000
+const reportAfterMs = 60_000
 
 interface Stuck {
   readonly pod: Pod
@@ -32,13 +32,13 @@ export const stuckTerminating: Check = {
     commands: ['kubectl get pod POD -n NAMESPACE -o yaml', 'kubectl get nodes'],
   },
   async run(cluster) {
-    const pods = (await cluster.list(resources.pods)).filter((pod) => lateMs(pod, cluster.nowMs) > patienceMs)
+    const pods = (await cluster.list(resources.pods)).filter((pod) => lateMs(pod, cluster.nowMs) > reportAfterMs)
     if (pods.length === 0) return []
     const nodes = new Map((await cluster.list(resources.nodes)).map((node) => [node.metadata.name, node]))
     const workload = await workloadOf(cluster)
     const stuck = pods.map((pod) => stuckOf(pod, nodes))
-    const faults = grouped(stuck, ({ pod, finalizers, lostNode }) => finalizers || lostNode || subjectText(workload(pod)))
-    return Promise.all(faults.map((fault) => findingOf(cluster, fault, workload(fault[0].pod))))
+    const groups = grouped(stuck, ({ pod, finalizers, lostNode }) => finalizers || lostNode || subjectText(workload(pod)))
+    return Promise.all(groups.map((group) => findingOf(cluster, group, workload(group[0].pod))))
   },
 }
 
@@ -57,12 +57,12 @@ function stuckOf(pod: Pod, nodes: ReadonlyMap<string | undefined, Node>): Stuck 
   return { pod, finalizers: '', lostNode: isNodeReady ? undefined : name, isNodeGone: !nodes.has(name) }
 }
 
-async function findingOf(cluster: ClusterView, fault: readonly [Stuck, ...Stuck[]], owner: Subject): Promise<Finding> {
-  const [{ pod, finalizers, lostNode, isNodeGone }, ...others] = fault
+async function findingOf(cluster: ClusterView, group: readonly [Stuck, ...Stuck[]], owner: Subject): Promise<Finding> {
+  const [{ pod, finalizers, lostNode, isNodeGone }, ...others] = group
   const { name, namespace } = pod.metadata
   const which = podsText([pod, ...others.map((each) => each.pod)])
   const late = `still terminating ${humanDuration(lateMs(pod, cluster.nowMs))} after the grace period ended`
-  const common = { about: fault.map((each) => subjectOf('Pod', each.pod)), evidence: [`${which}: ${late}`] }
+  const common = { about: group.map((each) => subjectOf('Pod', each.pod)), evidence: [`${which}: ${late}`] }
   const force = sh`kubectl delete pod ${name} -n ${namespace} --force`
   if (finalizers)
     return {

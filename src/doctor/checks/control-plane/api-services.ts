@@ -39,14 +39,14 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
   const backend = service && (await backendOf(cluster, { namespace, name, port }))
   const { reason = '', message = '' } = findCondition(api, 'Available') ?? {}
   const uses = group.endsWith('metrics.k8s.io') ? 'kubectl top and autoscalers have no metrics' : 'its objects cannot be read'
-  const isSimulated = !backend?.fault && blamesSimulation(message)
+  const isSimulated = !backend?.problem && blamesSimulation(message)
   const why = isSimulated ? `the pods of Service ${namespace}/${name} are simulated` : `${name} is not responding`
   return {
-    cause: `API ${group}/${version} is unavailable, so ${uses}: ${backend?.fault ?? why}`,
+    cause: `API ${group}/${version} is unavailable, so ${uses}: ${backend?.problem ?? why}`,
     about: [subjectOf('APIService', api)],
     because: backend?.because ?? [],
     evidence: [`${reason}: ${message}`, 'namespaces cannot be deleted while this API is unavailable'],
-    ...(backend?.fault?.endsWith('does not exist')
+    ...(backend?.problem?.endsWith('does not exist')
       ? { remedy: 'If the add-on was uninstalled, delete its APIService.', commands: [sh`kubectl delete apiservice ${api.metadata.name}`] }
       : {
           remedy: isSimulated

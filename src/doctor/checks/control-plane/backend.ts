@@ -16,7 +16,7 @@ export interface BackendName {
 
 export interface Backend {
   /** The reason why the backend cannot respond, such as "Service policy/webhook does not exist". Undefined if it looks healthy. */
-  readonly fault: string | undefined
+  readonly problem: string | undefined
   /** The Service, its pods and their workloads. */
   readonly because: readonly Subject[]
   /** False if the Service exists, but does not forward the port to pods that it selects. */
@@ -31,16 +31,20 @@ export async function backendOf(cluster: ClusterView, { namespace, name, port }:
   const scope = `namespaces/${encodeURIComponent(namespace)}`
   const service = await readObject<Service>(cluster, `/api/v1/${scope}/services/${encodeURIComponent(name)}`)
   if (!service)
-    return { fault: `${called} does not exist${await similarServiceText(cluster, namespace, name)}`, because: [subject], leadsToPods: true }
+    return {
+      problem: `${called} does not exist${await similarServiceText(cluster, namespace, name)}`,
+      because: [subject],
+      leadsToPods: true,
+    }
   const { type, ports = [], selector = {} } = service.spec ?? {}
-  if (type === 'ExternalName') return { fault: undefined, because: [subject], leadsToPods: false }
+  if (type === 'ExternalName') return { problem: undefined, because: [subject], leadsToPods: false }
   const because = [subject, ...(await behind(cluster, namespace, selector))]
   if (!ports.some((each) => each.port === port))
-    return { fault: `${called} has no port ${port}, only ${ports.map((each) => each.port).join(', ')}`, because, leadsToPods: false }
+    return { problem: `${called} has no port ${port}, only ${ports.map((each) => each.port).join(', ')}`, because, leadsToPods: false }
   const isServed = (await slicesOf(cluster, service)).some(({ endpoints }) =>
     endpoints?.some(({ conditions }) => conditions?.ready !== false),
   )
-  return { fault: isServed ? undefined : `${called} has no ready pods`, because, leadsToPods: selectsPods(service) }
+  return { problem: isServed ? undefined : `${called} has no ready pods`, because, leadsToPods: selectsPods(service) }
 }
 
 async function behind(cluster: ClusterView, namespace: string, labels: Readonly<Record<string, string>>): Promise<readonly Subject[]> {

@@ -52,10 +52,10 @@ async function notConverted(cluster: ClusterView, definition: CustomResourceDefi
   const backend = await backendOf(cluster, { namespace, name, port })
   if (await isSkippedBackend(cluster, backend)) return undefined
   const simulated = await simulationProblem(cluster, { namespace, name, port }, backend)
-  const fault = simulated?.fault ?? backend.fault
-  if (!fault) return undefined
+  const problem = simulated?.problem ?? backend.problem
+  if (!problem) return undefined
   return {
-    cause: `objects of ${definition.metadata.name} cannot be converted between versions: ${fault}`,
+    cause: `objects of ${definition.metadata.name} cannot be converted between versions: ${problem}`,
     about: [subjectOf('CustomResourceDefinition', definition)],
     because: backend.because,
     evidence: [`conversion webhook: Service ${namespace}/${name}`, `versions: ${versions.map((each) => each.name).join(', ')}`],

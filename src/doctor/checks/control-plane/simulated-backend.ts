@@ -8,7 +8,7 @@ import { visible } from '../../visible.js'
 import type { Backend, BackendName } from './backend.js'
 
 export interface SimulationProblem {
-  readonly fault: string
+  readonly problem: string
   readonly remedy: string
 }
 
@@ -36,12 +36,12 @@ export async function simulationProblem(
   { namespace, name, port }: BackendName,
   backend: Backend,
 ): Promise<SimulationProblem | undefined> {
-  if (backend.fault || !backend.leadsToPods || !(await isSimulatedBackend(cluster, backend))) return undefined
+  if (backend.problem || !backend.leadsToPods || !(await isSimulatedBackend(cluster, backend))) return undefined
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/services/https:${encodeURIComponent(name)}:${port}/proxy/`
   const [, address] = /ECONNREFUSED ([\d.]+:\d+)/.exec((await cluster.fromKubelet(path))?.body ?? '') ?? []
   if (!address) return undefined
   return {
-    fault: `the pods of Service ${namespace}/${name} are simulated, and nothing listens on ${address} in their place`,
+    problem: `the pods of Service ${namespace}/${name} are simulated, and nothing listens on ${address} in their place`,
     remedy: `Run the webhook server on ${address}, and put its CA in the caBundle. ${blockedBySimulationAdvice}`,
   }
 }

@@ -41,7 +41,7 @@ export async function loggedRejection(cluster: ClusterView, behind: readonly Sub
 }
 
 export interface CertificateProblem {
-  readonly fault: string
+  readonly problem: string
   readonly remedy: string
 }
 
@@ -49,18 +49,18 @@ export interface CertificateProblem {
 export function certificateProblem(error: string): CertificateProblem | undefined {
   if (/certificate has expired|certificate is not yet valid/.test(error))
     return {
-      fault: 'the certificate of its server has expired or is not valid yet',
+      problem: 'the certificate of its server has expired or is not valid yet',
       remedy: "Renew the webhook's serving certificate, and restart its pods.",
     }
   if (/certificate is (not )?valid for|certificate relies on legacy Common Name|certificate's altnames/.test(error))
     return {
-      fault: 'the certificate of its server is not valid for the name that the API server calls',
+      problem: 'the certificate of its server is not valid for the name that the API server calls',
       remedy:
         'Reissue the serving certificate with that name as a subject alternative name. For a Service, the name is NAME.NAMESPACE.svc.',
     }
   if (/unknown authority|self.signed certificate|unable to verify the first certificate|certificate signature failure/.test(error))
     return {
-      fault: 'its caBundle does not contain the CA that signed the certificate of its server',
+      problem: 'its caBundle does not contain the CA that signed the certificate of its server',
       remedy:
         'Set clientConfig.caBundle to the CA of the serving certificate. If the certificate was just replaced, restart the pods of the webhook so that they load it.',
     }

@@ -34,7 +34,7 @@ interface Configured {
 }
 
 interface Unhealthy extends Configured {
-  readonly fault: string
+  readonly problem: string
   readonly because: readonly Subject[]
   readonly remedy?: string
   readonly logged?: string
@@ -64,7 +64,7 @@ export const webhooks: Check = {
     const unhealthy = await unhealthyOf(cluster, await configured(cluster))
     const together = grouped(
       unhealthy,
-      ({ configuration, webhook, fault }) => `${subjectText(configuration)} ${webhook.failurePolicy} ${fault}`,
+      ({ configuration, webhook, problem }) => `${subjectText(configuration)} ${webhook.failurePolicy} ${problem}`,
     )
     return Promise.all(together.map((group) => findingOf(cluster, group)))
   },
@@ -106,7 +106,7 @@ async function isolated(cluster: ClusterView, each: Configured, { because }: Bac
   if (!policies) return []
   const remedy = "Add an ingress rule without peers for the webhook's port."
   const isDoubtful = !noConnection.test(each.call?.error ?? '')
-  return [{ ...each, fault: `no ingress rule of ${policies} admits the API server`, because: [], remedy, isDoubtful }]
+  return [{ ...each, problem: `no ingress rule of ${policies} admits the API server`, because: [], remedy, isDoubtful }]
 }
 
 async function unhealthyOf(cluster: ClusterView, all: readonly Configured[]): Promise<readonly Unhealthy[]> {
@@ -127,28 +127,28 @@ async function unhealthyOf(cluster: ClusterView, all: readonly Configured[]): Pr
     if (found.length > 0 && each.webhook.clientConfig.caBundle) return found
     const simulated = await simulationProblem(cluster, { namespace, name, port }, backend)
     if (!simulated) return found
-    const fault = each.webhook.clientConfig.caBundle ? simulated.fault : `its caBundle is empty, ${simulated.fault}`
-    return [{ ...each, ...simulated, fault, because: [], isLasting: true }]
+    const problem = each.webhook.clientConfig.caBundle ? simulated.problem : `its caBundle is empty, ${simulated.problem}`
+    return [{ ...each, ...simulated, problem, because: [], isLasting: true }]
   })
   return (await Promise.all(unhealthy)).flat()
 }
 
 async function problemsOf(cluster: ClusterView, each: Configured, backend: Backend): Promise<readonly Unhealthy[]> {
-  if (backend.fault) return [{ ...each, fault: backend.fault, because: backend.because }]
+  if (backend.problem) return [{ ...each, problem: backend.problem, because: backend.because }]
   const { caBundle } = each.webhook.clientConfig
-  const fault = caBundleProblem(caBundle, cluster.nowMs)
-  if (fault) {
+  const problem = caBundleProblem(caBundle, cluster.nowMs)
+  if (problem) {
     const isSimulated = !caBundle && backend.leadsToPods && (await isSimulatedBackend(cluster, backend))
-    return [{ ...each, fault, because: [], remedy: isSimulated ? simulatedInjectorRemedy : caBundleRemedy }]
+    return [{ ...each, problem, because: [], remedy: isSimulated ? simulatedInjectorRemedy : caBundleRemedy }]
   }
   const rejected = rejectedCertificate(each)
   const logged = rejected.length > 0 ? undefined : await loggedRejection(cluster, backend.because, each.changed)
-  if (logged) return [{ ...each, fault: loggedProblem, because: [], remedy: caBundleRemedy, logged, isDoubtful: true }]
+  if (logged) return [{ ...each, problem: loggedProblem, because: [], remedy: caBundleRemedy, logged, isDoubtful: true }]
   return rejected.length > 0 ? rejected : isolated(cluster, each, backend)
 }
 
 async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Unhealthy[]]): Promise<Finding> {
-  const [{ configuration, webhook, fault, because, remedy, call, logged, isYoung, isFromEvent, isDoubtful, isLasting }] = group
+  const [{ configuration, webhook, problem, because, remedy, call, logged, isYoung, isFromEvent, isDoubtful, isLasting }] = group
   const namespaces = await cluster.list(resources.namespaces)
   const home = namespaces.find(({ metadata }) => metadata.name === webhook.clientConfig.service?.namespace)
   const isIgnored = webhook.failurePolicy === 'Ignore'
@@ -160,7 +160,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Un
   const wildcards = subresourceWildcards(all)
   const target = [configuration.kind.toLowerCase(), configuration.name]
   return {
-    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}${wildcards.length > 0 ? ', including subresources such as binding and eviction' : ''}: ${fault}${isDeadlock ? ', and the webhook blocks the creation of its own pods' : ''}`,
+    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}${wildcards.length > 0 ? ', including subresources such as binding and eviction' : ''}: ${problem}${isDeadlock ? ', and the webhook blocks the creation of its own pods' : ''}`,
     // The second subject keeps the finding in a report on the webhook's own namespace.
     about: [configuration, ...(home ? [{ kind: 'Webhook', namespace: home.metadata.name ?? '', name: webhook.name }] : [])],
     because: because.filter(({ kind }) => !isDeadlock || kind !== 'Deployment'),

@@ -12,7 +12,7 @@ import { admits } from './peer-selectors.js'
 import { allowedTrafficSubject, coversPort, type Direction, policiesFor, policiesText } from './policies.js'
 import { labelsText, type ServiceWithPods } from './services.js'
 
-/** Returns a verdict if policies keep the client from every pod of the Service. Without a port, any port of the Service counts. */
+/** Returns a conclusion if policies keep the client from every pod of the Service. Without a port, any port of the Service counts. */
 export type BlockedPath = (client: Pod, server: ServiceWithPods, port?: number) => Conclusion | undefined
 
 /** Labels that controllers add to each pod or revision do not identify a workload. */

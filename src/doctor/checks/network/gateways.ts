@@ -27,16 +27,16 @@ export const gateways: Check = {
     if (all.length === 0) return []
     const classes = await gatewayObjects<GatewayClass>(cluster.list, 'gatewayclasses')
     const findings = all.map(async (gateway): Promise<Finding[]> => {
-      const verdict = classProblem(gateway, classes) ?? (await certificateProblem(cluster, gateway)) ?? reportedProblem(gateway)
-      if (!verdict) return []
+      const conclusion = classProblem(gateway, classes) ?? (await certificateProblem(cluster, gateway)) ?? reportedProblem(gateway)
+      if (!conclusion) return []
       const subject = subjectOf('Gateway', gateway)
       const finding: Finding = {
-        cause: `${subjectText(subject)} is not ready: ${verdict.why}`,
+        cause: `${subjectText(subject)} is not ready: ${conclusion.why}`,
         about: [subject],
-        because: verdict.because ?? [],
+        because: conclusion.because ?? [],
         evidence: [`gatewayClassName: ${gateway.spec?.gatewayClassName}`, ...failedConditions(gateway)],
-        remedy: verdict.remedy,
-        commands: verdict.commands,
+        remedy: conclusion.remedy,
+        commands: conclusion.commands,
       }
       return [finding]
     })

@@ -49,11 +49,11 @@ const portText = ({ port }: IngressServiceBackend) => (port?.name ? `"${port.nam
 function findingOf({ ingress, backend }: Backend, service: Service | undefined): Finding {
   const { namespace, name } = ingress.metadata
   const ports = (service?.spec?.ports ?? []).map((port) => (port.name ? `${port.port} (${port.name})` : `${port.port}`)).join(', ')
-  const fault = service
+  const problem = service
     ? `port ${portText(backend)} of Service ${backend.name}, which ${ports ? `exposes only ${ports}` : 'has no ports'}`
     : `Service ${backend.name}, which does not exist`
   return {
-    cause: `Ingress ${namespace}/${name} routes to ${fault}`,
+    cause: `Ingress ${namespace}/${name} routes to ${problem}`,
     about: [subjectOf('Ingress', ingress)],
     evidence: [hostsText(ingress)],
     remedy: service ? 'Correct the port.' : `Create the Service in namespace ${namespace}, or correct the name.`,

@@ -45,21 +45,21 @@ export const networkPolicyIngress: Check = {
       if (!proxy) return []
       return backendsOf(ingress).flatMap(({ name }) => {
         const server = servers.get(`${ingress.metadata.namespace}/${name}`)
-        const verdict = server && others.every((pod) => blockedPath(pod, server)) ? blockedPath(proxy, server) : undefined
-        return server && verdict
-          ? [{ ingress: subjectOf('Ingress', ingress), service: subjectOf('Service', server.service), proxy, verdict }]
+        const conclusion = server && others.every((pod) => blockedPath(pod, server)) ? blockedPath(proxy, server) : undefined
+        return server && conclusion
+          ? [{ ingress: subjectOf('Ingress', ingress), service: subjectOf('Service', server.service), proxy, conclusion }]
           : []
       })
     })
     return grouped(blocked, ({ service }) => subjectText(service)).map((group): Finding => {
-      const [{ ingress, service, proxy, verdict }] = group
+      const [{ ingress, service, proxy, conclusion }] = group
       return {
-        cause: `the controller of ${subjectText(ingress)} cannot reach ${subjectText(service)}: ${verdict.why}`,
+        cause: `the controller of ${subjectText(ingress)} cannot reach ${subjectText(service)}: ${conclusion.why}`,
         about: group.map((each) => each.ingress),
-        because: [service, ...(verdict.because ?? [])],
+        because: [service, ...(conclusion.because ?? [])],
         evidence: [`ingress controller: ${podsText([proxy])}`],
-        remedy: verdict.remedy,
-        commands: verdict.commands,
+        remedy: conclusion.remedy,
+        commands: conclusion.commands,
         confidence: 'likely',
       }
     })

@@ -28,7 +28,7 @@ interface Scene {
   readonly services: ReadonlyMap<string | undefined, Service>
   readonly servers: ReadonlyMap<string, ServiceWithPods>
   readonly blockedPath: BlockedPath
-  /** The verdicts on unknown names, by namespace and host. Many workloads have the same optional address. */
+  /** The conclusions on unknown names, by namespace and host. Many workloads have the same optional address. */
   readonly missing: Map<string, Promise<Conclusion | undefined>>
 }
 
@@ -77,20 +77,20 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
   const targets: readonly Target[] = [...suspects, ...logged]
   for (const target of targets) {
     // The checks of failing pods report an unknown name in the log themselves.
-    const verdict =
+    const conclusion =
       existingService(pod, target, scene) ??
       withoutLocalEndpoint(pods, target, scene) ??
       (hasError ? ownPod(pod, target, lines, scene) : undefined) ??
       (isReady || !unresolved.includes(target.host) ? await missingService(pod, target, scene) : undefined)
-    if (!verdict) continue
+    if (!conclusion) continue
     const error = errorLine(lines)
     const finding: Finding = {
-      cause: `${owner} cannot reach ${target.host}${target.port ? `:${target.port}` : ''}${target.setting ? ` (${target.setting})` : ''}: ${verdict.why}`,
+      cause: `${owner} cannot reach ${target.host}${target.port ? `:${target.port}` : ''}${target.setting ? ` (${target.setting})` : ''}: ${conclusion.why}`,
       about: pods.flatMap((each) => [connectionsSubject(each), ...(isReady ? [] : [subjectOf('Pod', each)])]),
-      because: [...(verdict.because ?? []), specSubject(subjectOf('Pod', pod)), lookupsSubject(pod)],
+      because: [...(conclusion.because ?? []), specSubject(subjectOf('Pod', pod)), lookupsSubject(pod)],
       evidence: [podsText(pods), ...(error ? [`log: ${error}`] : [])],
-      remedy: verdict.remedy,
-      commands: verdict.commands,
+      remedy: conclusion.remedy,
+      commands: conclusion.commands,
       confidence: 'likely',
       // Without an error, the application may not use the variable.
       ...(isReady ? (hasSymptom ? {} : { isRisk: true }) : { isLatent: true }),

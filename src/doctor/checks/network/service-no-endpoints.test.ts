@@ -8,8 +8,12 @@ import { serviceOf } from './testdata/objects.js'
 let patient: Patient
 beforeAll(async () => {
   patient = await startPatient()
-  const faults = { fine: {}, broken: { 'sim.quorate.dev/image-pull-error': 'not found' }, slow: { 'sim.quorate.dev/ready-after': '1h' } }
-  for (const [name, annotations] of Object.entries(faults)) {
+  const annotationsByName = {
+    fine: {},
+    broken: { 'sim.quorate.dev/image-pull-error': 'not found' },
+    slow: { 'sim.quorate.dev/ready-after': '1h' },
+  }
+  for (const [name, annotations] of Object.entries(annotationsByName)) {
     await patient.client.resource(resources.deployments).create(deploymentOf(name, 2, { annotations }))
     await patient.client.resource(resources.services).create(serviceOf(name, { publishNotReadyAddresses: name === 'slow' }))
   }

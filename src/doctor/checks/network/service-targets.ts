@@ -31,19 +31,19 @@ export const serviceTargets: Check = {
     )
     const findings = manual.map(async (service): Promise<Finding[]> => {
       const isAlias = service.spec?.type === 'ExternalName'
-      const verdict = await (isAlias ? brokenAlias(cluster, service) : unmatchedPort(cluster, service))
-      if (!verdict) return []
+      const conclusion = await (isAlias ? brokenAlias(cluster, service) : unmatchedPort(cluster, service))
+      if (!conclusion) return []
       const subject = subjectOf('Service', service)
       const finding: Finding = {
-        cause: `${subjectText(subject)} leads nowhere: ${verdict.why}`,
+        cause: `${subjectText(subject)} leads nowhere: ${conclusion.why}`,
         about: [subject],
         evidence: [
           isAlias
             ? 'DNS returns externalName as a CNAME record'
             : 'the Service has no selector, and its ports are matched to endpoints by name',
         ],
-        remedy: verdict.remedy,
-        commands: verdict.commands ?? [kubectlOn('edit', subject)],
+        remedy: conclusion.remedy,
+        commands: conclusion.commands ?? [kubectlOn('edit', subject)],
       }
       return [finding]
     })

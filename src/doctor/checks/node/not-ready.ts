@@ -25,7 +25,7 @@ const silentRemedy = 'Check that the host is running and can reach the API serve
 interface Unhealthy {
   readonly node: Node
   /** Undefined if the kubelet has stopped reporting. */
-  readonly fault: KubeletProblem | undefined
+  readonly problem: KubeletProblem | undefined
   readonly silentMs: number
   readonly seen: string
 }
@@ -46,7 +46,10 @@ export const nodeNotReady: Check = {
     const unhealthy = nodes.flatMap((node) => unhealthyOf(cluster, node, silence) ?? [])
     // A few nodes are reported separately, because their causes may differ. Many nodes, or several in one zone, probably share a cause.
     const isOneByOne = (node: Node) => !zoneOf(node) && unhealthy.length <= separateMax
-    const together = grouped(unhealthy, ({ node, fault }) => `${fault?.says ?? ''} ${isOneByOne(node) ? node.metadata.name : zoneOf(node)}`)
+    const together = grouped(
+      unhealthy,
+      ({ node, problem }) => `${problem?.says ?? ''} ${isOneByOne(node) ? node.metadata.name : zoneOf(node)}`,
+    )
     return together.map((group) => findingOf(cluster, group, nodes))
   },
 }
@@ -82,32 +85,32 @@ function unhealthyOf({ nowMs }: ClusterView, node: Node, { msOf, isUnwatched }: 
     if (!ready && isYoung) return undefined
     const silentMs = leaseMs ?? nowMs - Date.parse(ready?.lastHeartbeatTime ?? node.metadata.creationTimestamp ?? '')
     const said = ready ? `Ready is Unknown (${ready.reason ?? ''}): ${ready.message ?? ''}` : 'the kubelet has never reported a status'
-    return { node, silentMs, fault: undefined, seen: `Node ${name}: ${said}${renewed}` }
+    return { node, silentMs, problem: undefined, seen: `Node ${name}: ${said}${renewed}` }
   }
   if (ready.status === 'True') {
     if (!isUnwatched || leaseMs === undefined || leaseMs < unmarkedMs) return undefined
     const seen = `Node ${name} is still marked Ready because no kube-controller-manager is active${renewed}`
-    return { node, silentMs: leaseMs, fault: undefined, seen }
+    return { node, silentMs: leaseMs, problem: undefined, seen }
   }
   const message = ready.message ?? ''
   if (isYoung || lacksOnlyNetwork.test(message)) return undefined
-  const fault = kubeletProblems.find(({ says }) => says.test(message)) ?? otherProblem
-  return { node, fault, silentMs: 0, seen: `Node ${name}: ${message || ready.reason || 'Ready is False'}` }
+  const problem = kubeletProblems.find(({ says }) => says.test(message)) ?? otherProblem
+  return { node, problem, silentMs: 0, seen: `Node ${name}: ${message || ready.reason || 'Ready is False'}` }
 }
 
 function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Unhealthy[]], all: readonly Node[]): Finding {
-  const [{ node, fault, silentMs }] = group
+  const [{ node, problem, silentMs }] = group
   const unhealthy = group.map((each) => each.node)
   const which = `${nodesText(unhealthy)}${zoneText(unhealthy, all)}`
   return {
-    cause: fault
-      ? fault.cause(which)
+    cause: problem
+      ? problem.cause(which)
       : `${unhealthy.length === 1 ? `${which} has not reported for ${humanDuration(silentMs)}` : `${which} have stopped reporting`}: the host is powered off, the network is down, or the kubelet has stopped`,
     about: unhealthy.map((each) => subjectOf('Node', each)),
     // A control plane node's kubelet reports to the local API server (kubeadm's ControlPlaneKubeletLocalMode).
     because: unhealthy.flatMap(({ metadata: { name: node = '' } }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
     evidence: group.slice(0, evidenceMax).map(({ seen }) => seen),
-    ...onNode(cluster, node, fault?.remedy ?? silentRemedy, sh`journalctl -u ${fault?.service ?? 'kubelet'} -n 50 --no-pager`),
+    ...onNode(cluster, node, problem?.remedy ?? silentRemedy, sh`journalctl -u ${problem?.service ?? 'kubelet'} -n 50 --no-pager`),
   }
 }
 

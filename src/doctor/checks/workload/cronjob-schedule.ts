@@ -40,17 +40,17 @@ export const cronJobSchedule: Check = {
       const schedule = scheduleOf(cronJob)
       if (!schedule || cronJob.spec?.suspend) return []
       const runs = jobs.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === cronJob.metadata.uid))
-      const verdict = verdictOf(cronJob, schedule, runs, cluster.nowMs)
-      if (!verdict) return []
+      const conclusion = conclusionOf(cronJob, schedule, runs, cluster.nowMs)
+      if (!conclusion) return []
       const subject = subjectOf('CronJob', cronJob)
       const { lastScheduleTime = 'never', lastSuccessfulTime = 'never' } = cronJob.status ?? {}
       const finding: Finding = {
-        cause: `${subjectText(subject)} ${verdict.why}`,
+        cause: `${subjectText(subject)} ${conclusion.why}`,
         about: [subject],
         because: [subject, ...runs.map((job) => subjectOf('Job', job)), ...runs.flatMap(podsOf).map((pod) => subjectOf('Pod', pod))],
         evidence: [`last scheduled: ${lastScheduleTime}, last successful: ${lastSuccessfulTime}`],
-        remedy: verdict.remedy,
-        commands: verdict.commands ?? [kubectlOn('edit', subject)],
+        remedy: conclusion.remedy,
+        commands: conclusion.commands ?? [kubectlOn('edit', subject)],
         confidence: 'likely',
       }
       return [finding]
@@ -68,7 +68,7 @@ function scheduleOf({ spec }: CronJob): Schedule | undefined {
   }
 }
 
-function verdictOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], nowMs: number): Conclusion | undefined {
+function conclusionOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], nowMs: number): Conclusion | undefined {
   const { spec, status } = cronJob
   /** Returns when the `count`th run was due after the given time and the last change to the spec. */
   const dueMs = (count: number, since = '') => {
@@ -79,8 +79,8 @@ function verdictOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], n
   }
   const { lastScheduleTime, lastSuccessfulTime } = status ?? {}
   const deadline = spec?.startingDeadlineSeconds ?? safeDeadlineSeconds
-  const patienceMs = deadline > 0 && lastScheduleTime ? missedOnceMs : graceMs
-  if (deadline < safeDeadlineSeconds && !status?.active?.length && nowMs - dueMs(1, lastScheduleTime) > patienceMs)
+  const reportAfterMs = deadline > 0 && lastScheduleTime ? missedOnceMs : graceMs
+  if (deadline < safeDeadlineSeconds && !status?.active?.length && nowMs - dueMs(1, lastScheduleTime) > reportAfterMs)
     return {
       why: `misses its runs: startingDeadlineSeconds is ${deadline}, which leaves the controller no time to start a Job`,
       remedy: 'Allow more time for a start.',

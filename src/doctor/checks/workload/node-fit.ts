@@ -54,12 +54,12 @@ export function misfitOf(
       commands: [sh`kubectl describe pv ${names}`],
     }
   }
-  const refusal = ({ node }: NodeRoom) => untoleratedTaint(onPurpose(node), spec.tolerations, effects)
-  const open = near.filter((each) => !refusal(each))
+  const blockingTaint = ({ node }: NodeRoom) => untoleratedTaint(onPurpose(node), spec.tolerations, effects)
+  const open = near.filter((each) => !blockingTaint(each))
   if (open.length > 0) return misfitInSize(pod, open)
-  const taints = [...new Set(near.map(refusal).map(taintText))].slice(0, 3)
+  const taints = [...new Set(near.map(blockingTaint).map(taintText))].slice(0, 3)
   return {
-    why: `it does not tolerate the ${taints.length === 1 ? 'taint' : 'taints'} ${taints.join(', ')} on ${nodesText(near)}${nearTolerationText(spec, near.map(refusal))}`,
+    why: `it does not tolerate the ${taints.length === 1 ? 'taint' : 'taints'} ${taints.join(', ')} on ${nodesText(near)}${nearTolerationText(spec, near.map(blockingTaint))}`,
     remedy: 'Add a toleration to the pod spec, or remove the taint.',
     commands: [sh`kubectl taint nodes ${near[0]?.node.metadata.name} ${taints[0]}-`],
   }

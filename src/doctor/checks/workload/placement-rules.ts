@@ -6,7 +6,7 @@ import { sh } from '../../../base/shell-word.js'
 import { hostPortsOf } from './room.js'
 import type { Conclusion } from './conclusion.js'
 
-/** Returns a verdict if a required rule of the pod has a topologyKey that no node has as a label. */
+/** Returns a conclusion if a required rule of the pod has a topologyKey that no node has as a label. */
 export function missingTopology({ spec }: Pod, nodes: readonly Node[]): Conclusion | undefined {
   const spread = (spec?.topologySpreadConstraints ?? []).filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule')
   const affinity = spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
@@ -21,7 +21,7 @@ export function missingTopology({ spec }: Pod, nodes: readonly Node[]): Conclusi
   }
 }
 
-/** Returns a verdict if the pod's affinity rules it out and a required term matches no scheduled pod. */
+/** Returns a conclusion if the pod's affinity rules it out and a required term matches no scheduled pod. */
 export function missingCompanion(pod: Pod, message: string, pods: readonly Pod[]): Conclusion | undefined {
   if (!message.includes('match pod affinity rules')) return undefined
   for (const term of pod.spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) {
@@ -49,7 +49,7 @@ function conflictOf(pod: Pod, message: string): string | undefined {
   return message.includes('ReadWriteOncePod') ? 'the old pod holds its ReadWriteOncePod PersistentVolumeClaim' : undefined
 }
 
-/** Returns a verdict if the old pods of a Deployment keep the new pod off every node, and the strategy never removes one first. */
+/** Returns a conclusion if the old pods of a Deployment keep the new pod off every node, and the strategy never removes one first. */
 export function rolloutDeadlock(pod: Pod, message: string, deployment: Deployment | undefined): Conclusion | undefined {
   const conflict = conflictOf(pod, message)
   if (!deployment || !conflict) return undefined

@@ -9,7 +9,7 @@ const domainsOf = (nodes: readonly Node[], key: string): readonly string[] => [
   ...new Set(nodes.flatMap(({ metadata }) => metadata.labels?.[key] ?? [])),
 ]
 
-/** Returns a verdict if minDomains, or a domain that the pod cannot use, holds the minimum of a spread constraint at zero. */
+/** Returns a conclusion if minDomains, or a domain that the pod cannot use, holds the minimum of a spread constraint at zero. */
 export function unreachableSpread({ spec = { containers: [] } }: Pod, message: string, nodes: readonly Node[]): Conclusion | undefined {
   if (!message.includes('match pod topology spread constraints')) return undefined
   const selected = nodes.filter(requiredNodeMatcher(spec))
@@ -37,7 +37,7 @@ export function unreachableSpread({ spec = { containers: [] } }: Pod, message: s
   return undefined
 }
 
-/** Returns a verdict that names the required anti-affinity term, of this pod or of a running one, that excludes the pod. */
+/** Returns a conclusion that names the required anti-affinity term, of this pod or of a running one, that excludes the pod. */
 export function excludingTerm(pod: Pod, message: string, pods: readonly Pod[]): Conclusion | undefined {
   if (!message.includes('anti-affinity rules')) return undefined
   const termAgainst = (owner: Pod, other: Pod) =>

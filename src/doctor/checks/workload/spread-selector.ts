@@ -24,11 +24,11 @@ export const spreadSelector: Check = {
       const [pod] = group
       const idle = pod.spec?.topologySpreadConstraints?.find((each) => !countsPods(each, pod, pods))
       if (!idle || group.length < 2) return []
-      const fault = idle.labelSelector
+      const problem = idle.labelSelector
         ? `its labelSelector ${labelSelectorOf(idle.labelSelector).text} matches no pods`
         : 'it has no labelSelector'
       const finding: Finding = {
-        cause: `the topology spread constraint of ${subjectText(workload(pod))} for ${idle.topologyKey} has no effect: ${fault}`,
+        cause: `the topology spread constraint of ${subjectText(workload(pod))} for ${idle.topologyKey} has no effect: ${problem}`,
         about: [{ ...workload(pod), kind: 'Spread' }],
         evidence: [`${podsText(group)}: ${labelsText(pod.metadata.labels ?? {})}`],
         remedy: "Set the constraint's labelSelector to the labels of the pods.",

@@ -44,17 +44,17 @@ export const statefulService: Check = {
       const subject = subjectOf('StatefulSet', set)
       const nearby: readonly Service[] = byNamespace.get(subject.namespace) ?? []
       const service = nearby.find(({ metadata }) => metadata.name === set.spec?.serviceName)
-      const verdict = service ? await wrongService(cluster, set, service, podsOf(set)) : missingService(set, nearby)
+      const conclusion = service ? await wrongService(cluster, set, service, podsOf(set)) : missingService(set, nearby)
       const order = service && isHeadless(service) && selects(service, set) ? await awaitedPeer(cluster, set, podsOf(set)) : undefined
       if (order) return [orderFinding(subject, podsOf(set), order)]
-      if (!verdict) return []
+      if (!conclusion) return []
       const isSettled = podsOf(set).length > 0 && ageMs(cluster.nowMs, set) > graceMs
       const finding: Finding = {
-        cause: `the pods of ${subjectText(subject)} have no DNS names: ${verdict.why}`,
+        cause: `the pods of ${subjectText(subject)} have no DNS names: ${conclusion.why}`,
         about: [podNamesSubject(subject.namespace, subject.name)],
         evidence: ['a pod gets its DNS name from the headless Service that serviceName names'],
-        remedy: verdict.remedy,
-        commands: verdict.commands,
+        remedy: conclusion.remedy,
+        commands: conclusion.commands,
         ...(isSettled && (!service || isHeadless(service)) && isAddressed(set, nearby, pods) ? {} : { isLatent: true }),
       }
       return [finding]
@@ -90,7 +90,7 @@ function isAddressed({ metadata, spec }: StatefulSet, services: readonly Service
     .some(([, name, domain]) => name === metadata.name && domains.has(domain))
 }
 
-/** Returns a verdict if a pod that is not ready logs the name of a peer that ordered startup has not created. */
+/** Returns a conclusion if a pod that is not ready logs the name of a peer that ordered startup has not created. */
 async function awaitedPeer(cluster: ClusterView, { metadata, spec }: StatefulSet, pods: readonly Pod[]): Promise<Conclusion | undefined> {
   const unready = pods.find((pod) => !isReady(pod))
   if (!unready || spec?.podManagementPolicy === 'Parallel') return undefined

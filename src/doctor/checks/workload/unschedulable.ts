@@ -23,7 +23,7 @@ const graceMs = 30_000
 /** A busy scheduler can take this long to process a pod. */
 const unseenMs = 60_000
 /** How long a gate may hold pods back, and a new node may take to join. */
-const patienceMs = 10 * 60_000
+const reportAfterMs = 10 * 60_000
 /** The events with which the Cluster Autoscaler and Karpenter announce a new node. */
 const scaleUpReasons: ReadonlySet<string> = new Set(['TriggeredScaleUp', 'Nominated'])
 
@@ -69,7 +69,7 @@ export const unschedulable: Check = {
     }
     const explained = (pod: Waiting): Conclusion =>
       rolloutDeadlock(pod, findCondition(pod, 'PodScheduled')?.message ?? '', deployments.get(subjectText(owner(pod)))) ??
-      verdictOf(pod, room, claimsOf(pod), ruleOf)
+      conclusionOf(pod, room, claimsOf(pod), ruleOf)
     const groups = grouped(
       overdue.filter((pod) => !isUnseen(pod)),
       (pod) => subjectText(owner(pod)),
@@ -104,12 +104,12 @@ async function isOverdue(cluster: ClusterView, pod: Waiting): Promise<boolean> {
   const { status, reason, lastTransitionTime = pod.metadata.creationTimestamp } = findCondition(pod, 'PodScheduled') ?? {}
   const ms = msSince(cluster.nowMs, lastTransitionTime)
   if (status === undefined) return ms > unseenMs
-  if (reason === 'SchedulingGated') return ms > patienceMs
-  if (ms < graceMs || ms > patienceMs) return ms > patienceMs
+  if (reason === 'SchedulingGated') return ms > reportAfterMs
+  if (ms < graceMs || ms > reportAfterMs) return ms > reportAfterMs
   return !(await cluster.eventsOf(subjectOf('Pod', pod))).some((event) => scaleUpReasons.has(event.reason ?? ''))
 }
 
-function verdictOf(
+function conclusionOf(
   pod: Waiting,
   room: readonly NodeRoom[],
   { unbound, boundLater, volumes }: PodClaims,

@@ -25,12 +25,12 @@ export const cni: Check<Hosts> = {
   },
   run: perNode(async (context) => {
     const setup = await cniSetup(context)
-    const fault = setup && (await faultOf(context, setup))
-    return fault ? [{ ...fault, about: [networkSubject('PodNetwork', context.name)] }] : []
+    const problem = setup && (await problemOf(context, setup))
+    return problem ? [{ ...problem, about: [networkSubject('PodNetwork', context.name)] }] : []
   }),
 }
 
-async function faultOf(context: NodeContext, setup: CniSetup): Promise<CniProblem | undefined> {
+async function problemOf(context: NodeContext, setup: CniSetup): Promise<CniProblem | undefined> {
   const { active } = setup
   if (!active) return withoutConfiguration(context, setup)
   const broken = active.error ? invalid(context, active) : await binaryProblem(context, setup, active)

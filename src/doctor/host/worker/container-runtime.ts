@@ -34,12 +34,12 @@ export const containerRuntime: Check<Hosts> = {
     const endpoint = setup.setting('containerRuntimeEndpoint')?.value ?? (isUpstream(setup) ? `unix://${containerdSocket}` : '')
     // Quorate's kubelet can also simulate pods, or run them as processes.
     if (!/^(unix:\/\/)?\//.test(endpoint)) return []
-    const faults = await faultsOf(kubelet, endpoint.replace('unix://', '').replace(/^\/var\/run\//, '/run/'))
-    return faults.map((fault) => ({ ...fault, about: [machineSubject(node)] }))
+    const problems = await problemsOf(kubelet, endpoint.replace('unix://', '').replace(/^\/var\/run\//, '/run/'))
+    return problems.map((problem) => ({ ...problem, about: [machineSubject(node)] }))
   }),
 }
 
-async function faultsOf(kubelet: Kubelet, socket: string): Promise<readonly HostProblem[]> {
+async function problemsOf(kubelet: Kubelet, socket: string): Promise<readonly HostProblem[]> {
   const name = Object.keys(sockets).find((each) => sockets[each] === socket)
   const [unit, hasSocket] = await Promise.all([name ? unitOn(kubelet.view, name) : undefined, isSocket(kubelet, socket)])
   const isInstalled = unit !== undefined && unit.loadState !== 'not-found'
@@ -47,16 +47,16 @@ async function faultsOf(kubelet: Kubelet, socket: string): Promise<readonly Host
   if (isInstalled && !unit.isRunning && !(hasSocket && name === 'cri-docker')) return [await serviceDown(kubelet, unit)]
   if (!hasSocket) return [await wrongSocket(kubelet, socket)]
   if (!isInstalled) return []
-  const fault = name === 'containerd' ? ((await criPlugin(kubelet, unit)) ?? (await cgroupDriver(kubelet))) : undefined
-  return fault ? [fault] : serviceRisks(kubelet, unit).filter(() => name !== 'cri-docker')
+  const problem = name === 'containerd' ? ((await criPlugin(kubelet, unit)) ?? (await cgroupDriver(kubelet))) : undefined
+  return problem ? [problem] : serviceRisks(kubelet, unit).filter(() => name !== 'cri-docker')
 }
 
 const isSocket = async ({ view }: Kubelet, path: string): Promise<boolean> => (await view.run(['test', '-S', path])).code === 0
 
 async function serviceDown(kubelet: Kubelet, unit: Unit): Promise<HostProblem> {
   const { node, view } = kubelet
-  const fault = (await unstartable(kubelet, unit)) ?? (unit.isStopped ? stopped(kubelet, unit) : undefined)
-  if (fault) return fault
+  const problem = (await unstartable(kubelet, unit)) ?? (unit.isStopped ? stopped(kubelet, unit) : undefined)
+  if (problem) return problem
   const journal = await failureJournalOf(view, unit)
   const error =
     journal.findLast((line) => line.startsWith(`${unit.name}: `))?.slice(unit.name.length + 2) ??

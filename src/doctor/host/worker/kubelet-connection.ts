@@ -33,8 +33,8 @@ export const kubeletConnection: Check<Hosts> = {
     const { failure } = await request(view, versionUrl(server))
     if (!failure) return rejected(kubelet, all)
     const evidence = [`from ${node} to ${server}: ${failure}`]
-    const fault = (await obstacleTo(kubelet, server, all)) ?? (await wrongServer(kubelet, server, all))
-    if (fault) return [{ ...fault, about: [machineSubject(node)], evidence: [...evidence, ...fault.evidence] }]
+    const problem = (await obstacleTo(kubelet, server, all)) ?? (await wrongServer(kubelet, server, all))
+    if (problem) return [{ ...problem, about: [machineSubject(node)], evidence: [...evidence, ...problem.evidence] }]
     // Other checks report an API server that is down for every client.
     if (!all.api && !all.lacksKubeconfig) return []
     return [

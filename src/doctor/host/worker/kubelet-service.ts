@@ -37,8 +37,8 @@ async function withoutFiles(host: VisibleHost, error: unknown): Promise<never> {
   if (!isUnreadable(error)) throw error
   const unit = await unitOn(host.view, 'kubelet')
   if (!unit || unit.isRunning || unit.loadState === 'not-found') throw error
-  const fault = (await unstartable(host, unit)) ?? (unit.isStopped ? stopped(host, unit) : unexplained(host, 'fails to start'))
-  throw new PartlyChecked(error.message, [{ ...fault, about: [machineSubject(host.node)] }])
+  const problem = (await unstartable(host, unit)) ?? (unit.isStopped ? stopped(host, unit) : unexplained(host, 'fails to start'))
+  throw new PartlyChecked(error.message, [{ ...problem, about: [machineSubject(host.node)] }])
 }
 
 async function risksOf(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[]> {
@@ -49,7 +49,7 @@ async function risksOf(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[]
   return [
     ...(atRestart ? [{ ...atRestart, evidence: [...atRestart.evidence, 'the kubelet is running, but will fail when it restarts'] }] : []),
     ...(unit ? serviceRisks(kubelet, unit) : []),
-  ].map((fault) => ({ ...fault, about: [], isRisk: true }))
+  ].map((problem) => ({ ...problem, about: [], isRisk: true }))
 }
 
 /** Without kubeadm's drop-in, the kubelet starts without flags and never contacts the API server. */
@@ -72,7 +72,7 @@ async function failureOf(kubelet: Kubelet, all: Hosts): Promise<Finding> {
   if (inUnit) return { ...inUnit, about }
   const journal = unit && !unit.isStopped ? await failureJournalOf(view, unit) : []
   const error = decisiveLine(journal)
-  const fault =
+  const problem =
     (await fileProblem(kubelet, all)) ??
     (await journalProblem(kubelet, journal)) ??
     (await portTaken(kubelet)) ??
@@ -80,8 +80,8 @@ async function failureOf(kubelet: Kubelet, all: Hosts): Promise<Finding> {
     (unit?.isStopped ? stopped(kubelet, unit) : undefined) ??
     (unit?.needsReload && !error ? notReloaded(kubelet, unit) : undefined) ??
     unexplained(kubelet, error ? `fails to start: ${error}` : `is not listening on port ${kubelet.port}`)
-  const seen = [...(unit ? [stateText(unit)] : []), ...(error && !fault.cause.includes(error) ? [`journal: ${error}`] : [])]
-  return { ...fault, about, evidence: [...new Set([...fault.evidence, ...seen])] }
+  const seen = [...(unit ? [stateText(unit)] : []), ...(error && !problem.cause.includes(error) ? [`journal: ${error}`] : [])]
+  return { ...problem, about, evidence: [...new Set([...problem.evidence, ...seen])] }
 }
 
 async function portTaken(kubelet: Kubelet): Promise<HostProblem | undefined> {

@@ -17,7 +17,7 @@ function programOf(expression: string): CompiledExpression {
 export function isSelected({ device, slice }: PooledDevice, selectors: readonly DeviceSelector[] | undefined, owner: string): boolean {
   return (selectors ?? []).every(({ cel }, i) => {
     const compiled = programOf(cel?.expression ?? '')
-    if ('fault' in compiled) throw new Error(`${owner}: selector #${i}: CEL compile error: ${compiled.fault}`)
+    if ('error' in compiled) throw new Error(`${owner}: selector #${i}: CEL compile error: ${compiled.error}`)
     try {
       return deviceMatches(compiled.program, slice.spec.driver, device)
     } catch (error) {

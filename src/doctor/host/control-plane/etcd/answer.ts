@@ -7,7 +7,7 @@ export interface EtcdAnswer {
   readonly node?: string
   readonly status?: EtcdStatus
   /** The reason why there is no status. */
-  readonly fault?: string
+  readonly problem?: string
   /** Set if the request failed for a reason that leaves the member's health open, such as a rejected client certificate. */
   readonly isUnknown?: boolean
   /** Set if the member is a process of a local cluster that is not running. */

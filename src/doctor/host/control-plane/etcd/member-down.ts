@@ -20,7 +20,7 @@ export async function memberDown(hosts: Hosts, seat: Seat, seats: readonly Seat[
   return {
     about: [etcdMemberSubject(name), ...(seats.length === 1 ? [processSubject('store')] : [])],
     because: [componentSubject('etcd', name), machineSubject(name), ...(host ? [] : [{ kind: 'Node', namespace: '', name }])],
-    evidence: [...(answer?.fault ? [`${answer.url}: ${answer.fault}`] : []), ...evidence],
+    evidence: [...(answer?.problem ? [`${answer.url}: ${answer.problem}`] : []), ...evidence],
     ...explanation,
   }
 }

@@ -25,7 +25,7 @@ export const hexId = (decimal: string): string => (/^\d+$/.test(decimal) ? BigIn
 export function requireAnswer(answers: readonly EtcdAnswer[]): void {
   const unknown = answers.find(({ isUnknown }) => isUnknown)
   if (unknown && !answers.some(({ status }) => status))
-    throw new QuorateError('EtcdUnreachable', `cannot query etcd at ${unknown.url}: ${unknown.fault}`)
+    throw new QuorateError('EtcdUnreachable', `cannot query etcd at ${unknown.url}: ${unknown.problem}`)
 }
 
 /** Two members agree if they have the same cluster ID and list each other. A first member that restarts without data keeps both IDs. */

@@ -72,17 +72,17 @@ export async function clientFilesOf(instance: Instance): Promise<readonly Client
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   const curl = ['curl', '-sSkg', '--fail-early', '--noproxy', '*', '--max-time', '3', '--write-out', '\\n', '--data', '{}']
   const identities = url.startsWith('https:') ? (await clientFilesOf(client)).map(({ cert, key }) => ['--cert', cert, '--key', key]) : []
-  let fault = ''
+  let problem = ''
   for (const identity of identities.length > 0 ? identities : [[]]) {
     const result = await ifReadable(
       client.view.run([...curl, ...identity, `${url}/v3/maintenance/status`, `${url}/v3/cluster/member/list`]),
     )
     const status = statusIn(result?.stdout ?? '')
     if (status) return { url, status }
-    fault = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
-    if (result && isUnreachable(result.code)) return { url, fault }
+    problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
+    if (result && isUnreachable(result.code)) return { url, problem }
   }
-  return { url, fault, isUnknown: true }
+  return { url, problem, isUnknown: true }
 }
 
 interface GatewayResponse {
