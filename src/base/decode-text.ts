@@ -47,7 +47,7 @@ export function lineAt(text: string, offset: number): number {
 }
 
 /** Without a byte order mark, UTF-16 shows in its first character, which is ASCII in every format that Quorate reads. */
-function encodingOf([first, second]: Uint8Array): Encoding {
+export function encodingOf([first, second]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== undefined)) return 'utf-16be'
   return 'utf-8'

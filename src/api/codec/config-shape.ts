@@ -25,6 +25,24 @@ export function mustBe(wanted: string, accepts: (value: unknown) => boolean): Ch
 export const trueOrFalse: Check = mustBe('true or false', (value) => isScalar('boolean', value))
 export const durationString: Check = mustBe('a duration such as "10s"', (value) => isScalar('duration', value))
 
+/** The rules in which a file format differs from the configuration files of components. */
+export interface Dialect {
+  /** The term for a YAML mapping in errors, with its article. */
+  readonly mappingTerm: string
+  mapKeyPath(path: string, key: string): string
+  /** Returns whether a member of a mapping is dropped without being checked. */
+  isOmitted(value: unknown): boolean
+  /** Returns the result for an absent value, or for a value that a check function has accepted. */
+  decode(shape: Shape, value: unknown): unknown
+}
+
+const componentDialect: Dialect = {
+  mappingTerm: 'an object',
+  mapKeyPath: (path, key) => `${path}[${key}]`,
+  isOmitted: () => false,
+  decode: (_shape, value) => value,
+}
+
 export interface Shaped {
   /** The value without its unknown fields. */
   readonly value: unknown
@@ -33,9 +51,9 @@ export interface Shaped {
 }
 
 /** Checks a parsed YAML value against a shape. Null counts as absent, as in Go. */
-export function shaped(shape: Shape, value: unknown, path = ''): Shaped {
+export function shaped(shape: Shape, value: unknown, path = '', dialect = componentDialect): Shaped {
   const found = { faults: [], unknown: [] }
-  return { value: known(shape, value, path, found), ...found }
+  return { value: known(shape, value, path, { ...found, dialect }), ...found }
 }
 
 /** Checks a value against a shape and treats unknown fields as errors. */
@@ -55,28 +73,35 @@ export function isStringInShape(root: Shape | undefined, path: readonly (string 
   return shape === 'string'
 }
 
-interface Found {
+interface Walk {
+  readonly dialect: Dialect
   readonly faults: FieldError[]
   readonly unknown: FieldError[]
 }
 
-function known(shape: Shape, value: unknown, path: string, found: Found): unknown {
-  if (shape === 'any' || value === null || value === undefined) return value
-  const report = (detail: string | undefined) => {
-    if (detail) found.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail })
+function known(shape: Shape, value: unknown, path: string, walk: Walk): unknown {
+  const { dialect } = walk
+  if (shape === 'any') return value
+  if (value === null || value === undefined) return dialect.decode(shape, value)
+  const report = (detail: string) => {
+    walk.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail })
     return value
   }
-  if (typeof shape === 'function') return report(shape(value))
+  if (typeof shape === 'function') {
+    const detail = shape(value)
+    return detail ? report(detail) : dialect.decode(shape, value)
+  }
   if (typeof shape === 'string') return isScalar(shape, value) ? value : report(`must be ${shape === 'integer' ? 'an' : 'a'} ${shape}`)
   if ('list' in shape)
-    return Array.isArray(value) ? value.map((item, at) => known(shape.list, item, `${path}[${at}]`, found)) : report('must be a list')
-  if (!isRecord(value)) return report('must be an object')
+    return Array.isArray(value) ? value.map((item, at) => known(shape.list, item, `${path}[${at}]`, walk)) : report('must be a list')
+  if (!isRecord(value)) return report(`must be ${dialect.mappingTerm}`)
   const members = Object.keys(value).flatMap((key) => {
-    if ('map' in shape) return [[key, known(shape.map, value[key], `${path}[${key}]`, found)]]
+    if (dialect.isOmitted(value[key])) return []
+    if ('map' in shape) return [[key, known(shape.map, value[key], dialect.mapKeyPath(path, key), walk)]]
     const at = path === '' ? key : `${path}.${key}`
     const field = Object.hasOwn(shape.fields, key) ? shape.fields[key] : undefined
-    if (field) return [[key, known(field, value[key], at, found)]]
-    found.unknown.push({ path: at, reason: 'FieldValueInvalid', detail: 'unknown field' })
+    if (field) return [[key, known(field, value[key], at, walk)]]
+    walk.unknown.push({ path: at, reason: 'FieldValueInvalid', detail: 'unknown field' })
     return []
   })
   return Object.fromEntries(members) as unknown

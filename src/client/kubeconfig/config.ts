@@ -1,61 +1,86 @@
 /** The kubeconfig format. Every reader of a kubeconfig parses it here. Errors name fields and never show their values. */
+import { type Dialect, type Shape, shaped } from '../../api/codec/config-shape.js'
 import { parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { isRecord } from '../../base/record.js'
 
-/** The type of a field: a scalar, a list, a mapping with known keys, or a mapping with any keys ("*"). */
-type Shape = 'string' | 'boolean' | 'base64' | 'any' | readonly [Shape] | { readonly [key: string]: Shape }
+function unquotedBoolean(value: unknown): 'must be true or false, without quotes' | undefined {
+  return typeof value === 'boolean' ? undefined : 'must be true or false, without quotes'
+}
 
-/** The value of a field of this shape. Base64 data is decoded, and null and empty strings are left out of mappings. */
-type Value<S> = S extends 'string' | 'base64'
-  ? string
-  : S extends 'boolean'
-    ? boolean
-    : S extends 'any'
-      ? unknown
-      : S extends readonly [infer Item]
-        ? readonly Value<Item>[]
-        : S extends { readonly '*': infer Member }
-          ? Readonly<Record<string, Value<Member>>>
-          : { readonly [Key in keyof S]?: Value<S[Key]> }
+function base64(value: unknown): string | undefined {
+  if (typeof value !== 'string') return 'must be a string'
+  return /^[\w+/=\s-]*$/.test(value) ? undefined : 'must be base64'
+}
+
+/** Base64 data is decoded, and null and empty strings are left out of mappings. Any other null becomes an empty value, as in Go. */
+const dialect: Dialect = {
+  mappingTerm: 'a mapping',
+  mapKeyPath: (path, key) => `${path}.${key}`,
+  isOmitted: (value) => value === null || value === '',
+  decode(shape, value) {
+    if (shape === base64) return Buffer.from(value as string, 'base64').toString()
+    if (typeof shape === 'object') return 'list' in shape ? [] : {}
+    return value ?? ''
+  },
+}
+
+/** The decoded value of a field of this shape. The return type of `unquotedBoolean` distinguishes it from `base64`. */
+type Value<S> = S extends typeof unquotedBoolean
+  ? boolean
+  : S extends 'string' | typeof base64
+    ? string
+    : S extends { readonly list: infer Item }
+      ? readonly Value<Item>[]
+      : S extends { readonly map: infer Member }
+        ? Readonly<Record<string, Value<Member>>>
+        : S extends { readonly fields: infer Fields }
+          ? { readonly [Key in keyof Fields]?: Value<Fields[Key]> }
+          : unknown
 
 const clusterShape = {
-  server: 'string',
-  'tls-server-name': 'string',
-  'insecure-skip-tls-verify': 'boolean',
-  'certificate-authority': 'string',
-  'certificate-authority-data': 'base64',
-  'proxy-url': 'string',
-  'disable-compression': 'boolean',
-  extensions: [{ name: 'string', extension: 'any' }],
-} as const
-
-const userShape = {
-  'client-certificate': 'string',
-  'client-certificate-data': 'base64',
-  'client-key': 'string',
-  'client-key-data': 'base64',
-  token: 'string',
-  tokenFile: 'string',
-  username: 'string',
-  password: 'string',
-  as: 'string',
-  'as-uid': 'string',
-  'as-groups': ['string'],
-  'as-user-extra': { '*': ['string'] },
-  'auth-provider': { name: 'string', config: { '*': 'string' } },
-  exec: {
-    apiVersion: 'string',
-    command: 'string',
-    args: ['string'],
-    env: [{ name: 'string', value: 'string' }],
-    installHint: 'string',
-    provideClusterInfo: 'boolean',
-    interactiveMode: 'string',
+  fields: {
+    server: 'string',
+    'tls-server-name': 'string',
+    'insecure-skip-tls-verify': unquotedBoolean,
+    'certificate-authority': 'string',
+    'certificate-authority-data': base64,
+    'proxy-url': 'string',
+    'disable-compression': unquotedBoolean,
+    extensions: { list: { fields: { name: 'string', extension: 'any' } } },
   },
 } as const
 
-const contextShape = { cluster: 'string', user: 'string', namespace: 'string' } as const
+const userShape = {
+  fields: {
+    'client-certificate': 'string',
+    'client-certificate-data': base64,
+    'client-key': 'string',
+    'client-key-data': base64,
+    token: 'string',
+    tokenFile: 'string',
+    username: 'string',
+    password: 'string',
+    as: 'string',
+    'as-uid': 'string',
+    'as-groups': { list: 'string' },
+    'as-user-extra': { map: { list: 'string' } },
+    'auth-provider': { fields: { name: 'string', config: { map: 'string' } } },
+    exec: {
+      fields: {
+        apiVersion: 'string',
+        command: 'string',
+        args: { list: 'string' },
+        env: { list: { fields: { name: 'string', value: 'string' } } },
+        installHint: 'string',
+        provideClusterInfo: unquotedBoolean,
+        interactiveMode: 'string',
+      },
+    },
+  },
+} as const
+
+const contextShape = { fields: { cluster: 'string', user: 'string', namespace: 'string' } } as const
 
 export type Cluster = Value<typeof clusterShape>
 export type User = Value<typeof userShape>
@@ -105,7 +130,8 @@ export function parseKubeconfig(content: Uint8Array | string, source: string): C
   const data = kubeconfigData(content, source)
   const entries = <T>(kind: string, shape: Shape): Entry<T>[] => {
     const list = `${kind}s`
-    const items = read(data[list], [{ name: 'string', [kind]: shape }], `${source}: ${list}`) as Record<string, unknown>[]
+    const listShape: Shape = { list: { fields: { name: 'string', [kind]: shape } } }
+    const items = read(data[list], listShape, `${source}: ${list}`) as Record<string, unknown>[]
     const found = items.map((item) => ({ name: (item.name ?? '') as string, source, value: (item[kind] ?? {}) as T }))
     const names = new Set<string>()
     for (const { name } of found) {
@@ -124,34 +150,10 @@ export function parseKubeconfig(content: Uint8Array | string, source: string): C
 }
 
 function read(value: unknown, shape: Shape, where: string): unknown {
-  const expect = (isRight: boolean, type: string) => {
-    if (!isRight) throw badKubeconfig(where, `must be ${type}`)
-  }
-  if (shape === 'any') return value
-  if (shape === 'boolean') {
-    expect(typeof value === 'boolean', 'true or false, without quotes')
-    return value
-  }
-  if (typeof shape === 'string') {
-    const text = (value ?? '') as string
-    expect(typeof text === 'string', 'a string')
-    if (shape === 'string') return text
-    expect(/^[\w+/=\s-]*$/.test(text), 'base64')
-    return Buffer.from(text, 'base64').toString()
-  }
-  if (Array.isArray(shape)) {
-    const items = (value ?? []) as unknown[]
-    expect(Array.isArray(items), 'a list')
-    return items.map((item, index) => read(item, shape[0] as Shape, `${where}[${index}]`))
-  }
-  expect(isRecord(value ?? {}), 'a mapping')
-  const fields = shape as Readonly<Record<string, Shape>>
-  return Object.fromEntries(
-    Object.entries(value ?? {}).flatMap(([key, member]) => {
-      const memberShape = Object.hasOwn(fields, key) ? fields[key] : fields['*']
-      return memberShape && member !== null && member !== '' ? [[key, read(member, memberShape, `${where}.${key}`)]] : []
-    }),
-  )
+  const result = shaped(shape, value, where, dialect)
+  const [error] = result.faults
+  if (error) throw badKubeconfig(error.path, error.detail ?? '')
+  return result.value
 }
 
 /** Merges as kubectl does: the first file that defines a name supplies the whole entry, and the first current-context wins. */

@@ -19,6 +19,7 @@ import {
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { Clock } from '../../base/clock.js'
+import { encodingOf } from '../../base/decode-text.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { makeDirectory, writeFileAtomically } from '../../base/node/files.js'
 
@@ -83,9 +84,9 @@ function read(file: string): Buffer {
 
 /** Unlike decodeText, this is reversible: `encode(text)` returns the original bytes, byte order mark included. */
 function decode(bytes: Buffer, file: string): { text: string; encode: (text: string) => Buffer } {
-  const [first, second] = bytes
-  const isBigEndian = (first === 0xfe && second === 0xff) || first === 0
-  const encoding = isBigEndian || (first === 0xff && second === 0xfe) || second === 0 ? 'utf16le' : 'utf8'
+  const detected = encodingOf(bytes)
+  const isBigEndian = detected === 'utf-16be'
+  const encoding = detected === 'utf-8' ? 'utf8' : 'utf16le'
   const ordered = (buffer: Buffer) => (isBigEndian && buffer.length % 2 === 0 ? Buffer.from(buffer).swap16() : buffer)
   const whole = ordered(bytes).toString(encoding)
   const mark = whole.startsWith('\ufeff') ? '\ufeff' : ''
