@@ -28,12 +28,7 @@ export async function ensureKubernetesService(access: ServerAccess, options: Kub
   const address = formatIp({ family: cidr.family, value: cidr.first + 1n })
   const services = access.client.resource<Service>(resources.services)
   for (let tries = 0; ; tries++) {
-    try {
-      await services.get('default', 'kubernetes')
-      return
-    } catch (error) {
-      if (!hasReason(error, 'NotFound')) throw error
-    }
+    if (await ignoreNotFound(services.get('default', 'kubernetes'))) return
     try {
       await services.create(kubernetesService(address, port))
       return

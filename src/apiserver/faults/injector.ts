@@ -1,6 +1,6 @@
 /** Applies the FaultRules of a cluster to its requests, after authorization and before their handlers. */
 import type { KubeObject } from '../../api/object.js'
-import { expired, hasReason } from '../../api/status.js'
+import { expired, ignoreNotFound } from '../../api/status.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'
 import type { ResourceClient } from '../../client/client.js'
@@ -97,11 +97,8 @@ export class FaultInjector {
   }
 
   async #load(): Promise<void> {
-    const { items } = await this.#client.list().catch((error: unknown) => {
-      // A user has deleted the CRD.
-      if (hasReason(error, 'NotFound')) return { items: [] }
-      throw error
-    })
+    // A user may have deleted the CRD.
+    const items = (await ignoreNotFound(this.#client.list()))?.items ?? []
     const existing = new Set(items.map(({ metadata }) => metadata.uid))
     for (const [uid, rule] of this.#rules) {
       if (existing.has(uid)) continue

@@ -3,7 +3,7 @@
  * can be written concurrently.
  */
 import type { KubeObject } from '../../api/object.js'
-import { hasReason, StatusError } from '../../api/status.js'
+import { hasReason, ignoreNotFound, StatusError } from '../../api/status.js'
 import type { Event, ObjectReference } from '../../api/types/core-v1.js'
 import { microTimestamp, timestamp } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
@@ -164,13 +164,10 @@ class BackgroundRecorder implements EventRecorder {
     const events = this.#options.client.resource<Event>(resources.events)
     const { namespace = '', name = '' } = event.metadata
     if (patch) {
-      try {
-        return await events.patch(namespace, name, { type: 'strategic', body: patch }, this.#writeOptions())
-      } catch (error) {
-        // If the event has expired, recreate it with its count.
-        if (!hasReason(error, 'NotFound')) throw error
-      }
+      const patched = await ignoreNotFound(events.patch(namespace, name, { type: 'strategic', body: patch }, this.#writeOptions()))
+      if (patched) return patched
     }
+    // An event that has expired is recreated with its count.
     return events.create({ ...event, apiVersion: 'v1', kind: 'Event' }, this.#writeOptions())
   }
 

@@ -4,7 +4,7 @@
  */
 import { keyOf } from '../../api/object.js'
 import type { Selector } from '../../api/selectors/label.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { Job, JobStatus } from '../../api/types/batch-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { timestamp } from '../../base/clock.js'
@@ -91,14 +91,10 @@ async function syncOrphanPod(key: string, view: View): Promise<void> {
   const controller = controllerOf(pod)
   if (controller && controller.kind !== 'Job') return
   if (controller) {
-    try {
-      // Read live, because a new Job may not be in the cache yet.
-      const job = await view.client.resource<Job>(resources.jobs).get(pod.metadata.namespace ?? '', controller.name)
-      const ours = job.spec?.managedBy === undefined || job.spec.managedBy === ourName
-      if (job.metadata.uid === controller.uid && (!isJobFinished(job) || !ours)) return
-    } catch (error) {
-      if (!hasReason(error, 'NotFound')) throw error
-    }
+    // Read live, because a new Job may not be in the cache yet.
+    const job = await ignoreNotFound(view.client.resource<Job>(resources.jobs).get(pod.metadata.namespace ?? '', controller.name))
+    const ours = job?.spec?.managedBy === undefined || job.spec.managedBy === ourName
+    if (job && job.metadata.uid === controller.uid && (!isJobFinished(job) || !ours)) return
   }
   await untrack(view, pod)
 }

@@ -4,7 +4,7 @@
  */
 import { keyOf } from '../../api/object.js'
 import { podReferences } from '../../api/pods/references.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { ConfigMap, Pod, Secret, ServiceAccount } from '../../api/types/core-v1.js'
 import { legacyTokenInvalidSinceLabel, legacyTokenLastUsedLabel, serviceAccountNameAnnotation } from '../../api/well-known.js'
 import { dateOf } from '../../base/clock.js'
@@ -38,14 +38,10 @@ export function legacyTokenCleanerController(cleanUpPeriodMs: number): Controlle
 
 /** Returns the start of the first full day of usage tracking, as recorded by the API servers. */
 async function trackedSinceMs({ client }: View): Promise<number | undefined> {
-  try {
-    const name = 'kube-apiserver-legacy-service-account-token-tracking'
-    const { data = {} } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', name)
-    return isDate(data['since']) ? Date.parse(data['since']) + dayMs : undefined
-  } catch (error) {
-    if (hasReason(error, 'NotFound')) return undefined
-    throw error
-  }
+  const name = 'kube-apiserver-legacy-service-account-token-tracking'
+  const tracking = await ignoreNotFound(client.resource<ConfigMap>(resources.configMaps).get('kube-system', name))
+  const since = tracking?.data?.['since']
+  return isDate(since) ? Date.parse(since) + dayMs : undefined
 }
 
 async function clean(view: View, horizonMs: number): Promise<void> {

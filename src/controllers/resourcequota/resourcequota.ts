@@ -4,7 +4,7 @@
  */
 import { type GroupVersionResource, keyOf, type KubeObject } from '../../api/object.js'
 import { quantityMilliValue } from '../../api/quantity.js'
-import { hasReason } from '../../api/status.js'
+import { ignoreNotFound } from '../../api/status.js'
 import type { ClaimLookups } from '../../api/resource-usage/claim.js'
 import type { Pod, ResourceQuota } from '../../api/types/core-v1.js'
 import type { DeviceClass, ResourceClaim } from '../../api/types/resource-v1.js'
@@ -105,12 +105,8 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
       const waitMs = versions.waitMs(key, quota.metadata.resourceVersion ?? '', view.clock.now())
       if (!status) return undefined
       if (waitMs > 0 && isLower(status.used, quota.status?.used)) return { requeueAfterMs: waitMs }
-      try {
-        const written = await view.client.resource<ResourceQuota>(resources.resourceQuotas).updateStatus({ ...quota, status })
-        versions.wrote(key, written.metadata.resourceVersion ?? '')
-      } catch (error) {
-        if (!hasReason(error, 'NotFound')) throw error
-      }
+      const written = await ignoreNotFound(view.client.resource<ResourceQuota>(resources.resourceQuotas).updateStatus({ ...quota, status }))
+      if (written) versions.wrote(key, written.metadata.resourceVersion ?? '')
       return undefined
     },
   }

@@ -9,8 +9,9 @@ import type { View } from '../controller.js'
 
 const type = 'StorageMigrating'
 
-function crdOf({ client }: View, { group, resource }: GroupVersionResource): Promise<CustomResourceDefinition | undefined> {
-  return ignoreNotFound(client.resource(resources.customResourceDefinitions).get('', `${resource}.${group || 'core'}`))
+async function crdOf({ client }: View, { group, resource }: GroupVersionResource): Promise<CustomResourceDefinition | undefined> {
+  if (!group) return undefined
+  return ignoreNotFound(client.resource(resources.customResourceDefinitions).get('', `${resource}.${group}`))
 }
 
 async function write(

@@ -1,7 +1,7 @@
 /** Writes and undoes the allocations and reservations of ResourceClaims. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { AllocationResult, ResourceClaim } from '../../../api/types/resource-v1.js'
-import { hasReason } from '../../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../../api/status.js'
 import { allocationFinalizer } from '../../../api/well-known.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Client } from '../../../client/client.js'
@@ -81,11 +81,7 @@ export async function patchExtendedResourceClaimStatus(
 export async function deleteClaim({ metadata }: ResourceClaim, client: Client): Promise<void> {
   const claims = client.resource<ResourceClaim>(resources.resourceClaims)
   const { namespace = '', name = '', uid } = metadata
-  try {
-    const body = { metadata: { uid, [`$deleteFromPrimitiveList/finalizers`]: [allocationFinalizer] } }
-    await claims.patch(namespace, name, { type: 'strategic', body })
-    await claims.delete(namespace, name, uid === undefined ? {} : { preconditions: { uid } })
-  } catch (error) {
-    if (!hasReason(error, 'NotFound')) throw error
-  }
+  const body = { metadata: { uid, [`$deleteFromPrimitiveList/finalizers`]: [allocationFinalizer] } }
+  const patched = await ignoreNotFound(claims.patch(namespace, name, { type: 'strategic', body }))
+  if (patched) await ignoreNotFound(claims.delete(namespace, name, uid === undefined ? {} : { preconditions: { uid } }))
 }
