@@ -1,8 +1,9 @@
 /** Packs Quorate as `make package` does and unpacks the tarball, without changing the dist/ that other tests are using. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { packInstallation } from '../src/adm/provider/tarball.js'
 import { must } from './programs.js'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -13,14 +14,10 @@ export async function installPacked(directory: string): Promise<string> {
   const installed = join(directory, 'node_modules/quorate')
   try {
     const filter = (path: string) => !/\.cache(\.\d+)?$|\.map$|dist\/(types|bench)/.test(path)
-    for (const name of ['bin', 'dist']) cpSync(join(root, name), join(staging, name), { recursive: true, filter })
-    // npm 10 runs the "prepare" script despite --ignore-scripts.
-    const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-    writeFileSync(join(staging, 'package.json'), JSON.stringify({ ...manifest, scripts: undefined }))
+    for (const name of ['bin', 'dist', 'package.json']) cpSync(join(root, name), join(staging, name), { recursive: true, filter })
     await must(process.execPath, [join(root, 'scripts/declarations.mjs'), join(staging, 'dist/types')], { timeoutMs: 180_000 })
-    const tarball = await must('npm', ['pack', '--silent'], { cwd: staging })
     mkdirSync(installed, { recursive: true })
-    await must('tar', ['xzf', join(staging, tarball.trim()), '--strip-components=1'], { cwd: installed })
+    await must('tar', ['xzf', '-', '--strip-components=1'], { cwd: installed, input: packInstallation(staging) })
     return installed
   } finally {
     rmSync(staging, { recursive: true })

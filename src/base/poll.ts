@@ -3,7 +3,7 @@ import type { Clock } from './clock.js'
 import { untilAborted } from './until-aborted.js'
 
 export interface PollOptions {
-  readonly clock: Clock
+  readonly clock: Pick<Clock, 'monotonic' | 'sleep'>
   readonly timeoutMs: number
   readonly intervalMs: number
   /** Aborting it rejects immediately, even during a check. */

@@ -1,6 +1,7 @@
 /** Finds objects that are not healthy yet. Checks give them time to start, but the report must not pass them off as healthy. */
 import { findCondition, isReady } from '../api/conditions.js'
 import type { KubeObject, TypedResource } from '../api/object.js'
+import { isMirrorPod } from '../api/pods/pod-state.js'
 import { StatusError } from '../api/status.js'
 import type { Deployment, StatefulSet } from '../api/types/apps-v1.js'
 import type { Node, PersistentVolumeClaim, Pod, Service } from '../api/types/core-v1.js'
@@ -8,7 +9,7 @@ import { resources } from '../client/resources.js'
 import { changedAt, msSince, startMs } from './age.js'
 import type { ClusterView } from './cluster-view.js'
 import { type Subject, subjectOf } from './subject.js'
-import { isStatic, isActivePod } from './workloads.js'
+import { isActivePod } from './workloads.js'
 
 /** An object that is not healthy, but may only need more time. */
 export interface YoungObject extends Subject {
@@ -62,7 +63,7 @@ function workloadState(workload: Deployment | StatefulSet, nowMs: number): strin
 
 /** Skips mirror pods, whose status lags behind a control plane that already serves. */
 function podState(pod: Pod, nowMs: number): string | undefined {
-  if (!isActivePod(pod) || isStatic(pod) || isReady(pod)) return undefined
+  if (!isActivePod(pod) || isMirrorPod(pod) || isReady(pod)) return undefined
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {}
   const since = findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
   if (msSince(nowMs, since) >= longestWaitMs) return undefined

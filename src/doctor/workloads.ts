@@ -1,6 +1,6 @@
 /** Groups pods by workload, because a mistake in a template affects all its pods and has a single fix. */
 import type { KubeObject } from '../api/object.js'
-import { configMirrorAnnotation } from '../api/well-known.js'
+import { isMirrorPod } from '../api/pods/pod-state.js'
 import type { Container, ContainerStatus, Pod } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import type { ClusterView } from './cluster-view.js'
@@ -50,11 +50,6 @@ export async function activeContainers(cluster: ClusterView): Promise<readonly P
   })
 }
 
-/** Returns whether the pod is the mirror of a static pod, whose problems originate on its host. */
-export function isStatic({ metadata }: Pod): boolean {
-  return metadata.annotations?.[configMirrorAnnotation] !== undefined
-}
-
 /** Returns whether the pod is neither terminated nor being deleted. */
 export function isActivePod({ metadata, status }: Pod): boolean {
   return !metadata.deletionTimestamp && status?.phase !== 'Succeeded' && status?.phase !== 'Failed'
@@ -79,4 +74,4 @@ export function podsText(pods: readonly [Pod, ...Pod[]]): string {
 }
 
 /** Returns the pod itself if it is static, because a finding about its manifest is about that pod. */
-export const manifestSubjects = (pod: Pod): readonly Subject[] => (isStatic(pod) ? [subjectOf('Pod', pod)] : [])
+export const manifestSubjects = (pod: Pod): readonly Subject[] => (isMirrorPod(pod) ? [subjectOf('Pod', pod)] : [])

@@ -2,10 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { splitKey, type UnknownObject } from '../api/object.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { writeFileAtomically } from '../base/node/files.js'
+import { pollUntil } from '../base/poll.js'
+import { realClock } from '../base/real-clock.js'
 import { type Cluster, clusterOf } from '../sdk/cluster.js'
 import { testHelperUser } from '../apiserver/control-plane-users.js'
 import { masterUser } from '../sdk/runtime/control-plane.js'
@@ -166,13 +167,9 @@ export class Trial {
     // Its next process would otherwise wait for the old one's Lease to expire.
     for (const key of tap.leases) await this.#cluster.delete({ kind: 'Lease', ...splitKey(key) }).catch(() => undefined)
     const { reads } = tap
-    const deadline = performance.now() + startTimeoutMs
     operator.start()
-    while (operator.isRunning && tap.reads === reads) {
-      if (performance.now() > deadline)
-        return 'the operator did not list or watch any resource. It must use the kubeconfig file in $KUBECONFIG'
-      await sleep(pollMs)
-    }
-    return undefined
+    const polling = { clock: realClock(), timeoutMs: startTimeoutMs, intervalMs: pollMs }
+    if (await pollUntil(polling, () => !operator.isRunning || tap.reads !== reads)) return undefined
+    return 'the operator did not list or watch any resource. It must use the kubeconfig file in $KUBECONFIG'
   }
 }

@@ -1,3 +1,4 @@
+import { isMirrorPod } from '../api/pods/pod-state.js'
 import type { ComponentDeps } from '../base/component.js'
 import { keyOf } from '../api/object.js'
 import type { Node, Pod } from '../api/types/core-v1.js'
@@ -13,7 +14,7 @@ import { type NodeEvent, NodeRecord } from './nodes/node-record.js'
 import { Prober, type ProbeTarget } from './probes/prober.js'
 import type { PodFailure } from './pods/status.js'
 import type { Runtime } from './runtime.js'
-import { isMirror, StaticPods } from './static-pods/static-pods.js'
+import { StaticPods } from './static-pods/static-pods.js'
 import { CsiNode } from './volumes/csi/csi-node.js'
 import { References, type ReferencesOptions } from './volumes/references.js'
 import type { PodClaims, PodWorkersOptions } from './worker/options.js'
@@ -140,7 +141,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     if (first) statics.syncMirrors()
   }
   const podSeen = (pod: Pod) => {
-    if (isMirror(pod)) return statics.mirrorSeen(pod)
+    if (isMirrorPod(pod)) return statics.mirrorSeen(pod)
     metrics?.starts.seen(pod)
     workers.observed(pod, node)
   }
@@ -159,10 +160,10 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   podInformer.addHandler({
     onAdd: podSeen,
     onUpdate: podSeen,
-    onDelete: (pod) => (isMirror(pod) ? statics.mirrorGone(pod) : workers.deleted(pod.metadata.uid ?? '')),
+    onDelete: (pod) => (isMirrorPod(pod) ? statics.mirrorGone(pod) : workers.deleted(pod.metadata.uid ?? '')),
     onRelist() {
       workers.relisted(podInformer.lister)
-      statics.relisted(podInformer.lister.list().filter(isMirror))
+      statics.relisted(podInformer.lister.list().filter(isMirrorPod))
     },
   })
   runtime.healthChanges?.(() => {

@@ -4,6 +4,7 @@
  *
  * With a VirtualClock, work that waits for a timer runs only when the test advances the clock. All other work runs automatically.
  */
+import { holderHostname } from '../api/lease-holder.js'
 import type { KubeObject } from '../api/object.js'
 import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
@@ -124,8 +125,7 @@ async function installWebhook<T>(webhook: Webhook<T>, runtime: Runtime, helpers:
 
 async function leadersOf({ client }: Helpers): ReturnType<Cluster['leaders']> {
   const { items } = await client.resource(resources.leases).list({ namespace: 'kube-system' })
-  const holderOf = (name: string): string | undefined =>
-    items.find(({ metadata }) => metadata.name === name)?.spec?.holderIdentity?.split('_')[0]
+  const holderOf = (name: string): string | undefined => holderHostname(items.find(({ metadata }) => metadata.name === name))
   return { controllerManager: holderOf('kube-controller-manager'), scheduler: holderOf('kube-scheduler') }
 }
 

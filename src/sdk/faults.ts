@@ -51,12 +51,8 @@ export class Faults {
         return fired()
       },
       waitUntilFired: async (times = 1) => {
-        const deadline = performance.now() + timeoutMs
-        while (fired() < times) {
-          if (performance.now() > deadline)
-            throw new Error(`timed out after ${timeoutMs} ms waiting for a fault: ${this.#describe(injected)}`)
-          await this.#helpers.tick()
-        }
+        if (await this.#helpers.tickUntil(timeoutMs, () => fired() >= times)) return
+        throw new Error(`timed out after ${timeoutMs} ms waiting for a fault: ${this.#describe(injected)}`)
       },
       release: async () => {
         await ignoreNotFound(this.#rules.delete('', name))

@@ -1,6 +1,7 @@
 /** Sends traffic between stations. Each attempt is retried for a while, because kube-proxy and DNS need time to learn of new objects. */
 import { messageOf } from '../base/errors.js'
-import { type Address, addressText } from '../client/https/address.js'
+import { joinHostPort } from '../base/host-port.js'
+import type { Address } from '../client/https/address.js'
 import type { CommandResult } from './exec.js'
 import type { Scratch } from './scratch.js'
 import { type Station, serverPort } from './stations.js'
@@ -72,10 +73,10 @@ export function lookupText({ from, target, nameserver = 'no name server', error 
 
 const podAddress = ({ server }: Station): Address => ({ host: server.status?.podIP ?? '', port: serverPort })
 
-const wget = (address: Address): readonly string[] => ['wget', '-Y', 'off', '-qO-', `http://${addressText(address)}/`]
+const wget = (address: Address): readonly string[] => ['wget', '-Y', 'off', '-qO-', `http://${joinHostPort(address.host, address.port)}/`]
 
 async function request(scratch: Scratch, from: Station, to: Station, address: Address): Promise<Attempt> {
-  const target = addressText(address)
+  const target = joinHostPort(address.host, address.port)
   const isAnswer = ({ output }: CommandResult) => output.trim() === to.server.metadata.name
   const error = await retried(scratch, from, wget(address), isAnswer)
   return { from: from.node, to: to.node, target, error }

@@ -1,9 +1,15 @@
 import { findCondition, isReady } from '../conditions.js'
 import type { Pod } from '../types/core-v1.js'
+import { configMirrorAnnotation } from '../well-known.js'
 
 /** A pod that is neither finished nor being deleted. */
 export function isPodActive(pod: Pod): boolean {
   return !isPodFinished(pod) && !pod.metadata.deletionTimestamp
+}
+
+/** Returns whether the pod represents a static pod in the API. */
+export function isMirrorPod({ metadata }: Pod): boolean {
+  return metadata.annotations?.[configMirrorAnnotation] !== undefined
 }
 
 export function isPodFinished(pod: Pod): boolean {

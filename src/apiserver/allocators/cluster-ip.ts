@@ -1,3 +1,4 @@
+import { isReady } from '../../api/conditions.js'
 import type { IPAddress, ServiceCIDR } from '../../api/types/networking-v1.js'
 import { hasReason } from '../../api/status.js'
 import type { Random } from '../../base/random.js'
@@ -120,10 +121,6 @@ export function ipAddressObject(address: string, owner: Owner): IPAddress {
     },
     spec: { parentRef: { group: '', resource: 'services', namespace: owner.namespace, name: owner.name } },
   }
-}
-
-function isReady(cidr: ServiceCIDR): boolean {
-  return cidr.status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false
 }
 
 /** Returns false for the network address and for the IPv4 broadcast address. */

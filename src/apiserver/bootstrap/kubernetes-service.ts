@@ -1,3 +1,4 @@
+import { isReady } from '../../api/conditions.js'
 import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Service } from '../../api/types/core-v1.js'
 import type { IPAddress, ServiceCIDR } from '../../api/types/networking-v1.js'
@@ -85,7 +86,7 @@ export async function ensureServiceCidr(
         metadata: { name: 'kubernetes' },
         spec: { cidrs: [...cidrs] },
       }))
-    if (stored.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')) return
+    if (isReady(stored)) return
     const message = 'Kubernetes default Service CIDR is ready'
     const conditions = [{ type: 'Ready', status: 'True', message, lastTransitionTime: timestamp(clock.now()) }]
     const body = { apiVersion: 'networking.k8s.io/v1', kind: 'ServiceCIDR', metadata: { name: 'kubernetes' }, status: { conditions } }

@@ -1,5 +1,5 @@
 import { cloneJson } from '../../api/clone-json.js'
-import { findCondition } from '../../api/conditions.js'
+import { findCondition, isReady } from '../../api/conditions.js'
 import type { UnknownObject } from '../../api/object.js'
 import { badRequest, conflict, forbidden, hasReason, ignoreNotFound, invalid, StatusError, tooManyRequests } from '../../api/status.js'
 import type { Pod, PodCondition } from '../../api/types/core-v1.js'
@@ -135,8 +135,7 @@ const hasEnded = ({ metadata, status }: Pod) =>
 
 /** Returns true if unhealthyPodEvictionPolicy allows evicting this unready pod without using the budget (KEP-3017). */
 function canEvictUnhealthy(pod: Pod, { spec, status }: PodDisruptionBudget): boolean {
-  const ready = pod.status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false
-  if (ready) return false
+  if (isReady(pod)) return false
   if (spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true
   return (status?.desiredHealthy ?? 0) > 0 && (status?.currentHealthy ?? 0) >= (status?.desiredHealthy ?? 0)
 }

@@ -1,4 +1,5 @@
-import { isIP, isIPv6 } from 'node:net'
+import { isIP } from 'node:net'
+import { joinHostPort } from '../host-port.js'
 
 /** The destination of a connection attempt. */
 export type DialTarget = { readonly host: string; readonly port: number } | { readonly socketPath: string }
@@ -44,10 +45,5 @@ export function dialText(error: Error, target: DialTarget): string {
 }
 
 function placeOf(target: DialTarget): string {
-  return 'socketPath' in target ? `unix ${target.socketPath}` : `tcp ${addressText(target)}`
-}
-
-/** Formats an address such as "10.0.0.1:80" or "[fd00::1]:80". */
-export function addressText({ host, port }: { readonly host: string; readonly port: number }): string {
-  return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`
+  return 'socketPath' in target ? `unix ${target.socketPath}` : `tcp ${joinHostPort(target.host, target.port)}`
 }

@@ -1,7 +1,8 @@
 /** Asks a proxy, over an open connection to it, for a tunnel to a server. The proxy resolves the server's name. */
 import { request } from 'node:http'
 import type { Socket } from 'node:net'
-import { type Address, addressText, basicAuthorization, loginOf } from './address.js'
+import { joinHostPort } from '../../base/host-port.js'
+import { type Address, basicAuthorization, loginOf } from './address.js'
 
 export const isSocks = ({ protocol }: URL): boolean => protocol.startsWith('socks')
 
@@ -13,7 +14,7 @@ export function proxyHeaders(proxy: URL): Record<string, string> {
 
 /** Resolves when the socket leads to the target. */
 export function openTunnel(socket: Socket, proxy: URL, target: Address): Promise<void> {
-  return isSocks(proxy) ? socksTunnel(socket, proxy, target) : httpTunnel(socket, proxy, addressText(target))
+  return isSocks(proxy) ? socksTunnel(socket, proxy, target) : httpTunnel(socket, proxy, joinHostPort(target.host, target.port))
 }
 
 function httpTunnel(socket: Socket, proxy: URL, target: string): Promise<void> {

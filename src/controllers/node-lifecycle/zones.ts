@@ -3,6 +3,7 @@
  * pods would make the outage worse.
  */
 import type { Node, NodeCondition } from '../../api/types/core-v1.js'
+import { zoneLabel } from '../../api/well-known.js'
 
 export type ZoneState = 'Initial' | 'Normal' | 'PartialDisruption' | 'FullDisruption'
 
@@ -19,7 +20,7 @@ export interface EvictionRates {
 export function zoneOf(node: Node): string {
   const labels = node.metadata.labels ?? {}
   const region = labels['topology.kubernetes.io/region'] ?? labels['failure-domain.beta.kubernetes.io/region'] ?? ''
-  const zone = labels['topology.kubernetes.io/zone'] ?? labels['failure-domain.beta.kubernetes.io/zone'] ?? ''
+  const zone = labels[zoneLabel] ?? labels['failure-domain.beta.kubernetes.io/zone'] ?? ''
   return region === '' && zone === '' ? '' : `${region}:\0:${zone}`
 }
 

@@ -5,7 +5,6 @@ import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
-import { configMirrorAnnotation } from '../../api/well-known.js'
 import type { Clock } from '../../base/clock.js'
 import { silentLogger } from '../../base/logger.js'
 import type { Client } from '../../client/client.js'
@@ -13,7 +12,7 @@ import type { Informer, Lister } from '../../client/informer.js'
 import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import { controllerOf } from '../../api/owner.js'
-import { isPodFinished } from '../../api/pods/pod-state.js'
+import { isMirrorPod, isPodFinished } from '../../api/pods/pod-state.js'
 
 interface Watched {
   /** The plural name for the user. */
@@ -40,7 +39,7 @@ export class ApiCache {
     const pods = this.#watch<Pod>(resources.pods, 'pods', trimPod)
     pods.addIndex('node', (pod) => (pod.spec?.nodeName && !isPodFinished(pod) ? [pod.spec.nodeName] : []))
     pods.addIndex('owner', (pod) => [controllerOf(pod)?.uid ?? ''])
-    pods.addIndex('mirror', (pod) => (isMirror(pod) ? [pod.metadata.namespace ?? ''] : []))
+    pods.addIndex('mirror', (pod) => (isMirrorPod(pod) ? [pod.metadata.namespace ?? ''] : []))
     const leases = this.#watch<Lease>(resources.leases, 'Leases')
     leases.addHandler({
       onUpdate: (lease, old) => {
@@ -114,13 +113,9 @@ export class ApiCache {
   }
 }
 
-export function isMirror({ metadata }: Pod): boolean {
-  return metadata.annotations?.[configMirrorAnnotation] !== undefined
-}
-
 /** A large cluster has tens of thousands of pods, and most of a pod is a spec that the dashboard does not show. */
 function trimPod(pod: Pod): void {
-  if (!pod.spec || isMirror(pod)) return
+  if (!pod.spec || isMirrorPod(pod)) return
   const { nodeName, tolerations, containers, initContainers } = pod.spec
   const named = ({ name }: { readonly name: string }): { name: string } => ({ name })
   pod.spec = { nodeName, tolerations, containers: containers.map(named), initContainers: initContainers?.map(named) }

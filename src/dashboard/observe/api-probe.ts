@@ -1,6 +1,7 @@
 /** Sends requests at a fixed rate, as a client without retries would, and derives from them whether the API is down. */
 import { type Clock, microTimestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
+import { within } from '../../base/within.js'
 import type { Client, TransportRequest, TransportResponse } from '../../client/client.js'
 import type { ApiView, ProbeSample } from '../model.js'
 import { responseError } from './response-error.js'
@@ -43,7 +44,7 @@ export class ApiProbe {
     if (mayWrite && this.view.state === 'available') {
       // A write that is still in flight would create the Lease again.
       await Promise.all(this.#inFlight)
-      await this.#inTime(client.raw({ method: 'DELETE', path: leasePath, timeoutMs }))
+      await this.#responseOrError(client.raw({ method: 'DELETE', path: leasePath, timeoutMs }))
     }
     await client.close()
   }
@@ -62,7 +63,7 @@ export class ApiProbe {
     const { client, clock, onSample } = this.#options
     const atMs = clock.now()
     const request = this.#request(atMs)
-    const result = await this.#inTime(client.raw(request))
+    const result = await this.#responseOrError(client.raw(request))
     if (this.#closing.signal.aborted) return
     const status = typeof result === 'string' ? undefined : result.status
     if (status === 403 && request.method === 'GET' && request.path !== '/readyz') {
@@ -80,11 +81,8 @@ export class ApiProbe {
   }
 
   /** Returns the response or the error's text. The request's own timeout does not cover connecting to a server that hangs. */
-  #inTime(response: Promise<TransportResponse>): Promise<TransportResponse | string> {
-    return new Promise((resolve) => {
-      const cancel = this.#options.clock.timer(timeoutMs, () => resolve(`no response within ${timeoutMs / 1000} s`))
-      void response.catch(messageOf).then(resolve).finally(cancel)
-    })
+  #responseOrError(response: Promise<TransportResponse>): Promise<TransportResponse | string> {
+    return within(this.#options.clock, timeoutMs, response, `no response within ${timeoutMs / 1000} s`).catch(messageOf)
   }
 
   #request(nowMs: number): TransportRequest {

@@ -1,13 +1,14 @@
 /** Follows the pods of failed nodes through their eviction and replacement. */
 import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
+import { isMirrorPod } from '../../api/pods/pod-state.js'
 import type { Pod, Taint } from '../../api/types/core-v1.js'
 import { unreachableTaint } from '../../api/well-known.js'
 import { counted } from '../../base/counted.js'
 import { controllerOf } from '../../api/owner.js'
 import { evictionDelayMs } from '../../controllers/taint-eviction/delay.js'
 import type { Step } from '../model.js'
-import { type ApiCache, isMirror } from '../observe/api-cache.js'
+import type { ApiCache } from '../observe/api-cache.js'
 import type { Picture } from '../view/picture.js'
 import { fateOf } from '../view/pods.js'
 import { settingOf } from './settings.js'
@@ -26,7 +27,7 @@ export class LostPods {
 
   add(node: string, { cache }: Picture): void {
     for (const pod of cache.podsOn(node)) {
-      if (isMirror(pod) || pod.metadata.deletionTimestamp || toleranceMs(pod, unreachable) === Number.POSITIVE_INFINITY) continue
+      if (isMirrorPod(pod) || pod.metadata.deletionTimestamp || toleranceMs(pod, unreachable) === Number.POSITIVE_INFINITY) continue
       this.#pods.push(pod)
       if (fateOf(pod) !== 'moves') continue
       const uid = controllerOf(pod)?.uid ?? ''

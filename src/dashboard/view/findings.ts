@@ -1,6 +1,6 @@
 /** Attaches the doctor's findings to the objects on the map. */
+import { isMirrorPod } from '../../api/pods/pod-state.js'
 import type { DoctorReport, FindingView, Subject } from '../model.js'
-import { isMirror } from '../observe/api-cache.js'
 import type { DoctorResult } from '../source.js'
 import type { Picture } from './picture.js'
 
@@ -25,7 +25,7 @@ function selectable({ kind, namespace, name }: Subject, { cache, entry, processe
   }
   if (kind === 'Flags') return { kind: 'Component', namespace, name }
   const pod = kind === 'Pod' ? cache.pods.get(`${namespace}/${name}`) : undefined
-  const component = pod && isMirror(pod) ? pod.metadata.labels?.component : undefined
+  const component = pod && isMirrorPod(pod) ? pod.metadata.labels?.component : undefined
   return component ? { kind: 'Component', namespace: '', name: `${component}/${pod?.spec?.nodeName}` } : { kind, namespace, name }
 }
 

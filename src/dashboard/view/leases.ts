@@ -1,3 +1,4 @@
+import { holderHostname } from '../../api/lease-holder.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
 import type { LeaseView, NodeView } from '../model.js'
@@ -23,8 +24,7 @@ export function controlPlaneLeases(cache: ApiCache, nodes: ReadonlyMap<string, N
   })
 }
 
-/** By convention, an identity starts with the holder's hostname, which is the name of its node or its pod. */
-export function holderNode({ metadata, spec }: Lease, cache: ApiCache, nodes: ReadonlyMap<string, NodeView>): string | undefined {
-  const hostname = spec?.holderIdentity?.split('_')[0]?.toLowerCase() ?? ''
-  return nodes.has(hostname) ? hostname : cache.pods.get(`${metadata.namespace}/${hostname}`)?.spec?.nodeName
+export function holderNode(lease: Lease, cache: ApiCache, nodes: ReadonlyMap<string, NodeView>): string | undefined {
+  const hostname = holderHostname(lease)?.toLowerCase() ?? ''
+  return nodes.has(hostname) ? hostname : cache.pods.get(`${lease.metadata.namespace}/${hostname}`)?.spec?.nodeName
 }

@@ -1,8 +1,8 @@
 import { isReady } from '../../api/conditions.js'
+import { isMirrorPod } from '../../api/pods/pod-state.js'
 import { controlPlaneLabel, zoneLabel } from '../../api/well-known.js'
 import type { NodeStatus } from '../../local/status/probes.js'
 import type { NodeView } from '../model.js'
-import { isMirror } from '../observe/api-cache.js'
 import { podViews } from './pods.js'
 import type { Sources } from './sources.js'
 
@@ -26,7 +26,7 @@ export function nodeViews(sources: Sources): Map<string, NodeView> {
 function nodeView(name: string, host: NodeStatus | undefined, isSmall: boolean, { nowMs, api, cache }: Sources): NodeView {
   const node = cache.nodes.get(name)
   const labels = node?.metadata.labels
-  const pods = cache.podsOn(name).filter((pod) => !isMirror(pod))
+  const pods = cache.podsOn(name).filter((pod) => !isMirrorPod(pod))
   const ready = node && isReady(node)
   // No heartbeat can be seen while the API is down.
   const heartbeatAtMs = Math.max(cache.heartbeatAtMs(name) ?? nowMs, api.sinceMs)

@@ -1,9 +1,9 @@
 import { isReady } from '../../api/conditions.js'
+import { isMirrorPod } from '../../api/pods/pod-state.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { PlacedPod } from '../../availability/what-if.js'
 import { controllerOf } from '../../api/owner.js'
 import type { PodView } from '../model.js'
-import { isMirror } from '../observe/api-cache.js'
 
 /** Returns the first pods. Those that are not ready come first, and system pods last. */
 export function podViews(pods: readonly Pod[], limit: number): PodView[] {
@@ -32,7 +32,7 @@ export function podState(pod: Pod): string {
 /** Returns what becomes of a pod whose node is lost. */
 export function fateOf(pod: Pod): PlacedPod['fate'] {
   const kind = controllerOf(pod)?.kind
-  if (isMirror(pod) || kind === 'DaemonSet') return 'stays'
+  if (isMirrorPod(pod) || kind === 'DaemonSet') return 'stays'
   if (kind === undefined) return 'lost'
   return kind === 'StatefulSet' ? 'waits' : 'moves'
 }

@@ -123,10 +123,6 @@ export class StaticPods {
   }
 }
 
-export function isMirror({ metadata }: Pod): boolean {
-  return metadata.annotations?.[configMirrorAnnotation] !== undefined
-}
-
 function nameOf({ metadata }: Pod): string {
   return `${metadata.namespace}/${metadata.name}`
 }

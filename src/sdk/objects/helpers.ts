@@ -7,6 +7,7 @@ import { ignoreNotFound } from '../../api/status.js'
 import { testHelperUser } from '../../apiserver/control-plane-users.js'
 import { messageOf } from '../../base/errors.js'
 import { nextTurn } from '../../base/next-turn.js'
+import { pollUntil } from '../../base/poll.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Client, ResourceClient } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -91,15 +92,21 @@ export class Helpers {
     const deadline = performance.now() + timeoutMs
     for (let quiet = 0; quiet < quietMs; ) {
       const { count } = activity
-      await this.tick()
+      await this.#tick()
       quiet = activity.count === count ? quiet + tickMs : 0
       if (quiet === 0 && performance.now() > deadline)
         throw new Error([`the cluster did not settle within ${timeoutMs} ms. Its last writes were:`, ...activity.history(10)].join('\n'))
     }
   }
 
+  /** Checks the condition after each tick, and returns whether it became true in time. The timeout is in real time on either clock. */
+  tickUntil(timeoutMs: number, condition: () => boolean): Promise<boolean> {
+    const clock = { monotonic: () => performance.now(), sleep: () => this.#tick() }
+    return pollUntil({ clock, timeoutMs, intervalMs: tickMs }, condition)
+  }
+
   /** Lets a moment pass. A virtual clock advances as far, so that a test can wait for pods on either clock. */
-  tick(): Promise<void> {
+  #tick(): Promise<void> {
     const { clock } = this.#runtime
     return (this.#ticking ??= sleep(tickMs)
       .then(() => (clock instanceof VirtualClock ? clock.advance(tickMs) : undefined))
@@ -130,7 +137,7 @@ export class Helpers {
       const difference = await check(object)
       if (difference === undefined) return object
       if (isLast) throw new Error(`timed out after ${timeoutMs} ms waiting for ${text} ${goal}: ${difference}`)
-      await this.tick()
+      await this.#tick()
     }
   }
 

@@ -1,9 +1,9 @@
 /** Validates the resize subresource (KEP-1287). CPU and memory may change, but the QoS class may not. */
+import { isMirrorPod } from '../../pods/pod-state.js'
 import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.js'
 import { qosClassOf } from '../../pods/qos.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
-import { configMirrorAnnotation } from '../../well-known.js'
 import type { FieldErrors } from '../field-errors.js'
 
 type Amounts = Readonly<Record<string, string>>
@@ -11,7 +11,7 @@ const resizable = ['cpu', 'memory'] as const
 const whole = '[]'
 
 export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void {
-  if (old.metadata.annotations?.[configMirrorAnnotation] !== undefined) return errors.forbidden(whole, 'static pods cannot be resized')
+  if (isMirrorPod(old)) return errors.forbidden(whole, 'static pods cannot be resized')
   if (old.spec?.os?.name === 'windows') return errors.forbidden(whole, 'windows pods cannot be resized')
   if (qosClassOf(pod) !== (old.status?.qosClass ?? qosClassOf(old)))
     errors.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')

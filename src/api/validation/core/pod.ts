@@ -1,4 +1,5 @@
 /** Validates pods (core/v1). */
+import { isMirrorPod } from '../../pods/pod-state.js'
 import type { Pod, PodSpec } from '../../types/core-v1.js'
 import { configMirrorAnnotation } from '../../well-known.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -36,8 +37,7 @@ function validatePod(errors: FieldErrors, pod: Pod, old?: Pod): void {
 
 /** Ephemeral containers can be added, but not changed or removed (KEP-277). */
 function validateEphemeralUpdate(errors: FieldErrors, pod: Pod, old: Pod): void {
-  if (old.metadata.annotations?.[configMirrorAnnotation] !== undefined)
-    return errors.forbidden('[]', 'static pods do not support ephemeral containers')
+  if (isMirrorPod(old)) return errors.forbidden('[]', 'static pods do not support ephemeral containers')
   validatePod(errors, pod, old)
   podAnnotationUpdate(errors, 'metadata.annotations', pod.metadata.annotations, old.metadata.annotations)
   const byName = new Map((pod.spec?.ephemeralContainers ?? []).map((container) => [container.name, container]))

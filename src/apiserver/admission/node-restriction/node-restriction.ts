@@ -1,8 +1,9 @@
 import type { UnknownObject } from '../../../api/object.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import { notFound } from '../../../api/status.js'
 import type { CertificateSigningRequest } from '../../../api/types/certificates-v1.js'
 import type { Node, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
-import { configMirrorAnnotation, nodeLeaseNamespace } from '../../../api/well-known.js'
+import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import { readRequest } from '../../../pki/signing-requests.js'
 import { nodeNameOf } from '../../authz/node/identity.js'
@@ -72,7 +73,7 @@ function onPod(node: string, request: AdmissionRequest, nodes: { get(key: string
     throw admissionForbidden(request, `unexpected operation "${request.operation}", node "${node}" can only create and delete mirror pods`)
   const pod = podOf(request.object)
   if (!pod) return
-  if (pod.metadata.annotations?.[configMirrorAnnotation] === undefined)
+  if (!isMirrorPod(pod))
     throw admissionForbidden(
       request,
       `pod does not have "kubernetes.io/config.mirror" annotation, node "${node}" can only create mirror pods`,

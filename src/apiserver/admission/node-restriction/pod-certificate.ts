@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../api/object.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { PodCertificateRequest } from '../../../api/types/certificates-v1.js'
 import type { Node, Pod, ServiceAccount } from '../../../api/types/core-v1.js'
-import { configMirrorAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, admissionForbidden } from '../plugin.js'
@@ -25,7 +25,7 @@ export async function checkPodCertificateRequest(
   existing('node', access.lister<Node>(resources.nodes).get(node), node, spec.nodeUID)
   const pod = existing('pod', access.lister<Pod>(resources.pods).get(`${namespace}/${podName}`), podName, spec.podUID)
   if (pod.spec?.nodeName !== node) throw admissionForbidden(request, `pod "${namespace}/${podName}" is not running on node "${node}"`)
-  if (pod.metadata.annotations?.[configMirrorAnnotation] !== undefined) {
+  if (isMirrorPod(pod)) {
     throw admissionForbidden(request, `pod "${namespace}/${podName}" is a mirror pod`)
   }
   if (pod.spec.serviceAccountName !== serviceAccountName) {

@@ -1,5 +1,6 @@
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Container, Pod, ServiceAccount, Volume } from '../../../api/types/core-v1.js'
-import { configMirrorAnnotation, enforceMountableSecretsAnnotation } from '../../../api/well-known.js'
+import { enforceMountableSecretsAnnotation } from '../../../api/well-known.js'
 import { parseBool } from '../../../base/parse-bool.js'
 import { resources } from '../../../client/resources.js'
 import { liveObject } from '../../live-objects.js'
@@ -39,7 +40,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
     mutate(request) {
       const pod = request.object as unknown as Pod
       if (request.operation !== 'CREATE' || request.subresource !== '') return undefined
-      if (isMirror(pod)) return checkMirrorPod(request, pod)
+      if (isMirrorPod(pod)) return checkMirrorPod(request, pod)
       const spec = (pod.spec ??= { containers: [] })
       spec.serviceAccountName ||= 'default'
       // Some clients still read this deprecated alias.
@@ -51,14 +52,12 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
     },
     validate(request) {
       const pod = request.object as unknown as Pod
-      if (request.operation === 'CREATE' && isMirror(pod)) return checkMirrorPod(request, pod)
+      if (request.operation === 'CREATE' && isMirrorPod(pod)) return checkMirrorPod(request, pod)
       const account = find(request.namespace, pod.spec?.serviceAccountName || 'default')
       return account instanceof Promise ? account.then((found) => checkSecrets(request, pod, found)) : checkSecrets(request, pod, account)
     },
   }
 }
-
-const isMirror = (pod: Pod) => pod.metadata.annotations?.[configMirrorAnnotation] !== undefined
 
 /** A node creates mirror pods, so they must not give it access to ServiceAccounts or Secrets. */
 function checkMirrorPod(request: AdmissionRequest, pod: Pod): void {

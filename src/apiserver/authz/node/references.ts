@@ -1,6 +1,6 @@
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { PersistentVolume, Pod } from '../../../api/types/core-v1.js'
 import { podReferences } from '../../../api/pods/references.js'
-import { configMirrorAnnotation } from '../../../api/well-known.js'
 
 /** Kinds that a node may read because one of its pods uses them. */
 export type ReferencedResource = 'secrets' | 'configmaps' | 'persistentvolumeclaims' | 'resourceclaims' | 'serviceaccounts'
@@ -71,7 +71,7 @@ export class NodeReferences {
 
 /** Returns a pod's references. A mirror pod has none, because its node created it and could name any Secret. */
 function referencesOf(pod: Pod): string[] {
-  if (pod.metadata.annotations?.[configMirrorAnnotation] !== undefined) return []
+  if (isMirrorPod(pod)) return []
   const namespace = pod.metadata.namespace ?? ''
   const used = podReferences(pod)
   const references: string[] = []

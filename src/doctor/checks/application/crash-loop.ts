@@ -1,3 +1,4 @@
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Container, ContainerStateTerminated, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -5,7 +6,7 @@ import { restartsAfter } from '../../../kubelet/pods/containers.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
-import { type PodContainer, activeContainers, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
+import { type PodContainer, activeContainers, grouped, podsText, workloadOf } from '../../workloads.js'
 import { shownLines, errorLine } from '../../log-lines.js'
 import { clipped } from '../../text.js'
 import { rangeWithDefault } from '../workload/limit-defaults.js'
@@ -39,7 +40,7 @@ export const crashLoop: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const containers = (await activeContainers(cluster)).filter(({ pod }) => !isStatic(pod))
+    const containers = (await activeContainers(cluster)).filter(({ pod }) => !isMirrorPod(pod))
     const crashes = containers.map(async (seen): Promise<readonly Crash[]> => {
       if (!(await isCrashing(cluster, seen))) return []
       const lastRun = lastRunOf(seen.status)

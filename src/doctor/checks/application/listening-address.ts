@@ -1,3 +1,4 @@
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Container, Probe } from '../../../api/types/core-v1.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
@@ -5,7 +6,7 @@ import { type ClusterView, logLines } from '../../cluster-view.js'
 import { errorLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import { grouped, isStatic } from '../../workloads.js'
+import { grouped } from '../../workloads.js'
 import { noConnection } from '../network/client-targets.js'
 import { containersOf, mentions } from '../network/container-ports.js'
 import { type ServiceWithPods, servicesWithPods } from '../network/services.js'
@@ -41,7 +42,7 @@ export const listeningAddress: Check = {
       const [pod] = workload.pods
       const [container, ...others] = containersOf(pod)
       // Another container may serve the port, and a full page of log may have lost the line about it.
-      if (!container || others.length > 0 || pod.spec?.hostNetwork || isStatic(pod) || workload.logs.flat().length >= logLines) return []
+      if (!container || others.length > 0 || pod.spec?.hostNetwork || isMirrorPod(pod) || workload.logs.flat().length >= logLines) return []
       return workload.isReady
         ? ofServices(workload, container, serversOf.get(pod.metadata.uid ?? '') ?? [], errorWords)
         : ofProbes(cluster, workload, container)

@@ -1,11 +1,12 @@
 import { findCondition } from '../../../api/conditions.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Probe } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
-import { type PodContainer, activeContainers, grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
+import { type PodContainer, activeContainers, grouped, podsText, workloadOf } from '../../workloads.js'
 import { shownLines } from '../../log-lines.js'
 import { containerEvents, containerText, isInit, portHint, probeError, probeText } from './containers.js'
 import { isCrashing } from './crash-loop.js'
@@ -36,7 +37,7 @@ export const notReady: Check = {
   async run(cluster) {
     const workload = await workloadOf(cluster)
     const unready = (await activeContainers(cluster)).flatMap((seen): readonly Unready[] => {
-      if (isStatic(seen.pod)) return []
+      if (isMirrorPod(seen.pod)) return []
       const isStarting = seen.container.startupProbe !== undefined && !seen.status?.started
       const probe = isStarting ? seen.container.startupProbe : seen.container.readinessProbe
       const sinceMs = unreadySinceMs(seen)

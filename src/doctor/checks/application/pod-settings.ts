@@ -1,10 +1,11 @@
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import { grouped, isStatic, podsText, workloadOf } from '../../workloads.js'
+import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { readConfigMap } from '../network/addons/cluster-settings.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { failingLog, isFailing } from './containers.js'
@@ -31,7 +32,7 @@ export const podSettings: Check = {
       cluster.list(resources.services),
       workloadOf(cluster),
     ])
-    const failing = pods.filter((pod) => isFailing(pod) && !isStatic(pod))
+    const failing = pods.filter((pod) => isFailing(pod) && !isMirrorPod(pod))
     const findings = grouped(failing, (pod) => subjectText(workload(pod))).map((group) => {
       const nearby = services.filter(({ metadata }) => metadata.namespace === group[0].metadata.namespace)
       return findingsOf(cluster, group, subjectText(workload(group[0])), nearby)

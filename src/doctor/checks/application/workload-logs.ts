@@ -1,10 +1,11 @@
 /** Reads the logs of workloads that look healthy. Many applications stay ready while every request that they make fails. */
 import { isReady } from '../../../api/conditions.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectText } from '../../subject.js'
-import { grouped, isStatic, isActivePod, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, workloadOf } from '../../workloads.js'
 import { failingLog, isFailing } from './containers.js'
 
 /** The pods of one workload that fail, or all its pods if none does. */
@@ -32,7 +33,7 @@ export async function workloadLogs(cluster: ClusterView): Promise<readonly Workl
   // Pods with a ServiceAccount of their own are the most likely to use the API.
   const rank = ([{ spec }]: WorkloadLog['pods']) => Number(spec?.serviceAccountName === 'default')
   const ready = all
-    .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isActivePod(pods[0]) && !isStatic(pods[0]))
+    .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isActivePod(pods[0]) && !isMirrorPod(pods[0]))
     .sort((a, b) => rank(a) - rank(b))
     .map(async (pods, index) => {
       const containers = index < sampleMax ? (pods[0].spec?.containers ?? []) : []

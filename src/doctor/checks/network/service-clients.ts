@@ -1,4 +1,5 @@
 import { keyOf } from '../../../api/object.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import { isHeadless } from '../../../controllers/common/service-pods.js'
@@ -8,7 +9,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { jsonPatch } from '../../kubectl.js'
 import { errorLine } from '../../log-lines.js'
 import { lookupsSubject, subjectOf } from '../../subject.js'
-import { isStatic, podsText } from '../../workloads.js'
+import { podsText } from '../../workloads.js'
 import { specSubject } from '../application/pod-spec.js'
 import { missingServiceOf, serviceKeyOf, unresolvedHosts } from '../application/unknown-service.js'
 import { currentLines, type WorkloadLog, workloadLogs } from '../application/workload-logs.js'
@@ -57,7 +58,7 @@ export const serviceClients: Check = {
       servers: new Map(servers.map((each) => [keyOf(each.service), each])),
     }
     // A client is often created shortly before its Service.
-    const settled = workloads.filter(({ pods: [pod], isReady }) => !isStatic(pod) && (!isReady || ageMs(cluster.nowMs, pod) > startMs))
+    const settled = workloads.filter(({ pods: [pod], isReady }) => !isMirrorPod(pod) && (!isReady || ageMs(cluster.nowMs, pod) > startMs))
     return (await Promise.all(settled.map((workload) => findingsOf(workload, scene)))).flat()
   },
 }

@@ -1,3 +1,4 @@
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../../api/types/policy-v1.js'
@@ -7,7 +8,7 @@ import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
-import { grouped, isStatic, isActivePod, podsText } from '../../workloads.js'
+import { grouped, isActivePod, podsText } from '../../workloads.js'
 
 /** An upgrade may create a new budget shortly before it deletes the old one. */
 const graceMs = 30_000
@@ -44,7 +45,7 @@ export const disruptionBudget: Check = {
 /** A drain skips DaemonSet and static pods, and an eviction ignores the budgets of a pending pod. */
 function isDrained(pod: Pod): boolean {
   const isDaemon = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet')
-  return isActivePod(pod) && pod.status?.phase === 'Running' && !isStatic(pod) && !isDaemon
+  return isActivePod(pod) && pod.status?.phase === 'Running' && !isMirrorPod(pod) && !isDaemon
 }
 
 function coveragesOf(budgets: readonly PodDisruptionBudget[], pods: readonly Pod[]): readonly Coverage[] {

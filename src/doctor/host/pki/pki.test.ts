@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
+import { dayMs } from '../../../base/duration.js'
 import { createCa, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from '../../../pki/certificates.js'
 import { createClusterPki, etcdMemberFiles } from '../../../pki/cluster-pki.js'
 import { diagnoseHosts, fakeHost } from '../../testdata/fake-view.js'
 import { components } from '../components.js'
 import { certificates } from './certificates.js'
 import { encryption } from './encryption.js'
-import { cas, controlPlane, dayMs, type Files, kubeconfig, nowMs, pki, rotatedPair, worker } from './testdata/kubeadm-cluster.js'
+import { cas, controlPlane, type Files, kubeconfig, nowMs, pki, rotatedPair, worker } from './testdata/kubeadm-cluster.js'
 
 const healthy: Record<string, Files> = {
   'cp-1': await controlPlane(1),

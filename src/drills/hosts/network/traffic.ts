@@ -2,6 +2,7 @@
 import { isReady } from '../../../api/conditions.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Pod } from '../../../api/types/core-v1.js'
+import { poll } from '../../../base/poll.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { LocalCluster } from '../../../local/cluster.js'
@@ -73,8 +74,8 @@ export async function forwardingSymptoms(context: DrillContext): Promise<readonl
 }
 
 async function resultOf({ client, clock, namespace }: DrillContext, { metadata: { name = '' }, spec }: Pod): Promise<readonly string[]> {
-  const deadline = clock.monotonic() + probeMs
-  while (clock.monotonic() < deadline) {
+  const notStarted = [`new pods do not start on ${spec?.nodeName}`]
+  const read = async (): Promise<string[] | undefined> => {
     const { status } = await client.resource(resources.pods).get(namespace, name)
     const { terminated } = status?.containerStatuses?.[0]?.state ?? {}
     if (terminated?.exitCode === 0) {
@@ -84,8 +85,7 @@ async function resultOf({ client, clock, namespace }: DrillContext, { metadata: 
       return symptoms.sort().map((symptom) => `on ${spec?.nodeName}, ${symptom}`)
     }
     const events = await client.resource(resources.events).list({ namespace, fieldSelector: `involvedObject.name=${name}` })
-    if (events.items.some(({ reason }) => reason === 'FailedCreatePodSandBox' || reason === 'NetworkNotReady')) break
-    await clock.sleep(300)
+    return events.items.some(({ reason }) => reason === 'FailedCreatePodSandBox' || reason === 'NetworkNotReady') ? notStarted : undefined
   }
-  return [`new pods do not start on ${spec?.nodeName}`]
+  return (await poll({ clock, timeoutMs: probeMs, intervalMs: 300 }, read, (result) => result !== undefined)) ?? notStarted
 }

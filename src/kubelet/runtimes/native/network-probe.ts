@@ -5,7 +5,8 @@
 import { Agent as HttpAgent, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { connect } from 'node:net'
-import { addressText, dialText } from '../../../base/node/dial-text.js'
+import { joinHostPort } from '../../../base/host-port.js'
+import { dialText } from '../../../base/node/dial-text.js'
 import type { Container, HTTPGetAction } from '../../../api/types/core-v1.js'
 import type { ProbeTarget } from '../../probes/prober.js'
 import { kubernetesMinor } from '../../../api/version.js'
@@ -109,7 +110,7 @@ async function runHttpProbe(
 }
 
 function urlOf({ scheme, host, port, path }: HttpTarget): string {
-  return `${scheme.toLowerCase()}://${addressText({ host, port })}${path}`
+  return `${scheme.toLowerCase()}://${joinHostPort(host, port)}${path}`
 }
 
 function get(place: HttpTarget, headers: Readonly<Record<string, string>>, agents: Agents, signal: AbortSignal) {
@@ -153,7 +154,7 @@ function runTcpProbe(host: string, port: number, timeoutMs: number): Promise<voi
       else resolve()
     }
     socket.once('connect', () => end())
-    socket.once('timeout', () => end(new Error(`dial tcp ${addressText({ host, port })}: i/o timeout`)))
+    socket.once('timeout', () => end(new Error(`dial tcp ${joinHostPort(host, port)}: i/o timeout`)))
     socket.once('error', (error) => end(new Error(dialText(error, { host, port }))))
   })
 }

@@ -1,3 +1,4 @@
+import { isMirrorPod } from '../../../../api/pods/pod-state.js'
 import { untoleratedTaint } from '../../../../api/selectors/node.js'
 import type { DaemonSet } from '../../../../api/types/apps-v1.js'
 import type { Node } from '../../../../api/types/core-v1.js'
@@ -6,7 +7,6 @@ import { daemonTolerations, placementOf } from '../../../../controllers/daemonse
 import type { Advice, Check, Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { subjectText } from '../../../subject.js'
-import { isStatic } from '../../../workloads.js'
 import { nodesText } from '../../node/nodes.js'
 import { labelsText } from '../services.js'
 import { type Addon, addonsOf, needsAddons, productOf, servedBy } from './addons.js'
@@ -28,7 +28,7 @@ export const addonCoverage: Check = {
     const nodes = allNodes.filter(needsAddons)
     // A view of another namespace does not show the add-ons.
     if (nodes.length === 0 || !pods.some(({ metadata }) => metadata.namespace === 'kube-system')) return []
-    const staticProxies = pods.filter((pod) => isStatic(pod) && pod.metadata.name?.startsWith('kube-proxy'))
+    const staticProxies = pods.filter((pod) => isMirrorPod(pod) && pod.metadata.name?.startsWith('kube-proxy'))
     const proxied = new Set(staticProxies.map(({ spec }) => spec?.nodeName))
     const findings = await Promise.all([
       proxyCoverage(

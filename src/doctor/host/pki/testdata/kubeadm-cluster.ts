@@ -1,5 +1,6 @@
 /** The files of a healthy kubeadm cluster with three control plane nodes and a worker. */
 import { kubernetesVersion } from '../../../../api/version.js'
+import { dayMs } from '../../../../base/duration.js'
 import { controlPlaneComponents, controlPlanePod } from '../../../../manifests/control-plane.js'
 import { manifestText } from '../../../../manifests/static-pod.js'
 import { createLeaf } from '../../../../pki/certificates.js'
@@ -9,7 +10,6 @@ import { createKubeconfig, type KubeconfigOptions, kubeconfigText } from '../../
 export type Files = Record<string, string | null | undefined>
 
 export const nowMs = Date.UTC(2030, 0, 1)
-export const dayMs = 86_400_000
 export const pki = '/etc/kubernetes/pki'
 export const endpoint = 'https://api.example.com:6443'
 export const rotatedPair = '/var/lib/kubelet/pki/kubelet-client-current.pem'
