@@ -24,6 +24,11 @@ export interface Controller {
   /** Overrides the retry backoff. Use it to retry less often when each attempt can record an event. */
   readonly retries?: RetryDelays
   /**
+   * Set it if the controller checks the cluster periodically, and waits for nothing that is more than two minutes away. The SDK's virtual
+   * clock then pauses its timers while the cluster is idle.
+   */
+  readonly isRoutine?: true
+  /**
    * Sets up indexes, timers and resyncs. It is called once, after the caches of `watches` have synced and before the first call to
    * `toKeys` or `reconcile`. Every existing object is then passed to `toKeys` as an 'add'.
    */

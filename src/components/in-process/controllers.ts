@@ -30,15 +30,6 @@ export interface ControllerSettings {
   readonly serviceCidrs: readonly string[]
 }
 
-/** These controllers check the cluster every few seconds or minutes, and wait for nothing that is more than two minutes away. */
-const routineControllers = new Set([
-  'node-lifecycle-controller',
-  'persistentvolume-binder-controller',
-  'pod-garbage-collector-controller',
-  'garbage-collector-controller',
-  'resourcequota-controller',
-])
-
 export function startControllers(deps: InProcessDeps, { enabled, serviceCidrs, ...keys }: ControllerSettings): RunningControllers {
   const controllers = makeControllers(enabled, {
     ...defaultControllerOptions,
@@ -48,7 +39,7 @@ export function startControllers(deps: InProcessDeps, { enabled, serviceCidrs, .
     serviceClusterIpRanges: serviceCidrs,
     enableHostPathProvisioner: true,
   })
-  return runControllers({ ...deps, controllers, clockOf: ({ name }) => (routineControllers.has(name) ? deps.routineClock : deps.clock) })
+  return runControllers({ ...deps, controllers, clockOf: ({ isRoutine }) => (isRoutine ? deps.routineClock : deps.clock) })
 }
 
 export function startScheduler(deps: InProcessDeps): void {

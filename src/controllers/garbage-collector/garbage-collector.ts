@@ -26,6 +26,7 @@ export function garbageCollector(monitors: ObjectMonitors): Controller {
   const undecided = new Map<string, number>()
   return {
     name: 'garbage-collector-controller',
+    isRoutine: true,
     workers: 20,
     watches: [],
     start(view) {

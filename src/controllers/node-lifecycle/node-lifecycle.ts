@@ -22,6 +22,7 @@ export function nodeLifecycleController(options: NodeLifecycleOptions = nodeLife
   const monitor = new Monitor(options)
   return {
     name: 'node-lifecycle-controller',
+    isRoutine: true,
     eventSource: 'node-controller',
     workers: 10,
     watches: [

@@ -33,6 +33,7 @@ export function persistentVolumeBinder(options: BinderOptions = {}): Controller 
   let caches: Caches | undefined
   return {
     name: 'persistentvolume-binder-controller',
+    isRoutine: true,
     eventSource: 'persistentvolume-controller',
     workers: 1,
     watches: [

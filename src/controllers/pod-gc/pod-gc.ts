@@ -22,6 +22,7 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
   const missing = new Map<string, number>()
   return {
     name: 'pod-garbage-collector-controller',
+    isRoutine: true,
     workers: 1,
     watches: [
       { resource: resources.pods, toKeys: () => [], changed: () => false },

@@ -62,6 +62,7 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
   const never = () => false
   return {
     name: 'resourcequota-controller',
+    isRoutine: true,
     watches: [
       {
         resource: resources.resourceQuotas,
