@@ -15,6 +15,8 @@ export interface RunOptions {
   readonly cwd?: string
   /** The time after which the program is killed. Defaults to 60 s. */
   readonly timeoutMs?: number
+  /** The program gets SIGINT as soon as its output matches. */
+  readonly interruptAfter?: RegExp
 }
 
 /** Runs a program until it exits. A nonzero exit code is not an error. */
@@ -29,7 +31,10 @@ export function run(program: string, args: readonly string[], options: RunOption
     })
     const out: Buffer[] = []
     const err: Buffer[] = []
-    child.stdout.on('data', (chunk: Buffer) => out.push(chunk))
+    child.stdout.on('data', (chunk: Buffer) => {
+      out.push(chunk)
+      if (!child.killed && options.interruptAfter?.test(Buffer.concat(out).toString())) child.kill('SIGINT')
+    })
     child.stderr.on('data', (chunk: Buffer) => err.push(chunk))
     // A program that does not read its input closes it early.
     child.stdin.on('error', () => undefined)

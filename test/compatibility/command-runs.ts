@@ -1,8 +1,13 @@
 /** Runs the built command as a script would, and lists the exit code and the JSON keys of each run. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { vi } from 'vitest'
+import { silentLogger } from '../../src/base/logger.js'
+import { realRandom } from '../../src/base/random.js'
+import { realClock } from '../../src/base/real-clock.js'
+import { connectKubeconfig } from '../../src/client/kubeconfig/connect.js'
+import { resources } from '../../src/client/resources.js'
 import { type Run, run } from '../programs.js'
 
 /** Returns the path and the type of every value. The items of an array share one path. */
@@ -15,6 +20,8 @@ export function keysOf(value: unknown, path = ''): string[] {
 interface Script {
   /** Runs a command line and records its result. It runs in the script's own QUORATE_HOME. */
   record(line: string, situation?: string): Promise<void>
+  /** Like `record`, for a command that runs until it is interrupted. */
+  recordServer(line: string): Promise<void>
   /** Runs a command line until its output matches, so that the keys recorded next do not depend on timing. */
   waitFor(line: string, ...patterns: RegExp[]): Promise<void>
   readonly home: string
@@ -23,17 +30,18 @@ interface Script {
 async function runScript(root: string, steps: (script: Script) => Promise<void>): Promise<string[]> {
   const home = mkdtempSync(join(tmpdir(), 'quorate-compat-'))
   const env = { QUORATE_HOME: home, KUBECONFIG: join(home, 'kubeconfig'), HOME: home }
-  const quorate = (line: string): Promise<Run> =>
-    run(process.execPath, [join(root, 'bin/quorate.js'), ...line.split(' ')], { env, cwd: home, timeoutMs: 120_000 })
+  const quorate = (line: string, interruptAfter?: RegExp): Promise<Run> =>
+    run(process.execPath, [join(root, 'bin/quorate.js'), ...line.split(' ')], { env, cwd: home, timeoutMs: 120_000, interruptAfter })
   const results: string[] = []
+  const add = (line: string, { code, stdout }: Run, situation?: string): void => {
+    const keys = line.includes('-o json') && stdout !== '' ? keysOf(JSON.parse(stdout)) : []
+    results.push(...[`exit ${code}`, ...keys].map((fact) => `quorate ${line}${situation ? ` (${situation})` : ''}: ${fact}`))
+  }
   try {
     await steps({
       home,
-      async record(line, situation) {
-        const { code, stdout } = await quorate(line)
-        const keys = line.endsWith('-o json') && stdout !== '' ? keysOf(JSON.parse(stdout)) : []
-        results.push(...[`exit ${code}`, ...keys].map((fact) => `quorate ${line}${situation ? ` (${situation})` : ''}: ${fact}`))
-      },
+      record: async (line, situation) => add(line, await quorate(line), situation),
+      recordServer: async (line) => add(line, await quorate(line, /\n/)),
       waitFor: (line, ...patterns) =>
         vi.waitFor(
           async () => {
@@ -90,5 +98,35 @@ export function runsWithEtcd(root: string): Promise<string[]> {
     await record('up --control-planes 1 --workers 0 --etcd stacked')
     for (const line of ['status', 'health', 'members', 'snapshot save etcd.db']) await record(`etcd ${line} -c default -o json`)
     await record('etcd snapshot status etcd.db -o json')
+  })
+}
+
+export async function runsOfTools(root: string): Promise<string[]> {
+  const facts = await runScript(root, async ({ record, recordServer, home }) => {
+    cpSync(join(import.meta.dirname, '../explore/testdata'), home, { recursive: true })
+    await record('explore --quiet 100ms --patience 1s -o json scenario.yaml -- node operator.mjs crash')
+
+    await record('up --control-planes 1 --workers 2')
+    await recordServer('dashboard --no-open -o json')
+    for (const line of ['e2e', 'drill exam start --tasks 2 --seed 1', 'drill exam next', 'drill exam end']) await record(`${line} -o json`)
+  })
+  // Only some drills have these keys, and the seed selects other drills as the catalog grows.
+  return facts.filter((fact) => !/: \.task\.(namespace|filesDirectory) /.test(fact))
+}
+
+export function runsWithProcessRuntime(root: string): Promise<string[]> {
+  return runScript(root, async ({ record, home }) => {
+    await record('up --control-planes 1 --workers 0 --runtime process')
+    const deps = { clock: realClock(), random: realRandom(), logger: silentLogger, resolvePath: (path: string) => path }
+    const client = connectKubeconfig(join(home, 'kubeconfig'), deps, { userAgent: 'test' })
+    const ports = [
+      { name: 'http', port: 80 },
+      { name: 'dns', port: 53, protocol: 'UDP' as const },
+    ]
+    await client
+      .resource(resources.services)
+      .create({ metadata: { namespace: 'default', name: 'web' }, spec: { type: 'NodePort', ports } })
+      .finally(() => client.close())
+    await record('service web -o json')
   })
 }

@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { isOnPath } from '../programs.js'
 import { commandNames, componentFlags, errorCodes } from './cli-names.js'
-import { runsWithEmbeddedStore, runsWithEtcd, runsWithoutCluster } from './command-runs.js'
+import { runsOfTools, runsWithEmbeddedStore, runsWithEtcd, runsWithoutCluster, runsWithProcessRuntime } from './command-runs.js'
 import { declaredNames, runtimeNames } from './sdk-names.js'
 
 const root = resolve(process.env.QUORATE_CHECKOUT ?? join(import.meta.dirname, '../..'))
@@ -30,13 +30,15 @@ const parts: Record<string, (root: string) => string[] | Promise<string[]>> = {
   'runs-without-cluster': runsWithoutCluster,
   'runs-with-embedded-store': runsWithEmbeddedStore,
   'runs-with-etcd': runsWithEtcd,
+  'runs-with-process-runtime': runsWithProcessRuntime,
+  'runs-of-tools': runsOfTools,
 }
 
 /** Error codes that cannot occur because the feature whose absence they reported exists. */
 const obsolete = new Set(['NotImplemented'])
 
-/** These commands need containers, a lab or a long run, so their JSON keys are not recorded. */
-const notRecorded = ['load', 'crictl', 'service', 'partition', 'heal', 'dashboard', 'e2e', 'explore', 'drill exam']
+/** These commands need containers or a lab, so their JSON keys are not recorded. */
+const notRecorded = ['load', 'crictl', 'partition', 'heal']
 
 function recorded(part: string): { release: string; fact: string }[] {
   return readdirSync(releases).flatMap((release) => {
