@@ -3,7 +3,9 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { parse, TomlError } from 'smol-toml'
 import { realClock } from '../../base/real-clock.js'
+import type { CgroupDriver } from '../../kubelet/cgroups/names.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
+import { reportedDriver } from '../../kubelet/runtimes/cri/cgroup-driver.js'
 import { pluginDirectoriesOf } from '../../network/cni/plugin-directories.js'
 
 /** A field is undefined if the runtime does not report it. */
@@ -21,6 +23,7 @@ export interface RuntimeSettings {
 
 export interface InspectedRuntime extends RuntimeSettings {
   readonly hasSandboxImage: boolean
+  readonly cgroupDriver?: CgroupDriver | undefined
 }
 
 interface ContainerdConfig {
@@ -44,7 +47,7 @@ export async function inspectRuntime(socket: string): Promise<InspectedRuntime> 
     const settings = settingsOf(await client.statusInfo())
     const sandboxImage = settings.sandboxImage ?? sandboxImageInDump(await containerdDump(), socket)
     const hasSandboxImage = sandboxImage !== undefined && (await client.imageStatus(sandboxImage)) !== undefined
-    return { ...settings, sandboxImage, hasSandboxImage }
+    return { ...settings, sandboxImage, hasSandboxImage, cgroupDriver: (await reportedDriver(client))?.driver }
   } finally {
     client.close()
   }

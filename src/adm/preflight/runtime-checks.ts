@@ -6,6 +6,7 @@ import { imageNameError, parseImageName } from '../../kubelet/runtimes/cri/image
 import { cniVersion, pluginsNeeded } from '../../network/cni/conflist.js'
 import { socketPath } from '../machine/cri-socket.js'
 import type { InspectedRuntime } from '../machine/runtime-settings.js'
+import { hasSystemd } from '../service/choose.js'
 import { type Check, fail, type Finding, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 
@@ -86,11 +87,30 @@ export const sandboxImageCheck: Check<PreflightContext> = {
 }
 
 /** Editing the effective configuration works whether or not the file has the key, and in every version of the file's format. */
-export const restrictOomScoreCommands: readonly string[] = [
-  "containerd config dump | sed 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' > /etc/containerd/config.new",
-  'mv /etc/containerd/config.new /etc/containerd/config.toml',
-  'systemctl restart containerd',
-]
+function commandsToEnable(key: string): readonly string[] {
+  return [
+    `containerd config dump | sed 's/${key} = false/${key} = true/' > /etc/containerd/config.new`,
+    'mv /etc/containerd/config.new /etc/containerd/config.toml',
+    'systemctl restart containerd',
+  ]
+}
+
+export const restrictOomScoreCommands: readonly string[] = commandsToEnable('restrict_oom_score_adj')
+export const systemdDriverCommands: readonly string[] = commandsToEnable('SystemdCgroup')
+
+export const cgroupDriverCheck: Check<PreflightContext> = {
+  id: 'CgroupDriver',
+  async run(context) {
+    if (!hasSystemd(context.machine.files)) return undefined
+    const runtime = await runtimeOf(context)
+    // The CRI check reports a runtime that does not respond.
+    if (typeof runtime === 'string' || runtime.cgroupDriver !== 'cgroupfs') return undefined
+    return warn(
+      'the container runtime uses the cgroupfs driver on a host with systemd, so systemd does not account for the resources of pods',
+      `Switch the runtime to the systemd driver, which needs a running dbus service. For containerd, set SystemdCgroup = true in the options of runc: ${systemdDriverCommands.join(' && ')}`,
+    )
+  },
+}
 
 export const oomScoreCheck: Check<PreflightContext> = {
   id: 'OOMScore',

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { quotedWord } from '../../base/shell-word.js'
+import { systemdDriverCommands } from '../preflight/runtime-checks.js'
 
 /**
  * Generates Vagrant VMs with the packages, kernel settings, Node.js and Quorate that `init` and `join` need. Each VM has two interfaces.
@@ -88,11 +89,16 @@ address=$1
 export DEBIAN_FRONTEND=noninteractive
 
 apt-get update -qq
-apt-get install -y -qq containerd containernetworking-plugins nftables conntrack iptables iproute2 curl xz-utils
+apt-get install -y -qq containerd containernetworking-plugins nftables conntrack iptables iproute2 dbus curl xz-utils
 apt-get install -y -qq etcd-server etcd-client || apt-get install -y -qq etcd
 # The kubelet runs etcd as a static Pod, so disable the packaged service.
 systemctl disable --now etcd 2>/dev/null || true
 systemctl enable --now containerd
+# A node keeps its cgroup driver, because changing it restarts every pod.
+if [ ! -e /etc/kubernetes/kubelet.conf ]; then
+  mkdir -p /etc/containerd
+  ${systemdDriverCommands.join('\n  ')}
+fi
 
 swapoff -a
 sed -i '/\\sswap\\s/d' /etc/fstab

@@ -51,6 +51,7 @@ const stateDirectories = ['/var/lib/kubelet', '/var/lib/dockershim', '/var/run/k
 const networkState = '/run/quorate-network'
 /** The directories that the container runtime and its CNI plugins create for pods. */
 const runtimeDirectories = ['/run/netns', '/var/lib/cni/results', '/var/lib/cni']
+const unitSettings = '/run/systemd/system.control'
 const kubeconfigs = ['admin', 'super-admin', 'kubelet', 'bootstrap-kubelet', 'controller-manager', 'scheduler']
 /** The components that leave rules, routes and interfaces in the kernel, and remove them with --cleanup. */
 const cleaners = ['kube-proxy', 'network']
@@ -188,6 +189,8 @@ async function stopPodSlices({ files, say }: ResetContext): Promise<void> {
   try {
     // This also stops the slices in it.
     await run('systemctl', ['stop', 'kubepods.slice'])
+    // systemd stores the limits of a slice here if the runtime started it before the kubelet did.
+    for (const name of files.list(unitSettings)) if (/^kubepods(-.+)?\.slice\.d$/.test(name)) files.remove(`${unitSettings}/${name}`)
   } catch (error) {
     say(`[reset] WARNING: cannot stop kubepods.slice: ${messageOf(error).trim().replaceAll('\n', ': ')}`)
   }
