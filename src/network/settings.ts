@@ -27,7 +27,7 @@ export async function applySettings(host: NetworkHost, logger: Logger, families:
   const values = await Promise.all(settings.map(({ path }) => host.readSetting(path)))
   // The bridge sysctls exist only after br_netfilter has been loaded.
   if (settings.some(({ path }, i) => path.startsWith('net/bridge/') && values[i] === undefined))
-    await host.run('modprobe', ['br_netfilter']).catch(() => undefined)
+    await loadModule(host, logger, 'br_netfilter')
   for (const [i, { path, why }] of settings.entries()) {
     if (values[i] === '1') continue
     try {
@@ -35,5 +35,17 @@ export async function applySettings(host: NetworkHost, logger: Logger, families:
     } catch (error) {
       logger.error('Failed to set a kernel parameter', { setting: path.replaceAll('/', '.'), consequence: why, error: messageOf(error) })
     }
+  }
+}
+
+async function loadModule(host: NetworkHost, logger: Logger, name: string): Promise<void> {
+  try {
+    await host.run('modprobe', [name])
+  } catch (error) {
+    logger.error('Failed to load a kernel module', {
+      module: name,
+      error: messageOf(error),
+      remedy: `Run "modprobe ${name}" on the host, and list the module in a file in /etc/modules-load.d.`,
+    })
   }
 }
