@@ -31,7 +31,7 @@ describe('cgroup limits', () => {
   it('converts CPU requests to shares, limits to quota, and shares to weight', () => {
     expect([0, 1, 250, 1_000, 1e9].map(cpuShares)).toEqual([2, 2, 256, 1_024, 262_144])
     expect([cpuQuotaUs(500, 100_000), cpuQuotaUs(1, 100_000), cpuQuotaUs(0, 100_000)]).toEqual([50_000, 1_000, -1])
-    expect([2, 1_024, 262_144].map(cpuWeight)).toEqual([1, 100, 10_000])
+    expect([2, 1_024, 262_144].map(cpuWeight)).toEqual([1, 39, 10_000])
   })
 
   it('limits a pod only if every container has a limit', () => {

@@ -27,12 +27,9 @@ export function cpuQuotaUs(milli: number, periodUs: number): number {
   return milli <= 0 ? -1 : Math.max(quotaUsMin, Math.floor((milli * periodUs) / 1_000))
 }
 
-/** Converts cgroup v1 shares to a v2 weight, as opencontainers/cgroups does. It maps 1,024 to 100 and preserves the minimum and maximum. */
+/** Converts cgroup v1 shares to a v2 weight linearly, as upstream does for pods. The runtime converts the shares of containers. */
 export function cpuWeight(shares: number): number {
-  if (shares <= sharesMin) return 1
-  if (shares >= sharesMax) return 10_000
-  const log = Math.log2(shares)
-  return Math.ceil(10 ** ((log * log + 125 * log) / 612 - 7 / 34))
+  return 1 + Math.floor(((shares - sharesMin) * 9_999) / (sharesMax - sharesMin))
 }
 
 export interface LimitOptions {
@@ -64,6 +61,7 @@ export function widest(a: Limits, b: Limits): Limits {
   return {
     cpuShares: Math.max(a.cpuShares ?? sharesMin, b.cpuShares ?? sharesMin),
     cpuQuotaUs: larger(a.cpuQuotaUs, b.cpuQuotaUs),
+    ...(b.cpuPeriodUs === undefined ? {} : { cpuPeriodUs: b.cpuPeriodUs }),
     memoryBytes: larger(a.memoryBytes, b.memoryBytes),
   }
 }

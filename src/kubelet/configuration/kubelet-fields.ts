@@ -122,7 +122,8 @@ export const kubeletFields = {
   iptablesMasqueradeBit: numberOrZero(14),
   iptablesDropBit: numberOrZero(15),
   featureGates: any<Readonly<Record<string, boolean>>>({}),
-  failSwapOn: bool(true),
+  // Upstream's default is true, which would stop the nodes that earlier releases set up on hosts with swap.
+  failSwapOn: bool(false),
   memorySwap: group({ swapBehavior: text() }),
   containerLogMaxSize: text('10Mi'),
   containerLogMaxFiles: numberOrZero(5),

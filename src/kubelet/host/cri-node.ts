@@ -32,6 +32,8 @@ import { idsOfPods } from '../runtimes/cri/user-namespaces/id-ranges.js'
 import { UserNamespaces } from '../runtimes/cri/user-namespaces/user-namespaces.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { openNodeFeatures } from './node-features.js'
+import { leaveOtherDriver } from './driver-change.js'
+import { CgroupTree } from '../machine/cgroup-tree.js'
 import type { OtherRuntime, OtherRuntimeOptions } from './other-runtime.js'
 import { pullSecrets } from '../runtimes/cri/pull-secrets.js'
 
@@ -60,6 +62,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
   })
   const { runtimeName, runtimeVersion, reported } = await connected(cri, endpoint, deps)
   const cgroupDriver = chooseDriver(reported, configuration.cgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs', logger)
+  if (reported) await leaveOtherDriver({ cri, tree: await CgroupTree.open(), driver: cgroupDriver, root: configuration.cgroupRoot, logger })
   const imagesDir = await imagesDirectory(cri)
   const { description } = options
   const own = defaultAddresses()
@@ -107,7 +110,14 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
         host: parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf || '/etc/resolv.conf'), deps)),
       },
     },
-    node: { memoryBytes: quantityValue(capacity.memory), cgroupVersion: features.cgroupVersion },
+    node: {
+      memoryBytes: quantityValue(capacity.memory),
+      cgroupVersion: features.cgroupVersion,
+      swapBytes: features.swap.forContainers,
+      killsSingleProcess: configuration.singleProcessOOMKill === true,
+      enforcesQuota: configuration.cpuCFSQuota,
+      cpuPeriodUs: configuration.cpuCFSQuotaPeriod * 1_000,
+    },
     security: { seccompDefault: configuration.seccompDefault, seccompDir: `${rootDir}/seccomp` },
     userNamespaces: new UserNamespaces({
       podsDir: join(rootDir, 'pods'),
@@ -167,7 +177,11 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
       extended: () => features.devices.extended(),
       images: () => nodeImages(runtime.images(), configuration.nodeStatusMaxImages),
       abilities: () => runtime.abilities(),
-      info: { ...description.info, containerRuntimeVersion: `${runtimeName}://${runtimeVersion}` },
+      info: {
+        ...description.info,
+        containerRuntimeVersion: `${runtimeName}://${runtimeVersion}`,
+        ...(features.swap.capacity > 0 ? { swap: { capacity: features.swap.capacity } } : {}),
+      },
     },
     start: (kubelet, mixed) => features.start(kubelet, mixed, images),
     async sweep(known) {

@@ -49,6 +49,7 @@ import { openPodResources } from '../volumes/open.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { openDevicePlugins } from './device-plugins.js'
 import { openDynamicResources } from './dynamic-resources.js'
+import { type NodeSwap, nodeSwap } from './swap.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
 
 export interface NodeFeaturesOptions {
@@ -82,6 +83,7 @@ export interface NodeFeatures {
   readonly machine: LinuxMachine
   readonly uses: PodUses
   readonly cgroupVersion: 1 | 2
+  readonly swap: NodeSwap
   readonly resources: NodeResources
   /** Returns MemoryPressure, DiskPressure, PIDPressure and Ready, for NodeDescription.conditions. */
   conditions(): readonly NodeState[]
@@ -121,6 +123,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   const imagesApart = await haveOwnFileSystem(machine, rootDir, imagesDir?.())
   const hasAppArmor = await machine.hasAppArmor()
   const limits = await startCgroups(cgroups, configuration, deps)
+  const swap = await nodeSwap(machine, configuration, logger)
   const imagesPlace = () => imagesDir?.()
   const sampler = new NodeSampler({ clock, logger, machine, cgroups: tree, rootDir, imagesDir: imagesPlace })
   let kubelet: Kubelet | undefined
@@ -229,6 +232,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     uses,
     resources,
     cgroupVersion: tree.version,
+    swap,
     conditions: () =>
       pressure.conditions().map((state) => (state.type === 'Ready' ? (shutdown.state() ?? options.ready?.() ?? state) : state)),
     devices: plugins.manager,

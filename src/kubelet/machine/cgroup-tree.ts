@@ -84,11 +84,12 @@ export class CgroupTree {
       this.version === 2
         ? ['memory.current', 'memory.max', 'inactive_file']
         : ['memory.usage_in_bytes', 'memory.limit_in_bytes', 'total_inactive_file']
-    const [usage, limit, statistics] = await Promise.all([
+    const [current, limit, statistics] = await Promise.all([
       read(join(place, usageFile)),
       read(join(place, limitFile)),
       read(join(place, 'memory.stat')),
     ])
+    const usage = current ?? usageOfRoot(statistics)
     if (usage === undefined) return undefined
     const cached = Number(new RegExp(`^${inactive} (\\d+)`, 'm').exec(statistics ?? '')?.[1] ?? 0)
     const bound = limit === undefined || limit.trim() === 'max' ? Number.POSITIVE_INFINITY : Number(limit)
@@ -150,6 +151,12 @@ export class CgroupTree {
       await mkdir(place, { recursive: true })
     }
   }
+}
+
+/** The root cgroup of v2 has no memory.current. As upstream, its usage is the anonymous memory plus the page cache in memory.stat. */
+function usageOfRoot(statistics = ''): number | undefined {
+  const [anonymous, cache] = [/^anon (\d+)/m, /^file (\d+)/m].map((field) => field.exec(statistics)?.[1])
+  return anonymous === undefined || cache === undefined ? undefined : Number(anonymous) + Number(cache)
 }
 
 /** Copies the parent's CPUs and memory nodes from the top down, because no process can join an empty cpuset. */

@@ -37,10 +37,13 @@ export class ContainerUsage {
   async ofMachine(): Promise<LabelledUsage[]> {
     const { machine, above, cgroups } = this.#options
     const { usage: memoryUsageBytes, workingSet: memoryWorkingSetBytes } = await machine.memory()
+    const swap = await machine.swap()
     const root = {
       ...this.#read('/'),
       memoryUsageBytes,
       memoryWorkingSetBytes,
+      memorySwapBytes: swap.usage,
+      allowedSwapBytes: swap.capacity,
       interfaces: interfacesOf('self'),
       fileSystems: await this.#fileSystems(),
     }

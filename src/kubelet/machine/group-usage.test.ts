@@ -22,7 +22,7 @@ const v2 = {
   '/memory.max': 'max\n',
   '/memory.stat': 'anon 5000\nfile 3000\ninactive_file 1000\n',
   '/io.stat': '8:0 rbytes=4096 wbytes=512 rios=2 wios=1 dbytes=0 dios=0\n',
-  '/cpu.pressure': 'some avg10=0.00 avg60=0.00 avg300=0.00 total=1500000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=500000\n',
+  '/cpu.pressure': 'some avg10=12.50 avg60=3.25 avg300=0.75 total=1500000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=500000\n',
 }
 
 const usageOf = (version: 1 | 2, files: Readonly<Record<string, string>>) =>
@@ -45,7 +45,9 @@ test.each([
 })
 
 test('reports pressure stall information if available, and throttling only with a quota', () => {
-  expect(usageOf(2, v2).pressure).toEqual({ cpu: { waitingSeconds: 1.5, stalledSeconds: 0.5 } })
+  expect(usageOf(2, v2).pressure).toEqual({
+    cpu: { some: { total: 1_500_000, avg10: 12.5, avg60: 3.25, avg300: 0.75 }, full: { total: 500_000, avg10: 0, avg60: 0, avg300: 0 } },
+  })
   expect(usageOf(1, { ...v1, 'cpu/cpu.cfs_quota_us': '-1\n' }).throttling).toBeUndefined()
   expect(usageOf(2, { ...v2, '/cpu.max': 'max 100000\n' }).throttling).toBeUndefined()
 })

@@ -1,4 +1,4 @@
-import type { DiskUse, GroupUsage, Pressure } from '../metrics/cadvisor/usage.js'
+import type { DiskUse, GroupUsage, Pressure, Stalls } from '../metrics/cadvisor/usage.js'
 
 /** Parses cgroup v1 and v2 files into cAdvisor's usage values. */
 export interface GroupFiles {
@@ -64,6 +64,7 @@ function usageV2({ read: readOf }: GroupFiles): GroupUsage {
     memoryCacheBytes: memory.get('file'),
     memoryMappedFileBytes: memory.get('file_mapped'),
     memorySwapBytes: numberOf(read('memory.swap.current')),
+    allowedSwapBytes: numberOf(read('memory.swap.max')),
     memoryMaxUsageBytes: numberOf(read('memory.peak')),
     oomKills: fieldsOf(read('memory.events')).get('oom_kill'),
     threads: numberOf(read('pids.current')),
@@ -125,8 +126,12 @@ function disksV2(text = ''): DiskUse[] {
 
 /** Parses pressure stall information: "some avg10=0.00 avg60=0.00 avg300=0.00 total=MICROSECONDS", and the same for "full". */
 function pressureOf(what: 'cpu' | 'memory' | 'io', text: string | undefined): { readonly [what: string]: Pressure } {
-  const total = (kind: string) => Number(new RegExp(`^${kind} .*total=(\\d+)`, 'm').exec(text ?? '')?.[1] ?? 0) / 1e6
-  return text ? { [what]: { waitingSeconds: total('some'), stalledSeconds: total('full') } } : {}
+  if (!text) return {}
+  const stalls = (kind: string): Stalls => {
+    const value = (name: string) => Number(new RegExp(`^${kind} .*${name}=([\\d.]+)`, 'm').exec(text)?.[1] ?? 0)
+    return { total: value('total'), avg10: value('avg10'), avg60: value('avg60'), avg300: value('avg300') }
+  }
+  return { [what]: { full: stalls('full'), some: stalls('some') } }
 }
 
 /** Parses "name value" lines. */

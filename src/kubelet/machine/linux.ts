@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { readFile, readdir, stat, statfs } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import type { Observation, Signal } from '../eviction/signals.js'
@@ -39,15 +40,31 @@ export class LinuxMachine {
     const total = info.MemTotal ?? 0
     const limit = group?.limit ?? Number.POSITIVE_INFINITY
     const capacity = Math.min(total, limit)
-    // A host's root cgroup has no usage file in v2.
+    // Older kernels have no memory statistics in the root cgroup of v2.
     const workingSet = group ? group.workingSet : total - (info.MemAvailable ?? 0)
     // The root cgroup does not count reserved huge pages, which ordinary allocations cannot use. MemAvailable already excludes them.
     const reserved = group && limit >= total ? Object.values(hugePages).reduce((sum, bytes) => sum + bytes, 0) : 0
     return { capacity, workingSet, usage: group?.usage ?? workingSet, available: Math.max(0, capacity - workingSet - reserved) }
   }
 
+  /** Returns the size and usage of all swap areas together. */
+  async swap(): Promise<{ readonly capacity: number; readonly usage: number }> {
+    const [, ...areas] = ((await text(`${this.#options.proc ?? '/proc'}/swaps`)) ?? '').trim().split('\n')
+    const total = (column: number) => areas.reduce((sum, area) => sum + Number(area.split(/\s+/)[column]) * 1_024, 0)
+    return { capacity: total(2), usage: total(3) }
+  }
+
+  /** Returns whether cgroups have memory.swap.max. The root cgroup never has it, and no cgroup does without swap accounting. */
+  async canLimitSwap(): Promise<boolean> {
+    const { cgroups } = this.#options
+    const groups = await cgroups.children('/')
+    return groups.some((group) => existsSync(`${cgroups.place('memory', group)}/memory.swap.max`))
+  }
+
+  /** Profiles are loaded through securityfs, which a host that is itself a container usually lacks. */
   async hasAppArmor(): Promise<boolean> {
-    return (await text(`${this.#options.sys ?? '/sys'}/module/apparmor/parameters/enabled`))?.startsWith('Y') ?? false
+    const { sys = '/sys' } = this.#options
+    return existsSync(`${sys}/kernel/security/apparmor`) && (await text(`${sys}/module/apparmor/parameters/enabled`))?.trim() === 'Y'
   }
 
   async processes(): Promise<Observation> {

@@ -23,7 +23,7 @@ describe('a Linux host', () => {
     await put('kubepods/cgroup.controllers', 'cpu memory pids\n')
     const tree = new CgroupTree(2, new Map([['', root]]))
     await tree.create('/kubepods/poda', { cpuShares: 1_024, cpuQuotaUs: 50_000, cpuPeriodUs: 100_000, memoryBytes: 4_096, processes: -1 })
-    expect(await read('kubepods/poda/cpu.weight')).toBe('100')
+    expect(await read('kubepods/poda/cpu.weight')).toBe('39')
     expect(await read('kubepods/poda/cpu.max')).toBe('50000 100000')
     expect(await read('kubepods/poda/memory.max')).toBe('4096')
     expect(await read('kubepods/poda/pids.max')).toBe('max')

@@ -12,6 +12,7 @@ import type { CgroupTree } from './cgroup-tree.js'
 const run = promisify(execFile)
 const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager']
 const timeoutMs = 25_000
+const defaultPeriodUs = 100_000
 /** UINT64_MAX means unlimited. */
 const infinity = '18446744073709551615'
 
@@ -26,19 +27,24 @@ export class SystemdSlices implements CgroupFiles {
     if (await this.#tree.exists(path)) return this.limit(path, limits)
     const own = ['Description', 's', 'Pods of the kubelet', 'DefaultDependencies', 'b', 'false']
     const accounting = ['CPUAccounting', 'MemoryAccounting', 'TasksAccounting'].flatMap((name) => [name, 'b', 'true'])
-    const properties = [...own, ...accounting, ...this.#properties(limits)]
+    const properties = [...own, ...accounting, ...sliceProperties(this.#tree.version, limits)]
     await this.#call('StartTransientUnit', 'ssa(sv)a(sa(sv))', [unitOf(path), 'replace', String(properties.length / 3), ...properties, '0'])
     await this.#appears(path)
   }
 
   async limit(path: string, limits: Limits): Promise<void> {
-    const properties = this.#properties(limits)
+    const properties = sliceProperties(this.#tree.version, limits)
     if (properties.length === 0) return
     await this.#call('SetUnitProperties', 'sba(sv)', [unitOf(path), 'true', String(properties.length / 3), ...properties])
   }
 
   async remove(path: string): Promise<void> {
-    if (await this.#tree.exists(path)) await this.#call('StopUnit', 'ss', [unitOf(path), 'replace'])
+    if (await this.#tree.exists(path)) await this.stop(path)
+  }
+
+  /** Stops a slice and the slices in it. */
+  stop(path: string): Promise<void> {
+    return this.#call('StopUnit', 'ss', [unitOf(path), 'replace'])
   }
 
   children(path: string): Promise<string[]> {
@@ -50,23 +56,28 @@ export class SystemdSlices implements CgroupFiles {
     for (let turn = 0; turn < 100 && !(await this.#tree.exists(path)); turn++) await this.#call('GetUnit', 's', [unitOf(path)])
   }
 
-  /** Returns the name, type and value arguments for busctl. */
-  #properties({ cpuShares, cpuQuotaUs, cpuPeriodUs = 100_000, memoryBytes, processes }: Limits): string[] {
-    const isOld = this.#tree.version === 1
-    const amount = (value: number) => (value < 0 ? infinity : String(value))
-    return [
-      ...(cpuShares === undefined ? [] : isOld ? ['CPUShares', 't', String(cpuShares)] : ['CPUWeight', 't', String(cpuWeight(cpuShares))]),
-      ...(cpuQuotaUs === undefined
-        ? []
-        : ['CPUQuotaPerSecUSec', 't', cpuQuotaUs < 0 ? infinity : String(Math.ceil((cpuQuotaUs * 1_000_000) / cpuPeriodUs))]),
-      ...(memoryBytes === undefined ? [] : [isOld ? 'MemoryLimit' : 'MemoryMax', 't', amount(memoryBytes)]),
-      ...(processes === undefined ? [] : ['TasksMax', 't', amount(processes)]),
-    ]
-  }
-
   async #call(method: string, signature: string, args: readonly string[]): Promise<void> {
     await run('busctl', ['call', '--quiet', ...manager, method, signature, ...args], { timeout: timeoutMs })
   }
+}
+
+/** Returns the name, type and value arguments for busctl. */
+export function sliceProperties(version: 1 | 2, { cpuShares, cpuQuotaUs, cpuPeriodUs, memoryBytes, processes }: Limits): string[] {
+  const property = (name: string, value: number | undefined) =>
+    value === undefined ? [] : [name, 't', value < 0 ? infinity : String(value)]
+  return [
+    ...(version === 1 ? property('CPUShares', cpuShares) : property('CPUWeight', cpuShares && cpuWeight(cpuShares))),
+    // systemd before version 242 rejects this property.
+    ...property('CPUQuotaPeriodUSec', cpuPeriodUs === defaultPeriodUs ? undefined : cpuPeriodUs),
+    ...property('CPUQuotaPerSecUSec', cpuQuotaUs && quotaPerSecond(cpuQuotaUs, cpuPeriodUs)),
+    ...property(version === 1 ? 'MemoryLimit' : 'MemoryMax', memoryBytes),
+    ...property('TasksMax', processes),
+  ]
+}
+
+/** Rounds up to a whole percent of a CPU, as runc does. systemd stores the quota in percent, so a reload would round it down. */
+function quotaPerSecond(quotaUs: number, periodUs = defaultPeriodUs): number {
+  return quotaUs < 0 ? -1 : Math.ceil((quotaUs * 100) / periodUs) * 10_000
 }
 
 function unitOf(path: string): string {

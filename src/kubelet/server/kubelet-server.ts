@@ -98,7 +98,7 @@ export class KubeletServer {
         return true
       case 'stats':
         if (namespace !== 'summary') return false
-        replyJson(reply, statsSummary(this.#statsInput(request)))
+        replyJson(reply, await this.#summary(request))
         return true
       case 'logs':
         if (this.#options.systemLogs === undefined) return false
@@ -109,6 +109,15 @@ export class KubeletServer {
       default:
         return false
     }
+  }
+
+  async #summary(request: ServerRequest): Promise<object> {
+    const { measured, runtime } = this.#options
+    const input = this.#statsInput(request)
+    if (!measured) return statsSummary(input)
+    const [root] = await measured.usage.ofMachine()
+    const pods = input.records.map(async ({ uid, pod }) => [uid, await measured.usage.ofPod(pod, runtime.pod(uid))] as const)
+    return statsSummary({ ...input, cgroups: { node: root?.usage, pods: new Map(await Promise.all(pods)) } })
   }
 
   async #metrics(page: string, request: ServerRequest, reply: ServerReply): Promise<boolean> {

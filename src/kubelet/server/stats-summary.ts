@@ -1,4 +1,5 @@
 import { timestamp } from '../../base/clock.js'
+import type { GroupUsage, LabelledUsage } from '../metrics/cadvisor/usage.js'
 import type { ContainerStats, Runtime } from '../runtime.js'
 import type { PodRecord } from '../worker/pod-record.js'
 
@@ -15,6 +16,14 @@ export interface StatsInput {
   readonly node?: NodeStats
   /** Returns the usage of a pod's local volumes. */
   readonly diskOf?: (uid: string) => readonly VolumeStats[]
+  /** The source of pressure stall information and swap usage, which not every runtime reports. */
+  readonly cgroups?: CgroupStats
+}
+
+export interface CgroupStats {
+  readonly node: GroupUsage | undefined
+  /** The cgroups of each pod and of its containers, by pod UID. */
+  readonly pods: ReadonlyMap<string, readonly LabelledUsage[]>
 }
 
 export interface NodeStats {
@@ -71,7 +80,7 @@ export function statsSummary(input: StatsInput): object {
       nodeName: input.nodeName,
       startTime: timestamp(input.startedAtMs),
       ...(node
-        ? nodeSummary(node, time)
+        ? nodeSummary(node, input.cgroups?.node, time)
         : { cpu: cpu(all), memory: { ...memory(all), availableBytes: Math.max(0, input.memoryBytes - sum(all, 'memoryBytes')) } }),
     },
     pods: pods.map(({ record: { pod, uid }, containers }) => ({
@@ -80,26 +89,42 @@ export function statsSummary(input: StatsInput): object {
       containers: containers.map((container) => ({
         name: container.name,
         startTime: timestamp(container.startedAtMs),
-        cpu: cpu([container]),
-        memory: memory([container]),
+        ...usageSummary(cpu([container]), memory([container]), cgroupOf(input, uid, container.name), time),
         ...(container.writableBytes === undefined
           ? {}
           : { rootfs: { time, usedBytes: container.writableBytes, inodesUsed: container.writableInodes ?? 0 } }),
         logs: { time, usedBytes: container.logBytes },
       })),
-      cpu: cpu(containers),
-      memory: memory(containers),
+      ...usageSummary(cpu(containers), memory(containers), cgroupOf(input, uid), time),
       ...diskSummary(containers, input.diskOf?.(uid), node?.fileSystem, time),
     })),
   }
 }
 
-function nodeSummary(node: NodeStats, time: string): object {
+/** Returns the usage of a container's cgroup, or of the pod's own cgroup if no container is named. */
+function cgroupOf({ cgroups }: StatsInput, uid: string, container?: string): GroupUsage | undefined {
+  return cgroups?.pods.get(uid)?.find((group) => (container === undefined ? group.name === undefined : group.container === container))
+    ?.usage
+}
+
+/** Adds a cgroup's pressure stall information (KEP-4205) and swap usage (KEP-2400) to its CPU and memory usage. */
+function usageSummary(cpu: object, memory: object, group: GroupUsage | undefined, time: string): object {
+  const { pressure = {}, memorySwapBytes: used, allowedSwapBytes: allowed } = group ?? {}
+  const available = allowed === undefined || used === undefined ? {} : { swapAvailableBytes: Math.max(0, allowed - used) }
+  return {
+    cpu: { ...cpu, ...(pressure.cpu && { psi: pressure.cpu }) },
+    memory: { ...memory, ...(pressure.memory && { psi: pressure.memory }) },
+    ...(pressure.io && { io: { time, psi: pressure.io } }),
+    ...(used === undefined ? {} : { swap: { time, ...available, swapUsageBytes: used } }),
+  }
+}
+
+function nodeSummary(node: NodeStats, group: GroupUsage | undefined, time: string): object {
   const { memory, fileSystem, imageFileSystem, processes } = node
   const disk = (stats: FileSystemStats) => ({ time, ...stats, inodesUsed: stats.inodes - stats.inodesFree })
+  const cpu = { time, usageNanoCores: node.cpuNanoCores, usageCoreNanoSeconds: node.cpuCoreNanoSeconds }
   return {
-    cpu: { time, usageNanoCores: node.cpuNanoCores, usageCoreNanoSeconds: node.cpuCoreNanoSeconds },
-    memory: { time, ...memory },
+    ...usageSummary(cpu, { time, ...memory }, group, time),
     ...(fileSystem ? { fs: disk(fileSystem) } : {}),
     ...(imageFileSystem ? { runtime: { imageFs: disk(imageFileSystem), containerFs: disk(imageFileSystem) } } : {}),
     rlimit: { time, maxpid: processes.max, curproc: processes.current },

@@ -112,3 +112,9 @@ export function parseMountInfo(text: string): MountPoint[] {
 function unescape(text: string): string {
   return text.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)))
 }
+
+/** Keeps a tmpfs out of swap where it can (KEP-2400). Kernels before 6.4 and user namespaces reject the option. */
+export function mountWithoutSwap(mounter: Mounter, request: MountRequest): Promise<void> {
+  if (request.type !== 'tmpfs') return mounter.mount(request)
+  return mounter.mount({ ...request, options: [...(request.options ?? []), 'noswap'] }).catch(() => mounter.mount(request))
+}

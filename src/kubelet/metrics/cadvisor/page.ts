@@ -86,13 +86,13 @@ const singles: readonly Single[] = [
       `container_pressure_${what}_waiting_seconds_total`,
       'counter',
       `Seconds during which at least one process waited for ${what}.`,
-      ({ pressure }) => pressure?.[what]?.waitingSeconds,
+      ({ pressure }) => pressure?.[what] && pressure[what].some.total / 1e6,
     ],
     [
       `container_pressure_${what}_stalled_seconds_total`,
       'counter',
       `Seconds during which all processes waited for ${what}.`,
-      ({ pressure }) => pressure?.[what]?.stalledSeconds,
+      ({ pressure }) => pressure?.[what] && pressure[what].full.total / 1e6,
     ],
   ]),
   ['container_spec_cpu_period', 'gauge', 'Length of a CPU quota period, in microseconds.', ({ limits }) => limits?.cpuPeriodUs],
@@ -179,6 +179,9 @@ export function cadvisorPage({ machine, groups, nowMs }: CadvisorInput): string 
   family('machine_memory_bytes', 'gauge', 'Total memory of the host, in bytes.', [
     `machine_memory_bytes{${machineLabels}} ${machine.memoryBytes}`,
   ])
+  const swapBytes = groups.find(({ id }) => id === '/')?.usage.allowedSwapBytes
+  if (swapBytes !== undefined)
+    family('machine_swap_bytes', 'gauge', 'Total swap of the host, in bytes.', [`machine_swap_bytes{${machineLabels}} ${swapBytes}`])
   return `${lines.join('\n')}\n`
 }
 

@@ -12,6 +12,8 @@ export interface GroupUsage {
   readonly memoryCacheBytes?: number | undefined
   readonly memoryMappedFileBytes?: number | undefined
   readonly memorySwapBytes?: number | undefined
+  /** The swap that the cgroup may use. Here 0 means none, and an unlimited cgroup has no value. */
+  readonly allowedSwapBytes?: number | undefined
   readonly memoryMaxUsageBytes?: number | undefined
   readonly oomKills?: number | undefined
   readonly threads?: number | undefined
@@ -28,10 +30,18 @@ export interface Throttling {
   readonly throttledSeconds: number
 }
 
-/** Seconds in which some or all of its processes had to wait. */
+/** Pressure stall information: the time in which some or all of a cgroup's processes waited for a resource. */
 export interface Pressure {
-  readonly waitingSeconds: number
-  readonly stalledSeconds: number
+  readonly full: Stalls
+  readonly some: Stalls
+}
+
+/** `total` is in microseconds. The averages are percentages of the last 10, 60 and 300 seconds. */
+export interface Stalls {
+  readonly total: number
+  readonly avg10: number
+  readonly avg60: number
+  readonly avg300: number
 }
 
 /** A limit of 0 means unlimited. */

@@ -54,6 +54,25 @@ describe('resources of a container', () => {
       oomScoreAdj: -997,
     })
   })
+  it.each([
+    ['a Burstable container', { requests: { memory: '1Gi' } }, 0, 5_000, '500'],
+    ['a container with NoSwap', { requests: { memory: '1Gi' } }, 0, 0, '0'],
+    ['a critical pod', { requests: { memory: '1Gi' } }, 2e9, 5_000, '0'],
+    ['a request that equals the limit', { requests: { memory: '1Gi' }, limits: { memory: '1Gi' } }, 0, 5_000, '0'],
+    ['a BestEffort pod', {}, 0, 5_000, '0'],
+    ['a kernel without swap accounting', {}, 0, undefined, undefined],
+  ])('sets the swap limit for %s', (_, resources, priority, swapBytes, expected) => {
+    const own = { ...container, resources }
+    const { unified } = resourcesOf(podWith({ containers: [own], priority }), own, { ...node, cgroupVersion: 2, swapBytes })
+    expect(unified).toEqual({ 'memory.oom.group': '1', 'memory.swap.max': expected })
+  })
+  it('follows the settings for CPU quotas and OOM kills', () => {
+    const own = { ...container, resources: { limits: { cpu: '500m' } } }
+    const of = (settings: object) => resourcesOf(podWith({ containers: [own] }), own, { ...node, cgroupVersion: 2, ...settings })
+    expect(of({ cpuPeriodUs: 10_000 })).toMatchObject({ cpuPeriod: 10_000, cpuQuota: 5_000 })
+    expect(of({ enforcesQuota: false }).cpuQuota).toBeUndefined()
+    expect(of({ killsSingleProcess: true }).unified).toEqual({})
+  })
   it('only a pod of the class system-node-critical gets the critical OOM score, in any namespace', () => {
     const scoreOf = (priorityClassName: string, priority: number) =>
       oomScoreOf(podWith({ priorityClassName, priority }), container, node.memoryBytes)

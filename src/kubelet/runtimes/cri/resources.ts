@@ -2,6 +2,7 @@ import type { AnyContainer } from '../../../api/pods/containers.js'
 import { quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { podUsage } from '../../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
+import { cpuQuotaUs } from '../../cgroups/limits.js'
 import { isSidecar } from '../../pods/containers.js'
 import { isCritical } from '../../pods/critical.js'
 import { unitsOf } from '../../pods/node-usage.js'
@@ -12,14 +13,19 @@ import type { Resources } from './api/types.js'
 export interface NodeResources {
   readonly memoryBytes: number
   readonly cgroupVersion: 1 | 2
+  /** The swap that containers share, which is 0 with NoSwap. It is undefined if cgroups have no memory.swap.max. */
+  readonly swapBytes?: number | undefined
+  /** The singleProcessOOMKill setting. */
+  readonly killsSingleProcess?: boolean
+  /** The cpuCFSQuota setting, which defaults to true. */
+  readonly enforcesQuota?: boolean
+  readonly cpuPeriodUs?: number
 }
 
 const sharesPerCpu = 1024
 const sharesMin = 2
 const sharesMax = 262_144
 const periodUs = 100_000
-/** The kernel's minimum quota. */
-const quotaMinUs = 1000
 const guaranteedScore = -997
 const bestEffortScore = 1000
 
@@ -32,15 +38,27 @@ export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResourc
   const cpu = requests.cpu === undefined ? cpuLimit : quantityMilliValue(requests.cpu)
   const memoryLimit = quantityValue(limits.memory) || quantityValue(whole.memory)
   const hugepages = Object.entries(limits).filter(([name]) => name.startsWith('hugepages-'))
+  const { enforcesQuota = true, cpuPeriodUs = periodUs } = node
+  const swap = swapOf(pod, quantityValue(requests.memory), quantityValue(limits.memory), node)
+  const unified = {
+    // As upstream, an OOM kill on cgroup v2 kills all of the container's processes by default.
+    ...(node.killsSingleProcess ? {} : { 'memory.oom.group': '1' }),
+    ...(node.swapBytes === undefined ? {} : { 'memory.swap.max': String(swap) }),
+  }
   return {
     cpuShares: sharesOf(cpu),
-    ...(cpuLimit > 0 ? { cpuPeriod: periodUs, cpuQuota: Math.max(Math.floor((cpuLimit * periodUs) / 1000), quotaMinUs) } : {}),
-    ...(memoryLimit > 0 ? { memoryLimitInBytes: memoryLimit, memorySwapLimitInBytes: memoryLimit } : {}),
+    ...(enforcesQuota && cpuLimit > 0 ? { cpuPeriod: cpuPeriodUs, cpuQuota: cpuQuotaUs(cpuLimit, cpuPeriodUs) } : {}),
+    ...(memoryLimit > 0 ? { memoryLimitInBytes: memoryLimit, memorySwapLimitInBytes: memoryLimit + swap } : {}),
     oomScoreAdj: oomScoreOf(pod, container, node.memoryBytes),
     hugepageLimits: hugepages.map(([name, value]) => ({ pageSize: pageSizeOf(name), limit: quantityValue(value) })),
-    // As upstream, an OOM kill on cgroup v2 kills all of the container's processes.
-    ...(node.cgroupVersion === 2 ? { unified: { 'memory.oom.group': '1' } } : {}),
+    ...(node.cgroupVersion === 2 ? { unified } : {}),
   }
+}
+
+/** Returns a container's share of the swap, which is its share of the node's memory (KEP-2400). */
+function swapOf(pod: Pod, request: number, limit: number, { memoryBytes, swapBytes = 0 }: NodeResources): number {
+  if (swapBytes === 0 || isCritical(pod) || qosClassOf(pod) !== 'Burstable' || request === limit || request > memoryBytes) return 0
+  return Math.floor((request / memoryBytes) * swapBytes)
 }
 
 export function sharesOf(milliCpu: number): number {

@@ -2,7 +2,7 @@ import { chmod, mkdir, stat } from 'node:fs/promises'
 import { quantityValue } from '../../../api/quantity.js'
 import type { Pod, Volume } from '../../../api/types/core-v1.js'
 import { setOwnership } from '../files/ownership.js'
-import type { MountRequest, Mounter } from '../mounter.js'
+import { type MountRequest, type Mounter, mountWithoutSwap } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
 
 /**
@@ -25,7 +25,8 @@ export function emptyDirVolume({ mounter, allocatable }: EmptyDirOptions): Volum
       if (medium !== '' && medium !== 'Memory' && !medium.startsWith('HugePages')) throw new Error(`unknown storage medium "${medium}"`)
       await mkdir(directory, { recursive: true, mode: 0o750 })
       const mounted = mounter && (await mounter.mounts()).some(({ path }) => path === directory)
-      if (medium !== '' && mounter && !mounted) await mounter.mount({ target: directory, ...fileSystemOf(pod, volume, allocatable()) })
+      if (medium !== '' && mounter && !mounted)
+        await mountWithoutSwap(mounter, { target: directory, ...fileSystemOf(pod, volume, allocatable()) })
       // A tmpfs is already world-writable, and skipping chmod keeps its sticky bit.
       if (((await stat(directory)).mode & worldWritable) !== worldWritable) await chmod(directory, worldWritable)
       if (fsGroup) await setOwnership(directory, { fsGroup: fsGroup.id, policy: 'Always', readOnly: false })

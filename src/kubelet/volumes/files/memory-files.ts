@@ -1,6 +1,6 @@
 import { lstat, mkdir, readlink, rm, rmdir, statfs, symlink } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
-import type { Mounter } from '../mounter.js'
+import { type Mounter, mountWithoutSwap } from '../mounter.js'
 import { podDirectory } from '../pod-resources.js'
 
 /**
@@ -68,8 +68,6 @@ export class MemoryFiles {
     const { mounter } = this.#options
     await mkdir(this.#root, { recursive: true, mode: 0o750 })
     if ((await statfs(this.#root)).type === tmpfsMagic) return
-    const request = { source: 'tmpfs', target: this.#root, type: 'tmpfs' }
-    // Kernels before 6.4 do not support noswap (KEP-2400).
-    await mounter.mount({ ...request, options: ['mode=0750', 'noswap'] }).catch(() => mounter.mount({ ...request, options: ['mode=0750'] }))
+    await mountWithoutSwap(mounter, { source: 'tmpfs', target: this.#root, type: 'tmpfs', options: ['mode=0750'] })
   }
 }
