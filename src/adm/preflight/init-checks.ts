@@ -11,7 +11,7 @@ import { etcdHostChecks } from './etcd-checks.js'
 import { firewallChecks } from './firewall-checks.js'
 import { kubeletDropInCheck } from './kubelet-drop-in.js'
 import { cniConfigurationCheck, cniDirectoryCheck } from './other-network-checks.js'
-import { cniPluginsCheck, cniVersionCheck, oomScoreCheck, sandboxImageCheck } from './runtime-checks.js'
+import { cgroupDriverCheck, cniPluginsCheck, cniVersionCheck, oomScoreCheck, sandboxImageCheck } from './runtime-checks.js'
 
 export interface ControlPlanePreflight extends PreflightContext {
   readonly cluster: ClusterConfiguration
@@ -57,7 +57,10 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
     id: 'Swap',
     run: ({ machine }) =>
       (machine.files.read('/proc/swaps') ?? '').trim().split('\n').length > 1
-        ? warn('swap is enabled, and swap is supported for cgroup v2 only', 'Disable swap: swapoff -a')
+        ? warn(
+            'swap is enabled, and swap is supported for cgroup v2 only',
+            'On cgroup v2, containers use no swap unless memorySwap.swapBehavior is LimitedSwap. On cgroup v1, or with failSwapOn: true, disable swap: swapoff -a',
+          )
         : undefined,
   },
   {
@@ -73,6 +76,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
   },
   sandboxImageCheck,
   oomScoreCheck,
+  cgroupDriverCheck,
   kubeletDropInCheck,
   forwarding('IPv4', 'net/ipv4/ip_forward'),
   forwarding('IPv6', 'net/ipv6/conf/default/forwarding'),
