@@ -5,7 +5,7 @@ import type { IpFamily } from '../api/ip.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { dialectOf, tableName } from './nftables/base.js'
 import { runProgram } from './program.js'
-import { conntrackMax, setConntrack } from './sysctls.js'
+import { conntrackMax, loadConntrack, setConntrack } from './sysctls.js'
 import type { HostedDeps } from '../client/hosted.js'
 import type { KubeProxyConfig } from './config.js'
 
@@ -23,6 +23,7 @@ export async function prepareKernel({ conntrack }: KubeProxyConfig, { logger }: 
       cause: error,
     })
   })
+  await loadConntrack(logger)
   await setConntrack({ ...conntrack, max: conntrackMax({ ...conntrack, cores: availableParallelism() }) }, logger)
 }
 
