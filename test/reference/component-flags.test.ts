@@ -44,8 +44,8 @@ const configuration: Record<string, string[]> = {
   ],
   kubelet: [
     '`--config` names a KubeletConfiguration (`kubelet.config.k8s.io/v1beta1`). The `*.conf` files under `--config-dir` override it in name order, and flags override both. An unknown field is an error.',
-    `The supported fields are ${codes([...supportedFields].sort())}. Any other field gets a warning if it differs from the default, unless its value describes what the kubelet does anyway, such as \`failSwapOn: false\`.`,
-    'Some values of supported fields also get a warning: `logging` fields other than `format`, `verbosity` and `flushFrequency`, TLS versions before 1.2, unsupported cipher suites, `LimitedSwap`, an empty `resolvConf`, and `enforceNodeAllocatable` for anything but pods. The kubelet never changes kernel settings. With `protectKernelDefaults`, it warns about those that differ, where the kubelet of Kubernetes exits.',
+    `The supported fields are ${codes([...supportedFields].sort())}. Any other field gets a warning if it differs from the default, unless its value describes what the kubelet does anyway, such as \`failCgroupV1: false\`.`,
+    'Some values of supported fields also get a warning: `logging` fields other than `format`, `verbosity` and `flushFrequency`, TLS versions before 1.2, unsupported cipher suites, an unknown `swapBehavior`, an empty `resolvConf`, and `enforceNodeAllocatable` for anything but pods. The kubelet never changes kernel settings. With `protectKernelDefaults`, it warns about those that differ, where the kubelet of Kubernetes exits.',
   ],
   'kube-proxy': [
     '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`.',

@@ -18,7 +18,6 @@ export const flagsWithoutEffect: Readonly<Record<string, FlagRule>> = {
   'authentication-tolerate-lookup-failure': { reason: 'the component keeps running if it cannot look up the client CAs', honored: true },
   'config-sync-period': { reason: 'kube-proxy follows its watches, and does not process unchanged objects again' },
   'enable-aggregator-routing': { reason: 'the API server always connects to an endpoint, not to the cluster IP', honored: true },
-  'fail-swap-on': { reason: 'the kubelet also starts on a host with swap', honored: false },
   'kube-api-burst': { reason: noRateLimit },
   'kube-api-qps': { reason: noRateLimit },
   profiling: { reason: noProfiler, honored: false },

@@ -23,7 +23,6 @@ it('reports every unsupported field that differs from its default, unless the ku
   )
   expect(silent.map(([name]) => name)).toEqual([
     'makeIPTablesUtilChains',
-    'failSwapOn',
     'enableProfilingHandler',
     'enableDebugFlagsHandler',
     'failCgroupV1',
@@ -36,7 +35,8 @@ it.each<[Document, string[]]>([
     ['eventRecordQPS', 'enableControllerAttachDetach', 'resolvConf'],
   ],
   [{ logging: { format: 'json', options: { json: { splitStream: true } } } }, ['logging.options.json.splitStream']],
-  [{ memorySwap: { swapBehavior: 'LimitedSwap' }, failSwapOn: true }, ['failSwapOn', 'memorySwap.swapBehavior']],
+  [{ memorySwap: { swapBehavior: 'LimitedSwap' }, failSwapOn: true }, []],
+  [{ memorySwap: { swapBehavior: 'UnlimitedSwap' } }, ['memorySwap.swapBehavior']],
   [{ tlsMinVersion: 'VersionTLS11', tlsCipherSuites: ['TLS_RSA_WITH_RC4_128_SHA'] }, ['tlsMinVersion', 'tlsCipherSuites']],
   [{ enforceNodeAllocatable: ['pods', 'kube-reserved'] }, ['enforceNodeAllocatable']],
   [

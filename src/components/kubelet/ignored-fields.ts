@@ -32,10 +32,9 @@ const rules: Readonly<Record<string, FieldRule>> = {
   enableDebugFlagsHandler: { reason: 'the kubelet does not serve /debug/flags', accepted: [false] },
   enableProfilingHandler: { reason: noProfiler, accepted: [false] },
   failCgroupV1: { reason: 'the kubelet also starts on a host with cgroup v1', accepted: [false] },
-  failSwapOn: { reason: 'the kubelet also starts on a host with swap', accepted: [false] },
   makeIPTablesUtilChains: { reason: 'the kubelet creates no iptables chains', accepted: [false] },
   memoryReservationPolicy: { reason: notImplemented, accepted: ['None'] },
-  'memorySwap.swapBehavior': { reason: 'the kubelet does not grant swap to containers', accepted: ['NoSwap'] },
+  'memorySwap.swapBehavior': { reason: 'the kubelet treats an unknown behavior as NoSwap', accepted: ['NoSwap', 'LimitedSwap'] },
   readOnlyPort: { reason: 'the kubelet has no port without authentication', accepted: [0] },
   registryPullQPS: { reason: 'the kubelet does not limit the rate of image pulls', accepted: [0, kubeletFields.registryPullQPS.default] },
 }

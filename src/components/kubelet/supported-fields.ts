@@ -44,6 +44,8 @@ export const runtimeFields: ReadonlySet<string> = new Set([
   'clusterDNS',
   'clusterDomain',
   'memorySwap',
+  'failSwapOn',
+  'singleProcessOOMKill',
 ])
 
 export const supportedFields: ReadonlySet<string> = new Set([

@@ -25,11 +25,11 @@ it("warns about a cluster's stored settings before an upgrade, and rejects none"
   await store('kubelet-config', { kubelet: 'eventRecordQPS: 0' })
   await store('kube-proxy', { 'config.conf': 'enableProfiling: true' })
   const files = nodeFiles(root)
-  files.write(kubeletFlagsPath, flagsText(['--fail-swap-on=true']))
+  files.write(kubeletFlagsPath, flagsText(['--enforce-node-allocatable=kube-reserved']))
   const extraArgs = [{ name: 'nonsense', value: '1' }]
   const init = defaultInit({}, { hostname: 'cp-1', address: '192.0.2.1' })
   const node = { init, cluster: defaultCluster({ apiServer: { extraArgs } }), files, client: async () => api.client }
-  const ofKubelet = [/--fail-swap-on is not honored/, /eventRecordQPS is not honored/]
+  const ofKubelet = [/--enforce-node-allocatable is not honored/, /eventRecordQPS is not honored/]
   const matching = (patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern))
   expect(await upgradeWarnings({ ...node, isControlPlane: false })).toEqual(matching(ofKubelet))
   expect(await upgradeWarnings({ ...node, isControlPlane: true })).toEqual(

@@ -67,9 +67,9 @@ function configProblem(kubelet: Kubelet, error: string): HostProblem | undefined
   )
 }
 
-/** Only the Kubernetes kubelet enforces failSwapOn, which defaults to true. */
+/** failSwapOn defaults to true only in the Kubernetes kubelet. */
 export async function swapProblem({ node, view, setup }: Kubelet): Promise<HostProblem | undefined> {
-  if (!isUpstream(setup) || setup.setting('failSwapOn')?.value === 'false') return undefined
+  if ((setup.setting('failSwapOn')?.value ?? String(isUpstream(setup))) === 'false') return undefined
   const [, ...areas] = ((await view.file('/proc/swaps')) ?? '').trim().split('\n')
   if (areas.length === 0) return undefined
   return {
