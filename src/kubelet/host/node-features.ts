@@ -25,6 +25,7 @@ import { ContainerUsage } from '../machine/container-usage.js'
 import { NodeSampler } from '../machine/node-stats.js'
 import { PluginWatcher } from '../machine/plugin-watcher.js'
 import { LinuxMachine } from '../machine/linux.js'
+import { recordRootControllers } from '../machine/root-controllers.js'
 import { SystemdSlices } from '../machine/systemd-slices.js'
 import { PodUses } from '../machine/pod-use.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
@@ -122,6 +123,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   const cgroups = podCgroups(tree, options, resources, (operation, change) => counted.cgroupChanged(operation, change))
   const imagesApart = await haveOwnFileSystem(machine, rootDir, imagesDir?.())
   const hasAppArmor = await machine.hasAppArmor()
+  recordRootControllers()
   const limits = await startCgroups(cgroups, configuration, deps)
   const swap = await nodeSwap(machine, configuration, logger)
   const imagesPlace = () => imagesDir?.()

@@ -11,6 +11,7 @@ const whole: ContainerMachine = {
   read: (path) => (path.startsWith('/etc/sub') ? 'me:100000:65536\n' : path === bridgeSetting ? '0\n' : undefined),
   canMakeNamespaces: () => true,
   canOpenTun: () => true,
+  delegation: () => ({ cause: 'this machine uses cgroup v1', remedy: 'use cgroup v2' }),
 }
 
 describe('the requirements for running containers', () => {
@@ -47,7 +48,9 @@ describe('the requirements for running containers', () => {
 
 it.each<[Partial<ContainerMachine>, RegExp[]]>([
   [{ isRoot: true }, []],
-  [{}, [/limits are not enforced/]],
+  [{}, [/limits are not enforced.*cgroup v1.*use cgroup v2/]],
+  [{ delegation: () => ({ slice: '/app.slice' }) }, [/enable-linger me$/]],
+  [{ delegation: () => ({ slice: '/app.slice' }), read: (path) => (path.endsWith('linger/me') ? '' : undefined) }, []],
   [{ canOpenTun: () => false }, [/limits are not enforced/, /no outbound network access.*\/dev\/net\/tun/]],
   [{ isRoot: true, hasProgram: (name) => name !== 'slirp4netns' }, [/no outbound network access.*install slirp4netns/]],
 ])('warns about the features that pods lack on a machine with %o', (machine, expected) => {

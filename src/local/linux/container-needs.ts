@@ -7,6 +7,7 @@ import { QuorateError } from '../../base/errors.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
 import type { Platform } from '../home/platform.js'
+import { type Delegation, probeDelegation } from './container-host/delegation.js'
 import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
 import { type Need, bridgeFilterNeeds } from './need.js'
 
@@ -22,6 +23,7 @@ export interface ContainerMachine {
   canMakeNamespaces(): boolean
   /** Whether this user can open /dev/net/tun, which slirp4netns needs. */
   canOpenTun(): boolean
+  delegation(): Delegation
 }
 
 /** Maps each program to its Debian package. */
@@ -100,8 +102,7 @@ export function checkContainerNeeds(machine: ContainerMachine): void {
 /** Returns a warning for each feature that pods would silently lack on this machine. */
 export function containerWarnings(machine: ContainerMachine): string[] {
   const warnings: string[] = []
-  if (!machine.isRoot)
-    warnings.push('CPU, memory and process limits are not enforced without root. To enforce them, create the cluster as root.')
+  if (!machine.isRoot) warnings.push(...delegationWarnings(machine))
   if (!machine.hasProgram('slirp4netns'))
     warnings.push(
       'pods have no outbound network access, because slirp4netns is not installed. To fix this, run: sudo apt-get install slirp4netns',
@@ -111,6 +112,17 @@ export function containerWarnings(machine: ContainerMachine): string[] {
       'pods have no outbound network access, because you cannot open /dev/net/tun. Ask for read and write access to that device.',
     )
   return warnings
+}
+
+function delegationWarnings(machine: ContainerMachine): string[] {
+  const delegation = machine.delegation()
+  if ('cause' in delegation)
+    return [
+      `CPU, memory and process limits are not enforced without root, because ${delegation.cause}. To enforce them, ${delegation.remedy}, or create the cluster as root.`,
+    ]
+  const { name } = machine.user
+  if (machine.read(`/var/lib/systemd/linger/${name}`) !== undefined) return []
+  return [sh`systemd stops the node when your last session ends. To keep it running, run: sudo loginctl enable-linger ${name}`]
 }
 
 /** Adds the system directories to a PATH, because not every user's PATH has them. */
@@ -138,6 +150,7 @@ export function thisContainerMachine({ os }: Platform): ContainerMachine {
     hasProgram: (program) => env.PATH.split(':').some((dir) => existsSync(join(dir, program))),
     canMakeNamespaces: () => spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true'], { env, stdio: 'ignore' }).status === 0,
     canOpenTun,
+    delegation: probeDelegation,
   }
 }
 

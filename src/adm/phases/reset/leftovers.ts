@@ -1,6 +1,7 @@
 /** Removes the empty directories and cgroups that a node's pods leave behind. Any that are in use or not empty stay. */
 import { readdirSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 
 const cgroupRoot = '/sys/fs/cgroup'
@@ -16,6 +17,7 @@ export function removeIfEmpty(files: NodeFiles, directories: readonly string[]):
 export function removePodCgroups(files: NodeFiles): void {
   const root = files.locate(cgroupRoot)
   for (const hierarchy of [root, ...directoriesIn(root)]) for (const group of podCgroups) removeGroup(join(hierarchy, group))
+  restoreRootControllers(files.locate('/'))
 }
 
 function removeGroup(path: string): void {

@@ -1,11 +1,12 @@
 /** Removes the leftovers of a container host: its cgroups, and the files that belong to users of its user namespace. */
 import { spawn } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { remove } from '../../../base/node/files.js'
 import { pollUntil } from '../../../base/poll.js'
+import { recordRootControllers, restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
 import { removeSubtree } from '../cgroup-tree.js'
 import { mapUserIds } from './namespaces.js'
@@ -13,9 +14,16 @@ import { mapUserIds } from './namespaces.js'
 const pollMs = 20
 const timeoutMs = 5_000
 
-/** Returns the parent cgroup of a host's pods. Only root can create cgroups, so other users get undefined. */
+/** Returns the parent cgroup of a host's pods. Only root can create top-level cgroups, so other users get undefined. */
 export function cgroupRootOf(cluster: string, portBlock: number): string | undefined {
   return process.getuid?.() === 0 ? `/quorate-${cluster}-${portBlock}` : undefined
+}
+
+/** On cgroup v2, records what `removeCgroups` restores. The cgroup comes first, so that a cluster that stops now keeps the record. */
+export function claimCgroups(root: string): void {
+  if (!existsSync('/sys/fs/cgroup/cgroup.controllers')) return
+  mkdirSync(join('/sys/fs/cgroup', root), { recursive: true })
+  recordRootControllers()
 }
 
 /** Removes a host's cgroups from every hierarchy. It retries while the last processes exit. */
@@ -24,6 +32,7 @@ export async function removeCgroups(root: string, clock: Clock): Promise<void> {
   for (const { path } of hierarchies)
     if (!(await pollUntil({ clock, timeoutMs, intervalMs: pollMs }, () => removeSubtree(join(path, root)))))
       throw new QuorateError('CgroupBusy', `cannot remove cgroup ${join(path, root)}: it still contains processes`)
+  restoreRootControllers()
 }
 
 /** Removes a node's directory, including files that the users of its containers own. */

@@ -19,6 +19,8 @@ export interface ContainerHostConfig {
   readonly kubeletFlags: readonly string[]
   /** The parent cgroup of all pods in each hierarchy, or undefined if this user cannot create cgroups. */
   readonly cgroupRoot: string | undefined
+  /** Whether the host runs in a user namespace. `cgroupRoot` is then a scope that systemd creates and removes. */
+  readonly rootless: boolean
   /** The directory of the CNI plugins. */
   readonly cniDir: string
   /** The proxy that this machine must use for HTTPS (HTTPS_PROXY). */

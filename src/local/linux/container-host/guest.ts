@@ -33,7 +33,7 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
       socket: place(socketNames.containerd),
       proxy: `http://127.0.0.1:${proxyPort}`,
       cgroups: cgroupRoot !== undefined,
-      rootless: cgroupRoot === undefined,
+      rootless: config.rootless,
     })
     const kubelet = startKubeletComponent(config.kubeletFlags, { ...deps, hostname: name, resolvePath: (path) => path })
     kubelet.done.catch(fail)

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { ownLibraries } from '../../../base/node/shared-libraries.js'
 import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
-import { spawnBound } from '../../../base/node/bound-child.js'
+import { type BoundChild, spawnBound } from '../../../base/node/bound-child.js'
 import { makeDirectory, remove, writeFileAtomically } from '../../../base/node/files.js'
 import type { LossyWrite } from '../../../base/node/log-writer.js'
 import { untilAborted } from '../../../base/until-aborted.js'
@@ -21,9 +21,11 @@ import { type ContainerHostConfig, socketDirectory, socketNames } from './config
 import { serveHttpsProxy } from './https-proxy.js'
 import { firstProcess, mapUserIds } from './namespaces.js'
 import { type Relay, relay } from './relay.js'
-import { removeCgroups } from './cleanup.js'
+import { claimCgroups, removeCgroups } from './cleanup.js'
+import { inScope, scopeScript } from './delegation.js'
 import { startServiceAccess } from '../../services/service-access.js'
 
+const scopeScriptName = 'scope.sh'
 const configName = 'machine.json'
 const mappedName = 'mapped'
 const pollMs = 50
@@ -45,14 +47,14 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
     writeFileAtomically(configName, `${JSON.stringify({ ...config, kind: 'guest' })}\n`)
     const relays = await openRelays(config, deps)
     const services = await startServiceAccess(config.services, deps)
-    const child = spawnBound('unshare', hostCommand(config, dir))
+    const child = spawnHost(config, dir)
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', write)
     const ended = new Promise<void>((resolve) => child.once('close', () => resolve()))
     let stopping = false
     const clear = async () => {
       for (const each of relays) each.close()
       await services.close()
-      if (config.cgroupRoot !== undefined) await removeCgroups(config.cgroupRoot, deps.clock)
+      if (config.cgroupRoot !== undefined && !config.rootless) await removeCgroups(config.cgroupRoot, deps.clock)
     }
     ended.then(() => {
       if (!stopping) clear().then(() => fail(new QuorateError('HostEnded', "the node's container host exited")), fail)
@@ -82,6 +84,18 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
     }
     return { stop }
   })
+}
+
+function spawnHost(config: ContainerHostConfig, dir: string): BoundChild {
+  const { cgroupRoot, rootless } = config
+  const args = hostCommand(config, dir)
+  if (cgroupRoot !== undefined && rootless) {
+    writeFileAtomically(scopeScriptName, scopeScript(cgroupRoot, ['unshare', ...args]))
+    const [program, ...words] = inScope(cgroupRoot, ['sh', scopeScriptName])
+    return spawnBound(program, words)
+  }
+  if (cgroupRoot !== undefined) claimCgroups(cgroupRoot)
+  return spawnBound('unshare', args)
 }
 
 /** Returns the arguments for unshare(1). The user namespace comes first, because only its root can create the other namespaces. */

@@ -9,6 +9,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { pollUntil } from '../../../base/poll.js'
+import { recordRootControllers, restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
 import { removeGroup, subtree, removeSubtree } from '../cgroup-tree.js'
 import { kill, intervalMs } from './run.js'
@@ -108,6 +109,7 @@ export class Cgroups {
         remedy: 'Wait for these processes to exit, then run the command again.',
       })
     for (const path of this.paths) removeGroup(dirname(path))
+    restoreRootControllers()
   }
 }
 
@@ -128,6 +130,7 @@ function canonicalPath(path: string): string {
 function createGroup(path: string): void {
   for (const group of [dirname(path), path]) {
     mkdirSync(group, { recursive: true })
+    recordRootControllers()
     if (isUnified()) enableControllers(dirname(group))
     else inheritCpuset(group)
   }

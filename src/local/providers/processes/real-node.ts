@@ -20,6 +20,7 @@ import { servicesSocket, tunnelSocket } from '../../home/paths.js'
 import { controlPlanePorts, realNodePort } from '../../home/port-allotment.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from '../../linux/container-host/config.js'
 import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/cleanup.js'
+import { delegatedCgroup } from '../../linux/container-host/delegation.js'
 import { cniDirectory } from '../../linux/container-needs.js'
 import { mappingForwards } from '../../services/forwards.js'
 import type { ServiceAccessConfig } from '../../services/service-access.js'
@@ -110,7 +111,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
   const { launcher } = context
   const { state, paths } = cluster
   const root = paths.node(node.name)
-  const cgroupRoot = cgroupRootOf(state.name, state.portBlock)
+  const cgroupRoot = cgroupRootOf(state.name, state.portBlock) ?? delegatedCgroup(state.name)
   const controlPlanes = Array.from({ length: controlPlanesMax }, (_, index) => ({
     host: controlPlaneAddress(index),
     port: controlPlanePorts(state.portBlock, index).apiServer,
@@ -123,6 +124,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     address: node.address,
     kubeletPort: node.kubeletPort,
     cgroupRoot,
+    rootless: process.getuid?.() !== 0,
     // Clients on the node use the load balancer, but the endpoints of the "kubernetes" Service are the API servers.
     apiServers: [{ host: '127.0.0.1', port: state.apiPort }, ...controlPlanes],
     command: [realpathSync(launcher.node), realpathSync(launcher.entry)],
