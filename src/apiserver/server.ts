@@ -17,6 +17,7 @@ import { type Store, StoreUnavailableError } from '../storage/store.js'
 import type { ServerAccess } from './access.js'
 import { measuredAuthenticator, measuredAuthorizer } from './access-metrics.js'
 import { permissiveSimulation } from '../api/simulation.js'
+import { scaled } from '../base/timeout-scale.js'
 import { SimulatedBackends, type SimulationOptions } from './simulated-backends.js'
 import { Aggregation } from './aggregation/aggregation.js'
 import type { RemoteServers } from './aggregation/remote-server.js'
@@ -393,7 +394,7 @@ export class ApiServer {
     this.health.add({ name: 'ping', check: () => undefined }, 'healthz', 'livez', 'readyz')
     this.health.add({ name: 'log', check: () => undefined }, 'healthz', 'livez', 'readyz')
     this.health.add(
-      { name: 'etcd', check: sharedCheck(clock, storeCheckHoldsMs, () => within(clock, 2_000, store.ping())) },
+      { name: 'etcd', check: sharedCheck(clock, storeCheckHoldsMs, () => within(clock, scaled(2_000), store.ping())) },
       'healthz',
       'livez',
       'readyz',

@@ -5,6 +5,7 @@
 import { setMaxListeners } from 'node:events'
 import { CommanderError } from 'commander'
 import { messageOf, QuorateError } from '../base/errors.js'
+import { hostScaleFile, loadTimeoutScale } from '../base/node/timeout-scale-file.js'
 import { logSettingsIn } from '../component-base/components/component-logging.js'
 import { normalizeBooleanFlags } from './boolean-flags.js'
 import { rejectForeignCommand } from './foreign-commands.js'
@@ -48,6 +49,7 @@ run(process.argv.slice(2)).catch((error: unknown) => {
 
 async function run(argv: readonly string[]): Promise<void> {
   rejectForeignCommand(argv)
+  loadTimeoutScale(hostScaleFile.path)
   await program.parseAsync(normalizeBooleanFlags(program, argv), { from: 'user' })
 }
 

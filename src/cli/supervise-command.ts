@@ -8,6 +8,7 @@ import { processStart } from '../base/node/process-start.js'
 import { realClock } from '../base/real-clock.js'
 import { smallEnvironment } from '../component-base/small-memory.js'
 import { dirname } from 'node:path'
+import { scaled } from '../base/timeout-scale.js'
 
 /** Matches RestartSec in kubeadm's systemd unit. */
 const restartMs = 10_000
@@ -39,7 +40,7 @@ async function supervise(command: readonly string[], { pidFile, logFile }: { pid
     let cancel = () => undefined as void
     const end = () => {
       child.kill('SIGTERM')
-      cancel = clock.timer(graceMs, () => child.kill('SIGKILL'))
+      cancel = clock.timer(scaled(graceMs), () => child.kill('SIGKILL'))
     }
     stopping.signal.addEventListener('abort', end, { once: true })
     await new Promise<void>((resolve) => child.once('close', () => resolve()))

@@ -3,6 +3,7 @@ import type { UnknownObject } from '../api/object.js'
 import { parseCidr, formatIp } from '../api/ip.js'
 import { controlPlaneLabel, hostnameLabel, osLabel } from '../api/well-known.js'
 import { QuorateError } from '../base/errors.js'
+import { startupProbe } from '../manifests/startup-probe.js'
 
 export interface DnsManifestOptions {
   /** The value of --service-cluster-ip-range. With dual-stack, the Service's IP comes from the first range. */
@@ -164,6 +165,7 @@ function container(tag: string) {
       port('liveness-probe', 8080, 'TCP'),
       port('readiness-probe', 8181, 'TCP'),
     ],
+    startupProbe: startupProbe({ httpGet: { path: '/health', port: 'liveness-probe', scheme: 'HTTP' } }),
     livenessProbe: {
       httpGet: { path: '/health', port: 'liveness-probe', scheme: 'HTTP' },
       initialDelaySeconds: 60,

@@ -11,6 +11,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import type { Clock } from '../base/clock.js'
 import { answersTcp } from '../base/node/tcp-answer.js'
 import type { Logger } from '../base/logger.js'
+import { scaled } from '../base/timeout-scale.js'
 import { firstAnswer } from './first-answer.js'
 
 export interface Backend {
@@ -105,7 +106,12 @@ const retryMs = 50
 const probeTimeoutMs = 1_200
 
 export async function startBalancer(options: BalancerOptions): Promise<Balancer> {
-  const limits = { ...defaults, ...options.limits }
+  const limits = {
+    ...defaults,
+    connectTimeoutMs: scaled(defaults.connectTimeoutMs),
+    checkTimeoutMs: scaled(defaults.checkTimeoutMs),
+    ...options.limits,
+  }
   const targets: Target[] = []
   const ending = new AbortController()
   const setBackends = (backends: readonly Backend[]) => {

@@ -1,9 +1,13 @@
 /** The environment in which the local cluster commands run. Tests supply their own. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Clock } from '../base/clock.js'
 import { QuorateError } from '../base/errors.js'
-import { createExclusively, makeDirectory, readIfPresent, remove } from '../base/node/files.js'
+import { createExclusively, makeDirectory, readIfPresent, remove, writeFileAtomically } from '../base/node/files.js'
+import { loadTimeoutScale, timeoutScaleText } from '../base/node/timeout-scale-file.js'
+import { pollUntil } from '../base/poll.js'
 import { checkClusterName, listClusterNames } from './home/cluster-state.js'
-import { type ClusterPaths, clustersDirectory } from './home/paths.js'
+import { type ClusterPaths, clusterPaths, clustersDirectory } from './home/paths.js'
 import type { Platform } from './home/platform.js'
 import { ProcessTable } from './home/process-table.js'
 
@@ -16,6 +20,23 @@ export interface LocalContext {
   readonly launcher: { readonly node: string; readonly entry: string }
   /** The value of $KUBECONFIG. */
   readonly kubeconfigVariable: string | undefined
+  /** The command's --wait, if it has one. */
+  readonly waitMs?: number
+}
+
+/** Returns the limit for one step of a start. A longer --wait raises it. */
+export function startLimitMs({ waitMs = 0 }: LocalContext, usualMs: number): number {
+  return Math.max(usualMs, waitMs)
+}
+
+/** Saves the timeout scale, if one is set, for the later commands that change the cluster. */
+export function saveTimeoutScale({ home }: LocalContext, name: string): void {
+  const text = timeoutScaleText()
+  if (text && existsSync(clusterPaths(home, name).state)) writeFileAtomically(scaleFile(home, name), text)
+}
+
+function scaleFile(home: string, name: string): string {
+  return join(clusterPaths(home, name).dir, 'timeout-scale.env')
 }
 
 export function processesOf(context: LocalContext, paths: ClusterPaths): ProcessTable {
@@ -43,20 +64,17 @@ export async function withClusterLock<T>({ home, platform, clock }: LocalContext
   checkClusterName(name)
   const file = `${clustersDirectory(home)}/.${name}.lock`
   const me = JSON.stringify({ pid: process.pid, start: platform.startOf(process.pid) ?? '' })
-  const deadline = clock.monotonic() + lockWaitMs
-  makeDirectory(clustersDirectory(home))
-  while (!createExclusively(file, me)) {
+  const acquire = (): boolean => {
     const held = readIfPresent(file)
-    if (held !== undefined && !isAlive(held, platform)) {
-      remove(file)
-      continue
-    }
-    if (clock.monotonic() > deadline)
-      throw new QuorateError('ClusterBusy', `another command is changing cluster "${name}"`, {
-        remedy: 'Wait for that command to finish, then try again.',
-      })
-    await clock.sleep(lockPollMs)
+    if (held !== undefined && !isAlive(held, platform)) remove(file)
+    return createExclusively(file, me)
   }
+  loadTimeoutScale(scaleFile(home, name))
+  makeDirectory(clustersDirectory(home))
+  if (!(await pollUntil({ clock, timeoutMs: lockWaitMs, intervalMs: lockPollMs }, acquire)))
+    throw new QuorateError('ClusterBusy', `another command is changing cluster "${name}"`, {
+      remedy: 'Wait for that command to finish, then try again.',
+    })
   try {
     return await act()
   } finally {

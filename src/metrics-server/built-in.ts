@@ -4,6 +4,7 @@ import type { Node, Pod } from '../api/types/core-v1.js'
 import type { FallbackApi } from '../apiserver/aggregation/fallback-api.js'
 import type { Clock } from '../base/clock.js'
 import type { Logger } from '../base/logger.js'
+import { scaled } from '../base/timeout-scale.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { group, type MetricsRequest, metricsResources, versions } from './api.js'
@@ -22,7 +23,7 @@ const timeoutMs = 5_000
 
 export function builtInMetrics({ clock, logger, client }: BuiltInMetricsOptions): { apis: FallbackApi[]; stop(): void } {
   const read = async (node: string): Promise<string> =>
-    pageText(await client().raw({ method: 'GET', path: `/api/v1/nodes/${node}/proxy${resourcePage}`, timeoutMs }))
+    pageText(await client().raw({ method: 'GET', path: `/api/v1/nodes/${node}/proxy${resourcePage}`, timeoutMs: scaled(timeoutMs) }))
   const sampler = new OnDemandSampler({ clock, logger, read })
   const serve: FallbackApi['serve'] = async (request, responder) => {
     const usageFor = async (asked: MetricsRequest, selector: string) => sampler.usageOf(await nodesOf(client(), asked, selector))

@@ -1,5 +1,6 @@
 import type { KubeObject } from '../api/object.js'
 import { controlPlaneLabel } from '../api/well-known.js'
+import { startupProbe } from '../manifests/startup-probe.js'
 import { group, versions } from './api.js'
 
 /** The objects that install metrics-server: its ServiceAccount, RBAC rules, Deployment, Service and APIServices. */
@@ -77,7 +78,7 @@ function servedBy(servicePort: number): KubeObject[] {
 }
 
 function deployment(image: string): object {
-  const probe = (path: string) => ({ httpGet: { path, port, scheme: 'HTTPS' }, periodSeconds: 10, failureThreshold: 3 })
+  const probe = (path: string) => ({ httpGet: { path, port, scheme: 'HTTPS' }, periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 3 })
   return {
     selector: { matchLabels: labels },
     template: {
@@ -93,6 +94,7 @@ function deployment(image: string): object {
             imagePullPolicy: 'IfNotPresent',
             command: [name, `--secure-port=${port}`, '--kubelet-insecure-tls'],
             ports: [{ name: 'https', containerPort: port }],
+            startupProbe: startupProbe({ httpGet: { path: '/livez', port, scheme: 'HTTPS' } }),
             readinessProbe: probe('/readyz'),
             livenessProbe: probe('/livez'),
             resources: { requests: { cpu: '50m', memory: '100Mi' } },

@@ -4,6 +4,7 @@ import { endpointOfNode } from '../apiserver/kubelet-connector/kubelet-endpoint.
 import type { Cancel, Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
+import { scaled } from '../base/timeout-scale.js'
 import type { Client, Transport, TransportResponse } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { readPage, type UsageStore } from './usage.js'
@@ -78,7 +79,7 @@ export class Scraper {
 
   #pageOf(node: Node, name: string, used: Set<string>): Promise<TransportResponse> {
     const { client, addressTypes, connect } = this.#options
-    const request = { method: 'GET' as const, path: resourcePage, timeoutMs: scrapeTimeoutMs }
+    const request = { method: 'GET' as const, path: resourcePage, timeoutMs: scaled(scrapeTimeoutMs) }
     if (!connect) return client.raw({ ...request, path: `/api/v1/nodes/${name}/proxy${request.path}` })
     const { host, port } = endpointOfNode(node, addressTypes)
     const address = `${host}:${port}`

@@ -5,6 +5,7 @@ import { serviceAccountKubeconfig } from '../pki/kubeconfig.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
 import type { ClusterRole, ClusterRoleBinding } from '../api/types/rbac-v1.js'
+import { startupProbe } from '../manifests/startup-probe.js'
 import type { Backend } from './routes/plan.js'
 
 export interface NetworkManifestOptions {
@@ -104,7 +105,12 @@ function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/
               env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
               securityContext: { privileged: true },
               resources: { requests: { cpu: '50m', memory: '80Mi' } },
-              livenessProbe: { httpGet: { host: '127.0.0.1', path: '/livez', port: 10264, scheme: 'HTTP' }, failureThreshold: 5 },
+              startupProbe: startupProbe({ httpGet: { host: '127.0.0.1', path: '/livez', port: 10264, scheme: 'HTTP' } }),
+              livenessProbe: {
+                httpGet: { host: '127.0.0.1', path: '/livez', port: 10264, scheme: 'HTTP' },
+                timeoutSeconds: 15,
+                failureThreshold: 5,
+              },
               readinessProbe: { httpGet: { host: '127.0.0.1', path: '/readyz', port: 10264, scheme: 'HTTP' } },
               volumeMounts: [
                 { name: 'config', mountPath: configDir },

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { QuorateError } from '../base/errors.js'
 import { nextTurn } from '../base/next-turn.js'
+import { scaled } from '../base/timeout-scale.js'
 
 /** Runs a program and returns its standard output. */
 export type RunProgram = (program: string, args: readonly string[], input?: Iterable<string>) => Promise<string>
@@ -46,7 +47,7 @@ export function runBy(start: StartProgram): RunProgram {
   return async (program, args, input) => start(program, args).finish(input)
 }
 
-export function startProgram({ prefix = [], timeoutMs = timeoutMsDefault }: ProgramOptions = {}): StartProgram {
+export function startProgram({ prefix = [], timeoutMs = scaled(timeoutMsDefault) }: ProgramOptions = {}): StartProgram {
   return (program, args) => {
     const [command = program, ...rest] = [...prefix, program, ...args]
     const child = spawn(command, rest, { stdio: ['pipe', 'pipe', 'pipe'] })

@@ -1,5 +1,6 @@
 /** Checks etcd's additional flags with the etcd that is installed on this host, because the flags differ between its versions. */
 import { spawnSync } from 'node:child_process'
+import { scaled } from '../../base/timeout-scale.js'
 import type { Arg } from './types.js'
 
 /** The exit code of Go's flag parser. */
@@ -11,7 +12,10 @@ export function etcdArgErrors(args: readonly Arg[], program = 'etcd'): string[] 
   const errors: string[] = []
   for (const { name, value } of args) {
     // With --version as the last flag, etcd exits after it has parsed the flags, and never starts.
-    const { error, status, stderr } = spawnSync(program, [`--${name}=${value}`, '--version'], { encoding: 'utf8', timeout: timeoutMs })
+    const { error, status, stderr } = spawnSync(program, [`--${name}=${value}`, '--version'], {
+      encoding: 'utf8',
+      timeout: scaled(timeoutMs),
+    })
     if (error) return undefined
     if (status === usageExitCode)
       errors.push(`the etcd on this host rejects --${name}: ${stderr.split('\n')[0]}. Run "etcd --help" to list its flags.`)

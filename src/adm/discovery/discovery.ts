@@ -8,6 +8,8 @@ import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { retry } from '../../base/poll.js'
+import { scaled, scaledDuration, slowMachineHint } from '../../base/timeout-scale.js'
 import type { Transport } from '../../client/client.js'
 import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
@@ -43,23 +45,24 @@ export async function discover(discovery: Discovery, timeout: string, deps: Disc
   if (discovery.file) return byFile(discovery.file.kubeConfigPath, deps)
   const token = discovery.bootstrapToken
   if (!token) throw new QuorateError('BadUsage', 'cannot discover the cluster: no bootstrap token or discovery file was specified')
-  const deadline = deps.clock.monotonic() + (parseDurationMs(timeout) ?? 0)
+  const { clock } = deps
   let unknownSinceMs: number | undefined
-  for (;;) {
-    try {
-      return await byToken(token, deps)
-    } catch (error) {
-      // A missing server or object may still appear, but waiting does not fix a failed verification.
-      if (!(error instanceof RetryableError)) throw error
-      unknownSinceMs = error.code === 'TokenUnknown' ? (unknownSinceMs ?? deps.clock.monotonic()) : undefined
-      if (unknownSinceMs !== undefined && deps.clock.monotonic() - unknownSinceMs >= signatureMs) throw error
-      if (deps.clock.monotonic() >= deadline)
-        throw new QuorateError('DiscoveryTimeout', `could not discover the cluster within ${timeout}: ${error.message}`, {
-          remedy: error.remedy,
-          cause: error,
-        })
-      await deps.clock.sleep(retryMs)
-    }
+  let isTransient = false
+  const shouldRetry = (error: unknown): boolean => {
+    // A missing server or object may still appear, but waiting does not fix a failed verification.
+    if (!(error instanceof RetryableError)) return false
+    unknownSinceMs = error.code === 'TokenUnknown' ? (unknownSinceMs ?? clock.monotonic()) : undefined
+    isTransient = unknownSinceMs === undefined || clock.monotonic() - unknownSinceMs < scaled(signatureMs)
+    return isTransient
+  }
+  try {
+    return await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: retryMs }, () => byToken(token, deps), shouldRetry)
+  } catch (error) {
+    if (!(error instanceof RetryableError && isTransient)) throw error
+    throw new QuorateError('DiscoveryTimeout', `could not discover the cluster within ${scaledDuration(timeout)}: ${error.message}`, {
+      remedy: error.remedy ? `${error.remedy} ${slowMachineHint}` : slowMachineHint,
+      cause: error,
+    })
   }
 }
 

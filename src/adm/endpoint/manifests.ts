@@ -1,5 +1,6 @@
 /** The static pods of the node-local load balancer and the virtual IP. */
 import { nativeImage } from '../../manifests/images.js'
+import { startupProbe } from '../../manifests/startup-probe.js'
 import { type StaticPod, staticPod } from '../../manifests/static-pod.js'
 import { kubeconfigPath } from '../kubeconfigs/kubeconfigs.js'
 import { containerPod } from '../manifests/container-pod.js'
@@ -26,7 +27,10 @@ export function loadBalancerPod({ caFile, firstServer }: { caFile: string; first
       listen: `${host}:${port}`,
       'servers-file': `${stateDirectory}/api-servers.json`,
     },
-    probes: { livenessProbe: { tcpSocket: { host, port: 'probe-port' }, periodSeconds: 10, failureThreshold: 3 } },
+    probes: {
+      startupProbe: startupProbe({ tcpSocket: { host, port: 'probe-port' } }),
+      livenessProbe: { tcpSocket: { host, port: 'probe-port' }, periodSeconds: 10, failureThreshold: 3 },
+    },
     requests: { cpu: '50m' },
     volumes: [
       ['kubeconfig', kubeletKubeconfigPath, 'FileOrCreate'],

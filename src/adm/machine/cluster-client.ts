@@ -5,6 +5,7 @@ import { silentLogger } from '../../base/logger.js'
 import { realClock } from '../../base/real-clock.js'
 import { realRandom } from '../../base/random.js'
 import { QuorateError } from '../../base/errors.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { type Client, ConnectionError, NotSent, type Transport } from '../../client/client.js'
 import { connectAccess } from '../../client/kubeconfig/connect.js'
 import { type ClusterAccess, readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
@@ -56,7 +57,7 @@ export function accessClient(access: ClusterAccess, { server, patience, around }
 export function transportWithRetries(transport: Transport, clock: Clock, patience = '0s'): Transport {
   return {
     async request(asked) {
-      const deadline = clock.monotonic() + (parseDurationMs(patience) ?? 0)
+      const deadline = clock.monotonic() + scaled(parseDurationMs(patience) ?? 0)
       for (let tries = 1; ; tries++)
         try {
           return await transport.request(asked)

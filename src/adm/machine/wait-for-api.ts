@@ -2,6 +2,8 @@
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { retry } from '../../base/poll.js'
+import { scaled, scaledDuration, slowMachineHint } from '../../base/timeout-scale.js'
 import { httpsTransport } from '../../client/https/transport.js'
 
 export interface ApiWait {
@@ -23,27 +25,23 @@ const requestTimeoutMs = 5_000
 /** Returns how long it took, in milliseconds. Throws QuorateError ControlPlaneNotHealthy after the timeout, with the last reason. */
 export async function waitForApi({ url, caPem, timeout, clock, logs, also }: ApiWait): Promise<number> {
   const startedAtMs = clock.monotonic()
-  const deadline = startedAtMs + (parseDurationMs(timeout) ?? 0)
   const transport = httpsTransport({ url, tls: { ca: caPem }, clock })
-  let last = ''
   try {
-    while (clock.monotonic() < deadline) {
-      try {
-        const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: requestTimeoutMs })
-        last = `the API server returned HTTP ${status}`
-        if (status === 200) {
-          await also?.()
-          return clock.monotonic() - startedAtMs
-        }
-      } catch (error) {
-        last = messageOf(error)
-      }
-      await clock.sleep(pollMs)
-    }
+    await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, async () => {
+      const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: scaled(requestTimeoutMs) })
+      if (status !== 200) throw new Error(`the API server returned HTTP ${status}`)
+      await also?.()
+    })
+    return clock.monotonic() - startedAtMs
+  } catch (error) {
+    throw new QuorateError(
+      'ControlPlaneNotHealthy',
+      `the control plane did not become healthy within ${scaledDuration(timeout)}: ${messageOf(error)}`,
+      {
+        remedy: `Run "quorate doctor --kubeconfig /etc/kubernetes/admin.conf" to find the cause. You can also check the output of "${logs}" and the logs in /var/log/pods. ${slowMachineHint}`,
+      },
+    )
   } finally {
     await transport.close()
   }
-  throw new QuorateError('ControlPlaneNotHealthy', `the control plane did not become healthy within ${timeout}: ${last}`, {
-    remedy: `Run "quorate doctor --kubeconfig /etc/kubernetes/admin.conf" to find the cause. You can also check the output of "${logs}" and the logs in /var/log/pods.`,
-  })
 }

@@ -4,6 +4,7 @@
  */
 import { existsSync, symlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { scaled } from '../../base/timeout-scale.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { type Launcher, servicePath, type ServiceSpec } from './machine-service.js'
 
@@ -64,7 +65,7 @@ start)
 ${files.map(({ path }) => `  [ -r ${path} ] && eval "$(decoded ${path})"`).join('\n')}
   setsid '${node}' '${entry}' supervise --pid-file="$pid_file" --log-file=${places.logFile} -- \\
     ${[component, ...args, ...files.map(({ variable }) => `$${variable}`)].join(' ')} </dev/null >/dev/null 2>&1 &
-  for _ in $(seq 100); do running && exit 0; sleep 0.1; done
+  for _ in $(seq ${scaled(100)}); do running && exit 0; sleep 0.1; done
   echo '${name} failed to start' >&2
   exit 1
   ;;

@@ -5,8 +5,10 @@ import { promisify } from 'node:util'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { rotatedLogPath } from '../../base/node/process-log.js'
 import { processStart } from '../../base/node/process-start.js'
+import { pollUntil } from '../../base/poll.js'
 import { realClock } from '../../base/real-clock.js'
 import { sh } from '../../base/shell-word.js'
+import { slowMachineHint } from '../../base/timeout-scale.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { initScriptPath, initScriptText, installInitScript, removeInitScript } from './init-script.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
@@ -22,12 +24,13 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
   const runDirectory = '/run/quorate'
   const pidPath = `${runDirectory}/${name}.pid`
   const logPath = `/var/log/${name}.log`
-  const clock = realClock()
+  const waiting = { clock: realClock(), timeoutMs: stopTimeoutMs, intervalMs: pollMs }
   const running = () => runningPid(files.read(pidPath))
   const gone = async (pid: number) => {
-    for (const deadline = clock.monotonic() + stopTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
-      if (running() !== pid) return
-    throw new QuorateError('ServiceFailed', `${name} (process ${pid}) did not exit`, { remedy: `Run "kill -9 ${pid}" to terminate it.` })
+    if (await pollUntil(waiting, () => running() !== pid)) return
+    throw new QuorateError('ServiceFailed', `${name} (process ${pid}) did not exit`, {
+      remedy: `Run "kill -9 ${pid}" to terminate it. ${slowMachineHint}`,
+    })
   }
   const stop = async () => {
     const pid = running()
@@ -44,9 +47,8 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
       await run(files.locate(initScriptPath(spec)), ['start']).catch((error: unknown) => {
         throw new QuorateError('ServiceFailed', `${initScriptPath(spec)} start failed: ${messageOf(error)}`, { cause: error })
       })
-      for (const deadline = clock.monotonic() + stopTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
-        if (running() !== undefined) return
-      throw new QuorateError('ServiceFailed', `${name} failed to start`, { remedy: `Check the log in ${logPath}.` })
+      if (await pollUntil(waiting, () => running() !== undefined)) return
+      throw new QuorateError('ServiceFailed', `${name} failed to start`, { remedy: `Check the log in ${logPath}. ${slowMachineHint}` })
     },
     stop,
     async remove() {

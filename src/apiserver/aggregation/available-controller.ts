@@ -15,6 +15,7 @@ import { messageOf } from '../../base/errors.js'
 import { fingerprint } from '../../base/fingerprint.js'
 import type { Logger } from '../../base/logger.js'
 import type { Counter, Metrics } from '../../base/metrics.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess, ServerLister } from '../access.js'
 import type { PostStartHook } from '../bootstrap/post-start-hook.js'
@@ -150,9 +151,9 @@ class AvailableController {
   async #discover(api: RemoteApi): Promise<RemoteDiscovery> {
     const { servers, remotes } = this.#deps
     const path = `apis/${api.group}/${api.version}`
-    const list = (await servers.read(api, `/${path}`, responseTimeoutMs)) as Partial<APIResourceList>
+    const list = (await servers.read(api, `/${path}`, scaled(responseTimeoutMs))) as Partial<APIResourceList>
     // Older servers have no OpenAPI v3, which is not an error.
-    const index = (await servers.read(api, '/openapi/v3', responseTimeoutMs).catch(() => ({}))) as {
+    const index = (await servers.read(api, '/openapi/v3', scaled(responseTimeoutMs)).catch(() => ({}))) as {
       paths?: Record<string, { serverRelativeURL?: string }>
     }
     const openApiUrl = index.paths?.[path]?.serverRelativeURL
@@ -164,7 +165,7 @@ class AvailableController {
   }
 
   async #documentPart(api: RemoteApi): Promise<RemoteDiscovery['documentPart']> {
-    const part = partOf((await this.#deps.servers.read(api, '/openapi/v2', responseTimeoutMs)) as JsonSchema, api)
+    const part = partOf((await this.#deps.servers.read(api, '/openapi/v2', scaled(responseTimeoutMs))) as JsonSchema, api)
     // Throw now if this part cannot be encoded as protobuf, so that it cannot break the merged document.
     encodeOpenApiV2({ ...part })
     const text = JSON.stringify(part)

@@ -16,6 +16,7 @@ import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { lazily } from '../../base/lazily.js'
 import type { Logger } from '../../base/logger.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { UnreadableValueError } from '../../storage/encryption/transformer.js'
 import {
   type Batch,
@@ -174,11 +175,11 @@ export class Cacher {
     if (this.#isVerified && this.#revision >= revision) return
     this.#retryNow?.abort()
     await this.#options.store.requestProgress()
-    if (!this.#isVerified || this.#revision < revision) await this.#waitFor(revision, reachTimeoutMs)
+    if (!this.#isVerified || this.#revision < revision) await this.#waitFor(revision, scaled(reachTimeoutMs))
   }
 
   /** Waits until the cache reaches a revision. Throws Timeout (ResourceVersionTooLarge) after `timeoutMs`. */
-  async reach(revision: number, timeoutMs = reachTimeoutMs): Promise<void> {
+  async reach(revision: number, timeoutMs = scaled(reachTimeoutMs)): Promise<void> {
     await this.ready(revision)
     if (this.#revision < revision) await this.#waitFor(revision, timeoutMs)
   }

@@ -7,6 +7,7 @@ import { joinHostPort } from '../../base/host-port.js'
 import { identityCheck } from '../../base/node/server-identity.js'
 import { partialChainTrust } from '../../base/node/trust.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
+import { scaled } from '../../base/timeout-scale.js'
 
 export interface DialOptions {
   /** The PEM contents of --kubelet-client-certificate and --kubelet-client-key. */
@@ -89,8 +90,8 @@ export function dialer(options: DialOptions): Dialer {
       return new Promise((resolve, reject) => {
         const target = dialed ? { ...address, socket: dialed } : address
         const socket = endpoint.scheme === 'http' ? tcpConnect(target) : tlsConnect({ ...target, ...tlsOptions(endpoint) })
-        socket.setTimeout(connectTimeoutMs, () =>
-          socket.destroy(new Error(`the connection attempt timed out after ${connectTimeoutMs / 1000} s`)),
+        socket.setTimeout(scaled(connectTimeoutMs), () =>
+          socket.destroy(new Error(`the connection attempt timed out after ${scaled(connectTimeoutMs) / 1000} s`)),
         )
         socket.once('error', reject)
         socket.once(endpoint.scheme === 'http' ? 'connect' : 'secureConnect', () => {

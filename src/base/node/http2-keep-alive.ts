@@ -1,6 +1,7 @@
 /** Uses HTTP/2 pings to detect a dead peer whose socket is still open. */
 import type { ClientHttp2Session } from 'node:http2'
 import type { Cancel, Clock } from '../clock.js'
+import { scaled } from '../timeout-scale.js'
 
 export interface KeepAlive {
   readonly pingEveryMs: number
@@ -15,10 +16,10 @@ export function keepAlive(session: ClientHttp2Session, clock: Clock, { pingEvery
       // A hung peer can delay the close of a destroyed session, which must not be pinged.
       if (session.destroyed) return
       let answered = false
-      cancel = clock.timer(pingTimeoutMs, () =>
+      cancel = clock.timer(scaled(pingTimeoutMs), () =>
         // If this process was busy for that long, the response may have arrived already. Read it first.
         setImmediate(() => {
-          if (!answered) session.destroy(new Error(`no response to an HTTP/2 ping within ${pingTimeoutMs} ms`))
+          if (!answered) session.destroy(new Error(`no response to an HTTP/2 ping within ${scaled(pingTimeoutMs)} ms`))
         }),
       )
       session.ping((error) => {

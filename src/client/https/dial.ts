@@ -4,6 +4,7 @@ import { checkServerIdentity, connect as connectTls, createSecureContext, type S
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { systemCertificates, partialChainTrust } from '../../base/node/trust.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { type Address, addressOf } from './address.js'
 import { isSocks, openTunnel } from './tunnel.js'
 
@@ -88,7 +89,7 @@ async function connectByProxy(route: Route, proxy: URL, target: Address): Promis
       socket = await handshake(socket, { name: address.host, context, protocols: ['http/1.1'], verify: !tls.insecureSkipVerify }, clock)
     }
     if (forwardingProxy(route)) return socket
-    return await step(socket, clock, handshakeTimeoutMs, (done, fail) => void openTunnel(socket, proxy, target).then(done, fail))
+    return await step(socket, clock, scaled(handshakeTimeoutMs), (done, fail) => void openTunnel(socket, proxy, target).then(done, fail))
   } catch (error) {
     throw new ProxyError(proxy, error)
   }
@@ -100,7 +101,7 @@ function connect(address: Address, clock: Clock): Promise<Socket> {
   socket.once('lookup', () => {
     isResolving = false
   })
-  return step(socket, clock, connectTimeoutMs, (done) => socket.once('connect', done)).catch((error: Error) => {
+  return step(socket, clock, scaled(connectTimeoutMs), (done) => socket.once('connect', done)).catch((error: Error) => {
     if (isResolving) throw Object.assign(new Error(`no DNS answer for ${address.host}: ${error.message}`), { code: 'EAI_AGAIN' })
     // When every address of a name fails, Node reports an AggregateError without a message.
     throw error instanceof AggregateError ? (error.errors[0] as Error) : error
@@ -124,7 +125,7 @@ function handshake(socket: Socket, { name, context, protocols, verify }: Handsha
     ALPNProtocols: [...protocols],
     ...(verify ? {} : { rejectUnauthorized: false }),
   })
-  return step(secure, clock, handshakeTimeoutMs, (done) => secure.once('secureConnect', done))
+  return step(secure, clock, scaled(handshakeTimeoutMs), (done) => secure.once('secureConnect', done))
 }
 
 /** Waits for one step of setting up a socket, and destroys the socket if the step fails or takes too long. */

@@ -1,6 +1,7 @@
 /** Sends one request and reads its response on an HTTP/2 stream. */
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2'
 import type { Clock } from '../../base/clock.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { ConnectionError, NotSent, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
 import { plainHeaders, responseTimeoutMs } from './session.js'
 
@@ -56,7 +57,7 @@ export function readHead(
 /** Returns a function that settles the request, unless an abort or the timeout has settled it first. */
 function once(
   stream: ClientHttp2Stream,
-  { signal, timeoutMs = responseTimeoutMs }: TransportRequest,
+  { signal, timeoutMs = scaled(responseTimeoutMs) }: TransportRequest,
   clock: Clock,
   reject: (error: Error) => void,
 ): (settle: () => void) => void {

@@ -3,6 +3,7 @@ import { Agent, type ClientRequest, type IncomingMessage, type OutgoingHttpHeade
 import type { Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { messageOf } from '../../base/errors.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { ConnectionError, NotSent, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
 import { type Dial, forwardingProxy, type Route } from './dial.js'
 import { pathPrefix, plainHeaders, responseTimeoutMs, type Session } from './session.js'
@@ -88,7 +89,7 @@ export class Http1Session implements Session {
 
   /** The signal and the time limit apply until `read` has finished. */
   async #exchange<Body>(request: TransportRequest, headers: OutgoingHttpHeaders, read: (response: IncomingMessage) => Promise<Body>) {
-    const { signal, timeoutMs = responseTimeoutMs } = request
+    const { signal, timeoutMs = scaled(responseTimeoutMs) } = request
     signal?.throwIfAborted()
     const outgoing = this.#open(request, headers)
     let fail: (error: unknown) => void = () => undefined

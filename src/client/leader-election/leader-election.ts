@@ -157,14 +157,18 @@ class Election implements LeaderElection {
   async #renew(): Promise<void> {
     const { clock } = this.#options
     const { signal } = this.#stopping
-    let renewedAtMs = clock.monotonic()
+    // The deadline counts from the request that acquired the Lease, however long its response and the leader's startup took.
+    let renewedAtMs = this.#observed?.atMs ?? clock.monotonic()
+    let attemptedAtMs = renewedAtMs
     while (!signal.aborted) {
-      await clock.sleep(clock.roughly(this.#retryPeriodMs), signal).catch(() => undefined)
+      // After a slow attempt, the next one is already due.
+      const dueMs = attemptedAtMs + this.#retryPeriodMs - clock.monotonic()
+      await clock.sleep(clock.roughly(Math.max(0, dueMs)), signal).catch(() => undefined)
       if (signal.aborted) return
       const leftMs = renewedAtMs + this.#renewDeadlineMs - clock.monotonic()
       if (leftMs <= 0) return
-      const startedAtMs = clock.monotonic()
-      if (await this.#tryAcquireOrRenew(leftMs)) renewedAtMs = startedAtMs
+      attemptedAtMs = clock.monotonic()
+      if (await this.#tryAcquireOrRenew(leftMs)) renewedAtMs = attemptedAtMs
       // Another candidate holds the Lease, so retrying is pointless.
       else if (this.leader !== '' && this.leader !== this.#options.identity) return
     }

@@ -1,18 +1,17 @@
 /** `quorate host-path-provisioner` is an optional component that provisions PersistentVolumes from directories on the nodes. */
-import { hostname } from 'node:os'
-import { QuorateError } from '../../base/errors.js'
 import { hostPathProvisioner } from '../../controllers/host-path-provisioner/host-path-provisioner.js'
 import { hostPathManifests } from '../../controllers/host-path-provisioner/manifests.js'
 import { provisionerName } from '../../controllers/host-path-provisioner/objects.js'
 import { startControllerManager } from '../../controllers/manager/manager.js'
 import { type FlagDefinition, type Flags, loggingFormatFlag, parseFlags, verbosityFlag } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../component-base/components/component.js'
+import type { ComponentMain } from '../../component-base/components/component.js'
 import { connectInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { nativeImage } from '../../manifests/images.js'
 import { printedManifests } from '../printed-manifests.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
+import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 
 const name = 'host-path-provisioner'
 
@@ -59,12 +58,12 @@ export const hostPathProvisionerMain: ComponentMain = {
     const flags = parseFlags(table, argv)
     const own = { image: nativeImage(name), helperImage: flags.string('helper-image'), path: flags.string('path') }
     if (flags.bool('print-manifests')) return printedManifests(hostPathManifests(own))
-    return running((fail) => Promise.resolve().then(() => start(flags, deps, fail)))
+    return runCandidate(deps, async (candidacy) => start(flags, deps, candidacy))
   },
 }
 
-function start(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
-  const { clock, random, logger, hostname: host = hostname() } = deps
+function start(flags: Flags, deps: HostedDeps, { identity, onLost }: Candidacy) {
+  const { clock, random, logger } = deps
   const kubeconfig = flags.string('kubeconfig')
   const client = kubeconfig === '' ? connectInCluster(deps, name) : connectKubeconfig(kubeconfig, deps, { userAgent: name })
   const options = {
@@ -75,7 +74,7 @@ function start(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
   const election = {
     namespace: options.helper.namespace,
     name,
-    identity: `${host}_${random.uuid()}`,
+    identity,
     leaseDurationMs: 15_000,
     renewDeadlineMs: 10_000,
     retryPeriodMs: 2_000,
@@ -87,7 +86,7 @@ function start(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
     logger,
     makeControllers: () => [hostPathProvisioner(options)],
     shutdownTimeoutMs: flags.durationMs('shutdown-timeout'),
-    ...(flags.bool('leader-elect') ? { election } : {}),
+    ...(flags.bool('leader-elect') ? { election: scaledElection(election) } : {}),
   })
   let stopping = false
   const stop = async (how?: { crash?: boolean }) => {
@@ -98,7 +97,7 @@ function start(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
   void manager.ended.then(async (how) => {
     if (how !== 'lost' || stopping) return
     await stop({ crash: true })
-    fail(new QuorateError('LeadershipLost', 'leader election lost'))
+    onLost()
   })
   return { stop }
 }

@@ -1,6 +1,4 @@
 /** `quorate kube-controller-manager` runs the controllers with upstream's flags. */
-import { hostname } from 'node:os'
-import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { Health } from '../../apiserver/health.js'
 import { startControllerManager } from '../../controllers/manager/manager.js'
@@ -13,7 +11,7 @@ import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../component-base/features/feature-gates.js'
 import { FlagError, type FlagDefinition, type Flags, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../component-base/components/component.js'
+import type { ComponentMain } from '../../component-base/components/component.js'
 import { concurrencyFlags, controllerFlags, controllerOptions, loadBalancerRange, signerFlags } from './controller-options.js'
 import { bareTransport, connectKubeconfig, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { servingFlags, servingOf } from '../serving-flags.js'
@@ -25,6 +23,7 @@ import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js
 import { controllerManagerOwnFlags } from '../../component-base/flags/own-flags.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
 import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 import { tlsLimits } from '../tls-limits.js'
 
 const name = 'kube-controller-manager'
@@ -84,7 +83,7 @@ export const kubeControllerManager: ComponentMain = {
         'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/controller-manager.conf.',
       )
     checkElection(flags)
-    return running((fail) => startManager(flags, enabled, deps, fail))
+    return runCandidate(deps, (candidacy) => startManager(flags, enabled, deps, candidacy))
   },
 }
 
@@ -112,7 +111,7 @@ function checkElection(flags: Flags): void {
     throw new FlagError('invalid --leader-elect-renew-deadline: must be greater than 1.2 times --leader-elect-retry-period')
 }
 
-async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: HostedDeps, fail: (error: Error) => void) {
+async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: HostedDeps, { identity, onLost }: Candidacy) {
   const { clock, random, logger } = deps
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
@@ -143,7 +142,7 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
     observerOf: (controller, queue) => observeQueue(queueNameOf(controller.name), queue),
     shutdownTimeoutMs: flags.durationMs('controller-shutdown-timeout'),
     onLeading: (does) => leads.set([flags.string('leader-elect-resource-name')], does ? 1 : 0),
-    ...(electing ? { election: { ...electionOf(flags, deps), client: electionClient } } : {}),
+    ...(electing ? { election: { ...scaledElection(electionOf(flags)), identity, client: electionClient } } : {}),
   })
   health.add({ name: 'leaderElection', check: () => checkHealthy(manager.isHealthy()) }, 'healthz', 'livez', 'readyz')
   let stopping = false
@@ -152,13 +151,13 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
     await manager.stop(how)
     await Promise.all([server?.close(how), serving.close(), accounts?.close(), client.close(), electionClient.close()])
   }
-  // As upstream, exit after losing the Lease, so that no controller keeps running by mistake.
+  // Stop everything after losing the Lease, so that no controller keeps running by mistake.
   void manager.ended.then(async (how) => {
     if (how !== 'lost' || stopping) return
     // Release the Lease, so that the next leader need not wait for it to expire. After a host suspend, that is usually this manager again.
     await manager.stop()
     await shutdown({ crash: true })
-    fail(new QuorateError('LeadershipLost', 'leader election lost'))
+    onLost()
   })
   return { stop: shutdown }
 
@@ -168,11 +167,10 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   }
 }
 
-function electionOf(flags: Flags, { random, hostname: nodeName = hostname() }: HostedDeps) {
+function electionOf(flags: Flags) {
   return {
     namespace: flags.string('leader-elect-resource-namespace'),
     name: flags.string('leader-elect-resource-name'),
-    identity: `${nodeName}_${random.uuid()}`,
     leaseDurationMs: flags.durationMs('leader-elect-lease-duration'),
     renewDeadlineMs: flags.durationMs('leader-elect-renew-deadline'),
     retryPeriodMs: flags.durationMs('leader-elect-retry-period'),

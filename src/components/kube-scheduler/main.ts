@@ -13,7 +13,7 @@ import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../component-base/features/feature-gates.js'
 import { durationMs, FlagError, type FlagDefinition, type Flags, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { type ComponentMain, running } from '../../component-base/components/component.js'
+import type { ComponentMain } from '../../component-base/components/component.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { servingFlags, servingOf } from '../serving-flags.js'
 import { requestMetrics } from '../../client/client-metrics.js'
@@ -24,6 +24,7 @@ import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
 import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 import { tlsLimits } from '../tls-limits.js'
 import { checkSchedulerFile, schedulerFileOf } from './config-file.js'
 
@@ -75,15 +76,15 @@ export const kubeScheduler: ComponentMain = {
         '--kubeconfig or --config is required',
         'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/scheduler.conf.',
       )
-    return running((fail) => startScheduler(flags, deps, fail))
+    return runCandidate(deps, (candidacy) => startScheduler(flags, deps, candidacy))
   },
 }
 
-async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Error) => void) {
+async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost }: Candidacy) {
   const { clock, random, logger } = deps
   const config = readConfig(flags, deps)
   const settings = electionOf(flags, config)
-  const election = settings && { ...settings, identity: `${deps.hostname ?? hostname()}_${random.uuid()}` }
+  const election = settings && scaledElection({ ...settings, identity })
   const kubeconfig = config.kubeconfig || flags.string('kubeconfig')
   if (kubeconfig === '')
     throw new QuorateError('FlagMissing', 'a kubeconfig file is required', {
@@ -128,13 +129,13 @@ async function startScheduler(flags: Flags, deps: HostedDeps, fail: (error: Erro
       work(signal)
     }
     elected = electLeader({ client, clock, random, logger, events: eventRecorder(reporting), ...election, onLeading })
-    // As upstream, exit after losing the Lease, so that scheduling cannot continue by mistake.
+    // Stop everything after losing the Lease, so that scheduling cannot continue by mistake.
     void elected.ended.then(async (how) => {
       if (how !== 'lost' || ending.signal.aborted) return
       // Release the Lease, so that the next leader need not wait for it to expire.
       await elected?.stop({ release: true })
       await stop({ crash: true })
-      fail(new QuorateError('LeadershipLost', 'leader election lost'))
+      onLost()
     })
   }
   return { stop }

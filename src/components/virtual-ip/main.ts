@@ -1,6 +1,7 @@
 /** `quorate virtual-ip` keeps the API servers' virtual IP on one control plane node at a time. It runs as root in the host network. */
 import { hostname } from 'node:os'
 import { parseIp } from '../../api/ip.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import type { Backend } from '../../lb/balancer.js'
 import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
@@ -20,6 +21,7 @@ import { type ComponentMain, running } from '../../component-base/components/com
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
+import { scaledElection } from '../candidate.js'
 
 const name = 'virtual-ip'
 
@@ -113,10 +115,12 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
     client,
     address: linkAddress(address, link, machine.run),
     identity: flags.string('hostname-override') || (deps.hostname ?? hostname()).toLowerCase(),
-    leaseDurationMs: flags.durationMs('leader-elect-lease-duration'),
-    renewDeadlineMs: flags.durationMs('leader-elect-renew-deadline'),
+    ...scaledElection({
+      leaseDurationMs: flags.durationMs('leader-elect-lease-duration'),
+      renewDeadlineMs: flags.durationMs('leader-elect-renew-deadline'),
+    }),
     retryPeriodMs: flags.durationMs('leader-elect-retry-period'),
-    isAnyReady: () => isAnyReady(servers, check, readyTimeoutMs),
+    isAnyReady: () => isAnyReady(servers, check, scaled(readyTimeoutMs)),
   })
   return {
     async stop(how) {

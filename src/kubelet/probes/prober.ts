@@ -1,9 +1,11 @@
 import type { Clock } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
 import type { Container, ContainerStatus, Pod, Probe } from '../../api/types/core-v1.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { TimerQueue } from '../timer-queue.js'
 import type { ProbeResults } from '../pods/plan.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
+import { componentOf } from '../runtimes/native/native-runtime.js'
 
 /**
  * Runs container probes and applies their thresholds. A container must pass its startup probe before the others run, and must pass its
@@ -129,7 +131,7 @@ export class Prober implements ProbeResults {
     const before = statusBefore(pod, id)
     const initialState = { successes: 0, failures: 0, busy: false, gaveUp: false, soonMs: firstSoonMs }
     const of = (kind: Kind, probe: Probe | undefined, good: boolean): ProbeWorker[] =>
-      probe ? [{ ...target, ...initialState, kind, id, probe, isComponent: reportsStartup, good }] : []
+      probe ? [{ ...target, ...initialState, kind, id, probe: scaledProbe(kind, probe, container), isComponent: reportsStartup, good }] : []
     const startup = reportsStartup ? [] : of('Startup', container.startupProbe, before?.started ?? false)
     const readiness = of('Readiness', container.readinessProbe, reportsStartup || (before?.ready ?? false))
     const all = [...startup, ...readiness, ...of('Liveness', container.livenessProbe, true)]
@@ -224,4 +226,15 @@ function statusBefore({ status }: Pod, id: string): ContainerStatus | undefined 
 
 function periodMs({ probe }: ProbeWorker): number {
   return (probe.periodSeconds ?? 10) * 1000
+}
+
+/** Applies the timeout scale to the probes of Quorate's components. A manifest cannot do that, because nodes differ in speed. */
+function scaledProbe(kind: Kind, probe: Probe, { image = '' }: Container): Probe {
+  if (componentOf(image) === undefined) return probe
+  const { timeoutSeconds = 1, failureThreshold = 3 } = probe
+  return {
+    ...probe,
+    timeoutSeconds: scaled(timeoutSeconds),
+    failureThreshold: kind === 'Startup' ? scaled(failureThreshold) : failureThreshold,
+  }
 }

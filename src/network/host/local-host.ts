@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { QuorateError } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { CommandError, type NetworkHost } from './host.js'
 
 export interface LocalHostOptions {
@@ -73,7 +74,7 @@ function collect(child: ChildProcess, { program, argv, input, clock }: Command):
       if (bytes <= outputBytesMax) chunks.push(chunk)
       else child.kill('SIGKILL')
     }
-    const cancel = clock.timer(commandMsMax, () => child.kill('SIGKILL'))
+    const cancel = clock.timer(scaled(commandMsMax), () => child.kill('SIGKILL'))
     child.stdout?.on('data', keep(stdout))
     child.stderr?.on('data', keep(stderr))
     child.once('error', (error) => {

@@ -9,6 +9,7 @@ import { answersTcp } from '../../base/node/tcp-answer.js'
 import type { Logger } from '../../base/logger.js'
 import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { methods, rangeRequest } from './rpc.js'
 
 export interface EndpointsOptions {
@@ -78,14 +79,14 @@ export class Endpoints {
   /** Throws the member's RpcError if the request is at fault, and otherwise the error of the last attempt. */
   async call(path: string, request: Uint8Array, options: CallOptions): Promise<Buffer> {
     const startedAtMs = this.#clock.monotonic()
-    const limitMs = options.totalMs ?? totalMs
+    const limitMs = scaled(options.totalMs ?? totalMs)
     let last: RpcError | undefined
     for (let attempt = 1; ; attempt++) {
       // A member that still follows a dead leader silently drops a write, which then cannot be retried safely.
       if (!options.repeatable) await this.#confirmLeader()
       const channel = this.#channel()
       const leftMs = limitMs - (this.#clock.monotonic() - startedAtMs)
-      const fullMs = options.timeoutMs ?? attemptMs
+      const fullMs = scaled(options.timeoutMs ?? attemptMs)
       const cancelProbe = this.#clock.timer(probeAfterMs, () => void this.#failOverIfUnreachable(channel))
       try {
         const attempt = { metadata: requireLeader, signal: options.signal }

@@ -27,6 +27,7 @@ import { grpcCode } from '../../base/node/grpc/status.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
 import { afterKey, keyBytes, rangeEnd } from './keys.js'
 import type { Message } from '../../base/proto-messages.js'
+import { scaled } from '../../base/timeout-scale.js'
 import * as rpc from './rpc.js'
 import { UnansweredWrites } from './unanswered-writes.js'
 import { WatchLanes } from './watch-lanes.js'
@@ -254,7 +255,7 @@ class EtcdStore implements Store {
    */
   async #settleCreation({ key, value }: Change, since: number, error: StoreUnavailableError): Promise<CommitResult | undefined> {
     const ending = new AbortController()
-    const cancel = this.#clock.timer(settleMs, () => ending.abort())
+    const cancel = this.#clock.timer(scaled(settleMs), () => ending.abort())
     const created = (revision: number): CommitResult => ({ ok: true, revision, createRevision: revision, version: 1 })
     try {
       const current = await this.get(key)

@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/clock.js'
 import { Channel, type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { type EtcdMember, toEtcdMember } from './members.js'
 import * as rpc from './rpc.js'
 
@@ -53,7 +54,7 @@ export class MemberClient {
   readonly #channel: Channel
   readonly #timeoutMs: number
 
-  constructor({ timeoutMs = defaultTimeoutMs, ...options }: MemberClientOptions) {
+  constructor({ timeoutMs = scaled(defaultTimeoutMs), ...options }: MemberClientOptions) {
     this.url = options.url
     this.#channel = new Channel({ ...options, connectTimeoutMs: timeoutMs })
     this.#timeoutMs = timeoutMs
@@ -109,14 +110,14 @@ export class MemberClient {
   }
 
   async defragment(): Promise<void> {
-    await this.#channel.unary(rpc.methods.defragment, rpc.statusRequest.encode({}), wholeDatabaseTimeoutMs)
+    await this.#channel.unary(rpc.methods.defragment, rpc.statusRequest.encode({}), scaled(wholeDatabaseTimeoutMs))
   }
 
   /** Compacts the history before `revision` on all members, and waits until this member has removed the data. */
   async compact(revision: number): Promise<void> {
     const request = rpc.compactionRequest.encode({ revision, physical: true })
     try {
-      await this.#channel.unary(rpc.methods.compact, request, wholeDatabaseTimeoutMs)
+      await this.#channel.unary(rpc.methods.compact, request, scaled(wholeDatabaseTimeoutMs))
     } catch (error) {
       const isCompacted = error instanceof RpcError && error.code === grpcCode.outOfRange && error.message.includes('compacted')
       if (!isCompacted) throw error

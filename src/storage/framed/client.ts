@@ -7,6 +7,7 @@ import { connect as connectTls } from 'node:tls'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { Deadlines } from '../../base/deadlines.js'
 import { messageOf } from '../../base/errors.js'
+import { scaled } from '../../base/timeout-scale.js'
 import {
   type Batch,
   type Change,
@@ -230,7 +231,7 @@ class Wire {
   #nextId = 1
   #failure: Error | undefined
 
-  constructor(socket: Socket, { clock, requestTimeoutMs = 5_000 }: FramedClientOptions, onClose: () => void) {
+  constructor(socket: Socket, { clock, requestTimeoutMs = scaled(5_000) }: FramedClientOptions, onClose: () => void) {
     this.#socket = socket
     this.#deadlines = new Deadlines(clock, requestTimeoutMs)
     this.#giveUp = () => this.destroy(new Error(`no response within ${requestTimeoutMs} ms`))

@@ -7,6 +7,7 @@ import { request as tlsRequest } from 'node:https'
 import type { Socket } from 'node:net'
 import { withoutBrackets } from '../../base/host-port.js'
 import { partialChainTrust } from '../../base/node/trust.js'
+import { scaled } from '../../base/timeout-scale.js'
 import type { Engine } from '../engine/engine.js'
 import { serveConnection } from './server.js'
 
@@ -36,7 +37,13 @@ export function acceptUpgrade(engine: Engine, message: IncomingMessage, socket: 
 /** Opens a connection and upgrades it. Rejects with FramesNotOffered, or with the connection error if the server is unreachable. */
 export function upgradedSocket({ url, tls = {} }: UpgradeAddress): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const options = { method: 'GET', path, agent: false, timeout: answerTimeoutMs, headers: { connection: 'Upgrade', upgrade: protocol } }
+    const options = {
+      method: 'GET',
+      path,
+      agent: false,
+      timeout: scaled(answerTimeoutMs),
+      headers: { connection: 'Upgrade', upgrade: protocol },
+    }
     const { protocol: scheme, hostname, port } = new URL(url)
     const target = { ...options, host: withoutBrackets(hostname), port }
     const upgradeRequest: ClientRequest =

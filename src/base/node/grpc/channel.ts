@@ -6,6 +6,7 @@
 import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2'
 import type { Cancel, Clock } from '../../clock.js'
 import { messageOf } from '../../errors.js'
+import { scaled } from '../../timeout-scale.js'
 import { connectHttp2 } from '../http2-connect.js'
 import { keepAlive } from '../http2-keep-alive.js'
 import { partialChainTrust } from '../trust.js'
@@ -146,7 +147,7 @@ export class Channel {
 }
 
 function openSession(
-  { url, tls, clock, connectTimeoutMs = defaultConnectMs }: ChannelOptions,
+  { url, tls, clock, connectTimeoutMs = scaled(defaultConnectMs) }: ChannelOptions,
   onClose: () => void,
 ): Promise<ClientHttp2Session> {
   return new Promise((resolve, reject) => {

@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '../../../base/clock.js'
 import { goDuration } from '../../../base/duration.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import type { RuntimeHealth } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import type { RuntimeCondition, RuntimeStatus } from './api/types.js'
@@ -76,9 +77,9 @@ export class HealthWatch {
     const nowMs = this.#options.clock.now()
     const runtime: string[] = []
     if (this.#respondedMs === undefined) runtime.push('container runtime status check may not have completed yet')
-    else if (this.#respondedMs + silenceMs <= nowMs) runtime.push('container runtime is down')
+    else if (this.#respondedMs + scaled(silenceMs) <= nowMs) runtime.push('container runtime is down')
     const silentMs = nowMs - this.#options.relistedMs()
-    if (Number.isFinite(silentMs) && silentMs > relistSilenceMs)
+    if (Number.isFinite(silentMs) && silentMs > scaled(relistSilenceMs))
       runtime.push(`PLEG is not healthy: pleg was last seen active ${goDuration(silentMs)} ago; threshold is 3m0s`)
     if (this.#runtime !== undefined) runtime.push(this.#runtime)
     return { runtime, network: this.#network }

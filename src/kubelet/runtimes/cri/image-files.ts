@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
+import { scaled } from '../../../base/timeout-scale.js'
 import { RuntimeError } from '../../runtime.js'
 import type { ImageFiles } from '../../volumes/image/image.js'
 import type { CriRuntime } from './cri-runtime.js'
@@ -13,7 +14,7 @@ export function imageFiles(socket: string, runtime: () => CriRuntime): ImageFile
     const { name } = runtime()
     if (name !== 'containerd')
       throw new RuntimeError('FailedMount', `image volumes require containerd, but this node's container runtime is ${name}`)
-    await run('ctr', ['--address', socket, '--namespace', 'k8s.io', 'images', ...args], { timeout: timeoutMs })
+    await run('ctr', ['--address', socket, '--namespace', 'k8s.io', 'images', ...args], { timeout: scaled(timeoutMs) })
   }
   return {
     pull: (pod, { reference = '', pullPolicy }) => runtime().ensureImage(pod, reference, pullPolicy),

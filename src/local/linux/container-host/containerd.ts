@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
+import { pollUntil } from '../../../base/poll.js'
 import { importImages } from './ctr.js'
 import { hasPauseImage, pauseImage, pauseName } from './pause-image.js'
 import { runcWrapper } from './runc-wrapper.js'
@@ -28,7 +29,7 @@ export interface Containerd {
 }
 
 const restartMs = 1_000
-const timeoutMs = 60_000
+const startsMax = 10
 const pollMs = 50
 const wrapperFile = '/etc/containerd/runc-without-cgroups'
 
@@ -40,6 +41,7 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
   if (!options.cgroups) writeFileSync(wrapperFile, runcWrapper(process.execPath), { mode: 0o700 })
   writeFileSync(file, containerdConfig(options, { overlay: await canOverlay(), ownScore: canLowerScores() }))
   let stopped = false
+  let exits = 0
   let child: ReturnType<typeof spawn> | undefined
   const run = () => {
     if (stopped) return
@@ -51,10 +53,17 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
     child.once('exit', (code, signal) => {
       if (!stopped) logger.error('Restarting containerd because it exited', { code: code ?? '', signal: signal ?? '' })
     })
-    child.once('close', () => clock.timer(restartMs, run))
+    child.once('close', () => {
+      exits++
+      clock.timer(restartMs, run)
+    })
   }
   run()
-  await importPause(socket, clock)
+  logger.info('Waiting for containerd to start')
+  // A containerd that is still running may only be slow. The command that waits for the node has the time limit.
+  await pollUntil({ clock, timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs }, () => existsSync(socket) || exits >= startsMax)
+  if (!existsSync(socket)) throw new QuorateError('RuntimeUnavailable', `containerd did not start: it exited ${exits} times`)
+  await importPause(socket)
   return {
     stop() {
       stopped = true
@@ -63,13 +72,7 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
   }
 }
 
-async function importPause(socket: string, clock: Clock): Promise<void> {
-  const endMs = clock.monotonic() + timeoutMs
-  while (!existsSync(socket)) {
-    if (clock.monotonic() > endMs)
-      throw new QuorateError('RuntimeUnavailable', `containerd did not start within ${timeoutMs / 1000} seconds`)
-    await clock.sleep(pollMs)
-  }
+async function importPause(socket: string): Promise<void> {
   if (!hasPauseImage) return
   await importImages(socket, pauseImage()).catch((error: unknown) => {
     throw new Error(`cannot import the pause image: ${messageOf(error)}`)

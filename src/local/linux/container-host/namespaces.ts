@@ -4,6 +4,7 @@ import { userInfo } from 'node:os'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { pollUntil } from '../../../base/poll.js'
+import { slowMachineHint } from '../../../base/timeout-scale.js'
 import { subordinateRange, writeIdMaps } from './id-maps.js'
 
 const pollMs = 10
@@ -40,5 +41,6 @@ function hasOwnNamespace(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
 }
 
 async function until(fault: string, clock: Clock, done: () => boolean): Promise<void> {
-  if (!(await pollUntil({ clock, timeoutMs, intervalMs: pollMs }, done))) throw new QuorateError('HostNotMade', fault)
+  if (!(await pollUntil({ clock, timeoutMs, intervalMs: pollMs }, done)))
+    throw new QuorateError('HostNotMade', fault, { remedy: slowMachineHint })
 }

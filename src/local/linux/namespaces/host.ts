@@ -9,6 +9,7 @@ import { QuorateError } from '../../../base/errors.js'
 import { readIfPresent } from '../../../base/node/files.js'
 import { pollUntil } from '../../../base/poll.js'
 import { shellWord } from '../../../base/shell-word.js'
+import { scaled, slowMachineHint, timeoutScaleEnvironment } from '../../../base/timeout-scale.js'
 import { bootScript, peersMark, peersScript, supervisorScript } from './boot-script.js'
 import { Cgroups, inCgroups } from './cgroups.js'
 import { type Addresses, addressesOn, type Fabric } from './fabric.js'
@@ -50,7 +51,7 @@ export interface Peer {
   readonly ip: string
 }
 
-const bootTimeoutMs = 60_000
+export const bootTimeoutMs = 60_000
 /** After this time, a host whose units are still starting counts as booted. */
 const unitsTimeoutMs = 20_000
 const shutDownTimeoutMs = 30_000
@@ -111,19 +112,19 @@ export class Host {
   }
 
   /** Resolves when commands can run and systemd accepts requests. It resumes a paused host. */
-  async boot(): Promise<void> {
+  async boot(timeoutMs: number = bootTimeoutMs): Promise<void> {
     const { clock } = this.#fabric
     const isUpOrOff = () => this.running || this.#supervisor === undefined
     this.cgroups.thaw()
     // The host may be in the middle of a reboot.
-    await pollUntil({ clock, timeoutMs: bootTimeoutMs, intervalMs }, isUpOrOff)
-    if (this.running && this.#supervisor !== undefined) return this.#waitForInit()
+    await pollUntil({ clock, timeoutMs, intervalMs }, isUpOrOff)
+    if (this.running && this.#supervisor !== undefined) return this.#waitForInit(timeoutMs)
     await this.powerCut()
     try {
       await this.#prepareDisk()
       this.#powerOn()
-      await pollUntil({ clock, timeoutMs: bootTimeoutMs, intervalMs }, isUpOrOff)
-      await this.#waitForInit()
+      await pollUntil({ clock, timeoutMs, intervalMs }, isUpOrOff)
+      await this.#waitForInit(timeoutMs)
     } catch (error) {
       await this.powerCut()
       throw error
@@ -203,7 +204,9 @@ export class Host {
   /** Returns the arguments that run a program in the host as root, in /root, with a clean environment and the caller's TERM. */
   command(argv: readonly string[]): string[] {
     const { TERM } = process.env
-    const variables = Object.entries({ ...rootEnvironment, ...(TERM ? { TERM } : {}) }).map(([name, value]) => `${name}=${value}`)
+    const variables = Object.entries({ ...rootEnvironment, ...timeoutScaleEnvironment(), ...(TERM ? { TERM } : {}) }).map(
+      ([name, value]) => `${name}=${value}`,
+    )
     return [programFile('env'), '-i', ...variables, ...this.enter([...inHome, ...argv])]
   }
 
@@ -217,7 +220,10 @@ export class Host {
   }
 
   async exec(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-    return run(this.enter([...inHome, ...argv]), this.#fabric.clock, { ...options, env: { ...rootEnvironment, ...options.env } })
+    return run(this.enter([...inHome, ...argv]), this.#fabric.clock, {
+      ...options,
+      env: { ...rootEnvironment, ...timeoutScaleEnvironment(), ...options.env },
+    })
   }
 
   /** Returns the standard output of a program that must succeed. */
@@ -338,7 +344,7 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
     recordProcess(this.#file('supervisor.pid'), pid)
   }
 
-  async #waitForInit(): Promise<void> {
+  async #waitForInit(timeoutMs: number): Promise<void> {
     const { clock } = this.#fabric
     const startMs = clock.monotonic()
     const isSettled = async () => {
@@ -346,12 +352,12 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
       const { stdout } = await this.exec(['systemctl', 'is-system-running'], { timeoutMs: unitsTimeoutMs })
       if (/^(running|degraded|maintenance)$/m.test(stdout)) return true
       await clock.sleep(80)
-      return stdout.trim() === 'starting' && clock.monotonic() - startMs > unitsTimeoutMs
+      return stdout.trim() === 'starting' && clock.monotonic() - startMs > scaled(unitsTimeoutMs)
     }
-    if ((await pollUntil({ clock, timeoutMs: bootTimeoutMs, intervalMs }, isSettled)) && this.running) return
+    if ((await pollUntil({ clock, timeoutMs, intervalMs }, isSettled)) && this.running) return
     const output = ['boot.log', 'console.log'].map((name) => readIfPresent(this.#file(name)) ?? '').join('')
     throw new QuorateError('HostNotMade', `host ${this.name} did not boot: ${output.trim().slice(-2000) || 'it printed no error'}`, {
-      remedy: `Check that ${this.#dir} is on a local file system that supports overlays, such as ext4, XFS or Btrfs, and has free space.`,
+      remedy: `Check that ${this.#dir} is on a local file system that supports overlays, such as ext4, XFS or Btrfs, and has free space. ${slowMachineHint}`,
     })
   }
 }

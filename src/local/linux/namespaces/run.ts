@@ -5,10 +5,11 @@ import { constants } from 'node:os'
 import { Readable } from 'node:stream'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { scaled, slowMachineHint } from '../../../base/timeout-scale.js'
 
 export interface RunOptions {
   readonly stdin?: string | Uint8Array | Readable
-  /** After this time the program and its process group are killed. Defaults to two minutes. */
+  /** After this time, multiplied by the timeout scale, the program and its process group are killed. Defaults to two minutes. */
   readonly timeoutMs?: number
   /** Kills the program and rejects with the signal's reason. */
   readonly signal?: AbortSignal
@@ -36,8 +37,8 @@ export function run(argv: readonly string[], clock: Clock, options: RunOptions =
     let stdout = ''
     let stderr = ''
     const killGroup = () => child.pid !== undefined && kill(-child.pid)
-    const cancelTimer = clock.timer(timeoutMs, () => {
-      stderr += `\ntimed out after ${timeoutMs / 1000}s`
+    const cancelTimer = clock.timer(scaled(timeoutMs), () => {
+      stderr += `\ntimed out after ${scaled(timeoutMs) / 1000}s. ${slowMachineHint}`
       killGroup()
       // A daemon that left the process group can hold the pipes open.
       child.stdout.destroy()

@@ -1,7 +1,9 @@
 /** Turns a lab's hosts on and installs their software. */
+import { hostScaleFile, timeoutScaleText } from '../../../base/node/timeout-scale-file.js'
 import { hostsFiles } from '../../config/layout/registries.js'
+import { startLimitMs } from '../../context.js'
 import { gatewayAddress, proxyUrl } from './gateway.js'
-import type { Host } from '../../linux/namespaces/host.js'
+import { bootTimeoutMs, type Host } from '../../linux/namespaces/host.js'
 import type { Lab } from './lab.js'
 import { prepareHost } from './software/prepare.js'
 
@@ -11,7 +13,9 @@ export async function bootHosts(lab: Lab, hosts: readonly Host[]): Promise<void>
 }
 
 async function bootHost(lab: Lab, host: Host): Promise<void> {
-  await host.boot()
+  await host.boot(startLimitMs(lab.context, bootTimeoutMs))
+  const scale = timeoutScaleText()
+  if (scale) await host.write(hostScaleFile.path, scale, hostScaleFile.mode)
   await host.setPeers(lab.hosts())
   const { offline, settings } = lab.state
   if (!lab.isStock) await prepareHost(host, { proxy: offline ? undefined : proxyUrl, registries: hostsFiles(settings, gatewayAddress) })

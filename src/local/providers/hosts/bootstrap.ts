@@ -3,6 +3,7 @@ import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import type { Progress } from '../../config/options.js'
+import { startLimitMs } from '../../context.js'
 import type { Host } from '../../linux/namespaces/host.js'
 import { allSettled } from './boot.js'
 import { initDocuments, kubeadmApi, nodeRegistration } from './kubeadm-config.js'
@@ -143,7 +144,10 @@ async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, sign
 
 /** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
 export async function runQuorate(lab: Lab, host: Host, args: readonly string[], signal?: AbortSignal): Promise<string> {
-  const { code, stdout, stderr } = await host.exec(['quorate', ...args], { timeoutMs: commandTimeoutMs, ...(signal ? { signal } : {}) })
+  const { code, stdout, stderr } = await host.exec(['quorate', ...args], {
+    timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
+    ...(signal ? { signal } : {}),
+  })
   signal?.throwIfAborted()
   if (code === 0) return stdout
   const reason = stderr.trim().split('\n').slice(-errorLines).join('\n')

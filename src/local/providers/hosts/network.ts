@@ -3,8 +3,11 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { remove, writeFileAtomically } from '../../../base/node/files.js'
+import { pollUntil } from '../../../base/poll.js'
+import { slowMachineHint } from '../../../base/timeout-scale.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
 import { registryRelays } from '../../config/layout/registries.js'
+import { startLimitMs } from '../../context.js'
 import { servicesSocket } from '../../home/paths.js'
 import { becomesFree, portInUse, isPortFree } from '../../home/port-allotment.js'
 import { programPath } from '../../linux/container-needs.js'
@@ -56,14 +59,12 @@ async function startGateway(lab: Lab): Promise<void> {
   void lab.processes.start({ name: gatewayProcess, command, args, env }).ended.then((how) => {
     failure = how
   })
-  const deadline = context.clock.monotonic() + startTimeoutMs
-  while (!existsSync(socket)) {
-    if (failure !== undefined || context.clock.monotonic() > deadline)
-      throw new QuorateError('StartFailed', `the gateway of cluster "${state.name}" ${failure ?? 'did not start in time'}`, {
-        remedy: `Run \`${lab.command('logs gateway')}\` to see its log.`,
-      })
-    await context.clock.sleep(pollMs)
-  }
+  const waiting = { clock: context.clock, timeoutMs: startLimitMs(context, startTimeoutMs), intervalMs: pollMs }
+  await pollUntil(waiting, () => existsSync(socket) || failure !== undefined)
+  if (existsSync(socket)) return
+  throw new QuorateError('StartFailed', `the gateway of cluster "${state.name}" ${failure ?? 'did not start in time'}`, {
+    remedy: `Run \`${lab.command('logs gateway')}\` to see its log.${failure ? '' : ` ${slowMachineHint}`}`,
+  })
 }
 
 /** Returns the command that runs the gateway. */

@@ -2,6 +2,9 @@
 import { isReady } from '../../../api/conditions.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { poll } from '../../../base/poll.js'
+import { progressLimit } from '../../../base/progress-limit.js'
+import { scaled, slowMachineHint } from '../../../base/timeout-scale.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { isOtherConfig } from '../../../network/cni/conflist.js'
@@ -21,31 +24,42 @@ export interface ReadyOptions {
   readonly signal: AbortSignal
 }
 
+const shownMax = 5
 const pollMs = 500
 const requestTimeoutMs = 3_000
 
 export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress, signal }: ReadyOptions): Promise<void> {
   const { clock } = lab.context
-  const deadline = clock.monotonic() + waitMs
   const bootIds = new Map<string, string>()
   for (const host of nodes) bootIds.set(host.name, (await host.read('/proc/sys/kernel/random/boot_id')).trim())
   const withoutNetwork = await needsPodNetwork(lab)
-  for (;;) {
-    const missing = await findMissing(lab, bootIds, { systemPods, withoutNetwork })
-    if (missing.length === 0) return
-    const some = missing.slice(0, 5)
-    const text = some.map(({ name }) => name).join(', ')
-    const causes = quotedLines(
-      'Last status',
-      some.flatMap(({ name, cause }) => (cause ? [`${name}: ${cause}`] : [])),
-    )
-    if (clock.monotonic() > deadline)
-      throw new QuorateError('NotReady', `timed out waiting for cluster "${lab.state.name}" to be Ready: ${text}${causes}`, {
-        remedy: `The cluster is still running. To find the cause, run \`quorate status ${lab.state.name}\` and \`${lab.command('doctor')}\`.`,
-      })
-    progress.working(`Waiting for ${text}`)
-    await clock.sleep(pollMs, signal)
+  let isLate = false
+  const limit = progressLimit(clock, waitMs, () => {
+    isLate = true
+  })
+  const check = async (): Promise<Missing[]> => {
+    const found = await findMissing(lab, bootIds, { systemPods, withoutNetwork })
+    limit.reached(`${found.length} ${found[0]?.kind}`)
+    if (found.length > 0) progress.working(`Waiting for ${namesOf(found)}`)
+    return found
   }
+  const polling = { clock, timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs, signal }
+  const missing = await poll(polling, check, (found) => found.length === 0 || isLate).finally(limit.cancel)
+  if (missing.length === 0) return
+  const causes = quotedLines(
+    'Last status',
+    missing.slice(0, shownMax).flatMap(({ name, cause }) => (cause ? [`${name}: ${cause}`] : [])),
+  )
+  throw new QuorateError('NotReady', `timed out waiting for cluster "${lab.state.name}" to be Ready: ${namesOf(missing)}${causes}`, {
+    remedy: `The cluster is still running. To find the cause, run \`quorate status ${lab.state.name}\` and \`${lab.command('doctor')}\`. ${slowMachineHint}`,
+  })
+}
+
+function namesOf(missing: readonly Missing[]): string {
+  return missing
+    .slice(0, shownMax)
+    .map(({ name }) => name)
+    .join(', ')
 }
 
 /** Returns whether the lab has no built-in pod network, and no running node has the CNI configuration of another one. */
@@ -57,6 +71,7 @@ export async function needsPodNetwork(lab: Lab): Promise<boolean> {
 }
 
 interface Missing {
+  readonly kind: 'api' | 'node' | 'pod'
   readonly name: string
   readonly cause?: string | undefined
 }
@@ -73,16 +88,19 @@ async function findMissing(
   { systemPods, withoutNetwork }: Expectation,
 ): Promise<Missing[]> {
   const client = connectToLab(lab)
-  const signal = AbortSignal.timeout(requestTimeoutMs)
+  const signal = AbortSignal.timeout(scaled(requestTimeoutMs))
   try {
     const { items } = await client.resource<Node>(resources.nodes).list({ signal })
-    const nodes = unreadyNodes(items, bootIds, withoutNetwork).map((name) => ({
-      name,
-      cause: whyNotReady(items.find(({ metadata }) => metadata.name === name)),
-    }))
+    const nodes = unreadyNodes(items, bootIds, withoutNetwork).map(
+      (name): Missing => ({
+        kind: 'node',
+        name,
+        cause: whyNotReady(items.find(({ metadata }) => metadata.name === name)),
+      }),
+    )
     return nodes.length > 0 || !systemPods ? nodes : await unreadyPods(client, items.length, withoutNetwork, signal)
   } catch (error) {
-    return [{ name: `the API (${messageOf(error)})` }]
+    return [{ kind: 'api', name: `the API (${messageOf(error)})` }]
   } finally {
     await client.close()
   }
@@ -99,10 +117,10 @@ async function unreadyPods(client: Client, nodeCount: number, withoutNetwork: bo
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace: 'kube-system', signal })
   const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutNetwork || spec?.hostNetwork))
   const unready = pods.filter((pod) => !isReady(pod))
-  if (unready.length > 0) return unready.map((pod) => ({ name: `pod ${pod.metadata.name}`, cause: whyPodNotReady(pod) }))
+  if (unready.length > 0) return unready.map((pod) => ({ kind: 'pod', name: `pod ${pod.metadata.name}`, cause: whyPodNotReady(pod) }))
   if (withoutNetwork) return []
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))
-  return dnsNodes.size < Math.min(2, nodeCount) ? [{ name: 'the CoreDNS replicas to run on separate nodes' }] : []
+  return dnsNodes.size < Math.min(2, nodeCount) ? [{ kind: 'pod', name: 'the CoreDNS replicas to run on separate nodes' }] : []
 }
 
 function whyPodNotReady({ status }: Pod): string | undefined {

@@ -9,6 +9,7 @@ import type { KubeObject } from '../../../api/object.js'
 import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../../api/well-known.js'
 import { QuorateError } from '../../../base/errors.js'
+import { slowMachineHint } from '../../../base/timeout-scale.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
@@ -136,7 +137,7 @@ function notReady({ name, workers }: ClusterState, waiting: ReadonlySet<string>,
     'NotReady',
     `timed out waiting for ${nodes} of cluster "${name}" to be Ready: ${some.join(', ')}${waiting.size > 5 ? ', ...' : ''}${causes}`,
     {
-      remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs ${kubelet}`)}\`.`,
+      remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs ${kubelet}`)}\`. ${slowMachineHint}`,
     },
   )
 }

@@ -1,6 +1,7 @@
 /** Watches the processes that a command has started, so that the command fails with their own error as soon as one fails. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
+import { pollUntil } from '../../../base/poll.js'
 import { commandOn, type LocalContext } from '../../context.js'
 import { isListening } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
@@ -61,13 +62,9 @@ export async function untilListening(
 ): Promise<boolean> {
   const { clock } = context
   const addresses = addressesOf(context, cluster, started.name)
-  const deadline = clock.monotonic() + withinMs
   const failed = failure(started)
-  while (clock.monotonic() < deadline) {
-    await Promise.race([failed, clock.sleep(listenPollMs)])
-    if ((await Promise.all(addresses.map(isListening))).includes(true)) return true
-  }
-  return false
+  const listens = async (): Promise<boolean> => (await Promise.all(addresses.map(isListening))).includes(true)
+  return pollUntil({ clock, timeoutMs: withinMs, intervalMs: listenPollMs }, () => Promise.race([failed, listens()]))
 }
 
 /** Returns the ports or the socket that a process opens last, after it has read its files. */

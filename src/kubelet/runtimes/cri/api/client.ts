@@ -3,6 +3,7 @@ import type { Clock } from '../../../../base/clock.js'
 import { GrpcClient } from '../../../../base/node/grpc/client.js'
 import { GrpcError, grpcCode } from '../../../../base/node/grpc/status.js'
 import type { Decoded, Message } from '../../../../base/proto-messages.js'
+import { scaled } from '../../../../base/timeout-scale.js'
 import type { CgroupDriver } from '../../../cgroups/names.js'
 import * as cri from './messages.js'
 import type {
@@ -77,7 +78,7 @@ export class CriClient {
     request: NoInfer<In>,
     timeoutMs = this.#timeoutMs,
   ): Promise<Out> {
-    const answer = this.#runtime.call(`/runtime.v1.RuntimeService/${method}`, input.encode(request), timeoutMs)
+    const answer = this.#runtime.call(`/runtime.v1.RuntimeService/${method}`, input.encode(request), scaled(timeoutMs))
     return output.decode(await this.#called(method, answer))
   }
 
@@ -87,7 +88,7 @@ export class CriClient {
     request: NoInfer<In>,
     timeoutMs = this.#timeoutMs,
   ): Promise<Out> {
-    const answer = this.#images.call(`/runtime.v1.ImageService/${method}`, input.encode(request), timeoutMs)
+    const answer = this.#images.call(`/runtime.v1.ImageService/${method}`, input.encode(request), scaled(timeoutMs))
     return output.decode(await this.#called(method, answer))
   }
 

@@ -3,6 +3,7 @@
  * runtime's sandbox image, and the programs are mounted from the host. Everything else in the pod's spec applies as for any image.
  */
 import { basename } from 'node:path'
+import { timeoutScaleEnvironment } from '../../../../base/timeout-scale.js'
 import { RuntimeError } from '../../../runtime.js'
 import type { ContainerConfig } from '../api/types.js'
 import { annotation, label } from '../names.js'
@@ -34,7 +35,7 @@ export function componentImage(name: string, options: ComponentOptions): Compone
   const { node, names, nodeFlags } = options
   if (!names.includes(name))
     throw new RuntimeError('ErrImagePull', `image names that start with quorate/ are reserved, and "${name}" is not a Quorate component`)
-  const environment = { PATH: searchPath, ...options.environment }
+  const environment = { PATH: searchPath, ...timeoutScaleEnvironment(), ...options.environment }
   if (name !== 'etcd-host')
     return { name, command: name, entrypoint: [node, ...nodeFlags, containerEntry, name], environment, binds: hostBinds(node, options) }
   const etcd = hostEtcdPath(process.env)
