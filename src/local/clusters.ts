@@ -1,7 +1,7 @@
 /** Opens, creates and deletes local clusters through their providers. */
 import type { LocalCluster } from './cluster.js'
 import type { ProviderOptions } from './config/options.js'
-import { type LocalContext, clusterUnknown } from './context.js'
+import { clusterUnknown, type LocalContext, saveTimeoutScale } from './context.js'
 import { checkClusterName } from './home/cluster-state.js'
 import { clusterPaths } from './home/paths.js'
 import { hostsProvider } from './providers/hosts/provider.js'
@@ -32,7 +32,9 @@ export function openCluster(context: LocalContext, name: string): LocalCluster {
 export function upCluster(context: LocalContext, options: ProviderOptions): Promise<UpOutcome> {
   checkClusterName(options.name)
   const requested = providers.find((provider) => options.runtime && provider.runtimes.includes(options.runtime))
-  return (providerOf(context, options.name) ?? requested ?? processesProvider).up(context, options)
+  return (providerOf(context, options.name) ?? requested ?? processesProvider)
+    .up({ ...context, waitMs: options.waitMs }, options)
+    .finally(() => saveTimeoutScale(context, options.name))
 }
 
 /** Returns false if the cluster does not exist. Even then a provider takes the lock, because `up` may be creating the cluster. */

@@ -3,6 +3,8 @@ import { mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
+import { pollUntil, retry } from '../../base/poll.js'
+import { scaled, slowMachineHint } from '../../base/timeout-scale.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { MachineService } from '../service/machine-service.js'
 import { memberManifestPath, memberServicePath, type OwnMember, withMemberFlags } from './own-member.js'
@@ -41,8 +43,7 @@ export function memberSettings({ flag }: OwnMember): { name: string; peerUrl: st
 export async function stopMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.stop()
   const { clientUrl } = memberSettings(member)
-  for (const deadline = clock.monotonic() + endTimeoutMs; clock.monotonic() < deadline; await clock.sleep(pollMs))
-    if (!(await answers(clientUrl, survey))) return
+  if (await pollUntil({ clock, timeoutMs: endTimeoutMs, intervalMs: pollMs }, async () => !(await answers(clientUrl, survey)))) return
   await service.start()
   throw new QuorateError('EtcdRuns', `etcd is still running at ${clientUrl}: it is not managed by Quorate`, {
     remedy: 'Stop etcd with the tool that started it, such as "crictl stop" or "systemctl stop". Then run the command again.',
@@ -65,20 +66,16 @@ async function answers(url: string, survey: SurveyOptions): Promise<boolean> {
 export async function startMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.start()
   const { clientUrl } = memberSettings(member)
-  for (const deadline = clock.monotonic() + startTimeoutMs; ; await clock.sleep(pollMs)) {
+  const prove = (): Promise<void> => {
     const client = memberClient(clientUrl, survey)
-    try {
-      return await client.prove()
-    } catch (error) {
-      if (clock.monotonic() < deadline) continue
-      throw new QuorateError('EtcdDown', `etcd at ${clientUrl} did not become ready within ${startTimeoutMs / 1000}s`, {
-        remedy: `Check the output of "${service.logs}" and the static pod logs in /var/log/pods.`,
-        cause: error,
-      })
-    } finally {
-      client.close()
-    }
+    return client.prove().finally(() => client.close())
   }
+  await retry({ clock, timeoutMs: startTimeoutMs, intervalMs: pollMs }, prove).catch((cause: unknown) => {
+    throw new QuorateError('EtcdDown', `etcd at ${clientUrl} did not become ready within ${scaled(startTimeoutMs) / 1000}s`, {
+      remedy: `Check the output of "${service.logs}" and the static pod logs in /var/log/pods. ${slowMachineHint}`,
+      cause,
+    })
+  })
 }
 
 /** Moves a stopped member's data aside. `undo` moves it back. */

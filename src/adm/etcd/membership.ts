@@ -4,6 +4,8 @@ import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { silentLogger } from '../../base/logger.js'
+import { retry } from '../../base/poll.js'
+import { scaledDuration, slowMachineHint } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { type EtcdMembers, etcdMembers, type EtcdMember } from '../../storage/etcd/members.js'
@@ -52,26 +54,20 @@ export async function addMember(
 
 /** Promotes a learner once it has caught up. Throws QuorateError MemberNotPromoted after the timeout, such as "2m0s". */
 export async function promoteMember(members: EtcdMembers, id: string, timeout: string, clock: Clock): Promise<void> {
-  const deadline = clock.monotonic() + (parseDurationMs(timeout) ?? 0)
-  for (;;) {
-    try {
-      const member = (await members.list()).find((each) => each.id === id)
-      if (member && !member.isLearner) return
-      await members.promote(id)
-      return
-    } catch (error) {
-      if (clock.monotonic() >= deadline)
-        throw new QuorateError(
-          'MemberNotPromoted',
-          `the etcd member on this host did not catch up with the leader within ${timeout}: ${messageOf(error)}`,
-          {
-            remedy: 'Check its log in /var/log/pods/kube-system_etcd-*, and check that the other members can reach this host on port 2380.',
-            cause: error,
-          },
-        )
-      await clock.sleep(retryMs)
-    }
+  const promote = async (): Promise<void> => {
+    const member = (await members.list()).find((each) => each.id === id)
+    if (!member || member.isLearner) await members.promote(id)
   }
+  await retryUntilTimeout(promote, clock, parseDurationMs(timeout) ?? 0).catch((error: unknown) => {
+    throw new QuorateError(
+      'MemberNotPromoted',
+      `the etcd member on this host did not catch up with the leader within ${scaledDuration(timeout)}: ${messageOf(error)}`,
+      {
+        remedy: `Check its log in /var/log/pods/kube-system_etcd-*, and check that the other members can reach this host on port 2380. ${slowMachineHint}`,
+        cause: error,
+      },
+    )
+  })
 }
 
 /**
@@ -109,13 +105,5 @@ async function withMembers<T>(
 
 /** Retries until success or the timeout, because etcd rejects a membership change for a few seconds after the previous one. */
 export async function retryUntilTimeout<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
-  const deadline = clock.monotonic() + timeoutMs
-  for (;;) {
-    try {
-      return await act()
-    } catch (error) {
-      if (clock.monotonic() >= deadline) throw error
-      await clock.sleep(retryMs)
-    }
-  }
+  return retry({ clock, timeoutMs, intervalMs: retryMs }, act)
 }

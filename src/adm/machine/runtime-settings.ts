@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 import { parse, TomlError } from 'smol-toml'
 import { realClock } from '../../base/real-clock.js'
 import type { CgroupDriver } from '../../kubelet/cgroups/names.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { reportedDriver } from '../../kubelet/runtimes/cri/cgroup-driver.js'
 import { pluginDirectoriesOf } from '../../network/cni/plugin-directories.js'
@@ -87,7 +88,7 @@ function parseDump(dump: string): ContainerdDump {
 
 /** Returns an empty string on a host without containerd. */
 function containerdDump(): Promise<string> {
-  return run('containerd', ['config', 'dump'], { timeout: dumpTimeoutMs }).then(
+  return run('containerd', ['config', 'dump'], { timeout: scaled(dumpTimeoutMs) }).then(
     ({ stdout }) => stdout,
     () => '',
   )

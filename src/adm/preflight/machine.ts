@@ -9,6 +9,7 @@ import { delimiter, resolve as resolvePath } from 'node:path'
 import { promisify } from 'node:util'
 import { messageOf } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { isUsableEtcd, oldestEtcd } from '../../manifests/etcd.js'
 import { MemberClient, describeMemberError } from '../../storage/etcd/member-client.js'
@@ -92,7 +93,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
 }
 
 function output(program: string, args: readonly string[]): Promise<string | undefined> {
-  return run(program, args, { env: { ...process.env, LC_ALL: 'C', LANGUAGE: 'C' }, timeout: programTimeoutMs }).then(
+  return run(program, args, { env: { ...process.env, LC_ALL: 'C', LANGUAGE: 'C' }, timeout: scaled(programTimeoutMs) }).then(
     ({ stdout }) => stdout,
     () => undefined,
   )
@@ -155,7 +156,7 @@ function isServiceEnabled(name: string): Promise<boolean> {
 
 async function cniVersions(plugin: string): Promise<readonly string[] | undefined> {
   try {
-    const running = run(plugin, [], { env: { CNI_COMMAND: 'VERSION' }, timeout: pluginTimeoutMs })
+    const running = run(plugin, [], { env: { CNI_COMMAND: 'VERSION' }, timeout: scaled(pluginTimeoutMs) })
     running.child.stdin?.end()
     const { supportedVersions } = JSON.parse((await running).stdout) as { supportedVersions?: unknown }
     return Array.isArray(supportedVersions) ? supportedVersions.map(String) : undefined

@@ -46,7 +46,7 @@ export function addNode(program: Command): void {
       const name = clusterOf(context, flags.cluster)
       const progress = terminalProgress(context.clock, process.stderr)
       const role = flags.controlPlane ? 'control-plane' : 'worker'
-      const added = await openCluster(context, name)
+      const added = await openCluster({ ...context, waitMs: flags.wait }, name)
         .addNodes({ role, count: flags.count, settings: settingsOf(flags), waitMs: flags.wait, progress })
         .finally(progress.end)
       console.log(flags.output === 'json' ? JSON.stringify({ cluster: name, added }) : `Added ${shortList(added)}.`)

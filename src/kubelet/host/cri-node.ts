@@ -10,6 +10,7 @@ import { quantityValue } from '../../api/quantity.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { RuntimeClass } from '../../api/types/node-v1.js'
 import { readTextFile } from '../../base/node/text-file.js'
+import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { NodeMetrics } from '../metrics/node-metrics.js'
@@ -231,7 +232,7 @@ function socketOf(endpoint: string): string {
 }
 
 async function connected(cri: CriClient, endpoint: string, { clock, logger }: HostedDeps) {
-  const endMs = clock.monotonic() + connectTimeoutMs
+  const endMs = clock.monotonic() + scaled(connectTimeoutMs)
   for (let hasLogged = false; ; hasLogged = true) {
     try {
       return { ...(await cri.version()), reported: await reportedDriver(cri) }

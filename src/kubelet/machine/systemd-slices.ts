@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
+import { scaled } from '../../base/timeout-scale.js'
 import type { Limits } from '../cgroups/limits.js'
 import { cpuWeight } from '../cgroups/limits.js'
 import type { CgroupFiles } from '../cgroups/pod-cgroups.js'
@@ -57,7 +58,7 @@ export class SystemdSlices implements CgroupFiles {
   }
 
   async #call(method: string, signature: string, args: readonly string[]): Promise<void> {
-    await run('busctl', ['call', '--quiet', ...manager, method, signature, ...args], { timeout: timeoutMs })
+    await run('busctl', ['call', '--quiet', ...manager, method, signature, ...args], { timeout: scaled(timeoutMs) })
   }
 }
 

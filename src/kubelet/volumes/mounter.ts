@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { readFile, realpath } from 'node:fs/promises'
+import { scaled } from '../../base/timeout-scale.js'
 
 /**
  * Runs the host's mount and umount, and reads the mount table from the kernel each time. If the kubelet's root directory is a symbolic
@@ -73,7 +74,7 @@ async function unmountOne(target: string): Promise<void> {
 function run(command: string, args: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
     // Use the C locale, because the error messages are parsed.
-    execFile(command, args, { env: { ...process.env, LC_ALL: 'C' }, timeout: 120_000 }, (error, stdout, stderr) => {
+    execFile(command, args, { env: { ...process.env, LC_ALL: 'C' }, timeout: scaled(120_000) }, (error, stdout, stderr) => {
       if (!error) return resolve()
       const output = `${stdout}${stderr}`.trim()
       const status = typeof error.code === 'number' ? `exit status ${error.code}` : error.message

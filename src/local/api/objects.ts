@@ -2,6 +2,7 @@
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import { hasReason, StatusError, ignoreNotFound } from '../../api/status.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { slowMachineHint } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { metricsReaderRole } from '../../metrics-server/manifests.js'
@@ -61,7 +62,7 @@ export async function retryUntilAborted<T>({ clock }: LocalContext, signal: Abor
       // Other errors can be transient, because namespaces and roles are still being created while a cluster starts.
       if (error instanceof StatusError && (error.reason === 'Invalid' || error.reason === 'BadRequest')) throw error
       await clock.sleep(pollMs, signal).catch(() => {
-        throw new QuorateError('NotReady', `timed out waiting for the API: ${messageOf(error)}`)
+        throw new QuorateError('NotReady', `timed out waiting for the API: ${messageOf(error)}`, { remedy: slowMachineHint })
       })
     }
   }

@@ -2,6 +2,8 @@
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { joinHostPort } from '../../../base/host-port.js'
+import { retry } from '../../../base/poll.js'
+import { scaled, scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
 import { httpsTransport } from '../../../client/https/transport.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod, virtualIpPod } from '../../endpoint/manifests.js'
@@ -61,23 +63,21 @@ async function waitForVirtualIp(context: InitContext): Promise<void> {
   const timeout = init.timeouts.kubernetesAPICall
   const url = clusterUrl(cluster, init.localAPIEndpoint)
   const transport = httpsTransport({ url, tls: { ca: certificatesOf(context).pemOf('ca') }, clock })
-  const deadline = clock.monotonic() + (parseDurationMs(timeout) ?? 0)
-  let last = ''
   try {
-    while (clock.monotonic() < deadline) {
-      try {
-        const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: 2_000 })
-        if (status === 200) return say(`[endpoint] The API server is reachable at ${url}`)
-        last = `the endpoint returned HTTP ${status}`
-      } catch (error) {
-        last = messageOf(error)
-      }
-      await clock.sleep(pollMs)
-    }
+    await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, async () => {
+      const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: scaled(2_000) })
+      if (status !== 200) throw new Error(`the endpoint returned HTTP ${status}`)
+    })
+    say(`[endpoint] The API server is reachable at ${url}`)
+  } catch (error) {
+    throw new QuorateError(
+      'EndpointUnreachable',
+      `the API server did not become reachable at ${url} within ${scaledDuration(timeout)}: ${messageOf(error)}`,
+      {
+        remedy: `To find out why this node does not hold the virtual IP ${endpoint?.virtualIP ?? ''}, check the log in /var/log/pods/kube-system_quorate-virtual-ip-*. ${slowMachineHint}`,
+      },
+    )
   } finally {
     await transport.close()
   }
-  throw new QuorateError('EndpointUnreachable', `the API server did not become reachable at ${url} within ${timeout}: ${last}`, {
-    remedy: `To find out why this node does not hold the virtual IP ${endpoint?.virtualIP ?? ''}, check the log in /var/log/pods/kube-system_quorate-virtual-ip-*.`,
-  })
 }

@@ -1,6 +1,7 @@
 import { localUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { resources } from '../../../client/resources.js'
 import type { Node } from '../../../api/types/core-v1.js'
+import { scaledDuration } from '../../../base/timeout-scale.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
 import { withResolvConf } from '../../kubelet/resolv-conf.js'
 import { hasSystemd } from '../../service/choose.js'
@@ -57,7 +58,9 @@ export const waitControlPlanePhase: Phase<InitContext> = {
   async run(context) {
     const { say, init, service, clock } = context
     const timeout = init.timeouts.controlPlaneComponentHealthCheck
-    say(`[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods. This can take up to ${timeout}`)
+    say(
+      `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods. This can take up to ${scaledDuration(timeout)}`,
+    )
     const tookMs = await waitForApi({
       // The control plane endpoint could lead to another node's API server.
       url: localUrl(init.localAPIEndpoint),

@@ -7,6 +7,7 @@ import { isReady } from '../../../api/conditions.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { messageOf } from '../../../base/errors.js'
+import { poll } from '../../../base/poll.js'
 import { resources } from '../../../client/resources.js'
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
@@ -32,8 +33,8 @@ export const spreadDnsPhase: Phase<JoinContext> = {
 async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
   const client = await admin()
   const pods = client.resource<Pod>(resources.pods)
-  const deadline = clock.monotonic() + waitMs
-  for (;;) {
+  /** Returns the node that has all replicas if none can move yet. */
+  const tryToMove = async (): Promise<string | undefined> => {
     const { items } = await pods.list({ namespace: 'kube-system', labelSelector: 'k8s-app=kube-dns' })
     // Nodes that join at the same time choose the same pod, so they cannot delete all replicas between them.
     const replicas = items
@@ -41,17 +42,19 @@ async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
       .toSorted((a, b) => (a.metadata.name ?? '').localeCompare(b.metadata.name ?? ''))
     const [moved, ...kept] = replicas
     const crowded = moved?.spec?.nodeName
-    if (!moved || !crowded || kept.length === 0 || kept.some(({ spec }) => spec?.nodeName !== crowded)) return
-    if (crowded === join.nodeRegistration.name) return
+    if (!moved || !crowded || kept.length === 0 || kept.some(({ spec }) => spec?.nodeName !== crowded)) return undefined
+    if (crowded === join.nodeRegistration.name) return undefined
     const node = await client.resource<Node>(resources.nodes).get('', join.nodeRegistration.name)
     if (acceptsPods(node) && kept.some(isReady)) {
       const { name = '' } = moved.metadata
       await ignoreNotFound(pods.delete('kube-system', name))
-      return say(`[spread-coredns] All CoreDNS replicas were on node ${crowded}. Deleted pod ${name} so that it is scheduled again`)
+      say(`[spread-coredns] All CoreDNS replicas were on node ${crowded}. Deleted pod ${name} so that it is scheduled again`)
+      return undefined
     }
-    if (clock.monotonic() >= deadline) return say(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${crowded}.\n\t${nextStep}`)
-    await clock.sleep(pollMs)
+    return crowded
   }
+  const onlyNode = await poll({ clock, timeoutMs: waitMs, intervalMs: pollMs }, tryToMove, (node) => node === undefined)
+  if (onlyNode) say(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${onlyNode}.\n\t${nextStep}`)
 }
 
 /** The not-ready taint outlasts the condition for a moment, and would send the new pod back to the same node. */

@@ -5,6 +5,7 @@ import { parseDurationMs } from '../../../base/duration.js'
 import { QuorateError } from '../../../base/errors.js'
 import { pollUntil } from '../../../base/poll.js'
 import { sh } from '../../../base/shell-word.js'
+import { scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
 import { resources } from '../../../client/resources.js'
 import { kubeletWarnings } from '../../config/review/stored.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
@@ -117,7 +118,7 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
   would: () => 'wait for the kubelet to obtain its certificate and register this node',
   async run({ say, files, join, clock, service, client }) {
     const timeout = join.timeouts.tlsBootstrap
-    say(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${timeout}`)
+    say(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${scaledDuration(timeout)}`)
     const nodes = (await client()).resource<Node>(resources.nodes)
     const isRegistered = async () => {
       if (!files.exists(kubeletKubeconfigPath)) return false
@@ -127,8 +128,8 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
       )
     }
     if (!(await pollUntil({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, isRegistered)))
-      throw new QuorateError('BootstrapTimeout', `the kubelet did not register this node within ${timeout}`, {
-        remedy: `Check the kubelet log with "${service.logs}". Run "kubectl get csr" to check that its certificate signing request was approved.`,
+      throw new QuorateError('BootstrapTimeout', `the kubelet did not register this node within ${scaledDuration(timeout)}`, {
+        remedy: `Check the kubelet log with "${service.logs}". Run "kubectl get csr" to check that its certificate signing request was approved. ${slowMachineHint}`,
       })
     // The bootstrap token is no longer needed.
     files.remove(bootstrapKubeconfigPath)

@@ -3,6 +3,7 @@
  */
 import { quorumOf } from '../../../base/quorum.js'
 import type { Clock } from '../../../base/clock.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { etcdAccess } from '../../etcd/access.js'
 import { clusterStateOf, type EtcdClusterState } from '../../etcd/cluster-state.js'
 import { ownMember } from '../../etcd/own-member.js'
@@ -13,7 +14,7 @@ const responseTimeoutMs = 2_000
 
 /** Returns the reason why the local member cannot be removed, or undefined if it can. Throws if no member responds. */
 export async function removalBlocker(files: NodeFiles, clock: Clock): Promise<string | undefined> {
-  const state = clusterStateOf(await surveyMembers({ access: etcdAccess({}, files), clock, timeoutMs: responseTimeoutMs }))
+  const state = clusterStateOf(await surveyMembers({ access: etcdAccess({}, files), clock, timeoutMs: scaled(responseTimeoutMs) }))
   return removalBlockerOf(state, ownMember(files)?.flag('name') ?? '')
 }
 

@@ -3,6 +3,8 @@ import { join } from 'node:path'
 import type { Container } from '../../../api/types/core-v1.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { retry } from '../../../base/poll.js'
+import { scaled, scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
 import { networkProbe } from '../../../kubelet/runtimes/native/network-probe.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
 import { renew, renewableNames } from '../../certs/renew.js'
@@ -105,13 +107,12 @@ async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadat
   const network = networkProbe()
   let last = ''
   try {
-    for (const deadline = clock.monotonic() + (parseDurationMs(timeout) ?? 0); clock.monotonic() < deadline; await clock.sleep(pollMs))
-      try {
-        await network.probe({ kind: 'Readiness', probe, container, podIp: '127.0.0.1', uid: '', timeoutMs: requestTimeoutMs })
-        return say(`[upgrade/staticpods] Component "${name}" upgraded successfully!`)
-      } catch (error) {
-        last = messageOf(error)
-      }
+    await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, () =>
+      network.probe({ kind: 'Readiness', probe, container, podIp: '127.0.0.1', uid: '', timeoutMs: scaled(requestTimeoutMs) }),
+    )
+    return say(`[upgrade/staticpods] Component "${name}" upgraded successfully!`)
+  } catch (error) {
+    last = messageOf(error)
   } finally {
     network.close()
   }
@@ -120,7 +121,9 @@ async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadat
   const hasRuntime = files.kind(socketPath(criSocket)) === 'socket'
   const output = hasRuntime ? await failureOutput(container.name, criSocket, clock).catch(() => undefined) : undefined
   if (output) say(`[upgrade/staticpods] The log of "${name}" ends with:\n${output}`)
-  throw new QuorateError('ComponentDown', `${name} did not become healthy within ${timeout}: ${last}`)
+  throw new QuorateError('ComponentDown', `${name} did not become healthy within ${scaledDuration(timeout)}: ${last}`, {
+    remedy: slowMachineHint,
+  })
 }
 
 async function rollBack(

@@ -11,6 +11,8 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { type BoundChild, spawnBound } from '../../../base/node/bound-child.js'
 import { makeDirectory, remove, writeFileAtomically } from '../../../base/node/files.js'
 import type { LossyWrite } from '../../../base/node/log-writer.js'
+import { retry } from '../../../base/poll.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { untilAborted } from '../../../base/until-aborted.js'
 import { running } from '../../../component-base/components/component.js'
 import { sendControlRequest } from '../../home/control.js'
@@ -61,7 +63,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
     }, fail)
     const stop = async ({ crash = false } = {}) => {
       stopping = true
-      const asked = crash ? undefined : sendControlRequest(socketNames.control, { op: 'stop' }, stopMsMax).catch(() => undefined)
+      const asked = crash ? undefined : sendControlRequest(socketNames.control, { op: 'stop' }, scaled(stopMsMax)).catch(() => undefined)
       await Promise.race([asked, ended])
       child.kill('SIGKILL')
       await ended
@@ -76,7 +78,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
       }
       startEgress(await firstProcess(pid, deps.clock), deps)
       const failed = ended.then(() => Promise.reject(new Error("the node's container host exited")))
-      await untilAborted(Promise.race([untilReady(deps), failed]), interrupted)
+      await untilAborted(Promise.race([untilReady(deps, interrupted), failed]), interrupted)
     } catch (error) {
       logger.error("Failed to start the node's container host", { error: messageOf(error) })
       await stop({ crash: true })
@@ -139,16 +141,13 @@ async function openRelays(config: ContainerHostConfig, { logger }: ComponentDeps
   return Promise.all(opened)
 }
 
-async function untilReady({ clock }: ComponentDeps): Promise<void> {
-  const endMs = clock.monotonic() + readyMsMax
-  for (;;) {
-    try {
-      return await sendControlRequest(socketNames.control, { op: 'ready' }, readyMsMax)
-    } catch (error) {
-      if (clock.monotonic() > endMs || (error instanceof QuorateError && error.code !== 'Unreachable')) throw error
-      await clock.sleep(pollMs)
-    }
-  }
+/** It has no time limit, so that a slow node still becomes Ready after the command that waits for it has timed out. */
+function untilReady({ clock }: ComponentDeps, signal: AbortSignal): Promise<void> {
+  return retry(
+    { clock, timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs, signal },
+    () => sendControlRequest<void>(socketNames.control, { op: 'ready' }, readyMsMax),
+    (error) => !(error instanceof QuorateError) || error.code === 'Unreachable',
+  )
 }
 
 /** Gives pods egress through user-mode networking. Without it, they reach only each other and the cluster. */

@@ -1,5 +1,6 @@
 /** `quorate kill`, `stop`, `start`, `pause` and `resume` for a lab. Each function returns a sentence that reports the outcome. */
 import { QuorateError } from '../../../base/errors.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { bootHosts } from './boot.js'
@@ -90,7 +91,7 @@ async function killService(lab: Lab, { node, name }: Component): Promise<string>
 }
 
 async function killContainer(lab: Lab, { node, name }: Component): Promise<string> {
-  await withRuntime(lab.activeHost(node), lab.context.clock, runtimeTimeoutMs, async (runtime) => {
+  await withRuntime(lab.activeHost(node), lab.context.clock, scaled(runtimeTimeoutMs), async (runtime) => {
     const container = newestContainer(await runtime.listContainers(), name)
     if (container?.state !== containerState.running)
       throw new QuorateError('NotRunning', `${name} is not running on ${node}`, {

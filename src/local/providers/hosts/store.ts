@@ -9,6 +9,7 @@ import type { SavedSnapshot } from '../../../adm/etcd/operations.js'
 import type { RestoreOptions } from '../../../adm/etcd/restore.js'
 import { QuorateError, messageOf } from '../../../base/errors.js'
 import { remove, syncDirectory } from '../../../base/node/files.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { type SnapshotInfo, assertSnapshotOf, readSnapshot } from '../../../storage/etcd/snapshot/snapshot-file.js'
 import { onlyOnHosts } from '../../capabilities.js'
 import type { LocalStore } from '../../cluster.js'
@@ -66,7 +67,7 @@ async function download(host: Host, path: string, file: string): Promise<Snapsho
   try {
     // The host resolves the path, so a symbolic link there cannot lead to a file of this machine.
     const [program = '', ...args] = host.command(['cat', '--', path])
-    await once(spawn(program, args, { stdio: ['ignore', output.fd, 'ignore'], timeout: commandTimeoutMs }), 'close')
+    await once(spawn(program, args, { stdio: ['ignore', output.fd, 'ignore'], timeout: scaled(commandTimeoutMs) }), 'close')
     await output.sync()
     const info = readSnapshot(partial)
     renameSync(partial, file)

@@ -1,6 +1,7 @@
 /** `quorate up --runtime hosts`: creates a lab or starts its stopped parts, and waits until it is usable. */
 import { resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
 import { addOnObjects, createObjects } from '../../api/objects.js'
@@ -106,7 +107,7 @@ const storageClass = { ...defaultStorageClass(inTreeProvisionerName), parameters
 
 async function createAddOns(lab: Lab, signal: AbortSignal): Promise<void> {
   const client = connectToLab(lab)
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(addOnTimeoutMs)])
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(scaled(addOnTimeoutMs))])
   try {
     await createObjects(lab.context, client, [storageClass, ...addOnObjects(lab.state.settings)], limited)
   } finally {

@@ -1,6 +1,7 @@
 /** `quorate node add` and `quorate node remove` resize a running cluster. */
 import { QuorateError } from '../../../base/errors.js'
 import { remove } from '../../../base/node/files.js'
+import { progressLimit } from '../../../base/progress-limit.js'
 import { quorumOf, toleratedLosses } from '../../../base/quorum.js'
 import { deleteNodeObject } from '../../api/api-access.js'
 import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
@@ -121,9 +122,9 @@ async function waitFor(
   }
   const client = connectAsSuperAdmin(context, cluster)
   const late = new AbortController()
-  const cancel = context.clock.timer(waitMs, () => late.abort())
+  const { reached, cancel } = progressLimit(context.clock, waitMs, () => late.abort())
   try {
-    const wait = { signal: late.signal, forReady: true, onProgress: () => undefined }
+    const wait = { signal: late.signal, forReady: true, onProgress: ({ ready }: { ready: number }) => reached(`${ready} nodes`) }
     await Promise.race([waitForNodes(context, { ...cluster, state: only }, client, wait), ...started.map(failure)])
   } finally {
     late.abort()

@@ -1,6 +1,7 @@
 /** `quorate kill`, `stop` and `start` act on one node, component or process of a cluster. */
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { writeState } from '../../home/cluster-state.js'
 import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './certificates/renewal.js'
@@ -28,7 +29,7 @@ export async function killTarget(context: LocalContext, name: string, target: st
       case 'component': {
         if (!cluster.processes.running(found.node)) throw off(name, found.node)
         checkNotPaused(cluster, found.node)
-        await killComponent(context, cluster, { node: found.node, component: found.component, timeoutMs: controlTimeoutMs })
+        await killComponent(context, cluster, { node: found.node, component: found.component, timeoutMs: scaled(controlTimeoutMs) })
         return `Killed ${target}. The kubelet on ${found.node} will restart it.`
       }
       case 'worker':

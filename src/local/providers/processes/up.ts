@@ -1,6 +1,7 @@
 /** `quorate up` creates a cluster or starts its stopped processes, and waits until it is usable. */
 import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { progressLimit } from '../../../base/progress-limit.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
 import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
 import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
@@ -123,7 +124,7 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
   const { clock } = context
   const { cluster, started } = launched
   const late = new AbortController()
-  const cancel = clock.timer(waitMs || apiWaitMs, () => late.abort())
+  const { reached, cancel } = progressLimit(clock, waitMs || apiWaitMs, () => late.abort())
   const waiting = AbortSignal.any([signal, late.signal])
   const client = connectAsSuperAdmin(context, cluster)
   const wait = async () => {
@@ -134,8 +135,10 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     await waitForNodes(context, cluster, client, {
       signal: waiting,
       forReady: waitMs > 0,
-      onProgress: ({ ready, of, missing }) =>
-        progress.working(`${ready} of ${of} nodes are Ready, waiting for ${missing.join(', ') || 'the control plane'}`),
+      onProgress: ({ ready, of, missing }) => {
+        reached(`${ready} nodes`)
+        progress.working(`${ready} of ${of} nodes are Ready, waiting for ${missing.join(', ') || 'the control plane'}`)
+      },
     })
     if (waitMs > 0) await waitForDefaultServiceAccount(context, client, waiting)
     await Promise.all(cluster.state.controlPlanes.map((each) => untilServing(context, cluster, each, waiting)))
