@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { readFile, readdir, stat, statfs } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import type { Observation, Signal } from '../eviction/signals.js'
-import type { MachineCapacity } from '../nodes/allocatable.js'
+import { binaryQuantity, type MachineCapacity } from '../nodes/allocatable.js'
 import type { CgroupTree } from './cgroup-tree.js'
 
 /**
@@ -143,8 +143,7 @@ export class LinuxMachine {
     for (const name of (await readdir(directory).catch(() => [])).sort()) {
       const kib = Number(/^hugepages-(\d+)kB$/.exec(name)?.[1] ?? 0)
       if (kib > 0)
-        pages[`hugepages-${kib >= 2 ** 20 ? `${kib / 2 ** 20}Gi` : `${kib / 2 ** 10}Mi`}`] =
-          ((await number(`${directory}/${name}/nr_hugepages`)) ?? 0) * kib * 1_024
+        pages[`hugepages-${binaryQuantity(kib * 1_024)}`] = ((await number(`${directory}/${name}/nr_hugepages`)) ?? 0) * kib * 1_024
     }
     return pages
   }

@@ -105,6 +105,17 @@ describe('a Linux host', () => {
     expect(seen.get('imagefs.inodesFree')).toEqual(seen.get('nodefs.inodesFree'))
   })
 
+  it('names the huge page sizes of arm64 as quantities', async () => {
+    for (const kib of [64, 32_768, 16_777_216]) await put(`sys/kernel/mm/hugepages/hugepages-${kib}kB/nr_hugepages`, '1\n')
+    const cgroups = new CgroupTree(2, new Map())
+    const machine = new LinuxMachine({ sys: join(root, 'sys'), rootDir: root, imagesDir: () => undefined, cgroups })
+    expect((await machine.capacity()).hugePages).toEqual({
+      'hugepages-64Ki': 2 ** 16,
+      'hugepages-32Mi': 2 ** 25,
+      'hugepages-16Gi': 2 ** 34,
+    })
+  })
+
   it('counts the blocks of a directory, hard links once', async () => {
     await put('data/a', 'x'.repeat(10_000))
     const before = await diskUsage(join(root, 'data'))
