@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { hostname, networkInterfaces } from 'node:os'
 import { type EtcdVersion, etcdVersionOf } from '../../manifests/etcd.js'
 import { QuorateError } from '../../base/errors.js'
+import { etcdEnvironment } from '../../base/etcd-environment.js'
 import type { MachineFacts } from '../config/defaults.js'
 import { servicePath } from '../service/machine-service.js'
 
@@ -40,7 +41,7 @@ function addressOf(device: string | undefined): string | undefined {
 export function machineEtcd(): EtcdVersion {
   let output: string
   // The kubelet will run etcd, and its PATH may find a different binary than this shell's.
-  const env = { ...process.env, PATH: `${servicePath}:${process.env.PATH ?? ''}` }
+  const env = { ...process.env, ...etcdEnvironment(), PATH: `${servicePath}:${process.env.PATH ?? ''}` }
   try {
     output = execFileSync('etcd', ['--version'], { encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'ignore'] })
   } catch (error) {

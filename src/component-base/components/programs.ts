@@ -1,5 +1,6 @@
 /** Turns components into the programs that the kubelet runs for `quorate/NAME` images. */
 import { realpathSync } from 'node:fs'
+import { etcdEnvironment } from '../../base/etcd-environment.js'
 import type { ComponentOptions } from '../../kubelet/runtimes/cri/components/component-container.js'
 import { hostProcess } from '../../kubelet/runtimes/native/host-process.js'
 import { componentProgram, type Program } from '../../kubelet/runtimes/native/program.js'
@@ -29,6 +30,7 @@ function hostEtcd({ resolvePath }: HostedDeps): Program {
   return hostProcess({
     command: 'etcd',
     binary: process.env.QUORATE_ETCD ?? 'etcd',
+    env: { ...process.env, ...etcdEnvironment() },
     mapArgument: (argument) => {
       const match = /^(--[a-z-]+=)(\/.*)$/.exec(argument)
       return match ? `${match[1]}${resolvePath(match[2] as string)}` : argument

@@ -8,6 +8,8 @@ export interface HostProcessOptions {
   readonly command: string
   /** The program to run; looked up in $PATH when it is a bare name. */
   readonly binary: string
+  /** Defaults to this process's environment. */
+  readonly env?: BoundChildOptions['env']
   /** Rewrites a manifest argument, for example to resolve a path under the node's own root. */
   mapArgument?(argument: string): string
 }
@@ -15,11 +17,11 @@ export interface HostProcessOptions {
 const messageMax = 2048
 const signals: Readonly<Record<string, number>> = { SIGHUP: 1, SIGINT: 2, SIGABRT: 6, SIGKILL: 9, SIGSEGV: 11, SIGTERM: 15 }
 
-export function hostProcess({ command, binary, mapArgument = (argument) => argument }: HostProcessOptions): Program {
+export function hostProcess({ command, binary, env = process.env, mapArgument = (argument) => argument }: HostProcessOptions): Program {
   return {
     command,
     start(argv, write) {
-      return run(binary, argv.map(mapArgument), write)
+      return run(binary, argv.map(mapArgument), write, { env })
     },
   }
 }

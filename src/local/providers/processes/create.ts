@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { etcdEnvironment } from '../../../base/etcd-environment.js'
 import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
@@ -164,7 +165,7 @@ function loopbackUrl(port: number): string {
 }
 
 function etcdVersionText(program: string): string {
-  return execFileSync(program, ['--version'], { encoding: 'utf8', windowsHide: true })
+  return execFileSync(program, ['--version'], { encoding: 'utf8', env: { ...process.env, ...etcdEnvironment() }, windowsHide: true })
 }
 
 /** Returns an API server's --etcd-servers. With stacked etcd, the local member comes first, and the others take over if it fails. */

@@ -4,6 +4,7 @@
  */
 import { basename } from 'node:path'
 import { timeoutScaleEnvironment } from '../../../../base/timeout-scale.js'
+import { etcdEnvironment } from '../../../../base/etcd-environment.js'
 import { RuntimeError } from '../../../runtime.js'
 import type { ContainerConfig } from '../api/types.js'
 import { annotation, label } from '../names.js'
@@ -40,7 +41,13 @@ export function componentImage(name: string, options: ComponentOptions): Compone
     return { name, command: name, entrypoint: [node, ...nodeFlags, containerEntry, name], environment, binds: hostBinds(node, options) }
   const etcd = hostEtcdPath(process.env)
   if (!etcd) throw new RuntimeError('CreateContainerError', "cannot find etcd in the kubelet's PATH. Install etcd on this host.")
-  return { name, command: 'etcd', entrypoint: [etcd], environment, binds: hostBinds(etcd, options) }
+  return {
+    name,
+    command: 'etcd',
+    entrypoint: [etcd],
+    environment: { ...environment, ...etcdEnvironment() },
+    binds: hostBinds(etcd, options),
+  }
 }
 
 /** Returns the configuration with the component's command, environment and mounts. */
