@@ -1,9 +1,9 @@
 /** The preflight checks of `init` and `join`, with kubeadm's IDs. */
 import { type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
+import { memoryControllerRemedy, missingControllers } from '../../base/cgroup-controllers.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { clusterDataIn } from '../etcd/data-directory.js'
 import { socketPath } from '../machine/cri-socket.js'
-import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { type Check, fail, type Finding, warn } from './check.js'
 import type { PreflightContext } from './context.js'
@@ -97,7 +97,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
       return missing.length > 0
         ? fail(
             `required cgroup controllers are missing: ${missing.join(', ')}`,
-            'Enable them on the kernel command line and reboot. For the memory controller, add: cgroup_enable=memory swapaccount=1',
+            missing.includes('memory') ? memoryControllerRemedy : 'Enable them on the kernel command line and reboot.',
           )
         : undefined
     },
@@ -263,15 +263,6 @@ function disk<C extends PreflightContext>(usual: string, directoryOf: (context: 
       )
     },
   }
-}
-
-/** Returns the required controllers that the root cgroup lacks (cgroup v2) or that the kernel has not enabled (cgroup v1). */
-function missingControllers(files: NodeFiles): string[] {
-  const v2 = files.read('/sys/fs/cgroup/cgroup.controllers')
-  const lines = (files.read('/proc/cgroups') ?? '').split('\n').map((line) => line.split('\t'))
-  const there = v2?.trim() ? v2.trim().split(' ') : lines.filter(([, , , enabled]) => enabled === '1').map(([name = '']) => name)
-  // If the kernel lists no controllers, the check is left to the kubelet.
-  return there.length === 0 ? [] : ['cpu', 'cpuset', 'memory', 'pids'].filter((name) => !there.includes(name))
 }
 
 async function portFinding({ machine }: PreflightContext, number: number): Promise<Finding | undefined> {

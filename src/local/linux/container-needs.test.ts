@@ -53,6 +53,7 @@ it.each<[Partial<ContainerMachine>, RegExp[]]>([
   [{ delegation: () => ({ slice: '/app.slice' }), read: (path) => (path.endsWith('linger/me') ? '' : undefined) }, []],
   [{ canOpenTun: () => false }, [/limits are not enforced/, /no outbound network access.*\/dev\/net\/tun/]],
   [{ isRoot: true, hasProgram: (name) => name !== 'slirp4netns' }, [/no outbound network access.*install slirp4netns/]],
+  [{ isRoot: true, read: (path) => (path.endsWith('cgroup.controllers') ? 'cpuset cpu io pids\n' : undefined) }, [/memory.*cmdline\.txt/]],
 ])('warns about the features that pods lack on a machine with %o', (machine, expected) => {
   expect(containerWarnings({ ...whole, ...machine })).toEqual(expected.map((pattern) => expect.stringMatching(pattern)))
 })

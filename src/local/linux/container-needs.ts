@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
+import { memoryControllerRemedy, missingControllers } from '../../base/cgroup-controllers.js'
 import { QuorateError } from '../../base/errors.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
@@ -103,6 +104,8 @@ export function checkContainerNeeds(machine: ContainerMachine): void {
 export function containerWarnings(machine: ContainerMachine): string[] {
   const warnings: string[] = []
   if (!machine.isRoot) warnings.push(...delegationWarnings(machine))
+  if (missingControllers(machine).includes('memory'))
+    warnings.push(`memory limits do not work, because the memory cgroup controller is disabled. ${memoryControllerRemedy}`)
   if (!machine.hasProgram('slirp4netns'))
     warnings.push(
       'pods have no outbound network access, because slirp4netns is not installed. To fix this, run: sudo apt-get install slirp4netns',
