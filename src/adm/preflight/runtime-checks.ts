@@ -81,7 +81,7 @@ export const sandboxImageCheck: Check<PreflightContext> = {
     if (runtime.hasSandboxImage || (await seemsPullable(context, runtime.sandboxImage))) return undefined
     return warn(
       `the sandbox image ${runtime.sandboxImage} is not on this host, and its registry may be unreachable`,
-      'On x86-64, the kubelet imports a built-in one if the pull fails. On other hosts, no pod starts until you import it: ctr -n k8s.io images import FILE',
+      'On x86-64 and arm64, the kubelet imports a built-in one if the pull fails. On other hosts, no pod starts until you import it: ctr -n k8s.io images import FILE',
     )
   },
 }
