@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path'
 /** Where the programs must be mounted to run. The container host of a cluster sees /usr, but not a home or temporary directory. */
 export const mountPoint = '/usr/local/sbin'
 
-const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg'
+export const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg'
 const programs = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc']
 
 /** Returns a directory in `cache` with the programs of a suite, and reuses the directory of an earlier run. */
@@ -49,7 +49,7 @@ export function debianRuntime(cache: string, suite: string): string {
 }
 
 /** Keeps the machine's proxy settings, but not its sources, package lists or hooks. */
-function aptConfig(work: string): string {
+export function aptConfig(work: string): string {
   return `#clear APT::Update;
 Dir::Etc::SourceList "${work}/sources.list";
 Dir::Etc::SourceParts "-";
