@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { poll, pollUntil } from './poll.js'
+import { poll, pollUntil, retry } from './poll.js'
 import { VirtualClock } from './virtual-clock.js'
 
 test.each([
@@ -26,4 +26,17 @@ test('an abort interrupts a check that hangs', async () => {
   )
   stop.abort(new Error('stopped'))
   await expect(polling).rejects.toThrow('stopped')
+})
+
+test.each([
+  { name: 'returns the first success', failures: 2, isTransient: true, outcome: 'done' },
+  { name: 'throws the last error at the deadline', failures: 99, isTransient: true, outcome: 'Error: 4' },
+  { name: 'throws a permanent error immediately', failures: 2, isTransient: false, outcome: 'Error: 1' },
+])('retry $name', async ({ failures, isTransient, outcome }) => {
+  const clock = new VirtualClock()
+  let calls = 0
+  const act = () => (++calls > failures ? Promise.resolve('done') : Promise.reject(new Error(String(calls))))
+  const result = retry({ clock, timeoutMs: 300, intervalMs: 100 }, act, () => isTransient).catch(String)
+  await clock.advance(1_000)
+  expect(await result).toBe(outcome)
 })

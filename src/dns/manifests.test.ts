@@ -10,13 +10,13 @@ import { implementedPlugins } from './plugins/registry.js'
 const options = { serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local', tag: 'v1' }
 
 describe("the cluster's DNS objects", () => {
-  it("match kubeadm's except for the image", () => {
+  it("match kubeadm's except for the image and the startup probe", () => {
     const theirs = kubeadmFacts('addons')
     for (const ours of dnsManifests(options)) {
       const same = theirs[`${ours.kind}/${ours.metadata.name}`]
       const wanted = JSON.parse(JSON.stringify(same).replace(/registry[^"]*coredns:[^"]*/, 'quorate/coredns:v1')) as UnknownObject
       delete wanted.metadata.resourceVersion
-      expect(ours).toEqual(wanted)
+      expect(JSON.parse(JSON.stringify(ours, (key, value: unknown) => (key === 'startupProbe' ? undefined : value)))).toEqual(wanted)
     }
   })
 

@@ -1,11 +1,12 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { makeDirectory } from '../base/node/files.js'
 import { realClock } from '../base/real-clock.js'
-import { impliedClusterName, type LocalContext, withClusterLock } from './context.js'
-import { clustersDirectory } from './home/paths.js'
+import { scaled } from '../base/timeout-scale.js'
+import { impliedClusterName, type LocalContext, saveTimeoutScale, withClusterLock } from './context.js'
+import { clusterPaths, clustersDirectory } from './home/paths.js'
 import { thisPlatform } from './home/platform.js'
 import { deleteCluster } from './providers/processes/delete.js'
 import { openProcessCluster } from './providers/processes/process-cluster.js'
@@ -40,6 +41,18 @@ describe('the lock of a cluster', () => {
     writeFileSync(join(clustersDirectory(context.home), '.dev.lock'), JSON.stringify({ pid: process.pid, start: 'another' }))
     expect(await withClusterLock(context, 'dev', async () => 'in')).toBe('in')
   })
+})
+
+it('applies the saved timeout scale to a later command that changes the cluster', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const paths = clusterPaths(context.home, 'dev')
+  makeDirectory(paths.dir)
+  writeFileSync(paths.state, '{}')
+  vi.stubEnv('QUORATE_TIMEOUT_SCALE', '20')
+  for (const name of ['dev', 'missing']) saveTimeoutScale(context, name)
+  vi.stubEnv('QUORATE_TIMEOUT_SCALE', '')
+  expect(await withClusterLock(context, 'dev', async () => scaled(1))).toBe(20)
+  expect(readdirSync(clustersDirectory(context.home))).toEqual(['dev'])
 })
 
 describe('a cluster by its name', () => {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { etcdPod, etcdVersionOf } from './etcd.js'
 import { manifestText } from './static-pod.js'
 
@@ -17,6 +17,13 @@ describe('the static pod of an etcd member', () => {
   }
   const of = (minor: number, patch: number) =>
     manifestText(etcdPod({ ...options, version: { text: `3.${minor}.${patch}`, major: 3, minor, patch } }))
+
+  it('has a longer election timeout only on a slow machine', () => {
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect(of(6, 8)).not.toContain('--election-timeout')
+    vi.stubEnv('QUORATE_TIMEOUT_SCALE', '50')
+    expect(of(6, 8)).toContain('--election-timeout=10000')
+  })
 
   it('enables peer and client TLS and lists every member', () => {
     const text = of(6, 8)

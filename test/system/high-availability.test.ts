@@ -55,7 +55,7 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane node that fails (skipped 
       await vi.waitFor(async () => expect(await leaderNow()).not.toBe(leader), { timeout: 40_000, interval: 1_000 })
       const successor = await holder('kube-controller-manager')
       await cluster.quorate('resume', leader)
-      await vi.waitFor(async () => expect(await manager(leader)).toMatchObject({ restarts: restarts + 1, leads: false }), takeOver)
+      await vi.waitFor(async () => expect(await manager(leader)).toMatchObject({ restarts, leads: false }), takeOver)
       const log = () => cluster.quorate('logs', `kube-controller-manager/${leader}`)
       await vi.waitFor(async () => expect(await log()).toContain(`"Observed a new leader" leader="${successor}_`), takeOver)
       expect(await holder('kube-controller-manager')).toBe(successor)

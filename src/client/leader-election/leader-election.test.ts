@@ -79,6 +79,22 @@ describe('leader election', () => {
     await stopped
   }
 
+  it('counts the renew deadline from the request that acquired the Lease', async () => {
+    const { election, transport } = candidate('a')
+    const send = transport.request.bind(transport)
+    transport.request = async (request) => {
+      const response = await send(request)
+      if (request.method !== 'POST') return response
+      transport.down = true
+      await clock.sleep(4_000)
+      return response
+    }
+    await clock.advance(9_000)
+    expect(election.isLeader).toBe(true)
+    await clock.advance(1_000)
+    expect(history).toEqual(['a leads', 'a lost'])
+  })
+
   it('acquires a free Lease immediately and renews it every two seconds', async () => {
     const { election } = candidate('a')
     await clock.advance(0)

@@ -111,7 +111,7 @@ describe('kube-controller-manager', () => {
     expect((await lease()).spec?.holderIdentity ?? '').toBe('')
   })
 
-  it('exits when it cannot renew its Lease', async () => {
+  it('stops leading when it cannot renew its Lease, and leads again without exiting', async () => {
     const { component, port } = await start(
       '--leader-elect-resource-name=short',
       '--leader-elect-lease-duration=2s',
@@ -121,10 +121,15 @@ describe('kube-controller-manager', () => {
     // Wait until the manager knows that it leads. The Lease names it earlier, and losing that response would leave it a candidate.
     const leads = 'leader_election_master_status{name="short"} 1'
     await until(async () => expect((await ask(port, '/metrics', served.admin)).text).toContain(leads))
+    const info = vi.spyOn(deps.logger, 'info')
     served.accept(false)
     served.cut()
-    await expect(component.done).rejects.toThrow('leader election lost')
+    await until(async () => expect(info).toHaveBeenCalledWith('Restarting as a candidate for leadership'))
+    info.mockRestore()
     served.accept(true)
+    await until(async () => expect((await ask(port, '/metrics', served.admin)).text).toContain(leads))
+    await component.stop()
+    await expect(component.done).resolves.toBeUndefined()
   })
 
   it('reports that its port is in use', async () => {

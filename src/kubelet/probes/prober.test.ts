@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
@@ -135,4 +135,20 @@ test('a probe that cannot run because the runtime is down keeps the previous res
   expect(prober.alive(state) && prober.ready(state)).toBe(true)
   expect(world.changes).toBe(changes)
   expect(world.failures.at(-1)).toMatch(/^(Liveness|Readiness) probe errored and resulted in unknown state: no runtime$/)
+})
+
+test.each([
+  { image: 'quorate/network:v1', attempts: 30, timeoutMs: 10_000 },
+  { image: 'nginx', attempts: 3, timeoutMs: 1_000 },
+])('at a timeout scale of 10, the startup probe of $image gets $attempts attempts', async ({ image, attempts, timeoutMs }) => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv('QUORATE_TIMEOUT_SCALE', '10')
+  const clock = new VirtualClock()
+  const refuse = vi.fn(() => Promise.reject(new Error('refused')))
+  const prober = new Prober({ clock, random: seededRandom(1), probe: refuse, onChange: vi.fn(), recordEvent: vi.fn() })
+  const { started: _, ...state } = running('1')
+  prober.observe({ ...pod, spec: { containers: [{ ...container, image, startupProbe: probe }] } }, runtimePod(state))
+  await clock.advance(60_000)
+  expect(refuse).toHaveBeenCalledTimes(attempts)
+  expect(refuse).toHaveBeenLastCalledWith(expect.objectContaining({ kind: 'Startup', timeoutMs }))
 })
