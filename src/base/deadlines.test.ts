@@ -20,6 +20,21 @@ it('each deadline fires on time unless it was canceled', async () => {
   expect(came).toEqual([1_300, 2_600, 6_000])
 })
 
+it('after a suspension, requests get one more chance to finish', async () => {
+  const clock = new VirtualClock()
+  let suspendedMs = 0
+  const deadlines = new Deadlines({ monotonic: () => clock.monotonic() + suspendedMs, timer: (ms, fn) => clock.timer(ms, fn) }, 1_000)
+  const fired: string[] = []
+  const finish = deadlines.add(() => fired.push('finished'))
+  deadlines.add(() => fired.push('hung'))
+  suspendedMs += 180_000
+  await clock.advance(1_000)
+  finish()
+  suspendedMs += 180_000
+  await clock.advance(2_000)
+  expect(fired).toEqual(['hung'])
+})
+
 it('deadlines share one timer, which is released after close and the last cancel', () => {
   let timers = 0
   const timer: Clock['timer'] = () => {

@@ -5,6 +5,11 @@ interface Deadline {
   readonly fn: () => void
 }
 
+/** A timer that is this late shows that the process was suspended or blocked. */
+const stallMs = 1_000
+/** After such a stall, responses get this long to be read before any deadline fires. */
+const catchUpMs = 2_000
+
 /** Manages many timeouts of equal length that are usually canceled, such as request timeouts. One timer tracks the oldest. */
 export class Deadlines {
   readonly #clock: Pick<Clock, 'monotonic' | 'timer'>
@@ -37,9 +42,14 @@ export class Deadlines {
     this.#cancelTimer = undefined
   }
 
-  #lookAfter(ms: number): Cancel {
+  #lookAfter(ms: number, isCatchingUp = false): Cancel {
+    const dueMs = this.#clock.monotonic() + ms
     return this.#clock.timer(ms, () => {
       const nowMs = this.#clock.monotonic()
+      if (nowMs - dueMs > stallMs && !isCatchingUp) {
+        this.#cancelTimer = this.#lookAfter(catchUpMs, true)
+        return
+      }
       for (const deadline of this.#open) {
         if (deadline.atMs > nowMs) break
         this.#open.delete(deadline)

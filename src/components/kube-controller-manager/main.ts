@@ -154,6 +154,8 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   // Stop everything after losing the Lease, so that no controller keeps running by mistake.
   void manager.ended.then(async (how) => {
     if (how !== 'lost' || stopping) return
+    // Another manager may already lead, so the reconciles that are still running must not write.
+    await Promise.all([accounts?.close(), client.close()])
     // Release the Lease, so that the next leader need not wait for it to expire. After a host suspend, that is usually this manager again.
     await manager.stop()
     await shutdown({ crash: true })
