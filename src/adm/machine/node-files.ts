@@ -1,8 +1,8 @@
 /** Accesses the files of the host that is being set up. With `--rootfs`, all paths are resolved under another directory. */
-import { chmodSync, closeSync, existsSync, fdatasyncSync, lstatSync, openSync, readdirSync, rmSync, statfsSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, fdatasyncSync, lstatSync, openSync, readdirSync, rmSync, statfsSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { dirname, join } from 'node:path'
-import { readIfPresent, remove, writeFileAtomically } from '../../base/node/files.js'
+import { readIfPresent, remove, removeAbandonedWrites, syncDirectory, writeFileAtomically } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
 
 export interface NodeFiles {
@@ -18,7 +18,7 @@ export interface NodeFiles {
   freeBytes(directory: string): number
   /** Returns the names in a directory, or an empty list if it does not exist. */
   list(path: string): string[]
-  /** Writes the file atomically. The mode defaults to 0600. */
+  /** Writes the file atomically and durably. The mode defaults to 0600. */
   write(path: string, text: string, mode?: number): void
   remove(path: string): void
   /** Removes only the contents of a directory, because the directory itself may be a mount point. */
@@ -37,11 +37,16 @@ export function nodeFiles(rootfs = ''): NodeFiles {
     freeBytes: (directory) => freeBytes(locate(directory)),
     list: (path) => (existsSync(locate(path)) ? readdirSync(locate(path)) : []),
     write(path, text, mode = 0o600) {
-      writeFileAtomically(locate(path), text, { mode, durable: true })
-      // The umask may have restricted the new file's mode.
-      chmodSync(locate(path), mode)
+      writeFileAtomically(locate(path), text, { mode, ignoreUmask: true, durable: true })
+      removeAbandonedWrites(locate(path))
     },
-    remove: (path) => remove(locate(path)),
+    remove(path) {
+      const file = locate(path)
+      remove(file)
+      if (!existsSync(dirname(file))) return
+      removeAbandonedWrites(file)
+      syncDirectory(dirname(file))
+    },
     empty(path) {
       const directory = locate(path)
       if (existsSync(directory)) for (const name of readdirSync(directory)) remove(join(directory, name))

@@ -2,18 +2,21 @@
 import {
   closeSync,
   existsSync,
+  fchmodSync,
   fsyncSync,
   linkSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { QuorateError } from '../errors.js'
+import { processStart } from './process-start.js'
 
 export function makeDirectory(path: string): void {
   try {
@@ -37,13 +40,26 @@ function makeWithParents(path: string): void {
   }
 }
 
-/** Replaces a file atomically. `durable` also syncs its contents to disk. */
-export function writeFileAtomically(path: string, text: string | Uint8Array, options: { mode?: number; durable?: boolean } = {}): void {
+export interface WriteOptions {
+  /** Defaults to 0600. */
+  readonly mode?: number
+  /** Applies the mode as it is, whatever the umask. */
+  readonly ignoreUmask?: boolean
+  /** Syncs the contents, the name and any new parent directories to disk, so that the file survives a power failure. */
+  readonly durable?: boolean
+}
+
+/** Replaces a file atomically. */
+export function writeFileAtomically(path: string, text: string | Uint8Array, options: WriteOptions = {}): void {
+  const { mode = 0o600 } = options
+  const changedDirectories = options.durable ? upToExisting(dirname(path)) : []
   makeDirectory(dirname(path))
-  const temporary = `${path}.${process.pid}.new`
+  // The name is hidden, because the kubelet would run any other file in its manifest directory.
+  const temporary = join(dirname(path), `.${basename(path)}.${process.pid}.new`)
   try {
-    const file = openSync(temporary, 'w', options.mode ?? 0o600)
+    const file = openSync(temporary, 'w', mode)
     try {
+      if (options.ignoreUmask) fchmodSync(file, mode)
       // A single write(2) can be partial, for example on a nearly full disk.
       writeFileSync(file, text)
       if (options.durable) fsyncSync(file)
@@ -51,9 +67,23 @@ export function writeFileAtomically(path: string, text: string | Uint8Array, opt
       closeSync(file)
     }
     renameSync(temporary, path)
+    for (const directory of changedDirectories) syncDirectory(directory)
   } catch (error) {
     rmSync(temporary, { force: true })
     throw unwritable(path, error)
+  }
+}
+
+/** Returns a directory and its ancestors, up to the first one that exists. */
+function upToExisting(directory: string): string[] {
+  return existsSync(directory) || dirname(directory) === directory ? [directory] : [directory, ...upToExisting(dirname(directory))]
+}
+
+/** Removes the temporary files of processes that were killed while they wrote `path`. Its directory must exist. */
+export function removeAbandonedWrites(path: string): void {
+  for (const name of readdirSync(dirname(path))) {
+    const [, target, pid] = /^\.(.+)\.(\d+)\.new$/.exec(name) ?? []
+    if (target === basename(path) && processStart(Number(pid)) === undefined) rmSync(join(dirname(path), name), { force: true })
   }
 }
 
@@ -63,6 +93,9 @@ export function syncDirectory(path: string): void {
   const descriptor = openSync(path, 'r')
   try {
     fsyncSync(descriptor)
+  } catch (error) {
+    // Some network and shared-folder file systems cannot sync a directory either.
+    if (!['EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
   } finally {
     closeSync(descriptor)
   }
