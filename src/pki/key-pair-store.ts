@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto'
 import { renameSync, rmSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { writeFileAtomically } from '../base/node/files.js'
+import { syncDirectory, writeFileAtomically } from '../base/node/files.js'
 import type { KeyPair } from './certificates.js'
 import { readTextFile } from '../base/node/text-file.js'
 import { pemBlocks, pemCertificates } from '../base/pem.js'
@@ -26,6 +26,7 @@ export function storePair(certDir: string, name: StoreName, { cert, key }: KeyPa
   rmSync(temporary, { force: true })
   symlinkSync(basename(file), temporary)
   renameSync(temporary, current)
+  syncDirectory(certDir)
 }
 
 /** Returns the current key pair, or undefined if it is missing or unreadable. */

@@ -5,6 +5,7 @@
 import { existsSync, symlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { scaled } from '../../base/timeout-scale.js'
+import { syncDirectory } from '../../base/node/files.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { type Launcher, servicePath, type ServiceSpec } from './machine-service.js'
 
@@ -28,6 +29,7 @@ export function installInitScript(spec: ServiceSpec, files: NodeFiles, text: str
     // A system without these directories has another way to run init scripts.
     const isKnown = files.kind(dirname(link)) === 'directory'
     if (isKnown && !existsSync(files.locate(link))) symlinkSync(`../init.d/${spec.name}`, files.locate(link))
+    if (isKnown) syncDirectory(files.locate(dirname(link)))
   }
 }
 

@@ -2,11 +2,13 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { QuorateError } from '../../base/errors.js'
+import { syncDirectory } from '../../base/node/files.js'
 import { smallEnvironment } from '../../component-base/small-memory.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
 
 const run = promisify(execFile)
+const wantsDirectory = '/etc/systemd/system/multi-user.target.wants'
 
 export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: Launcher): MachineService {
   const { name } = spec
@@ -18,6 +20,8 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
       files.write(unitPath, unitText(spec, launcher), 0o644)
       await systemctl('daemon-reload')
       await systemctl('enable', name)
+      // The link that starts the service at boot must survive a power failure.
+      if (files.exists(wantsDirectory)) syncDirectory(files.locate(wantsDirectory))
       await systemctl('restart', name)
     },
     async stop() {
