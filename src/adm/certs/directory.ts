@@ -9,12 +9,10 @@ import { QuorateError } from '../../base/errors.js'
 import { createCa, createLeaf, createSigningKey, type KeyPair, type KeySource, type LeafOptions } from '../../pki/certificates.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
+import { repairPair, writePair } from './pair-files.js'
 import { type CaSpec, caSpecs, type CertificateOwner, type LeafSpec } from './specs.js'
 
 export type Outcome = 'made' | 'kept'
-
-/** As in kubeadm, certificates are world-readable, and only root can read keys. */
-const certificateMode = 0o644
 
 export class CertificateDirectory {
   readonly #files: NodeFiles
@@ -31,11 +29,13 @@ export class CertificateDirectory {
   }
 
   async ensureCa({ file, commonName }: CaSpec): Promise<Outcome> {
+    repairPair(this.#files, this.path(file))
     const cert = this.#read(`${file}.crt`)
     if (cert === undefined) {
       if (this.#read(`${file}.key`) !== undefined) throw this.#unusable(`${file}.crt`, 'is missing, but its key exists')
-      this.#writePair(
-        file,
+      writePair(
+        this.#files,
+        this.path(file),
         await createCa(commonName, { nowMs: this.#nowMs, days: days(this.#cluster.caCertificateValidityPeriod), keys: this.keys }),
       )
       return 'made'
@@ -45,6 +45,7 @@ export class CertificateDirectory {
   }
 
   async ensureLeaf(spec: LeafSpec, owner: CertificateOwner): Promise<Outcome> {
+    repairPair(this.#files, this.path(spec.file))
     if (this.#read(`${spec.file}.crt`) !== undefined) {
       this.#assertValid(spec, owner)
       return 'kept'
@@ -56,7 +57,7 @@ export class CertificateDirectory {
   /** Generates the certificate, replacing any existing one. `names` overrides the names derived from the owner. */
   async makeLeaf(spec: LeafSpec, owner: CertificateOwner, names: Partial<LeafOptions> = {}): Promise<void> {
     const leaf = { ...spec.leaf(owner), ...names, nowMs: this.#nowMs, days: days(this.#cluster.certificateValidityPeriod), keys: this.keys }
-    this.#writePair(spec.file, await createLeaf(this.authority(spec.authority), leaf))
+    writePair(this.#files, this.path(spec.file), await createLeaf(this.authority(spec.authority), leaf))
   }
 
   async ensureServiceAccountKey(): Promise<Outcome> {
@@ -65,8 +66,9 @@ export class CertificateDirectory {
       return 'kept'
     }
     const { key, publicKey } = await createSigningKey(this.keys)
+    // The private key is written last, because it marks the pair as complete.
+    this.#write('sa.pub', publicKey)
     this.#write('sa.key', key)
-    this.#write('sa.pub', publicKey, 0o600)
     return 'made'
   }
 
@@ -124,18 +126,12 @@ export class CertificateDirectory {
     }
   }
 
-  #writePair(file: string, { cert, key }: KeyPair): void {
-    // The key is written first, because a certificate without a key would look like an external CA.
-    this.#write(`${file}.key`, key)
-    this.#write(`${file}.crt`, cert, certificateMode)
-  }
-
   #read(file: string): string | undefined {
     return this.#files.read(this.path(file))
   }
 
-  #write(file: string, text: string, mode = 0o600): void {
-    this.#files.write(this.path(file), text, mode)
+  #write(file: string, text: string): void {
+    this.#files.write(this.path(file), text)
   }
 
   #unusable(file: string, what: string): QuorateError {
