@@ -17,12 +17,14 @@ const retryMs = 200
 /** Slightly longer than etcd takes to consider a new member healthy. */
 const removalTimeoutMs = 8_000
 
-/** Returns the client URLs of the members, from the annotations of their static pods. */
-export async function memberEndpoints(client: Client): Promise<string[]> {
+/** Returns the client URLs of the members, from the annotations of their static pods. It omits the member on `exceptNode`. */
+export async function memberEndpoints(client: Client, exceptNode?: string): Promise<string[]> {
   const { items } = await client
     .resource<Pod>(resources.pods)
     .list({ namespace: 'kube-system', labelSelector: 'component=etcd,tier=control-plane' })
-  return items.flatMap(({ metadata }) => metadata.annotations?.[clientUrlsAnnotation]?.split(',') ?? [])
+  return items
+    .filter(({ spec }) => exceptNode === undefined || spec?.nodeName !== exceptNode)
+    .flatMap(({ metadata }) => metadata.annotations?.[clientUrlsAnnotation]?.split(',') ?? [])
 }
 
 /** Connects with the health check client certificate, as kubeadm does. */

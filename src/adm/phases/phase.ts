@@ -8,6 +8,8 @@ import { QuorateError } from '../../base/errors.js'
 export interface PhaseContext {
   /** True with --dry-run. The context's files, services and API client then record changes instead of making them. */
   readonly dryRun?: boolean
+  /** True if an earlier run of the same `init` or `join` changed this host and did not finish. */
+  readonly resumes?: boolean
   /** Prints one line of progress, such as "[certs] ...". */
   say(line: string): void
 }

@@ -7,6 +7,8 @@ import { QuorateError } from '../../base/errors.js'
 export interface Check<C> {
   /** kubeadm's ID, such as "IsPrivilegedUser". A function computes an ID that depends on the configuration, such as "Port-6443". */
   readonly id: string | ((context: C) => string)
+  /** True if the check looks for a file, port or address that the command itself goes on to use. */
+  readonly firstRunOnly?: boolean
   /** Returns the problem and its fix, or undefined if the check passes. */
   run(context: C): Finding | undefined | Promise<Finding | undefined>
 }
@@ -21,6 +23,11 @@ export interface Finding {
 
 export const fail = (cause: string, remedy: string): Finding => ({ cause, remedy })
 export const warn = (cause: string, remedy: string): Finding => ({ cause, remedy, warning: true })
+
+/** Returns the checks that apply to a run. One that resumes an unfinished command would otherwise fail on its own work. */
+export function checksFor<C>({ resumes }: { readonly resumes?: boolean }, checks: readonly Check<C>[]): readonly Check<C>[] {
+  return resumes ? checks.filter(({ firstRunOnly }) => !firstRunOnly) : checks
+}
 
 export interface Report {
   readonly warnings: readonly string[]

@@ -10,6 +10,7 @@ export interface FirstPreflight extends ControlPlanePreflight {
 export const firstChecks: readonly Check<FirstPreflight>[] = [
   {
     id: 'VirtualIP',
+    firstRunOnly: true,
     run: async ({ machine, virtualIP }) =>
       virtualIP !== undefined && (await machine.isAddressTaken(virtualIP))
         ? fail(

@@ -155,11 +155,12 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
             'Add memory to this host.',
           ),
   },
-  { id: ({ bindPort }) => `Port-${bindPort}`, run: (context) => portFinding(context, context.bindPort) },
+  { id: ({ bindPort }) => `Port-${bindPort}`, firstRunOnly: true, run: (context) => portFinding(context, context.bindPort) },
   ...[10_257, 10_259].map((number): Check<ControlPlanePreflight> => port(number)),
   ...['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map(
     (name): Check<ControlPlanePreflight> => ({
       id: `FileAvailable--etc-kubernetes-manifests-${name}.yaml`,
+      firstRunOnly: true,
       run: ({ machine }) => {
         const path = `${manifestDirectory}/${name}.yaml`
         return machine.files.exists(path)
@@ -174,11 +175,13 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
   ...[2379, 2380].map(
     (number): Check<ControlPlanePreflight> => ({
       id: `Port-${number}`,
+      firstRunOnly: true,
       run: (context) => (context.cluster.etcd.local ? portFinding(context, number) : undefined),
     }),
   ),
   {
     id: ({ cluster }) => `DirAvailable-${(cluster.etcd.local?.dataDir ?? '').replaceAll('/', '-')}`,
+    firstRunOnly: true,
     run({ cluster, machine }) {
       const dir = cluster.etcd.local?.dataDir
       if (dir === undefined || clusterDataIn(machine.files, dir).length === 0) return undefined
@@ -238,6 +241,7 @@ export const workerChecks: readonly Check<PreflightContext & { readonly caCertPa
 function available<C extends PreflightContext>(pathOf: (context: C) => string): Check<C> {
   return {
     id: (context) => `FileAvailable-${pathOf(context).replaceAll('/', '-')}`,
+    firstRunOnly: true,
     run: (context) =>
       context.machine.files.exists(pathOf(context))
         ? fail(`${pathOf(context)} already exists`, 'This host is already a cluster node. To start over, run "quorate reset".')
@@ -246,7 +250,7 @@ function available<C extends PreflightContext>(pathOf: (context: C) => string): 
 }
 
 function port(number: number): Check<PreflightContext> {
-  return { id: `Port-${number}`, run: (context) => portFinding(context, number) }
+  return { id: `Port-${number}`, firstRunOnly: true, run: (context) => portFinding(context, number) }
 }
 
 function disk<C extends PreflightContext>(usual: string, directoryOf: (context: C) => string | undefined, bytesMin: number): Check<C> {

@@ -17,6 +17,7 @@ import { readPatches } from '../../adm/patches/patches.js'
 import type { InitContext } from '../../adm/phases/init/context.js'
 import { initPhases } from '../../adm/phases/init/init.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
+import { initSetup, runSetup } from '../../adm/phases/setup.js'
 import { kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
@@ -166,7 +167,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const { files, service, report, withUndoAdvice: halfway } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, say })
   const patches = flags.patches ?? init.patches?.directory
   const clock = realClock()
   let client: Client | undefined
@@ -206,11 +207,9 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   for (const warning of findings.warnings) printWarning(warning)
   try {
     if (path === undefined) say(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
-    if (path === undefined) await runPhases(initPhases, context, skipPhases)
+    if (path === undefined) await runSetup(initSetup(context), context, (recorded) => runPhases(initPhases, recorded, skipPhases))
     else await runPhases([findPhase(initPhases, path)], context)
     report()
-  } catch (error) {
-    throw path === undefined ? halfway(error) : error
   } finally {
     await client?.close()
   }

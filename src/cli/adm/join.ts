@@ -24,6 +24,7 @@ import type { JoinContext } from '../../adm/phases/join/context.js'
 import { joinPhases } from '../../adm/phases/join/join.js'
 import { joinedText } from '../../adm/phases/join/joined.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
+import { joinSetup, runSetup } from '../../adm/phases/setup.js'
 import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
@@ -144,7 +145,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
   const say = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || join.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const { files, service, report, withUndoAdvice: halfway } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, say })
   const patches = flags.patches ?? join.patches?.directory
   const clock = realClock()
   const wire = (server: string, caPem: string | undefined, token?: string) =>
@@ -206,12 +207,13 @@ async function run(path: string | undefined, address: string | undefined, flags:
     },
   }
   try {
-    if (path === undefined) await runPhases(joinPhases, context, [...(join.skipPhases ?? []), ...(flags.skipPhases ?? [])])
+    if (path === undefined)
+      await runSetup(joinSetup(context), context, async (recorded) => {
+        await runPhases(joinPhases, recorded, skipped)
+        if (!dryRun) say(joinedText(join, join.controlPlane ? await context.configuration() : undefined))
+      })
     else await runPhases([findPhase(joinPhases, path)], context)
-    if (path === undefined && !dryRun) say(joinedText(join, join.controlPlane ? await context.configuration() : undefined))
     report()
-  } catch (error) {
-    throw path === undefined ? halfway(error) : error
   } finally {
     await Promise.all([client?.close(), admin?.close()])
   }

@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { defaultCriSocket } from '../../adm/config/defaults.js'
 import { loadReset } from '../../adm/config/load.js'
+import { withHostLock } from '../../adm/machine/host-lock.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
 import { resetPhases } from '../../adm/phases/reset/reset.js'
 import { realClock } from '../../base/real-clock.js'
@@ -87,6 +88,8 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
     force,
     confirmed: async () => force || askConfirmation('[reset] Are you sure you want to proceed? [y/N]: '),
   }
-  if (path === undefined) await runPhases(resetPhases, context, [...(given.skipPhases ?? []), ...(flags.skipPhases ?? [])])
-  else await runPhases([findPhase(resetPhases, path)], context)
+  await withHostLock(context, async () => {
+    if (path === undefined) await runPhases(resetPhases, context, [...(given.skipPhases ?? []), ...(flags.skipPhases ?? [])])
+    else await runPhases([findPhase(resetPhases, path)], context)
+  })
 }

@@ -1,5 +1,5 @@
 import { usesBuiltInNetwork } from '../../config/addons.js'
-import { runChecks } from '../../preflight/check.js'
+import { checksFor, runChecks } from '../../preflight/check.js'
 import { firstChecks } from '../../preflight/first-checks.js'
 import { controlPlaneChecks, familiesOf, networkChecks, nodeChecks } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
@@ -23,7 +23,8 @@ export const preflightPhase: Phase<InitContext> = {
       families: familiesOf([cluster.networking.serviceSubnet, cluster.networking.podSubnet, init.localAPIEndpoint.advertiseAddress]),
     }
     const ignored = [...ignoredErrors, ...(init.nodeRegistration.ignorePreflightErrors ?? [])]
-    const { warnings } = await runChecks([...nodeChecks, ...networkChecks, ...controlPlaneChecks, ...firstChecks], context, ignored)
+    const checks = checksFor(initContext, [...nodeChecks, ...networkChecks, ...controlPlaneChecks, ...firstChecks])
+    const { warnings } = await runChecks(checks, context, ignored)
     for (const warning of warnings) say(`\t${warning}`)
   },
 }

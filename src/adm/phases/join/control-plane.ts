@@ -7,7 +7,7 @@ import { controlPlaneWarnings } from '../../config/review/stored.js'
 import { addMember, connectMembers, memberEndpoints, promoteMember } from '../../etcd/membership.js'
 import { memberPod, peerUrlOf, writePod } from '../../manifests/manifests.js'
 import { assertShared, kubeadmCertsName, writeShared } from '../../objects/kubeadm-certs.js'
-import { runChecks } from '../../preflight/check.js'
+import { checksFor, runChecks } from '../../preflight/check.js'
 import { controlPlaneChecks, evenMembersText } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
 import { certsPhase } from '../init/certs.js'
@@ -38,7 +38,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     // With a certificate key, the download-certs phase fetches the certificates of an external etcd later.
     const isApplicable = ({ id }: { id: unknown }) => id !== 'ExternalEtcdClientCertificates' || !join.controlPlane?.certificateKey
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
-    const { warnings } = await runChecks(controlPlaneChecks.filter(isApplicable), checked, ignored)
+    const { warnings } = await runChecks(checksFor(context, controlPlaneChecks).filter(isApplicable), checked, ignored)
     for (const warning of warnings) say(`\t${warning}`)
     if (!cluster.controlPlaneEndpoint)
       throw new QuorateError(
@@ -100,7 +100,8 @@ export const etcdJoinPhase: Phase<JoinContext> = {
     const cluster = await context.configuration()
     if (cluster.etcd.external) return say('[etcd] Skipping phase because the cluster uses external etcd')
     const init = await asInit(context)
-    const endpoints = await memberEndpoints(await context.admin())
+    // An earlier run may have started this node's member as a learner, which rejects membership requests.
+    const endpoints = await memberEndpoints(await context.admin(), join.nodeRegistration.name)
     const members = connectMembers(endpoints, files, cluster.certificatesDir, clock)
     try {
       const peerUrl = peerUrlOf(init.init.localAPIEndpoint)

@@ -15,7 +15,7 @@ import { loadBalancerPod } from '../../endpoint/manifests.js'
 import { bootstrapKubeconfigText } from '../../kubeconfigs/bootstrap-kubeconfig.js'
 import { kubeletConfigurationText } from '../../kubelet/config.js'
 import { hasBuiltInNetwork } from '../../objects/network-backend.js'
-import { runChecks } from '../../preflight/check.js'
+import { checksFor, runChecks } from '../../preflight/check.js'
 import type { PreflightContext } from '../../preflight/context.js'
 import { familiesOf, joinChecks, networkChecks, nodeChecks, workerChecks } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
@@ -27,8 +27,10 @@ import {
   kubeletKubeconfigPath,
 } from '../../service/kubelet-service.js'
 import { writePod } from '../../manifests/manifests.js'
+import { caCertHash } from '../../tokens/join-command.js'
 import { kubeletFlags, withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
+import { startOver } from '../setup.js'
 import type { JoinContext } from './context.js'
 
 const pollMs = 200
@@ -44,12 +46,14 @@ export const joinPreflightPhase: Phase<JoinContext> = {
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
     const [, host] = /^\[?(.*?)\]?:\d+$/.exec(join.discovery.bootstrapToken?.apiServerEndpoint ?? '') ?? []
     const checked = { machine: thisMachine(files), node: join.nodeRegistration, caCertPath: join.caCertPath, families: familiesOf([host]) }
-    const { warnings } = await runChecks([...nodeChecks, ...joinChecks, ...(join.controlPlane ? [] : workerChecks)], checked, ignored)
+    const checks = checksFor(context, [...nodeChecks, ...joinChecks, ...(join.controlPlane ? [] : workerChecks)])
+    const { warnings } = await runChecks(checks, checked, ignored)
     for (const warning of warnings) say(`\t${warning}`)
     const { server, skewMs = 0 } = await cluster()
     say(`[preflight] Discovered the cluster at ${server}`)
     if (Math.abs(skewMs) > skewWarningMs) say(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
-    // This check must run before any file is written.
+    // These checks must run before any file is written.
+    if (context.resumes) await assertSameCluster(context)
     await assertNameFree(context)
     await checkPodNetwork(context, checked)
   },
@@ -102,8 +106,19 @@ async function prepareLoadBalancer({ say, files, join, requestCertificate }: Joi
   await requestCertificate(loadBalancerUrl)
 }
 
+async function assertSameCluster({ files, join, cluster }: JoinContext): Promise<void> {
+  const earlier = files.read(join.caCertPath)
+  const { server, caPem } = await cluster()
+  if (earlier === undefined || caCertHash(earlier) === caCertHash(caPem)) return
+  throw new QuorateError('SetupUnfinished', `this host has an unfinished "quorate join" to a different cluster than the one at ${server}`, {
+    remedy: `To finish it, run the join command of the original cluster. ${startOver}`,
+  })
+}
+
 /** Two kubelets with the same name would overwrite each other's Node. */
-async function assertNameFree({ join, client }: JoinContext): Promise<void> {
+async function assertNameFree({ join, client, files, resumes }: JoinContext): Promise<void> {
+  // The kubelet that the earlier run started has its credentials, so the Node is this host's.
+  if (resumes && files.exists(kubeletKubeconfigPath)) return
   const { name } = join.nodeRegistration
   const node = await ignoreNotFound((await client()).resource<Node>(resources.nodes).get('', name))
   if (isReady(node))
