@@ -10,6 +10,7 @@ import { stateDirectory } from '../../endpoint/manifests.js'
 import { manifestDirectory } from '../../manifests/manifests.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import type { NodeFiles } from '../../machine/node-files.js'
+import { unfinishedSetupPath, unfinishedUpgradePath } from '../../machine/unfinished.js'
 import type { Clock } from '../../../base/clock.js'
 import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
@@ -116,6 +117,8 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     async run(context) {
       const { say, files, service, reset } = context
       const dataDir = etcdDataDir(files)
+      // These go first, so that no command resumes on a host that is partly reset.
+      for (const path of [unfinishedSetupPath, unfinishedUpgradePath]) files.remove(path)
       say('[reset] Stopping the kubelet service')
       await service.remove()
       await removeEtcdService(context)
