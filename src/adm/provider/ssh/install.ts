@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
+import { unfinishedSetupPath } from '../../machine/unfinished.js'
 import type { HostsFile } from './hosts-file.js'
 import type { Remote, RemoteResult } from './remote.js'
 
@@ -27,8 +28,8 @@ interface State {
 }
 
 const probe = `quorate version -o json 2>/dev/null || echo none
-test -e /etc/kubernetes/kubelet.conf && echo node || echo none
-test -e /etc/kubernetes/admin.conf && echo control-plane || echo none`
+test -e /etc/kubernetes/kubelet.conf && test ! -e ${unfinishedSetupPath} && echo node || echo none
+test -e /etc/kubernetes/admin.conf && test ! -e ${unfinishedSetupPath} && echo control-plane || echo none`
 /** Only root can enter the new directory, so no other user can replace the tarball before npm reads it. */
 const upload = 'dir=$(mktemp -d) && { cat > "$dir/quorate.tgz" && echo "$dir/quorate.tgz" || { rm -rf "$dir"; exit 1; }; }'
 const removeUpload = 'rm -f "$1" && rmdir "$(dirname "$1")"'
