@@ -8,6 +8,7 @@ import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
+import { withHostLock } from '../../adm/machine/host-lock.js'
 import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
@@ -15,6 +16,7 @@ import { readPatches } from '../../adm/patches/patches.js'
 import { findPhase, type Phase, runPhases } from '../../adm/phases/phase.js'
 import type { UpgradeContext } from '../../adm/phases/upgrade/context.js'
 import { manifestChanges } from '../../adm/phases/upgrade/control-plane.js'
+import { recoverNode, type UpgradedNode } from '../../adm/phases/upgrade/recovery.js'
 import { upgradeApplyPhases, upgradeNodePhases } from '../../adm/phases/upgrade/upgrade.js'
 import { kubeletService } from '../../adm/service/choose.js'
 import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/configuration.js'
@@ -45,7 +47,7 @@ export function addUpgrade(program: Command): void {
   const diff = onCluster(
     upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'),
   ).action((flags: UpgradeFlags) =>
-    withContext(flags, async (context) => {
+    withContext({ ...flags, dryRun: true }, async (context) => {
       for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
     }),
   )
@@ -132,7 +134,7 @@ function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): Upgrade
 }
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
-  await withContext(flags, async (context) => {
+  const work = async (context: UpgradeContext): Promise<void> => {
     for (const warning of await upgradeWarnings(context)) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
@@ -142,7 +144,8 @@ async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags
     const skipped = new Set(flags.skipPhases)
     for (const { name, description, when } of phases)
       if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
-  })
+  }
+  await withHostLock({ files: nodeFiles(), clock: realClock(), dryRun: flags.dryRun, say: console.log }, () => withContext(flags, work))
 }
 
 async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) => Promise<void>): Promise<void> {
@@ -152,35 +155,39 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
   const isControlPlane = endpoint !== undefined
   const client: Client = clusterClient(files, [flags.kubeconfig ?? kubeconfigPath(isControlPlane ? 'admin' : 'kubelet')])
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
+  const node: UpgradedNode = {
+    files,
+    clock,
+    launcher,
+    init: defaultInit({ nodeRegistration: { name, criSocket }, localAPIEndpoint: endpoint, timeouts: flags.timeouts }, machineFacts()),
+    service: kubeletService(files, launcher),
+    client: async () => client,
+    say: (line) => console.log(line),
+  }
   try {
+    if (!flags.dryRun) await recoverNode(node)
     const [configuration, ownEndpoint, plan] = await Promise.all([
       readClusterConfiguration(client),
       isControlPlane ? readEndpointConfiguration(client) : {},
       isControlPlane ? planUpgrade(client, gitVersion) : planWorkerUpgrade(client, { targetText: gitVersion, name }),
     ])
     await work({
+      ...node,
       plan,
       isControlPlane,
-      launcher,
-      files,
-      clock,
       nowMs: clock.now(),
       hostname: hostname(),
       etcdVersion: machineEtcd,
-      init: defaultInit({ nodeRegistration: { name, criSocket }, localAPIEndpoint: endpoint, timeouts: flags.timeouts }, machineFacts()),
       cluster: { ...configuration, kubernetesVersion },
       endpoint: ownEndpoint,
       ...(flags.patches ? { patches: readPatches(files, resolve(flags.patches)) } : {}),
-      service: kubeletService(files, launcher),
       ignoredErrors: flags.ignorePreflightErrors ?? [],
       uploadCerts: false,
       renewsCertificates: flags.certificateRenewal !== false,
       changesEtcd: flags.etcdUpgrade !== false,
       force: flags.force === true,
-      client: async () => client,
       confirmed: async () =>
         flags.yes === true || flags.force === true || askConfirmation('[upgrade] Are you sure you want to proceed? [y/N]: '),
-      say: (line) => console.log(line),
     })
   } finally {
     await client.close()

@@ -12,6 +12,7 @@ import { controlPlanePhase } from '../init/control-plane.js'
 import { runPhases } from '../phase.js'
 import type { UpgradeContext } from './context.js'
 import { upgradeControlPlanePhase } from './control-plane.js'
+import { interruptedRollback, recoverNode } from './recovery.js'
 
 const text = `
 apiVersion: kubeadm.k8s.io/v1beta4
@@ -64,6 +65,36 @@ function context(files: NodeFiles, clock: VirtualClock, started: string[]): Upgr
   }
 }
 
+async function withTimePassing(clock: VirtualClock, work: Promise<void>): Promise<void> {
+  let ended = false
+  void work.finally(() => (ended = true)).catch(() => undefined)
+  while (!ended) {
+    await new Promise((resolve) => setImmediate(resolve))
+    await clock.advance(100)
+  }
+  return work
+}
+
+it.each([
+  ['the recovery', recoverNode],
+  ['the repeated phase', (made: UpgradeContext) => runPhases([upgradeControlPlanePhase], made)],
+])('after an interruption, %s starts the kubelet and can restore the original manifests', async (_, resume) => {
+  const files = nodeFiles(root)
+  const started: string[] = []
+  const clock = new VirtualClock()
+  const made = context(files, clock, started)
+  await runPhases([certsPhase, controlPlanePhase], made)
+  files.write(manifest, '# original')
+  // The first run never gets past starting the kubelet.
+  await new Promise<void>((reached, failed) => {
+    const service = { ...made.service, start: () => new Promise<void>(() => reached()) }
+    runPhases([upgradeControlPlanePhase], { ...made, service }).catch(failed)
+  })
+  await expect(withTimePassing(clock, resume(made))).rejects.toMatchObject({ code: 'UpgradeFailed' })
+  expect(started).toEqual([expect.stringContaining('kube-apiserver'), '# original'])
+  expect(interruptedRollback(files)).toBeUndefined()
+})
+
 it('a control plane that does not become healthy is rolled back and restarted', async () => {
   const files = nodeFiles(root)
   const started: string[] = []
@@ -72,13 +103,7 @@ it('a control plane that does not become healthy is rolled back and restarted', 
   await runPhases([certsPhase, controlPlanePhase], made)
   const old = `${files.read(manifest) ?? ''}# of the version before\n`
   files.write(manifest, old)
-  const upgrade = runPhases([upgradeControlPlanePhase], made)
-  let ended = false
-  void upgrade.finally(() => (ended = true)).catch(() => undefined)
-  while (!ended) {
-    await new Promise((resolve) => setImmediate(resolve))
-    await clock.advance(100)
-  }
+  const upgrade = withTimePassing(clock, runPhases([upgradeControlPlanePhase], made))
   await expect(upgrade).rejects.toThrow(/failed and was rolled back: kube-apiserver did not become healthy/)
   expect(started).toHaveLength(2)
   expect(started[0]).not.toContain('of the version before')

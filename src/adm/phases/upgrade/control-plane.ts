@@ -14,13 +14,13 @@ import { moveLeader, saveSnapshot } from '../../etcd/operations.js'
 import { surveyMembers } from '../../etcd/survey.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import { manifestDirectory, writePod } from '../../manifests/manifests.js'
-import { kubeletService } from '../../service/choose.js'
 import { failureOutput, withComponents } from '../../service/components.js'
 import { type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
 import { ownerOf, patched } from '../init/context.js'
 import { endpointPhase } from '../init/endpoint.js'
 import { type Phase, runPhases } from '../phase.js'
 import type { UpgradeContext } from './context.js'
+import { beginRestart, endRestart, interruptedRollback, rollBack } from './recovery.js'
 import { restartImpactOf } from './restart-impact.js'
 
 const pollMs = 200
@@ -37,8 +37,13 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     for (const { path, before } of changes) files.write(join(directory, path.slice(manifestDirectory.length)), before)
     say(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
     await transferLeadership(context, changes, directory)
+    const rollback = interruptedRollback(files) ?? {
+      manifests: Object.fromEntries(changes.map(({ path, before }) => [path, before])),
+      launcher: await context.service.launched(),
+      certificatesDir: context.cluster.certificatesDir,
+    }
+    beginRestart(files, rollback)
     if (context.renewsCertificates) await renewAll(context)
-    const before = await context.service.launched()
     say(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
     try {
       // Every component restarts, also if its manifest stays the same, and no old process can answer the health checks below.
@@ -48,12 +53,9 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
       await context.service.start()
       for (const { pod } of changes) await waitForPod(context, pod)
     } catch (error) {
-      await rollBack(context, changes, before)
-      throw new QuorateError('UpgradeFailed', `the upgrade of this node failed and was rolled back: ${messageOf(error)}`, {
-        remedy: `Check the output of "${context.service.logs}" and the logs in /var/log/pods. Fix the cause, then run the command again.`,
-        cause: error,
-      })
+      throw await rollBack(context, rollback, error)
     }
+    endRestart(files)
   },
 }
 
@@ -124,18 +126,4 @@ async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadat
   throw new QuorateError('ComponentDown', `${name} did not become healthy within ${scaledDuration(timeout)}: ${last}`, {
     remedy: slowMachineHint,
   })
-}
-
-async function rollBack(
-  { say, files, clock, launcher, service }: UpgradeContext,
-  changes: readonly ManifestChange[],
-  before: UpgradeContext['launcher'] | undefined,
-): Promise<void> {
-  say('[upgrade/staticpods] A component failed to start. Restoring the previous manifests')
-  for (const { path, before: text } of changes) files.write(path, text)
-  if (before && before.entry !== launcher.entry) return withComponents(kubeletService(files, before), files, clock).start()
-  say(
-    '[upgrade/staticpods] Cannot switch back to the previous version of Quorate because this installation replaced it. If the control plane stays down, reinstall the previous version',
-  )
-  await withComponents(service, files, clock).start()
 }

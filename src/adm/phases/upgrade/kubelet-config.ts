@@ -12,32 +12,38 @@ import { patched } from '../init/context.js'
 import { withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import type { UpgradeContext } from './context.js'
+import { beginRestart, endRestart } from './recovery.js'
 
 export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
   name: 'kubelet-config',
   description: 'Upgrade the kubelet configuration for this node',
   async run(context) {
-    const { say, files, clock, init, service, client, isControlPlane } = context
+    const { say, files, init, service, client, isControlPlane } = context
     const { data } = await (await client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
     const own = withHostSettings(configuration, { files, node: init.nodeRegistration })
     const text = kubeletConfigurationText(patched(context, 'kubeletconfiguration', own))
     const isNew = files.read(kubeletConfigPath) !== text
+    // On a control plane node, the control-plane phase has already restarted the kubelet with the new version.
+    if (isControlPlane && !isNew) return endRestart(files)
+    beginRestart(files)
     if (isNew) {
       say(`[upgrade/kubelet-config] Writing kubelet configuration to file "${kubeletConfigPath}"`)
       files.write(kubeletConfigPath, text)
     }
-    // On a control plane node, the control-plane phase has already restarted the kubelet with the new version.
-    if (isControlPlane && !isNew) return
     say('[upgrade/kubelet-config] Restarting the kubelet')
-    if (isControlPlane) return service.start()
-    await withComponents(service, files, clock).stop()
-    try {
-      upgradeLoadBalancer(files)
-    } finally {
-      await service.start()
-    }
+    await (isControlPlane ? service.start() : restartWorker(context))
+    endRestart(files)
   },
+}
+
+async function restartWorker({ service, files, clock }: UpgradeContext): Promise<void> {
+  await withComponents(service, files, clock).stop()
+  try {
+    upgradeLoadBalancer(files)
+  } finally {
+    await service.start()
+  }
 }
 
 /** Rewrites the manifest of a worker's load balancer, if it has one, with the settings that `join` chose. */
