@@ -5,6 +5,7 @@ import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import { pollUntil, retry } from '../../base/poll.js'
 import { scaled, slowMachineHint } from '../../base/timeout-scale.js'
+import { syncDirectory } from '../../base/node/files.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { MachineService } from '../service/machine-service.js'
 import { memberManifestPath, memberServicePath, type OwnMember, withMemberFlags } from './own-member.js'
@@ -87,6 +88,7 @@ export function setDataAside({ member, files, clock }: MemberMachine): { path: s
   // The data stays inside the data directory, which may be a separate file system.
   const path = `${data}-until-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
   renameSync(data, path)
+  syncDirectory(dir)
   return { path, undo: () => renameSync(path, data) }
 }
 

@@ -30,12 +30,14 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     rmSync(dir, { recursive: true })
   })
 
-  it("requires force while the cluster has quorum, and leaves one member with the snapshot's data", { timeout: 60_000 }, async () => {
+  it("requires force while the cluster has quorum, resumes, and leaves one member with the snapshot's data", {
+    timeout: 60_000,
+  }, async () => {
     const survey: SurveyOptions = { access: { endpoints: cluster.endpoints }, clock, timeoutMs: 1_000 }
     const healthy = async () => clusterStateOf(await surveyMembers(survey)).quorum.healthy
     await vi.waitFor(async () => expect(await healthy()).toBe(3), { timeout: 20_000 })
-    const put = async (key: string) => {
-      const store = openEtcdStore({ endpoints: cluster.endpoints, clock, logger: silentLogger })
+    const put = async (key: string, endpoints = cluster.endpoints) => {
+      const store = openEtcdStore({ endpoints, clock, logger: silentLogger })
       await store.commit({ key, expect: 'absent', value: new Uint8Array([1]) })
       await store.close()
     }
@@ -47,11 +49,18 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     await vi.waitFor(async () => expect(await healthy()).toBe(2), { timeout: 20_000 })
     const machine = machineOf(survey, (await findMembers(survey))[0]?.peerUrls[0] ?? '')
     await expect(restoreCluster(machine, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
+    // The first run never gets past its last step.
+    await new Promise<void>((reached, failed) => {
+      restoreCluster(machine, { file, force: true, checkDigest: true }, () => new Promise(() => reached())).catch(failed)
+    })
+    await put('/r/meanwhile', cluster.endpoints.slice(0, 1))
+    await machine.service.stop()
     await restoreCluster(machine, { file, force: true, checkDigest: true })
+    await expect(restoreCluster(machine, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
     const state = clusterStateOf(await surveyMembers(machine.survey))
     expect(state).toMatchObject({ leader: 'm0', quorum: { voters: 1, healthy: 1 } })
     const store = openEtcdStore({ endpoints: cluster.endpoints.slice(0, 1), clock, logger: silentLogger })
-    expect((await store.range('/r/')).entries.map(({ key }) => key)).toEqual(['/r/before'])
+    expect((await store.range('/r/')).entries.map(({ key }) => key)).toEqual(['/r/before', '/r/meanwhile'])
     await store.close()
   })
 

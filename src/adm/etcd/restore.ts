@@ -2,12 +2,14 @@
  * Restores a snapshot on one member's host, as a single-member cluster that serves immediately. The other members then join as new ones
  * (`rejoin`). Hosts therefore never need to agree on a snapshot, and an old member that returns is rejected.
  */
-import { execFile } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
-import { renameSync, rmSync } from 'node:fs'
+import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createReadStream, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { QuorateError } from '../../base/errors.js'
+import { text } from 'node:stream/consumers'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { spawnBound } from '../../base/node/bound-child.js'
+import { syncDirectory } from '../../base/node/files.js'
 import { lastLine, restoreTool } from '../../storage/etcd/snapshot/restore-tool.js'
 import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
@@ -17,7 +19,8 @@ import { retryUntilTimeout } from './membership.js'
 import { changeMembers } from './operations.js'
 import { surveyMembers } from './survey.js'
 
-const run = promisify(execFile)
+/** Holds the snapshot's digest until the restore ends. It is among the restored data, so one rename puts both in place. */
+const unfinishedFile = 'member/quorate-unfinished-restore'
 /** After the leader is removed, the next request can still go to it and hang until its own timeout. This leaves time to repeat it. */
 const removalTimeoutMs = 30_000
 
@@ -29,14 +32,62 @@ export interface RestoreOptions {
   readonly checkDigest: boolean
 }
 
-/** Throws before changing anything if the file is not a snapshot, or if the cluster has quorum and `force` is not set. */
-export async function restoreCluster(machine: MemberMachine, options: RestoreOptions): Promise<SnapshotInfo> {
+/**
+ * Throws before changing anything if the file is not a snapshot, or if the cluster has quorum and `force` is not set. `afterStart` is the
+ * last step of the restore. If an interrupted run has already replaced the data, this one keeps that data, which may have new writes.
+ */
+export async function restoreCluster(
+  machine: MemberMachine,
+  options: RestoreOptions,
+  afterStart?: () => Promise<void>,
+): Promise<SnapshotInfo> {
   const { say, files, member } = machine
   const info = readSnapshot(options.file, options)
   assertSnapshotOf('etcd', info, options.file)
-  const tool = restoreTool()
-  const state = await runningCluster(machine)
-  if (state && state.quorum.margin >= 0 && !options.force)
+  const { dataDir } = memberSettings(member)
+  const staging = join(dataDir, 'quorate-restoring')
+  const digest = await digestOf(options.file)
+  files.remove(staging)
+  if (files.read(join(dataDir, unfinishedFile)) === digest)
+    say(
+      '[restore] Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force',
+    )
+  else
+    try {
+      await checkQuorum(machine, options, info)
+      say(`[restore] Restoring revision ${info.revision} to ${dataDir}`)
+      await unpack(machine, options, staging)
+      files.write(join(staging, unfinishedFile), digest)
+      // Unpacking takes time, in which the cluster can regain quorum.
+      const running = await checkQuorum(machine, options, info)
+      // Otherwise, the other members would keep running as a separate cluster.
+      if (running) await removeOthers(machine, running)
+      await replaceData(machine, staging)
+    } finally {
+      files.remove(staging)
+    }
+  try {
+    say('[restore] Starting the etcd member')
+    await startMember(machine)
+    await afterStart?.()
+  } finally {
+    // After a reported failure, the next run starts from the snapshot again.
+    files.remove(join(dataDir, unfinishedFile))
+  }
+  return info
+}
+
+async function digestOf(file: string): Promise<string> {
+  const hash = createHash('sha256')
+  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer)
+  return hash.digest('hex')
+}
+
+/** Returns the state of a cluster that has quorum, or throws if `force` is not set. Returns undefined if there is no quorum. */
+async function checkQuorum({ survey }: MemberMachine, options: RestoreOptions, info: SnapshotInfo): Promise<EtcdClusterState | undefined> {
+  const state = await surveyMembers(survey).then(clusterStateOf, () => undefined)
+  if (!state || state.quorum.margin < 0) return undefined
+  if (!options.force)
     throw new QuorateError(
       'ClusterAlive',
       `etcd still has quorum, and restoring the snapshot would discard all writes after revision ${info.revision}`,
@@ -44,43 +95,44 @@ export async function restoreCluster(machine: MemberMachine, options: RestoreOpt
         remedy: 'To restore the snapshot anyway, pass --force.',
       },
     )
-  // Otherwise, the other members would keep running as a separate cluster.
-  if (state && state.quorum.margin >= 0) await removeOthers(machine, state)
-  say('[restore] Stopping the etcd member and any control plane components on this host')
-  await stopMember(machine)
-  const { name, peerUrl, dataDir } = memberSettings(member)
-  const aside = setDataAside(machine)
-  const restored = join(files.locate(dataDir), `restored-${process.pid}`)
-  try {
-    say(`[restore] Restoring revision ${info.revision} to ${dataDir}`)
-    const cluster = [`--name=${name}`, `--initial-cluster=${name}=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`]
-    // A unique token makes the restored cluster reject members of the old one.
-    const token = `--initial-cluster-token=restored-${randomBytes(8).toString('hex')}`
-    const unchecked = options.checkDigest ? [] : ['--skip-hash-check=true']
-    const args = ['snapshot', 'restore', options.file, ...cluster, token, `--data-dir=${restored}`, ...unchecked, ...tool.flags]
-    await run(tool.program, args, { env: { ...process.env, ETCDCTL_API: '3' } })
-    renameSync(join(restored, 'member'), join(files.locate(dataDir), 'member'))
-  } catch (error) {
-    aside.undo()
-    await machine.service.start()
-    throw new QuorateError(
-      'RestoreFailed',
-      `"${tool.program} snapshot restore" failed, so the previous data was put back: ${lastLine(error)}`,
-      {
-        cause: error,
-      },
-    )
-  } finally {
-    rmSync(restored, { recursive: true, force: true })
-  }
-  if (aside.path) say(`[restore] Moved the previous etcd data to ${aside.path}`)
-  say('[restore] Starting the etcd member')
-  await startMember(machine)
-  return info
+  return state
 }
 
-async function runningCluster({ survey }: MemberMachine): Promise<EtcdClusterState | undefined> {
-  return surveyMembers(survey).then(clusterStateOf, () => undefined)
+/** Creates a data directory from the snapshot. */
+async function unpack({ member, files }: MemberMachine, { file, checkDigest }: RestoreOptions, staging: string): Promise<void> {
+  const tool = restoreTool()
+  const { name, peerUrl } = memberSettings(member)
+  const cluster = [`--name=${name}`, `--initial-cluster=${name}=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`]
+  // A unique token makes the restored cluster reject members of the old one.
+  const token = `--initial-cluster-token=restored-${randomBytes(8).toString('hex')}`
+  const unchecked = checkDigest ? [] : ['--skip-hash-check=true']
+  const args = ['snapshot', 'restore', file, ...cluster, token, `--data-dir=${files.locate(staging)}`, ...unchecked, ...tool.flags]
+  // If it outlived a killed command, it would write into the next run's directory.
+  const child = spawnBound(tool.program, args, { env: { ...process.env, ETCDCTL_API: '3' } })
+  child.stdout.resume()
+  const [stderr, [code, signal]] = await Promise.all([text(child.stderr), once(child, 'exit')])
+  if (code === 0) return
+  const reason = lastLine({ stderr, message: `it exited with ${code ?? signal}` })
+  throw new QuorateError('RestoreFailed', `"${tool.program} snapshot restore" failed, and the etcd data was not changed: ${reason}`)
+}
+
+async function replaceData(machine: MemberMachine, staging: string): Promise<void> {
+  const { say, files, member, service } = machine
+  const dataDir = files.locate(memberSettings(member).dataDir)
+  say('[restore] Stopping the etcd member and any control plane components on this host')
+  await stopMember(machine)
+  const aside = setDataAside(machine)
+  try {
+    renameSync(join(files.locate(staging), 'member'), join(dataDir, 'member'))
+  } catch (error) {
+    aside.undo()
+    await service.start()
+    throw new QuorateError('RestoreFailed', `cannot move the restored data, so the previous data was put back: ${messageOf(error)}`, {
+      cause: error,
+    })
+  }
+  syncDirectory(dataDir)
+  if (aside.path) say(`[restore] Moved the previous etcd data to ${aside.path}`)
 }
 
 /** Removes unhealthy members first, because etcd rejects a change that would leave them in the majority. */

@@ -12,6 +12,7 @@ import { restoreCluster } from '../../adm/etcd/restore.js'
 import { findMembers } from '../../adm/etcd/survey.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
+import { withHostLock } from '../../adm/machine/host-lock.js'
 import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { waitForApi } from '../../adm/machine/wait-for-api.js'
@@ -72,8 +73,7 @@ async function runRestore(file: string, flags: { force?: true; skipHashCheck?: t
   if (flags.dataDir !== undefined) return restoreDataDirectory(flags.dataDir, options)
   const machine = thisMember({})
   const { name, clientUrl } = memberSettings(machine.member)
-  const { members, revision } = await restoreCluster(machine, options)
-  await waitForControlPlane(machine)
+  const { members, revision } = await withHostLock(machine, () => restoreCluster(machine, options, () => waitForControlPlane(machine)))
   const others = members.filter((each) => each.name !== name).map((each) => each.name)
   console.log(`\nRestored the cluster to revision ${revision}. ${name} is now the only etcd member.`)
   if (others.length > 0)
@@ -90,8 +90,10 @@ To replace a host that is lost, remove its member, upload the certificates to ge
 
 async function runRejoin(flags: EtcdAccessFlags): Promise<void> {
   const machine = thisMember({ ...flags, endpoints: flags.endpoints ?? (await knownEndpoints()) })
-  await rejoinCluster(machine, stepTimeout)
-  await waitForControlPlane(machine)
+  await withHostLock(machine, async () => {
+    await rejoinCluster(machine, stepTimeout)
+    await waitForControlPlane(machine)
+  })
 }
 
 /** Collects the members' client URLs from this host's member and from the Kubernetes API, which another host may still serve. */
