@@ -7,7 +7,7 @@ import { QuorateError } from '../../base/errors.js'
 export interface Check<C> {
   /** kubeadm's ID, such as "IsPrivilegedUser". A function computes an ID that depends on the configuration, such as "Port-6443". */
   readonly id: string | ((context: C) => string)
-  /** True if the check looks for a file, port or address that the command itself goes on to use. */
+  /** True if the check looks for a file, port or address that the command itself uses later. */
   readonly firstRunOnly?: boolean
   /** Returns the problem and its fix, or undefined if the check passes. */
   run(context: C): Finding | undefined | Promise<Finding | undefined>
