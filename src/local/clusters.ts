@@ -2,7 +2,9 @@
 import type { LocalCluster } from './cluster.js'
 import type { ProviderOptions } from './config/options.js'
 import { clusterUnknown, type LocalContext, saveTimeoutScale } from './context.js'
+import { type LocalContext, clusterUnknown, withClusterLock } from './context.js'
 import { checkClusterName } from './home/cluster-state.js'
+import { removeDiscarded } from './home/discard.js'
 import { clusterPaths } from './home/paths.js'
 import { hostsProvider } from './providers/hosts/provider.js'
 import { processesProvider } from './providers/processes/provider.js'
@@ -37,8 +39,10 @@ export function upCluster(context: LocalContext, options: ProviderOptions): Prom
     .finally(() => saveTimeoutScale(context, options.name))
 }
 
-/** Returns false if the cluster does not exist. Even then a provider takes the lock, because `up` may be creating the cluster. */
+/** Returns false if the cluster does not exist. The provider is chosen under the lock, because `up` may be creating the cluster. */
 export function removeCluster(context: LocalContext, name: string): Promise<boolean> {
-  checkClusterName(name)
-  return (providerOf(context, name) ?? processesProvider).delete(context, name)
+  return withClusterLock(context, name, () => {
+    removeDiscarded(context.home)
+    return (providerOf(context, name) ?? processesProvider).delete(context, name)
+  })
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { readIfPresent } from '../../base/node/files.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { writeContext } from '../../local/api/user-kubeconfig.js'
+import { writeContextWithLock } from '../../local/api/user-kubeconfig.js'
 import { openCluster } from '../../local/clusters.js'
 import { addKubeconfigUser } from '../adm/kubeconfig-user.js'
 import { clusterArgument, clusterOf } from './cluster-option.js'
@@ -19,7 +19,7 @@ export function addKubeconfig(program: Command): void {
       const name = clusterOf(context, given)
       const cluster = await openCluster(context, name).files()
       if (merge || kubeconfig !== undefined)
-        console.log(`Merged the kubeconfig into ${(await writeContext(context, cluster, kubeconfig)).entriesFile}.`)
+        console.log(`Merged the kubeconfig into ${(await writeContextWithLock(context, cluster, kubeconfig)).entriesFile}.`)
       else process.stdout.write(readIfPresent(cluster.paths.kubeconfig) ?? '')
     })
   addKubeconfigUser(command)

@@ -5,8 +5,8 @@ import { entryNamed, kubeconfigData } from '../../client/kubeconfig/config.js'
 import { loadKubeconfig } from '../../client/kubeconfig/files.js'
 import type { Kubeconfig } from '../../pki/kubeconfig.js'
 import { kindContextName, kindEntriesOwner, withKindEntries } from '../config/kind/context-entries.js'
-import type { LocalContext } from '../context.js'
-import { type CommonState, writeState, contextName } from '../home/cluster-state.js'
+import { clusterUnknown, type LocalContext, withClusterLock } from '../context.js'
+import { type CommonState, writeState, contextName, parseState } from '../home/cluster-state.js'
 import type { ClusterPaths } from '../home/paths.js'
 import { fileForContext, kubeconfigFiles, mergeKubeconfig, removeContext, selectContext } from './kubeconfig-merge.js'
 
@@ -60,12 +60,28 @@ export async function writeContext(
   const entriesFile = resolve(userKubeconfigs(context, given).find((each) => defines(each, own['current-context'])) ?? file)
   const hasCopies = asKind || kindEntriesOwner(entriesFile, state.name) === 'quorate'
   const added = { ...(hasCopies ? withKindEntries(own, state.name) : own), 'current-context': name }
-  if (entriesFile !== file) await mergeKubeconfig(entriesFile, { ...added, 'current-context': '' }, context.clock)
-  const before = await (entriesFile === file ? mergeKubeconfig(file, added, context.clock) : selectContext(file, name, context.clock))
   const mergedInto = [...new Set([...state.mergedInto, file, entriesFile])]
-  if (mergedInto.length > state.mergedInto.length) writeState(paths, { ...state, mergedInto })
-  return { file, entriesFile, before }
+  const hasNewFile = mergedInto.length > state.mergedInto.length
+  // The files are recorded first, so that `delete` also finds the credentials that an interrupted command merged.
+  if (hasNewFile) writeState(paths, { ...state, mergedInto })
+  try {
+    if (entriesFile !== file) await mergeKubeconfig(entriesFile, { ...added, 'current-context': '' }, context.clock)
+    const before = await (entriesFile === file ? mergeKubeconfig(file, added, context.clock) : selectContext(file, name, context.clock))
+    return { file, entriesFile, before }
+  } catch (error) {
+    // A file that cannot be edited would make `delete` fail too.
+    if (hasNewFile) writeState(paths, state)
+    throw error
+  }
 }
+
+/** Like `writeContext`, for a caller that does not hold the cluster's lock, and whose copy of the state may be outdated. */
+export const writeContextWithLock: typeof writeContext = (context, { state: { name }, paths }, given, options) =>
+  withClusterLock(context, name, () => {
+    const state = parseState(paths)
+    if (!state) throw clusterUnknown(context, name)
+    return writeContext(context, { state, paths }, given, options)
+  })
 
 /** Removes a cluster's entries from these files. The entries of a real kind cluster with the same name stay. */
 export async function removeContexts({ clock }: LocalContext, cluster: string, files: readonly string[]): Promise<void> {

@@ -90,7 +90,9 @@ export function writeState<State extends CommonState>(paths: ClusterPaths, state
 export function listClusterNames(home: string): string[] {
   try {
     return readdirSync(clustersDirectory(home), { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && readIfPresent(clusterPaths(home, entry.name).state) !== undefined)
+      .filter(
+        (entry) => entry.isDirectory() && !entry.name.startsWith('.') && readIfPresent(clusterPaths(home, entry.name).state) !== undefined,
+      )
       .map(({ name }) => name)
       .toSorted()
   } catch (error) {

@@ -4,12 +4,14 @@
  */
 import { spawn } from 'node:child_process'
 import { fstatSync } from 'node:fs'
+import { parse } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import { makeDirectory, readIfPresent, remove, writeFileAtomically } from '../../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../../base/node/process-log.js'
 import { pollUntil } from '../../base/poll.js'
 import { exitCause, problemLines, readLogEnd } from '../logs/log-excerpt.js'
+import { entriesOf } from './entries.js'
 import type { ClusterPaths } from './paths.js'
 import { PausedProcesses } from './paused-processes.js'
 import type { Platform } from './platform.js'
@@ -45,10 +47,14 @@ export class ProcessTable {
     this.#paused = new PausedProcesses(paths, platform)
   }
 
+  /** Returns the record of the process, even if it has died. A command that stops or kills a process removes its record. */
+  recorded(name: string): RunRecord | undefined {
+    return parseRunRecord(readIfPresent(this.#paths.record(name)) ?? '')
+  }
+
   /** Returns the record of the process if it is running. */
   running(name: string): RunRecord | undefined {
-    const text = readIfPresent(this.#paths.record(name))
-    const record = text === undefined ? undefined : parseRunRecord(text)
+    const record = this.recorded(name)
     return record && this.#platform.startOf(record.pid) === record.start ? record : undefined
   }
 
@@ -116,6 +122,12 @@ export class ProcessTable {
     if (record) await this.#killed(record)
     remove(this.#paths.record(name))
     return record !== undefined
+  }
+
+  /** Kills every process that has a record, whether or not cluster.json lists it. */
+  async killAll(): Promise<void> {
+    const names = new Set(entriesOf(this.#paths.run).map((file) => parse(file).name))
+    await Promise.all([...names].filter((name) => this.recorded(name)).map((name) => this.kill(name)))
   }
 
   async #killed(record: RunRecord): Promise<void> {

@@ -18,7 +18,7 @@ export interface Provider {
   summarize(context: LocalContext, name: string): ClusterSummary
   /** Creates a cluster or starts its stopped parts, and waits until it is usable. */
   up(context: LocalContext, options: ProviderOptions): Promise<UpOutcome>
-  /** Returns false if the cluster does not exist. */
+  /** Returns false if the cluster does not exist. The caller holds the cluster's lock. */
   delete(context: LocalContext, name: string): Promise<boolean>
 }
 

@@ -16,7 +16,7 @@ import { killTarget, stopTarget, startTarget, pauseTarget, resumeTarget } from '
 import { labProbes } from './probes.js'
 import { labStatus } from './status.js'
 import { labStore } from './store.js'
-import { deleteLab, downLab } from './teardown.js'
+import { downLab, removeLab } from './teardown.js'
 import { emptyLabNote, labNote, podNetworkNote } from './up-note.js'
 import { upLab } from './up.js'
 
@@ -27,7 +27,7 @@ export const hostsProvider: Provider = {
   runtimes: ['hosts'],
   owns: isLab,
   open,
-  delete: deleteLab,
+  delete: (context, name) => removeLab(context, name).then(() => true),
   summarize(context, name) {
     const lab = new Lab(context, readLabState(clusterPaths(context.home, name), name))
     const parts = [{ running: lab.processes.running(gatewayProcess) !== undefined, paused: false }, ...lab.hosts()]

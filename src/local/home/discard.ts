@@ -1,0 +1,32 @@
+/** Removes a cluster's directory so that an interrupted command leaves either all of the cluster's files or no cluster. */
+import { renameSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { remove } from '../../base/node/files.js'
+import { entriesOf } from './entries.js'
+import { type ClusterPaths, clustersDirectory } from './paths.js'
+
+const prefix = '.deleted.'
+
+export function discardDirectory({ dir }: ClusterPaths): void {
+  const discarded = join(dirname(dir), prefix + basename(dir))
+  remove(discarded)
+  try {
+    renameSync(dir, discarded)
+  } catch {
+    // Windows cannot rename a directory in which a file is open.
+    remove(dir)
+  }
+  remove(discarded)
+}
+
+/** Removes the files that interrupted deletions left. Their clusters are no longer listed, so the user cannot be expected to name them. */
+export function removeDiscarded(home: string): void {
+  const dir = clustersDirectory(home)
+  for (const name of entriesOf(dir).filter((each) => each.startsWith(prefix))) {
+    try {
+      remove(join(dir, name))
+    } catch {
+      // The files of one cluster must not block a command for another. Deleting that cluster by its name reports the error.
+    }
+  }
+}
