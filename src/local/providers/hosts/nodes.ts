@@ -6,6 +6,8 @@ import { settingsField } from '../../config/layout/settings.js'
 import { inZones } from '../../config/layout/zones.js'
 import type { NodeAddition } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { AdditionRecord } from '../../home/addition-record.js'
+import { clusterPaths } from '../../home/paths.js'
 import { bootHosts } from './boot.js'
 import { bootstrap, runQuorate, workingControlPlane } from './bootstrap.js'
 import { connectToLab } from './kubeconfig.js'
@@ -16,8 +18,13 @@ import { partitionOf } from './partition.js'
 import { untilReady } from './ready.js'
 
 /** Returns the names of the new nodes. In a lab that was created with `--no-init`, they are empty hosts. */
-export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
-  const { role, count, settings, waitMs, progress } = addition
+export function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
+  const record = new AdditionRecord(clusterPaths(context.home, name), context.platform, addition)
+  return addHosts(context, name, addition, record).finally(() => record.end())
+}
+
+async function addHosts(context: LocalContext, name: string, addition: NodeAddition, record: AdditionRecord): Promise<string[]> {
+  const { settings, waitMs, progress } = addition
   await checkKubeletSettings(settings)
   const { signal } = new AbortController()
   const { lab, nodes } = await withClusterLock(context, name, async () => {
@@ -27,10 +34,9 @@ export async function addNodes(context: LocalContext, name: string, addition: No
       throw new QuorateError('BadUsage', `cannot set labels or taints: cluster "${name}" was created with --no-init`, {
         remedy: 'Omit these flags, and set the labels and taints in the configuration that you pass to `quorate join`.',
       })
-    const planned = planHosts(lab.state.hosts, role, count).map((host) => ({ ...host, ...settingsField(settings) }))
-    const added = inZones(planned, lab.state.settings?.zones, withRole(lab.state.hosts, role))
-    lab.save({ hosts: [...lab.state.hosts, ...added] })
-    const nodes = added.map((host) => lab.host(host.name))
+    const resumed = record.resume(lab.state.hosts.map((host) => host.name))
+    if (resumed) progress.done('Continuing an interrupted `node add`')
+    const nodes = (resumed ?? saveHosts(lab, addition, record)).map((host) => lab.host(host))
     for (const host of lab.hosts()) await host.setPeers(lab.hosts())
     await bootHosts(lab, nodes)
     progress.done(`Started hosts: ${nodes.map((host) => host.name).join(', ')}`)
@@ -41,6 +47,15 @@ export async function addNodes(context: LocalContext, name: string, addition: No
   return nodes.map((host) => host.name)
 }
 
+function saveHosts(lab: Lab, { role, count, settings }: NodeAddition, record: AdditionRecord): string[] {
+  const planned = planHosts(lab.state.hosts, role, count).map((host) => ({ ...host, ...settingsField(settings) }))
+  const added = inZones(planned, lab.state.settings?.zones, withRole(lab.state.hosts, role))
+  const names = record.begin(added.map((host) => host.name))
+  lab.save({ hosts: [...lab.state.hosts, ...added] })
+  return names
+}
+
+/** The host leaves cluster.json last, so that an interrupted command can run again. */
 export function removeNode(context: LocalContext, name: string, node: string): Promise<void> {
   return withClusterLock(context, name, async () => {
     const lab = openRunningLab(context, name)
@@ -48,9 +63,13 @@ export function removeNode(context: LocalContext, name: string, node: string): P
     checkRemoval(lab, entry)
     const isMember = entry.setup !== undefined
     if (isMember && entry.role === 'control-plane') await leaveControlPlane(lab, node)
+    if (isMember) lab.save({ hosts: lab.state.hosts.map((host) => (host.name === node ? { ...host, setup: 'started' } : host)) })
     await lab.host(node).remove()
-    lab.save({ hosts: lab.state.hosts.filter((host) => host.name !== node) })
-    if (isMember) await deleteNode(lab, node)
+    try {
+      if (isMember) await deleteNode(lab, node)
+    } finally {
+      lab.save({ hosts: lab.state.hosts.filter((host) => host.name !== node) })
+    }
   })
 }
 

@@ -1,5 +1,6 @@
 /** `quorate down` stops every process of a cluster gracefully and keeps its data. */
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { clearBalancerMark } from './balancer-backends.js'
 import { resumeAll } from './pause.js'
 import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
@@ -8,12 +9,16 @@ const graceMs = 10_000
 
 /** Returns the names of the processes that were running. */
 export async function down(context: LocalContext, name: string): Promise<string[]> {
-  return withClusterLock(context, name, () => {
-    const cluster = openProcessCluster(context, name)
-    // A graceful shutdown would wait for a paused store or load balancer.
-    resumeAll(cluster)
-    return stopProcesses(cluster, () => true)
-  })
+  return withClusterLock(context, name, () => stopCluster(openProcessCluster(context, name)))
+}
+
+/** Like `down`, for a caller that holds the cluster's lock. */
+export async function stopCluster(cluster: ProcessCluster): Promise<string[]> {
+  // A graceful shutdown would wait for a paused store or load balancer.
+  resumeAll(cluster)
+  const stopped = await stopProcesses(cluster, () => true)
+  clearBalancerMark(cluster)
+  return stopped
 }
 
 /** Gracefully stops the chosen processes and returns the names of those that were running. */

@@ -10,8 +10,12 @@ import { maxWorkers } from '../../config/node-addresses.js'
 import type { NodeAddition } from '../../config/options.js'
 import { controlPlanesMax } from '../../config/quorum.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
+import { AdditionRecord } from '../../home/addition-record.js'
 import { writeState } from '../../home/cluster-state.js'
+import { entriesOf } from '../../home/entries.js'
+import { clusterPaths } from '../../home/paths.js'
 import type { StartedProcess } from '../../home/process-table.js'
+import { clearBalancerMark, markBalancerOutdated, restartOutdatedBalancer } from './balancer-backends.js'
 import { createAdminConfigs, readClusterPki } from './certificates/credentials.js'
 import { checkCas, dueCertificates } from './certificates/renewal.js'
 import { plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
@@ -21,22 +25,49 @@ import { checkNotPaused, resumeIfPaused } from './pause.js'
 import { connectAsSuperAdmin, type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
 import { waitForNodes } from './ready.js'
-import { failure, untilListening } from './started.js'
+import { failure } from './started.js'
 import { type ClusterState, type ControlPlane, nodeNames } from './state.js'
 import { nodeUnknown } from './targets.js'
 
 /** Returns the names of the new nodes. */
 export async function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
-  const [cluster, added, started = []] = await withClusterLock(context, name, async () => {
-    const before = openProcessCluster(context, name)
-    checkApiNotPaused(before)
-    if (addition.role === 'worker') checkNotPaused(before, fleetProcess)
-    checkCertificates(before, context.clock.now())
-    return addition.role === 'worker' ? addWorkers(before, addition) : addControlPlanes(context, before, addition)
-  })
-  if (addition.waitMs > 0 && cluster.processes.running(balancerProcess))
-    await waitFor(context, cluster, { added, started, waitMs: addition.waitMs })
-  return added
+  const record = new AdditionRecord(clusterPaths(context.home, name), context.platform, addition)
+  try {
+    const { cluster, added, started } = await withClusterLock(context, name, async () => {
+      const before = openProcessCluster(context, name)
+      checkApiNotPaused(before)
+      if (addition.role === 'worker') checkNotPaused(before, fleetProcess)
+      checkCertificates(before, context.clock.now())
+      const resumed = record.resume(nodeNames(before.state))
+      if (resumed) addition.progress.done('Continuing an interrupted `node add`')
+      const [cluster, added] = resumed ? [before, resumed] : await saveNodes(context, before, addition, record)
+      return { cluster, added, started: await startNodes(context, cluster, added) }
+    })
+    if (addition.waitMs > 0 && cluster.processes.running(balancerProcess))
+      await waitFor(context, cluster, { added, started, waitMs: addition.waitMs })
+    return added
+  } finally {
+    record.end()
+  }
+}
+
+async function saveNodes(context: LocalContext, before: ProcessCluster, addition: NodeAddition, record: AdditionRecord): Promise<Changed> {
+  const [after, added] = addition.role === 'worker' ? planWorkers(before, addition) : await prepareControlPlanes(context, before, addition)
+  record.begin(added)
+  writeState(after.paths, after.state)
+  return [after, added]
+}
+
+async function startNodes(context: LocalContext, cluster: ProcessCluster, added: readonly string[]): Promise<StartedProcess[]> {
+  const { state, processes } = cluster
+  writeFleetNodes(cluster)
+  await restartOutdatedBalancer(context, cluster)
+  clearBalancerMark(cluster)
+  if (!processes.running(balancerProcess)) return []
+  const started: StartedProcess[] = []
+  for (const { name } of state.controlPlanes)
+    if (added.includes(name) && !processes.running(name)) started.push(await startProcess(context, cluster, name))
+  return started
 }
 
 /** Any request to the API may hang while a process that serves it is paused. */
@@ -56,22 +87,20 @@ function checkCertificates(cluster: ProcessCluster, nowMs: number): void {
     })
 }
 
-type Changed = [cluster: ProcessCluster, names: string[], started?: StartedProcess[]]
+type Changed = [cluster: ProcessCluster, names: string[]]
 
-async function addWorkers(cluster: ProcessCluster, { count, settings }: NodeAddition): Promise<Changed> {
-  const { state, paths } = cluster
+function planWorkers(cluster: ProcessCluster, { count, settings }: NodeAddition): Changed {
+  const { state } = cluster
   if (state.workers.length + count > maxWorkers)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
   const free = freeNumbers(state.workers, 'worker-', count)
   const planned = free.map((number) => plannedWorker(number - 1, settings))
   const added = inZones(planned, state.settings?.zones, state.workers)
   const after = { ...cluster, state: { ...state, workers: [...state.workers, ...added] } }
-  writeState(paths, after.state)
-  writeFleetNodes(after)
   return [after, added.map((worker) => worker.name)]
 }
 
-async function addControlPlanes(context: LocalContext, cluster: ProcessCluster, { count, settings }: NodeAddition): Promise<Changed> {
+async function prepareControlPlanes(context: LocalContext, cluster: ProcessCluster, { count, settings }: NodeAddition): Promise<Changed> {
   const { state, paths } = cluster
   await checkKubeletSettings(settings)
   if (state.store === 'stacked')
@@ -86,13 +115,8 @@ async function addControlPlanes(context: LocalContext, cluster: ProcessCluster, 
   const credentials = { state: after.state, paths, pki: readClusterPki(paths), nowMs: context.clock.now() }
   const admins = await createAdminConfigs(credentials)
   for (const controlPlane of added) await writeControlPlane(credentials, controlPlane, admins)
-  writeState(paths, after.state)
-  const started: StartedProcess[] = []
-  if (cluster.processes.running(balancerProcess)) {
-    for (const { name } of added) started.push(await startProcess(context, after, name))
-    await restartBalancer(context, after)
-  }
-  return [after, added.map((controlPlane) => controlPlane.name), started]
+  markBalancerOutdated(cluster)
+  return [after, added.map((controlPlane) => controlPlane.name)]
 }
 
 /** Returns the lowest `count` numbers that no node name uses. */
@@ -101,12 +125,6 @@ function freeNumbers(nodes: readonly { readonly name: string }[], prefix: string
   const free: number[] = []
   for (let number = 1; free.length < count; number++) if (!taken.has(`${prefix}${number}`)) free.push(number)
   return free
-}
-
-/** Restarts the load balancer, which reads its backends from flags. This closes the open connections through it. */
-async function restartBalancer(context: LocalContext, cluster: ProcessCluster): Promise<void> {
-  await cluster.processes.kill(balancerProcess)
-  await untilListening(context, cluster, await startProcess(context, cluster, balancerProcess), Number.POSITIVE_INFINITY)
 }
 
 async function waitFor(
@@ -133,12 +151,16 @@ async function waitFor(
   }
 }
 
-/** Removes a node and deletes its Node object. */
+/** Removes a node and deletes its Node object. The node stays in cluster.json until then, so that the command can run again. */
 export async function removeNode(context: LocalContext, name: string, node: string): Promise<void> {
   await withClusterLock(context, name, async () => {
     const cluster = openProcessCluster(context, name)
     const { state, paths, processes } = cluster
-    if (!nodeNames(state).includes(node)) throw nodeUnknown(state, node)
+    if (!nodeNames(state).includes(node)) {
+      const hasLeftoverFiles = entriesOf(paths.node('')).includes(node) && !processNames(state).includes(node)
+      if (!hasLeftoverFiles) throw nodeUnknown(state, node)
+      return remove(paths.node(node))
+    }
     if (node === state.realNode?.name)
       throw new QuorateError('NotSupported', `cannot remove ${node}: cluster "${name}" needs it for --runtime ${state.realNode.runtime}`, {
         remedy: `Stop the node with \`${commandOn(name, `stop ${node}`)}\`, or delete the cluster with \`quorate delete ${name}\`.`,
@@ -148,16 +170,18 @@ export async function removeNode(context: LocalContext, name: string, node: stri
     checkApiNotPaused(cluster, node)
     const others = <T extends { readonly name: string }>(all: readonly T[]) => all.filter((each) => each.name !== node)
     const after = { ...cluster, state: { ...state, controlPlanes: others(state.controlPlanes), workers: others(state.workers) } }
-    writeState(paths, after.state)
     if (controlPlane) {
+      markBalancerOutdated(cluster)
       await processes.stop(node, 10_000)
-      remove(paths.node(node))
-      if (processes.running(balancerProcess)) await restartBalancer(context, after)
     } else {
       resumeIfPaused(after, { kind: 'worker', name: node })
       writeFleetNodes(after)
     }
+    await restartOutdatedBalancer(context, after)
     if (processes.running(balancerProcess)) await deleteNodeObject(connectAsSuperAdmin(context, after), node)
+    writeState(paths, after.state)
+    clearBalancerMark(after)
+    remove(paths.node(node))
   })
 }
 
