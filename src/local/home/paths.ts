@@ -15,6 +15,8 @@ export interface ClusterPaths {
   record(process: string): string
   /** The list of the suspended processes, while `process` is paused. */
   paused(process: string): string
+  /** Exists while a command shuts `process` down, and after that command was interrupted. */
+  stopping(process: string): string
   log(process: string): string
   socket(process: string): string
   node(name: string): string
@@ -36,6 +38,7 @@ export function clusterPaths(home: string, name: string): ClusterPaths {
     store: join(dir, 'store'),
     record: (process) => join(run, `${process}.json`),
     paused: (process) => join(run, `${process}.paused`),
+    stopping: (process) => join(run, `${process}.stopping`),
     log: (process) => join(run, `${process}.log`),
     socket: (process) => join(run, `${process}.sock`),
     node: (node) => join(dir, 'nodes', node),

@@ -3,7 +3,7 @@
  * find it and no process is left untracked.
  */
 import { spawn } from 'node:child_process'
-import { fstatSync } from 'node:fs'
+import { existsSync, fstatSync, writeFileSync } from 'node:fs'
 import { parse } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
@@ -76,6 +76,7 @@ export class ProcessTable {
 
   start({ name, command, args, env = {} }: ProcessSpec): StartedProcess {
     makeDirectory(this.#paths.run)
+    remove(this.#paths.stopping(name))
     const log = openProcessLog(this.#paths.log(name))
     const logFrom = log === 'ignore' ? 0 : fstatSync(log).size
     const logged = (): string => readLogEnd(this.#paths.log(name), logFrom)
@@ -107,12 +108,27 @@ export class ProcessTable {
   /** Stops a process gracefully, kills it after `graceMs`, and waits until it has exited. Returns false if it was not running. */
   async stop(name: string, graceMs: number): Promise<boolean> {
     const record = this.running(name)
+    if (record) this.#markStopping(name)
     // Without SIGTERM, as on Windows, removing the record requests the shutdown.
     if (record && !this.#platform.terminate(record.pid)) remove(this.#paths.record(name))
     this.#paused.resume(name)
     if (record && !(await this.#gone(record, graceMs))) await this.#killed(record)
     remove(this.#paths.record(name))
+    remove(this.#paths.stopping(name))
     return record !== undefined
+  }
+
+  /** Returns whether a `stop` has begun and not finished. The process may then exit at any moment, although it is still running. */
+  isStopping(name: string): boolean {
+    return existsSync(this.#paths.stopping(name))
+  }
+
+  #markStopping(name: string): void {
+    try {
+      writeFileSync(this.#paths.stopping(name), '', { mode: 0o600 })
+    } catch {
+      // A full disk must not keep a process from stopping.
+    }
   }
 
   /** Kills a process and waits until it has exited. Returns false if it was not running. */

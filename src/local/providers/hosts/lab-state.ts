@@ -17,6 +17,8 @@ export interface LabState extends CommonState {
   /** The root of every host, if it is not just this machine's. */
   readonly root?: { readonly stock: string } | { readonly layer: string }
   readonly hosts: readonly LabHost[]
+  /** Set from before `init` until the default StorageClass and the other add-ons exist. */
+  readonly needsAddOns?: true | undefined
 }
 
 export type HostRole = 'control-plane' | 'worker' | 'etcd'

@@ -9,6 +9,7 @@ import { writeContext } from '../../api/user-kubeconfig.js'
 import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
 import { checkControlPlaneCount, type ProviderOptions } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { forgetInterruptedAdditions } from '../../home/addition-record.js'
 import { parseState } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { missingForHosts } from '../../linux/namespaces/needs.js'
@@ -88,11 +89,17 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   await bootHosts(lab, lab.hosts())
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
   signal.throwIfAborted()
-  const bootstrapped = lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')
+  forgetInterruptedAdditions(lab.paths, lab.context.platform)
+  if (lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')) lab.save({ needsAddOns: true })
+  const bootstrapped = lab.state.needsAddOns === true
   if (bootstrapped) await bootstrap(lab, options)
   const hasKubeconfig = await refreshKubeconfig(lab)
   if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
-  if (bootstrapped) await createAddOns(lab, signal)
+  if (bootstrapped) {
+    await createAddOns(lab, signal)
+    // The state is read again, because `writeContext` has changed it.
+    openLab(lab.context, lab.state.name).save({ needsAddOns: undefined })
+  }
   return {
     started: [...(startedGateway ? [gatewayProcess] : []), ...booted],
     bootstrapped,

@@ -5,6 +5,7 @@ import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { etcdEnvironment } from '../../../base/etcd-environment.js'
 import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
+import { makeDirectory, remove, writeFileAtomically } from '../../../base/node/files.js'
 import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
 import { kubeconfigText } from '../../../pki/kubeconfig.js'
@@ -129,6 +130,8 @@ export async function writeControlPlane(credentials: Credentials, controlPlane: 
     loadBalancerCidr: loadBalancerCidr(realNode?.runtime ?? 'sim', portBlock),
     settings,
   })
+  // An interrupted creation with stacked etcd may have left this manifest.
+  remove(join(root, 'etc/kubernetes/manifests/etcd.yaml'))
   for (const [file, text] of Object.entries(manifests)) writeFileAtomically(join(root, 'etc/kubernetes/manifests', file), text)
   writeFileAtomically(join(root, 'var/lib/kubelet/config.yaml'), kubeletConfigText(settings, controlPlane.ports))
   makeDirectory(join(root, 'var/log'))

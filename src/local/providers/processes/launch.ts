@@ -12,9 +12,9 @@ export async function startMissing(
   context: LocalContext,
   cluster: ProcessCluster,
   onStarted: (process: StartedProcess) => void,
-  { except = new Set() }: { except?: ReadonlySet<string> } = {},
+  isChosen: (name: string) => boolean = () => true,
 ): Promise<void> {
-  const missing = processNames(cluster.state).filter((name) => !except.has(name) && !cluster.processes.running(name))
+  const missing = processNames(cluster.state).filter((name) => isChosen(name) && !cluster.processes.running(name))
   await Promise.all(missing.map((name) => checkPorts(context, cluster, name)))
   for (const name of missing) {
     prepareProcess(context, cluster, name)

@@ -14,6 +14,7 @@ import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { storeProcess } from './process-specs.js'
 import { untilListening } from './started.js'
 import type { ClusterState } from './state.js'
+import { finishRestore } from './store/restore.js'
 import { parseTarget } from './targets.js'
 
 const graceMs = 10_000
@@ -58,6 +59,8 @@ export async function startTarget(context: LocalContext, name: string, target: s
     if (found.kind === 'component') throw componentHasNoPower(cluster, found)
     if (resumeIfPaused(cluster, found)) return `Resumed ${found.name}, which was paused.`
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: true })
+    finishRestore(cluster)
+    if (cluster.processes.isStopping(found.name)) await cluster.processes.stop(found.name, graceMs)
     if (cluster.processes.running(found.name)) return `${found.name} is already running.`
     const notes = await renewForStart(cluster, found.name, context.clock.now())
     return { cluster, notes, started: await startProcess(context, cluster, found.name) }

@@ -8,22 +8,28 @@ import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type UpOptions, type Progress, checkControlPlaneCount } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { forgetInterruptedAdditions } from '../../home/addition-record.js'
 import { reservedBlocks, apiUrl, runtimeKinds } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
+import { killOutdatedBalancer } from './balancer-backends.js'
 import { renewalMessage, renewCertificates } from './certificates/renewal.js'
 import { checkWorkers, createCluster } from './create.js'
 import { deleteFiles } from './delete.js'
+import { stopProcesses } from './down.js'
+import { writeFleetNodes } from './fleet-nodes.js'
 import { startMissing } from './launch.js'
 import { resumeAll } from './pause.js'
 import { finishMove, securePorts } from './port-move.js'
 import { serves } from './probes.js'
-import { connectAsSuperAdmin, findProcessCluster, type ProcessCluster } from './process-cluster.js'
+import { connectAsSuperAdmin, findProcessCluster, openProcessCluster, type ProcessCluster } from './process-cluster.js'
+import { processNames } from './process-specs.js'
 import { createBootstrapObjects, waitForNodes, waitForDefaultServiceAccount, republishAddress } from './ready.js'
 import { failure, watchStaticPods, withLoggedProblems } from './started.js'
 import { type ControlPlane, nodeNames } from './state.js'
+import { finishRestore } from './store/restore.js'
 
 export interface UpReport {
   readonly cluster: ProcessCluster
@@ -82,6 +88,7 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   }
   const resumed = resumeAll(existing)
   if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
+  await finishInterrupted(context, existing, progress)
   const secured = await securePorts(context, existing, Boolean(options.apiPort))
   if (secured.claim) claims.push(secured.claim)
   const { cluster, messages } = await finishMove(context, secured.cluster)
@@ -90,6 +97,15 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   if (renewed.length > 0) progress.done(renewalMessage(renewed.length) + (stopped.length > 0 ? `; restarting ${stopped.join(', ')}` : ''))
   for (const warning of warnings) progress.done(`Warning: ${warning}`)
   return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed }
+}
+
+/** Makes the processes and files agree with cluster.json after a command was killed. */
+async function finishInterrupted({ platform }: LocalContext, cluster: ProcessCluster, progress: Progress): Promise<void> {
+  await stopProcesses(cluster, (name) => cluster.processes.isStopping(name))
+  await killOutdatedBalancer(cluster)
+  writeFleetNodes(cluster)
+  forgetInterruptedAdditions(cluster.paths, platform)
+  for (const path of finishRestore(cluster)) progress.done(`Finished an interrupted restore; the replaced data is in ${path}`)
 }
 
 async function launch(context: LocalContext, prepared: Prepared, options: UpOptions): Promise<Launched> {
@@ -152,8 +168,11 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     const timedOut = late.signal.aborted
     late.abort()
     const ended = error instanceof QuorateError && error.code === 'ProcessEnded'
-    if (signal.aborted || (ended && launched.created))
-      await withClusterLock(context, cluster.state.name, () => undo(context, launched, progress))
+    if (signal.aborted || ended)
+      await withClusterLock(context, cluster.state.name, async () => {
+        checkNotTakenOver(launched)
+        if (signal.aborted || launched.created) await undo(context, launched, progress)
+      })
     if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted: the processes that this command started have been stopped')
     throw timedOut && error instanceof QuorateError ? withLoggedProblems(error, started) : error
   } finally {
@@ -161,6 +180,15 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     late.abort()
     await client.close()
   }
+}
+
+/** A process that another command has stopped is not a failed start, so the cluster must stay as that command left it. */
+function checkNotTakenOver({ cluster: { state, processes }, started }: Launched): void {
+  const stopped = started.find(({ name, pid }) => processes.recorded(name)?.pid !== pid || processes.isStopping(name))
+  if (stopped)
+    throw new QuorateError('ClusterBusy', `another command stopped ${stopped.name} while cluster "${state.name}" was starting`, {
+      remedy: `To start the cluster, run \`quorate up ${state.name}\` again.`,
+    })
 }
 
 /** Waits until a node's API server is ready. After the whole cluster was killed, the node's Ready condition is stale and proves nothing. */
@@ -177,8 +205,13 @@ async function untilServing(
 async function restartJustKilled(context: LocalContext, { cluster, started }: Launched, signal: AbortSignal): Promise<void> {
   const own = new Set(started.map(({ name }) => name))
   await context.clock.sleep(dyingMs, signal).catch(() => undefined)
-  if (signal.aborted || own.size === 0) return
-  await startMissing(context, cluster, ({ name }) => own.add(name), { except: own })
+  const { state, processes } = cluster
+  // A process that another command has stopped has no record.
+  const hasDied = (name: string): boolean => !own.has(name) && processes.recorded(name) !== undefined && !processes.running(name)
+  if (signal.aborted || !processNames(state).some(hasDied)) return
+  await withClusterLock(context, state.name, async () => {
+    if (!signal.aborted) await startMissing(context, openProcessCluster(context, state.name), () => undefined, hasDied)
+  })
 }
 
 async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<ProcessCluster> {

@@ -11,9 +11,9 @@ import { copyWithRevision } from '../../../../storage/etcd/snapshot/raise-revisi
 import { lastLine, restoreTool } from '../../../../storage/etcd/snapshot/restore-tool.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
 import { type LocalContext, withClusterLock } from '../../../context.js'
-import { down } from '../down.js'
+import { entriesOf } from '../../../home/entries.js'
+import { stopCluster } from '../down.js'
 import { type ProcessCluster, openProcessCluster } from '../process-cluster.js'
-import { processNames } from '../process-specs.js'
 
 export interface SnapshotToRestore {
   /** A verified snapshot of the cluster's kind of store. */
@@ -30,10 +30,16 @@ export interface RestoreReport {
   readonly replaced: readonly string[]
 }
 
+/** The members' new data is built in a directory with the first prefix. Renaming it to the second one commits the restore. */
+const stagingPrefix = '.restore-staged-'
+const committedPrefix = '.restore-committed-'
+
 /** Stops the cluster and restores its store. The cluster stays stopped. */
-export async function restoreStore(context: LocalContext, cluster: ProcessCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
-  if (cluster.state.store !== 'embedded') return restoreMembers(context, cluster, snapshot)
-  return whileStopped(context, cluster, async () => {
+export function restoreStore(context: LocalContext, name: string, snapshot: SnapshotToRestore): Promise<RestoreReport> {
+  return withClusterLock(context, name, async () => {
+    const cluster = openProcessCluster(context, name)
+    if (cluster.state.store !== 'embedded') return restoreMembers(context, cluster, snapshot)
+    await stopCluster(cluster)
     // The file may be the store's own data.mdb, which changed as the store stopped.
     const verified = verifySnapshot(snapshot.file, snapshot)
     const { revision, replaced } = await restoreDirectory(cluster.paths.store, verified, context.clock.now())
@@ -41,16 +47,21 @@ export async function restoreStore(context: LocalContext, cluster: ProcessCluste
   })
 }
 
-async function whileStopped<T>(context: LocalContext, { state: { name } }: ProcessCluster, work: () => Promise<T>): Promise<T> {
-  await down(context, name)
-  return withClusterLock(context, name, () => {
-    const { state, processes } = openProcessCluster(context, name)
-    if (processNames(state).some((each) => processes.running(each)))
-      throw new QuorateError('ClusterBusy', `another command started cluster "${name}" during the restore`, {
-        remedy: 'No data was changed. Run the restore again.',
-      })
-    return work()
-  })
+/**
+ * Gives every etcd member its data of a committed restore, and discards an uncommitted one. Call it with the cluster's lock before a member
+ * starts, so that the members never run with a mix of old and new data. Returns the directories that hold the replaced data.
+ */
+export function finishRestore(cluster: ProcessCluster): string[] {
+  const replaced: string[] = []
+  for (const entry of entriesOf(cluster.paths.dir)) {
+    const dir = join(cluster.paths.dir, entry)
+    if (entry.startsWith(stagingPrefix)) remove(dir)
+    if (!entry.startsWith(committedPrefix)) continue
+    for (const { name, dataDir } of membersOf(cluster))
+      replaced.push(...replaceData(dataDir, join(dir, name, 'member'), entry.slice(committedPrefix.length)))
+    remove(dir)
+  }
+  return replaced
 }
 
 interface Member {
@@ -69,10 +80,11 @@ function membersOf({ state, paths }: ProcessCluster): Member[] {
 /** Builds the new data of every member before it stops anything. */
 async function restoreMembers(context: LocalContext, cluster: ProcessCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
   const { program } = restoreTool()
+  const replacedEarlier = finishRestore(cluster)
   const members = membersOf(cluster)
   const nowMs = context.clock.now()
   const revision = restoredRevision(snapshot.lastRevision, nowMs)
-  const staging = join(cluster.paths.dir, `restore-${process.pid}`)
+  const staging = join(cluster.paths.dir, `${stagingPrefix}${process.pid}`)
   const common = [
     `--initial-cluster=${members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')}`,
     // A new cluster ID keeps members with the old data from joining.
@@ -94,10 +106,10 @@ async function restoreMembers(context: LocalContext, cluster: ProcessCluster, sn
       })
     }
     const suffix = new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')
-    const replaced = await whileStopped(context, cluster, async () =>
-      members.flatMap(({ name, dataDir }) => replaceData(dataDir, join(staging, name, 'member'), suffix)),
-    )
-    return { revision, replaced }
+    await stopCluster(cluster)
+    renameSync(staging, join(cluster.paths.dir, committedPrefix + suffix))
+    syncDirectory(cluster.paths.dir)
+    return { revision, replaced: [...replacedEarlier, ...finishRestore(cluster)] }
   } finally {
     remove(staging)
   }
@@ -106,10 +118,12 @@ async function restoreMembers(context: LocalContext, cluster: ProcessCluster, sn
 /** Returns the directory that holds the member's old data, if it had any. */
 function replaceData(dataDir: string, restored: string, suffix: string): string[] {
   const data = join(dataDir, 'member')
-  const replaced = existsSync(data) ? [`${data}-until-${suffix}`] : []
-  makeDirectory(dataDir)
-  for (const path of replaced) renameSync(data, path)
-  renameSync(restored, data)
-  syncDirectory(dataDir)
-  return replaced
+  const replaced = `${data}-until-${suffix}`
+  if (existsSync(restored)) {
+    makeDirectory(dataDir)
+    if (existsSync(data)) renameSync(data, replaced)
+    renameSync(restored, data)
+    syncDirectory(dataDir)
+  }
+  return existsSync(replaced) ? [replaced] : []
 }
