@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { escapeLine } from '../../base/terminal-text.js'
-import { type ClusterFiles, findKindConflict, writeContext } from '../../local/api/user-kubeconfig.js'
+import { type ClusterFiles, findKindConflict, writeContextWithLock } from '../../local/api/user-kubeconfig.js'
 import { kindContextName } from '../../local/config/kind/context-entries.js'
 import { contextName } from '../../local/home/cluster-state.js'
 import { localContext } from '../local/context.js'
@@ -12,7 +12,7 @@ export async function exportContext(cluster: ClusterFiles, given: string | undef
   const { name } = cluster.state
   const [own, kind] = [contextName(name), kindContextName(name)]
   const conflict = findKindConflict(context, name, given)
-  const { entriesFile } = await writeContext(context, cluster, given, { asKind: conflict === undefined })
+  const { entriesFile } = await writeContextWithLock(context, cluster, given, { asKind: conflict === undefined })
   inform(command, `Merged the kubeconfig into ${entriesFile}. The current context is ${conflict === undefined ? kind : own}.`)
   if (conflict !== undefined)
     console.error(

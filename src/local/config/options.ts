@@ -14,6 +14,8 @@ export interface UpOptions {
   readonly apiPort: number | undefined
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
+  /** Fails instead of creating the cluster, which another command may have deleted. */
+  readonly mustExist?: true
   /** The maximum time to wait for the nodes to be Ready. With 0, the call waits only for the API. */
   readonly waitMs: number
   readonly progress: Progress
@@ -55,6 +57,7 @@ export interface NodeAddition {
 export function restartOptions({ name, mergedInto }: CommonState, waitMs: number, progress: Progress): ProviderOptions {
   return {
     name,
+    mustExist: true,
     controlPlanes: undefined,
     workers: undefined,
     store: undefined,

@@ -8,7 +8,7 @@ import { addOnObjects, createObjects } from '../../api/objects.js'
 import { writeContext } from '../../api/user-kubeconfig.js'
 import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
 import { checkControlPlaneCount, type ProviderOptions } from '../../config/options.js'
-import { type LocalContext, withClusterLock } from '../../context.js'
+import { clusterUnknown, type LocalContext, withClusterLock } from '../../context.js'
 import { forgetInterruptedAdditions } from '../../home/addition-record.js'
 import { parseState } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
@@ -65,6 +65,7 @@ function checkMachine(context: LocalContext, { name, hostRoot }: ProviderOptions
 async function openAndStart(context: LocalContext, options: ProviderOptions): Promise<LabReport> {
   const { name, signal } = options
   const exists = isLab(clusterPaths(context.home, name))
+  if (!exists && options.mustExist) throw clusterUnknown(context, name)
   // Another command may have created the cluster while this one waited for the lock.
   if (!exists && parseState(clusterPaths(context.home, name)) !== undefined) throw clusterDiffers(name, ['--runtime is not hosts'])
   const { lab, claim } = exists ? { lab: openLab(context, name), claim: undefined } : await createLab(context, options)

@@ -75,7 +75,7 @@ interface Launched extends Prepared {
 
 async function prepare(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<Prepared> {
   const { progress } = options
-  const existing = findProcessCluster(context, options.name)
+  const existing = (options.mustExist ? openProcessCluster : findProcessCluster)(context, options.name)
   if (existing) checkUnchanged(existing, options)
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
