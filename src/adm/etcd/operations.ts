@@ -28,23 +28,11 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
     .filter(({ raftIndex }) => raftIndex !== undefined)
     .toSorted((a, b) => Number(b.healthy) - Number(a.healthy) || (a.lag ?? 0) - (b.lag ?? 0) || order[a.role] - order[b.role])[0]
   if (!best) throw new QuorateError('EtcdUnreachable', 'no etcd member is reachable')
-  // Saves to one path can overlap, also from several hosts, so each writes its own file. The last to finish wins.
-  const beside = `${path}.${randomBytes(4).toString('hex')}.part`
   const client = memberClient(best.endpoints[0] ?? '', options)
   try {
-    const file = openFile(beside)
-    try {
-      await client.snapshot((piece) => writeFileSync(file, piece))
-      fsyncSync(file)
-    } finally {
-      closeSync(file)
-    }
-    const info = readSnapshot(beside)
-    renameSync(beside, path)
-    syncDirectory(dirname(path))
+    const info = await writeSnapshotFile(path, (file) => client.snapshot((piece) => writeFileSync(file, piece)))
     return { ...info, member: best.name, hasQuorum: state.quorum.margin >= 0 }
   } catch (error) {
-    rmSync(beside, { force: true })
     if (error instanceof QuorateError) throw error
     throw new QuorateError('SnapshotFailed', `cannot save a snapshot from member ${best.name}: ${describeMemberError(error)}`, {
       cause: error,
@@ -54,11 +42,35 @@ export async function saveSnapshot(path: string, options: SurveyOptions): Promis
   }
 }
 
-function openFile(path: string): number {
+/** Replaces `path` with the snapshot that `write` writes to a file descriptor, but only if its checksum is right. */
+export async function writeSnapshotFile(path: string, write: (file: number) => Promise<unknown>): Promise<SnapshotInfo> {
+  // Saves to one path can overlap, also from several hosts, so each writes its own file. The last to finish wins.
+  const partial = `${path}.${randomBytes(4).toString('hex')}.part`
+  const file = openPartial(partial, path)
   try {
-    return openSync(path, 'wx', 0o600)
+    try {
+      await write(file)
+      fsyncSync(file)
+    } finally {
+      closeSync(file)
+    }
+    const info = readSnapshot(partial)
+    renameSync(partial, path)
+    syncDirectory(dirname(path))
+    return info
+  } finally {
+    rmSync(partial, { force: true })
+  }
+}
+
+function openPartial(partial: string, path: string): number {
+  try {
+    return openSync(partial, 'wx', 0o600)
   } catch (error) {
-    throw new QuorateError('FileUnwritable', `cannot write ${path}: ${messageOf(error)}`, { cause: error })
+    throw new QuorateError('FileUnwritable', `cannot write ${path}: ${messageOf(error)}`, {
+      remedy: 'Specify a file in a writable directory.',
+      cause: error,
+    })
   }
 }
 

@@ -1,11 +1,8 @@
 /** Implements `LocalStore` for a lab. This machine cannot reach its etcd, so the hosts run `quorate etcd` and the snapshot is copied. */
 import { spawn } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { createReadStream, renameSync } from 'node:fs'
-import { open } from 'node:fs/promises'
-import { dirname } from 'node:path'
-import type { SavedSnapshot } from '../../../adm/etcd/operations.js'
+import { createReadStream } from 'node:fs'
+import { type SavedSnapshot, writeSnapshotFile } from '../../../adm/etcd/operations.js'
 import type { RestoreOptions } from '../../../adm/etcd/restore.js'
 import { QuorateError, messageOf } from '../../../base/errors.js'
 import { remove, syncDirectory } from '../../../base/node/files.js'
@@ -55,28 +52,12 @@ async function save(lab: Lab, file: string): Promise<SavedSnapshot> {
   }
 }
 
-/** Replaces `file` only with a copy whose checksum is right. */
-async function download(host: Host, path: string, file: string): Promise<SnapshotInfo> {
-  const partial = `${file}.${randomBytes(4).toString('hex')}.part`
-  const output = await open(partial, 'wx', 0o600).catch((cause: unknown) => {
-    throw new QuorateError('FileUnwritable', `cannot write ${file}: ${messageOf(cause)}`, {
-      remedy: 'Specify a file in a writable directory.',
-      cause,
-    })
-  })
-  try {
-    // The host resolves the path, so a symbolic link there cannot lead to a file of this machine.
-    const [program = '', ...args] = host.command(['cat', '--', path])
-    await once(spawn(program, args, { stdio: ['ignore', output.fd, 'ignore'], timeout: scaled(commandTimeoutMs) }), 'close')
-    await output.sync()
-    const info = readSnapshot(partial)
-    renameSync(partial, file)
-    syncDirectory(dirname(file))
-    return info
-  } finally {
-    await output.close()
-    remove(partial)
-  }
+function download(host: Host, path: string, file: string): Promise<SnapshotInfo> {
+  // The host resolves the path, so a symbolic link there cannot lead to a file of this machine.
+  const [program = '', ...args] = host.command(['cat', '--', path])
+  return writeSnapshotFile(file, (output) =>
+    once(spawn(program, args, { stdio: ['ignore', output, 'ignore'], timeout: scaled(commandTimeoutMs) }), 'close'),
+  )
 }
 
 async function restore(lab: Lab, options: RestoreOptions, progress: Progress): Promise<void> {
