@@ -10,6 +10,7 @@ import { componentMain } from '../component-base/components/mains.js'
 import { importImages } from '../local/linux/container-host/ctr.js'
 import { pauseImage } from '../local/linux/container-host/pause-image.js'
 import { byAddress } from '../local/providers/processes/node-process/by-address.js'
+import { untilRecorded } from '../local/home/run-record.js'
 import { runInForeground } from './foreground.js'
 
 /** Runs a component in the foreground until it exits. SIGINT and SIGTERM shut it down gracefully. */
@@ -25,6 +26,7 @@ export async function runComponent(name: string, argv: readonly string[]): Promi
   }
   nameProcess(name)
   const clock = realClock(hostname())
+  await untilRecorded(clock)
   const write = stderrWriter()
   const component = main.start(argv, {
     clock,

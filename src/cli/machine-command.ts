@@ -12,6 +12,7 @@ import { startGuest } from '../local/linux/container-host/guest.js'
 import { type InnerGatewayConfig, type OuterGatewayConfig, startInnerGateway, startOuterGateway } from '../local/providers/hosts/gateway.js'
 import { type MachineConfig, startMachine } from '../local/providers/processes/node-process/machine.js'
 import { componentLogging } from '../component-base/components/component-logging.js'
+import { untilRecorded } from '../local/home/run-record.js'
 import { runInForeground } from './foreground.js'
 
 type Config =
@@ -32,6 +33,7 @@ export function addMachine(program: Command): void {
 async function runMachine(file: string): Promise<void> {
   const config = JSON.parse(readFileSync(file, 'utf8')) as Config
   const clock = realClock(hostname())
+  await untilRecorded(clock)
   const write = stderrWriter()
   const logging = componentLogging({ clock, name: 'kubelet', write }, 'kubeletFlags' in config ? config.kubeletFlags : [])
   await runInForeground(start(config, { clock, random: realRandom(), ...logging }, write), clock)

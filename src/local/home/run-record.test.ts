@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { parseRunRecord, watchRunRecord } from './run-record.js'
+import { parseRunRecord, untilRecorded, watchRunRecord } from './run-record.js'
 
 let dir: string
 let clock: VirtualClock
@@ -44,12 +44,12 @@ describe('the record of a running process', () => {
     expect(lost).toBe(1)
   })
 
-  it('stops a process whose parent died before writing the record', async () => {
-    watch()
+  it('lets only the process that it names start', async () => {
+    const starts = Promise.allSettled([7, 8].map((pid) => untilRecorded(clock, join(dir, 'r.json'), pid)))
     await clock.advance(8_000)
-    expect(lost).toBe(0)
+    write(8)
     await clock.advance(8_000)
-    expect(lost).toBe(1)
+    expect(await starts).toMatchObject([{ reason: { code: 'StartFailed' } }, { status: 'fulfilled' }])
   })
 
   it('is ignored after the watch is canceled', async () => {

@@ -4,6 +4,8 @@
  */
 import { readFileSync } from 'node:fs'
 import type { Clock } from '../../base/clock.js'
+import { QuorateError } from '../../base/errors.js'
+import { pollUntil } from '../../base/poll.js'
 
 export interface RunRecord {
   readonly pid: number
@@ -35,17 +37,24 @@ export interface RecordWatch {
 const everyMs = process.platform === 'win32' ? 250 : 5_000
 /** The time to wait for the record to appear. The parent writes it after the spawn, and can be interrupted before that. */
 const graceMs = 10_000
+const appearPollMs = 20
+
+/**
+ * A process calls this before it opens any port or data. No command can find a process without a record, so it would block its own
+ * replacement. `file` is undefined for a process that is not part of a local cluster.
+ */
+export async function untilRecorded(clock: Clock, file = process.env[recordVariable], pid = process.pid): Promise<void> {
+  if (!file || (await pollUntil({ clock, timeoutMs: graceMs, intervalMs: appearPollMs }, () => recordedPid(file) === pid))) return
+  throw new QuorateError('StartFailed', `process ${pid} is not recorded in ${file}: the command that started it was interrupted`)
+}
 
 /** Watches the record, and returns a function that cancels the watch. */
 export function watchRunRecord({ file, pid, clock, onLost }: RecordWatch): () => void {
-  const startedAt = clock.monotonic()
-  let seen = false
   let cancel: () => void = () => undefined
   const look = () => {
     const recorded = recordedPid(file)
-    if (recorded === pid) seen = true
     // A read error does not prove that the record was removed.
-    else if (recorded !== 'unknown' && (seen || clock.monotonic() - startedAt >= graceMs)) {
+    if (recorded !== pid && recorded !== 'unknown') {
       onLost()
       return
     }
