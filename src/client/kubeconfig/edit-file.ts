@@ -17,11 +17,14 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
+import { hostname } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { encodingOf } from '../../base/decode-text.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { makeDirectory, writeFileAtomically } from '../../base/node/files.js'
+import { tryLockFile } from '../../base/node/lock-file.js'
+import { processStart } from '../../base/node/process-start.js'
 
 const lockWaitMs = 5_000
 const lockRetryMs = 20
@@ -59,6 +62,21 @@ export async function changeKubeconfigFile(file: string, clock: Clock, change: (
 }
 
 function tryLock(lock: string): boolean {
+  try {
+    return tryLockFile(lock, `${hostname()} ${process.pid} ${processStart(process.pid) ?? ''}`, hasDied)
+  } catch {
+    // Some file systems have no hard links, and the lock of another program may be unreadable.
+    return tryEmptyLock(lock)
+  }
+}
+
+/** An empty lock, such as kubectl's, is never taken over. Neither is the lock of another host that shares the directory. */
+function hasDied(holder: string): boolean {
+  const [, host, pid, start] = /^(\S+) (\d+) (.+)$/.exec(holder) ?? []
+  return host === hostname() && processStart(Number(pid)) !== start
+}
+
+function tryEmptyLock(lock: string): boolean {
   try {
     closeSync(openSync(lock, 'wx', 0o600))
     return true
