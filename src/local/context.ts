@@ -6,6 +6,8 @@ import { QuorateError } from '../base/errors.js'
 import { createExclusively, makeDirectory, readIfPresent, remove, writeFileAtomically } from '../base/node/files.js'
 import { loadTimeoutScale, timeoutScaleText } from '../base/node/timeout-scale-file.js'
 import { pollUntil } from '../base/poll.js'
+import { makeDirectory, remove } from '../base/node/files.js'
+import { tryLockFile } from '../base/node/lock-file.js'
 import { checkClusterName, listClusterNames } from './home/cluster-state.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './home/paths.js'
 import type { Platform } from './home/platform.js'
@@ -64,11 +66,7 @@ export async function withClusterLock<T>({ home, platform, clock }: LocalContext
   checkClusterName(name)
   const file = `${clustersDirectory(home)}/.${name}.lock`
   const me = JSON.stringify({ pid: process.pid, start: platform.startOf(process.pid) ?? '' })
-  const acquire = (): boolean => {
-    const held = readIfPresent(file)
-    if (held !== undefined && !isAlive(held, platform)) remove(file)
-    return createExclusively(file, me)
-  }
+  const acquire = (): boolean => tryLockFile(file, me, (held) => !isAlive(held, platform))
   loadTimeoutScale(scaleFile(home, name))
   makeDirectory(clustersDirectory(home))
   if (!(await pollUntil({ clock, timeoutMs: lockWaitMs, intervalMs: lockPollMs }, acquire)))
