@@ -114,6 +114,8 @@ export class Host {
   /** Resolves when commands can run and systemd accepts requests. It resumes a paused host. */
   async boot(timeoutMs: number = bootTimeoutMs): Promise<void> {
     const { clock } = this.#fabric
+    // An interrupted command may have left the host in the middle of its shutdown.
+    if (this.running && !existsSync(this.#file('on'))) await this.shutDown()
     const isUpOrOff = () => this.running || this.#supervisor === undefined
     this.cgroups.thaw()
     // The host may be in the middle of a reboot.

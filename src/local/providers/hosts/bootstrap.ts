@@ -8,7 +8,7 @@ import type { Host } from '../../linux/namespaces/host.js'
 import { allSettled } from './boot.js'
 import { initDocuments, kubeadmApi, nodeRegistration } from './kubeadm-config.js'
 import { type LabHost, virtualIp, withRole } from './lab-state.js'
-import { isActive, type Lab } from './lab.js'
+import { isActive, type Lab, quorateInTurn } from './lab.js'
 import { partitionOf } from './partition.js'
 
 export interface BootstrapOptions {
@@ -144,7 +144,7 @@ async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, sign
 
 /** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
 export async function runQuorate(lab: Lab, host: Host, args: readonly string[], signal?: AbortSignal): Promise<string> {
-  const { code, stdout, stderr } = await host.exec(['quorate', ...args], {
+  const { code, stdout, stderr } = await host.exec(quorateInTurn(args), {
     timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
     ...(signal ? { signal } : {}),
   })

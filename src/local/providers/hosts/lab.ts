@@ -101,3 +101,8 @@ export function openLab(context: LocalContext, name: string): Lab {
     })
   return new Lab(context, readLabState(clusterPaths(context.home, name), name))
 }
+
+/** Returns the arguments that run Quorate on a host. They wait for an earlier run, which continues there after this command is killed. */
+export function quorateInTurn(args: readonly string[]): string[] {
+  return ['flock', '--close', '/run/quorate-lab.lock', 'quorate', ...args]
+}

@@ -33,10 +33,11 @@ export async function startNetwork(lab: Lab): Promise<boolean> {
     await Promise.all([lab.processes.kill(gatewayProcess), ...lab.hosts().map((host) => host.powerCut())])
     await reconnect(lab)
     await lab.fabric.start()
-    const networks = [...privateNetworks, ...Object.values(labSubnets(lab.state.settings))]
-    await lab.fabric.ip(networks.map((network) => `route replace unreachable ${network}`))
   }
   if (lab.processes.running(gatewayProcess)) return false
+  // An interrupted command can leave a fabric without these routes.
+  const networks = [...privateNetworks, ...Object.values(labSubnets(lab.state.settings))]
+  await lab.fabric.ip(networks.map((network) => `route replace unreachable ${network}`))
   await startGateway(lab)
   return true
 }

@@ -15,7 +15,7 @@ import { withClusterLock } from '../../context.js'
 import { Host } from '../../linux/namespaces/host.js'
 import { clusterAlive } from '../provider.js'
 import { bootHosts } from './boot.js'
-import { Lab, isActive, openLab } from './lab.js'
+import { Lab, isActive, openLab, quorateInTurn } from './lab.js'
 import { startNetwork } from './network.js'
 import { partitionOf } from './partition.js'
 import { hostMemberHealth } from './probes.js'
@@ -132,7 +132,7 @@ async function runningMembers(lab: Lab): Promise<[Host, ...Host[]]> {
 }
 
 function runEtcd(host: Host, ...args: readonly string[]): Promise<string> {
-  return host.must(['quorate', 'etcd', ...args], { timeoutMs: commandTimeoutMs })
+  return host.must(quorateInTurn(['etcd', ...args]), { timeoutMs: commandTimeoutMs })
 }
 
 /** The file is in root's home directory, because a snapshot contains Secrets and /tmp is in memory. */
