@@ -8,6 +8,7 @@ import type { NodeAddition } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { AdditionRecord } from '../../home/addition-record.js'
 import { clusterPaths } from '../../home/paths.js'
+import type { Host } from '../../linux/namespaces/host.js'
 import { bootHosts } from './boot.js'
 import { bootstrap, runQuorate, workingControlPlane } from './bootstrap.js'
 import { connectToLab } from './kubeconfig.js'
@@ -97,8 +98,14 @@ async function leaveControlPlane(lab: Lab, node: string): Promise<void> {
   const other = workingControlPlane(lab, node)
   const host = lab.host(node)
   if (isActive(host) && partitionOf(host) === undefined) await runQuorate(lab, host, ['reset', '--force'])
-  else if (lab.state.store === 'stacked' && lab.entry(node).setup === 'done')
+  else if (lab.state.store === 'stacked' && (await hasEtcdMember(lab, other, node)))
     await runQuorate(lab, other, ['etcd', 'member', 'remove', node])
+}
+
+/** An interrupted command may have removed the member already, or may not have added it yet. */
+async function hasEtcdMember(lab: Lab, asked: Host, node: string): Promise<boolean> {
+  const members = JSON.parse(await runQuorate(lab, asked, ['etcd', 'members', '--output=json'])) as { name: string }[]
+  return members.some(({ name }) => name === node)
 }
 
 const attempts = 30
