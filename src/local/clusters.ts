@@ -1,8 +1,7 @@
 /** Opens, creates and deletes local clusters through their providers. */
 import type { LocalCluster } from './cluster.js'
 import type { ProviderOptions } from './config/options.js'
-import { clusterUnknown, type LocalContext, saveTimeoutScale } from './context.js'
-import { type LocalContext, clusterUnknown, withClusterLock } from './context.js'
+import { type LocalContext, clusterUnknown, saveTimeoutScale, withClusterLock } from './context.js'
 import { checkClusterName } from './home/cluster-state.js'
 import { removeDiscarded } from './home/discard.js'
 import { clusterPaths } from './home/paths.js'
