@@ -27,7 +27,7 @@ const root = mkdtempSync(join(tmpdir(), 'quorate-review-'))
 afterAll(() => rmSync(root, { recursive: true }))
 const files = nodeFiles(root)
 const errorsOf = async (text: string, scope: Partial<Scope> = {}) => [
-  ...(await reviewComponents({ ...loadInit({ text, name: 'kubeadm.yaml' }, facts), files }, { skipPhases: [], ...scope })).faults,
+  ...(await reviewComponents({ ...loadInit({ text, name: 'kubeadm.yaml' }, facts), files }, { skipPhases: [], ...scope })).errors,
 ]
 const validate = (text: string) => validateComponents(text, 'kubeadm.yaml', facts, files)
 const matching = (...patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern))

@@ -90,7 +90,7 @@ export async function validateComponents(text: string, name: string, facts: Mach
     if (join.patches?.directory)
       findings.unchecked.add("JoinConfiguration: the patches were not checked, because they apply to the cluster's configuration.")
   }
-  if (findings.faults.size > 0) throw badConfig(name, [...findings.faults])
+  if (findings.errors.size > 0) throw badConfig(name, [...findings.errors])
   const ignored = Object.entries(kubeadm).flatMap(([kind, document]) => ignoredFieldWarnings(kind as DocumentKind, document))
   const warnings = [...versionWarnings(cluster), ...ignored, ...findings.warnings].filter((line) => !findings.unchecked.has(line))
   return { warnings, unchecked: [...findings.unchecked] }
@@ -122,7 +122,7 @@ function reviewEtcd({ etcd }: ClusterConfiguration, findings: Findings): void {
   if (extraArgs.length === 0) return
   const where = 'ClusterConfiguration: etcd.local.extraArgs'
   const errors = etcdArgErrors(extraArgs)
-  if (errors) findings.add(where, { faults: errors })
+  if (errors) findings.add(where, { errors })
   findings.unchecked.add(
     errors
       ? `${where}: the values were not checked, except for their types.`

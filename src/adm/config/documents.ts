@@ -52,7 +52,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   let startTimeout: string | undefined
   const fitted = (shape: Shape, kind: string, document: Record<string, unknown>) => {
     const read = shaped(shape, document)
-    errors.push(...read.faults.map((error) => `${kind}: ${fieldErrorText(error)}`))
+    errors.push(...read.errors.map((error) => `${kind}: ${fieldErrorText(error)}`))
     strictErrors.push(...read.unknown.map((error) => `${kind}: ${fieldErrorText(error)}`))
     return read.value as Record<string, unknown>
   }
@@ -63,7 +63,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
     else if (apiVersion === kubeletApiVersion && kind === 'KubeletConfiguration') {
       const { document, unknown } = knownPart(kubeletFields, fields)
       strictErrors.push(...unknown.map((path) => `${kind}: unknown field "${path}"`))
-      errors.push(...readFields(kubeletFields, document).faults.map((error) => `${kind}: ${error}`))
+      errors.push(...readFields(kubeletFields, document).errors.map((error) => `${kind}: ${error}`))
       others.kubelet = { apiVersion, kind, ...document }
     } else if (apiVersion === proxyApiVersion && kind === 'KubeProxyConfiguration') others.kubeProxy = value
     else if (apiVersion === endpointApiVersion && kind === endpointKind) others.endpoint = fitted(endpointShape, endpointKind, value)

@@ -1,7 +1,7 @@
 import type { KubeletService } from '../service/kubelet-service.js'
 
-export function dryService(real: KubeletService, say: (line: string) => void): KubeletService {
-  const would = (what: string) => async () => say(`[dryrun] Would ${what} the kubelet`)
+export function dryService(real: KubeletService, print: (line: string) => void): KubeletService {
+  const would = (what: string) => async () => print(`[dryrun] Would ${what} the kubelet`)
   return {
     logs: real.logs,
     start: would('start'),

@@ -6,10 +6,10 @@ const verbs = { POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' 
 const nodePattern = /\/api\/v1\/nodes\/([^/?]+)/
 
 /** `inner` is undefined if the cluster does not exist yet. */
-export function dryTransport(inner: Transport | undefined, say: (line: string) => void): Transport {
+export function dryTransport(inner: Transport | undefined, print: (line: string) => void): Transport {
   return {
     async request(request) {
-      if (request.method !== 'GET') return simulatedResponse(request, say)
+      if (request.method !== 'GET') return simulatedResponse(request, print)
       const answered = await inner?.request(request)
       // In a real run, the Node would have registered by now.
       const [, name] = nodePattern.exec(request.path) ?? []
@@ -21,12 +21,12 @@ export function dryTransport(inner: Transport | undefined, say: (line: string) =
   }
 }
 
-function simulatedResponse({ method, path, body }: TransportRequest, say: (line: string) => void): TransportResponse {
+function simulatedResponse({ method, path, body }: TransportRequest, print: (line: string) => void): TransportResponse {
   const object = body ? (JSON.parse(new TextDecoder().decode(body)) as Partial<KubeObject>) : {}
   const [address = ''] = path.split('?')
   const { namespace, name } = object.metadata ?? {}
   const what = method === 'POST' && name ? `${object.kind ?? address} ${namespace ? `${namespace}/` : ''}${name}` : address
-  say(`[dryrun] Would ${verbs[method as keyof typeof verbs]} ${what}`)
+  print(`[dryrun] Would ${verbs[method as keyof typeof verbs]} ${what}`)
   return answer(method === 'POST' ? 201 : 200, { ...object, metadata: { uid: 'dry-run', ...object.metadata } })
 }
 

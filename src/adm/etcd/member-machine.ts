@@ -18,7 +18,7 @@ export interface MemberMachine {
   readonly clock: Clock
   /** The options for connecting to etcd with this host's certificates. */
   readonly survey: SurveyOptions
-  say(line: string): void
+  print(line: string): void
 }
 
 const pollMs = 200

@@ -13,7 +13,7 @@ import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
 
 /** Changes nothing unless the other members have quorum. `timeout`, such as "2m0s", applies to each step. */
 export async function rejoinCluster(machine: MemberMachine, timeout: string): Promise<void> {
-  const { survey, member, say, clock } = machine
+  const { survey, member, print, clock } = machine
   const { name, peerUrl, clientUrl } = memberSettings(member)
   const others = await otherMembers(survey, clientUrl)
   const options = { ...survey, access: { ...survey.access, endpoints: others } }
@@ -22,18 +22,18 @@ export async function rejoinCluster(machine: MemberMachine, timeout: string): Pr
   await changeMembers(options, async (members, known) => {
     // The old member is removed while it still votes. In a cluster of two, the other member has no quorum alone.
     for (const old of known.filter((each) => isOwn(each, peerUrl))) await members.remove(old.id)
-    say('[rejoin] Stopping the etcd member and any control plane components on this host')
+    print('[rejoin] Stopping the etcd member and any control plane components on this host')
     await stopMember(machine)
     const aside = setDataAside(machine)
-    if (aside.path) say(`[rejoin] Moved the previous etcd data to ${aside.path}`)
+    if (aside.path) print(`[rejoin] Moved the previous etcd data to ${aside.path}`)
     const { own, others: rest } = await addMember(members, peerUrl, { timeout, clock })
     const peers = rest.filter((each) => each.name !== '' && !isOwn(each, peerUrl)).map((each) => `${each.name}=${each.peerUrls[0] ?? ''}`)
     setMemberFlags(machine, { 'initial-cluster': [...peers, `${name}=${peerUrl}`].join(','), 'initial-cluster-state': 'existing' })
-    say('[rejoin] Starting etcd as a learner and waiting for its promotion to a voting member')
+    print('[rejoin] Starting etcd as a learner and waiting for its promotion to a voting member')
     await machine.service.start()
     await promoteMember(members, own.id, timeout, clock)
   })
-  say(`[rejoin] ${name} has rejoined the etcd cluster`)
+  print(`[rejoin] ${name} has rejoined the etcd cluster`)
 }
 
 function isOwn({ peerUrls }: EtcdMember, peerUrl: string): boolean {

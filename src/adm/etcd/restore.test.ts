@@ -78,7 +78,7 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
       files: nodeFiles(),
       clock,
       survey: { ...survey, access: { endpoints: [clientUrl] } },
-      say: () => undefined,
+      print: () => undefined,
       member: { runsAs: 'service', flag: (name) => flags[name] },
       service: service as unknown as MachineService,
     }

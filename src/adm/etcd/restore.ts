@@ -41,7 +41,7 @@ export async function restoreCluster(
   options: RestoreOptions,
   afterStart?: () => Promise<void>,
 ): Promise<SnapshotInfo> {
-  const { say, files, member } = machine
+  const { print, files, member } = machine
   const info = readSnapshot(options.file, options)
   assertSnapshotOf('etcd', info, options.file)
   const { dataDir } = memberSettings(member)
@@ -49,13 +49,13 @@ export async function restoreCluster(
   const digest = await digestOf(options.file)
   files.remove(staging)
   if (files.read(join(dataDir, unfinishedFile)) === digest)
-    say(
+    print(
       '[restore] Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force',
     )
   else
     try {
       await checkQuorum(machine, options, info)
-      say(`[restore] Restoring revision ${info.revision} to ${dataDir}`)
+      print(`[restore] Restoring revision ${info.revision} to ${dataDir}`)
       await unpack(machine, options, staging)
       files.write(join(staging, unfinishedFile), digest)
       // Unpacking takes time, in which the cluster can regain quorum.
@@ -67,7 +67,7 @@ export async function restoreCluster(
       files.remove(staging)
     }
   try {
-    say('[restore] Starting the etcd member')
+    print('[restore] Starting the etcd member')
     await startMember(machine)
     await afterStart?.()
   } finally {
@@ -117,9 +117,9 @@ async function unpack({ member, files }: MemberMachine, { file, checkDigest }: R
 }
 
 async function replaceData(machine: MemberMachine, staging: string): Promise<void> {
-  const { say, files, member, service } = machine
+  const { print, files, member, service } = machine
   const dataDir = files.locate(memberSettings(member).dataDir)
-  say('[restore] Stopping the etcd member and any control plane components on this host')
+  print('[restore] Stopping the etcd member and any control plane components on this host')
   await stopMember(machine)
   const aside = setDataAside(machine)
   try {
@@ -132,17 +132,17 @@ async function replaceData(machine: MemberMachine, staging: string): Promise<voi
     })
   }
   syncDirectory(dataDir)
-  if (aside.path) say(`[restore] Moved the previous etcd data to ${aside.path}`)
+  if (aside.path) print(`[restore] Moved the previous etcd data to ${aside.path}`)
 }
 
 /** Removes unhealthy members first, because etcd rejects a change that would leave them in the majority. */
-async function removeOthers({ survey, member, say, clock }: MemberMachine, state: EtcdClusterState): Promise<void> {
+async function removeOthers({ survey, member, print, clock }: MemberMachine, state: EtcdClusterState): Promise<void> {
   const { peerUrl } = memberSettings(member)
   const lives = ({ id }: EtcdMember) => state.members.some((each) => each.healthy && each.id === hexId(id))
   await changeMembers(survey, async (members, known) => {
     const others = known.filter(({ peerUrls }) => !peerUrls.includes(peerUrl))
     for (const { id, name } of others.toSorted((a, b) => Number(lives(a)) - Number(lives(b)))) {
-      say(`[restore] Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
+      print(`[restore] Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
       // The removed member may be the one that handles the request, so the response can be lost.
       const remove = async () => ((await members.list()).some((each) => each.id === id) ? members.remove(id) : undefined)
       await retryUntilTimeout(remove, clock, removalTimeoutMs)

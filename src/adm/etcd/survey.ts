@@ -15,12 +15,12 @@ export interface SurveyOptions {
   /** The timeout of each request. Defaults to 5 seconds. */
   readonly timeoutMs?: number
   /** Returns a problem of the local member that is visible on this host. */
-  readonly ownFault?: () => string | undefined
+  readonly localError?: () => string | undefined
 }
 
 const quotaTimeoutMs = 2_000
 
-export function memberClient(url: string, { access, ownFault: _, ...options }: SurveyOptions): MemberClient {
+export function memberClient(url: string, { access, localError: _, ...options }: SurveyOptions): MemberClient {
   return new MemberClient({ url, ...options, ...(access.tls ? { tls: access.tls } : {}) })
 }
 
@@ -29,20 +29,20 @@ export function memberClient(url: string, { access, ownFault: _, ...options }: S
  * error.
  */
 export async function findMembers(options: SurveyOptions): Promise<EtcdMember[]> {
-  const faults: string[] = []
+  const errors: string[] = []
   for (const url of options.access.endpoints) {
     const client = memberClient(url, options)
     try {
       return (await client.members()).toSorted((a, b) => (a.name < b.name ? -1 : 1))
     } catch (error) {
-      faults.push(errorAt(url, error))
+      errors.push(errorAt(url, error))
     } finally {
       client.close()
     }
   }
-  const own = options.ownFault?.()
-  if (own !== undefined) faults.push(own)
-  throw new QuorateError('EtcdUnreachable', `no etcd member is reachable:\n  ${faults.join('\n  ')}`, {
+  const own = options.localError?.()
+  if (own !== undefined) errors.push(own)
+  throw new QuorateError('EtcdUnreachable', `no etcd member is reachable:\n  ${errors.join('\n  ')}`, {
     remedy:
       'Check that etcd is running (see docs/hosts/etcd.md). To try other members, pass --endpoints https://HOST:2379. To use other certificates, pass --cacert, --cert and --key.',
   })
@@ -54,7 +54,7 @@ export async function surveyMembers(options: SurveyOptions): Promise<MemberRespo
 
 async function queryMember(member: EtcdMember, options: SurveyOptions): Promise<MemberResponse> {
   if (member.clientUrls.length === 0) return { member, fault: 'the member has never started' }
-  const faults: string[] = []
+  const errors: string[] = []
   for (const url of member.clientUrls) {
     const client = memberClient(url, options)
     try {
@@ -64,15 +64,15 @@ async function queryMember(member: EtcdMember, options: SurveyOptions): Promise<
         status.quotaBytes ?? (url.startsWith('http') ? await memberQuota(url, { timeoutMs: quotaTimeoutMs, tls }) : undefined)
       return { member, status: { ...status, quotaBytes } }
     } catch (error) {
-      faults.push(errorAt(url, error))
+      errors.push(errorAt(url, error))
     } finally {
       client.close()
     }
   }
-  return { member, fault: faults.join('; ') }
+  return { member, fault: errors.join('; ') }
 }
 
 function errorAt(url: string, error: unknown): string {
-  const fault = describeMemberError(error)
-  return fault.includes(url) ? fault : `${url}: ${fault}`
+  const text = describeMemberError(error)
+  return text.includes(url) ? text : `${url}: ${text}`
 }

@@ -20,7 +20,7 @@ export interface ClusterClientOptions {
   /**
    * How long to retry while the server is unreachable, such as "1m0s" (timeouts.kubernetesAPICall). Defaults to a few immediate retries.
    */
-  readonly patience?: string
+  readonly retryFor?: string
   /** Wraps the transport. --dry-run uses it. */
   around?(transport: Transport): Transport
 }
@@ -37,14 +37,14 @@ export function clusterClient(files: NodeFiles, paths: readonly string[], option
 }
 
 /** Like `clusterClient`, for a kubeconfig that has been read. */
-export function accessClient(access: ClusterAccess, { server, patience, around }: ClusterClientOptions = {}): Client {
+export function accessClient(access: ClusterAccess, { server, retryFor, around }: ClusterClientOptions = {}): Client {
   const clock = realClock()
   const deps = { clock, random: realRandom(), logger: silentLogger, resolvePath: (file: string) => file }
   return connectAccess(access, deps, {
     userAgent: 'quorate',
     observe(wire) {
-      const patient = transportWithRetries(wire, clock, patience)
-      return around ? around(patient) : patient
+      const retrying = transportWithRetries(wire, clock, retryFor)
+      return around ? around(retrying) : patient
     },
     ...(server ? { server } : {}),
   })
@@ -52,12 +52,12 @@ export function accessClient(access: ClusterAccess, { server, patience, around }
 
 /**
  * Retries reads and unsent requests at the same endpoint, because a stopping API server drops its connections and a busy one is slow to
- * accept new ones. It retries a few times, and for at least the duration `patience`, such as "1m0s".
+ * accept new ones. It retries a few times, and for at least the duration `retryFor`, such as "1m0s".
  */
-export function transportWithRetries(transport: Transport, clock: Clock, patience = '0s'): Transport {
+export function transportWithRetries(transport: Transport, clock: Clock, retryFor = '0s'): Transport {
   return {
     async request(asked) {
-      const deadline = clock.monotonic() + scaled(parseDurationMs(patience) ?? 0)
+      const deadline = clock.monotonic() + scaled(parseDurationMs(retryFor) ?? 0)
       for (let tries = 1; ; tries++)
         try {
           return await transport.request(asked)

@@ -13,7 +13,7 @@ export interface LockedHost {
   readonly clock: Clock
   /** A dry run changes nothing, so it takes no lock. */
   readonly dryRun?: boolean | undefined
-  say(line: string): void
+  print(line: string): void
 }
 
 const lockWaitMs = 30_000
@@ -30,7 +30,7 @@ export async function withHostLock<T>(host: LockedHost, act: () => Promise<T>): 
   }
 }
 
-async function acquire(own: string, { files, clock, say }: LockedHost): Promise<boolean> {
+async function acquire(own: string, { files, clock, print }: LockedHost): Promise<boolean> {
   const deadline = clock.monotonic() + lockWaitMs
   for (let tries = 1; announce(own); tries++) {
     const other = otherHolder(files)
@@ -40,7 +40,7 @@ async function acquire(own: string, { files, clock, say }: LockedHost): Promise<
       throw new QuorateError('HostBusy', `another quorate command (process ${other}) is changing this host`, {
         remedy: `Wait for that command to finish, then try again. To see which command it is, run: ps -fp ${other}`,
       })
-    if (tries === 1) say(`Waiting for another quorate command (process ${other}) that is changing this host`)
+    if (tries === 1) print(`Waiting for another quorate command (process ${other}) that is changing this host`)
     // Two commands that start together both step back, so their pauses must differ.
     await clock.sleep(lockPollMs + (process.pid % lockPollMs))
   }

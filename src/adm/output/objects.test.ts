@@ -40,7 +40,7 @@ it('lists the upgrades for each node, and omits an empty list', () => {
     Version,
   ]
   const worker = { name: 'w', role: 'worker', ready: true, version: old, isBehind: true } as const
-  const plan = { target, cluster: old, faults: [], nodes: [worker, { ...worker, name: 'cp', version: target, isBehind: false }] }
+  const plan = { target, cluster: old, errors: [], nodes: [worker, { ...worker, name: 'cp', version: target, isBehind: false }] }
   expect(upgradePlanOutput(plan)).toMatchObject({
     kind: 'UpgradePlan',
     apiVersion,

@@ -11,7 +11,7 @@ export interface PhaseContext {
   /** True if an earlier run of the same `init` or `join` changed this host and did not finish. */
   readonly resumes?: boolean
   /** Prints one line of progress, such as "[certs] ...". */
-  say(line: string): void
+  print(line: string): void
 }
 
 /** One step of a command. */
@@ -70,7 +70,7 @@ async function runBelow<C extends PhaseContext>(
   for (const phase of phases) {
     const path = parent + phase.name
     if (skip.has(path) || phase.when?.(context) === false) continue
-    if (context.dryRun && phase.would) context.say(`[dryrun] Would ${phase.would(context)}`)
+    if (context.dryRun && phase.would) context.print(`[dryrun] Would ${phase.would(context)}`)
     else await phase.run?.(context)
     await runBelow(phase.phases ?? [], context, skip, `${path}/`)
   }

@@ -18,11 +18,11 @@ const text = '{ apiVersion: kubeadm.k8s.io/v1beta4, kind: ClusterConfiguration, 
 const loaded = loadInit({ text, name: 'config.yaml' }, { hostname: 'cp-1', address: '192.168.50.11' })
 const setup = initSetup(loaded)
 let root: string
-let host: { files: NodeFiles; clock: VirtualClock; say(): void }
+let host: { files: NodeFiles; clock: VirtualClock; print(): void }
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'quorate-setup-'))
   mkdirSync(join(root, 'run'))
-  host = { files: nodeFiles(root), clock: new VirtualClock(), say: () => undefined }
+  host = { files: nodeFiles(root), clock: new VirtualClock(), print: () => undefined }
 })
 afterEach(() => rmSync(root, { recursive: true }))
 

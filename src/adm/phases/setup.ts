@@ -49,14 +49,14 @@ export function runSetup<C extends LockedHost>(
   context: C,
   act: (context: C & { readonly resumes: boolean }) => Promise<void>,
 ): Promise<void> {
-  const { files, dryRun, say } = context
+  const { files, dryRun, print } = context
   const record: SetupRecord = { command, digests: Object.fromEntries(digestsOf(settings, [])) }
   return withHostLock(context, async () => {
     const earlier = readUnfinished<SetupRecord>(files, unfinishedSetupPath)
     const resumes = earlier !== undefined
     if (resumes) {
       assertSame(earlier, record)
-      say(`[${command}] Resuming the unfinished "quorate ${command}" on this host`)
+      print(`[${command}] Resuming the unfinished "quorate ${command}" on this host`)
     }
     if (dryRun) return act({ ...context, resumes })
     try {

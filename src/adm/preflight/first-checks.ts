@@ -23,10 +23,10 @@ export const firstChecks: readonly Check<FirstPreflight>[] = [
     id: 'ExternalEtcdVersion',
     async run({ machine, cluster: { etcd } }) {
       if (!etcd.external || !hasFiles(etcd.external, machine.files)) return undefined
-      const faults = await machine.etcdProblems(etcd.external)
-      if (faults.length === 0) return undefined
+      const errors = await machine.etcdProblems(etcd.external)
+      if (errors.length === 0) return undefined
       return fail(
-        `cannot use the external etcd cluster: ${faults.join('; ')}`,
+        `cannot use the external etcd cluster: ${errors.join('; ')}`,
         'Check that etcd.external.endpoints is correct, that etcd is running, that no firewall blocks it, and that the etcd CA signed the client certificate.',
       )
     },

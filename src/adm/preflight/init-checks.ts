@@ -66,10 +66,10 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
   {
     id: 'CRI',
     async run({ machine, node }) {
-      const fault = await machine.runtimeFault(socketPath(node.criSocket))
-      if (fault === undefined) return undefined
+      const problem = await machine.runtimeError(socketPath(node.criSocket))
+      if (problem === undefined) return undefined
       return fail(
-        `container runtime is not running: ${fault}`,
+        `container runtime is not running: ${problem}`,
         'Install and start a container runtime ("apt-get install containerd; systemctl start containerd"), or specify a different socket with --cri-socket.',
       )
     },

@@ -32,7 +32,7 @@ export interface CheckedMachine {
   /** Returns whether a name resolves through /etc/hosts or DNS. */
   isNameKnown(name: string): Promise<boolean>
   /** Returns the reason why the container runtime at a socket is unusable, or undefined if it responds. */
-  runtimeFault(socket: string): Promise<string | undefined>
+  runtimeError(socket: string): Promise<string | undefined>
   /** Returns the settings of the container runtime at a socket. Rejects if the runtime does not respond. */
   runtime(socket: string): Promise<InspectedRuntime>
   /** Returns the versions of the CNI specification that a plugin supports, or undefined if it does not report them. */
@@ -73,7 +73,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
     hasProgram: (name) => findProgram(name) !== undefined,
     findProgram,
     output,
-    runtimeFault: (socket) => runtimeError(files, socket),
+    runtimeError: (socket) => runtimeError(files, socket),
     runtime(socket) {
       const runtime = runtimes.get(socket) ?? inspectRuntime(files.locate(socket))
       runtimes.set(socket, runtime)
@@ -169,19 +169,19 @@ async function etcdProblems({ endpoints, caFile, certFile, keyFile }: ExternalEt
   const read = (path: string) => (path ? files.read(path) : undefined)
   const [ca, cert, key] = [read(caFile), read(certFile), read(keyFile)]
   const tls = { ...(ca ? { ca } : {}), ...(cert && key ? { cert, key } : {}) }
-  const faults = endpoints.map(async (url) => {
+  const errors = endpoints.map(async (url) => {
     const member = new MemberClient({ url, tls, clock: realClock() })
     try {
       const { version } = await member.status()
       return isUsableEtcd(version) ? [] : [`${url}: etcd ${version} is too old (${oldestEtcd} or later is required)`]
     } catch (error) {
-      const fault = describeMemberError(error)
-      return [fault.includes(url) ? fault : `${url}: ${fault}`]
+      const problem = describeMemberError(error)
+      return [problem.includes(url) ? problem : `${url}: ${problem}`]
     } finally {
       member.close()
     }
   })
-  return (await Promise.all(faults)).flat()
+  return (await Promise.all(errors)).flat()
 }
 
 function isNameKnown(name: string): Promise<boolean> {

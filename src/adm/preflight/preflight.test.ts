@@ -15,7 +15,7 @@ interface Fake {
   readonly memory?: number
   readonly syncMs?: number
   readonly config?: string
-  readonly runtimeFault?: string
+  readonly runtimeError?: string
   readonly freeBytes?: number
   readonly taken?: boolean
   readonly etcdProblems?: string[]
@@ -72,14 +72,14 @@ function context(fake: Fake = {}): FirstPreflight & { caCertPath: string } {
       },
       isNameKnown: async (name) => !fake.nameless && !name.endsWith('.invalid'),
       async runtime() {
-        if (fake.runtimeFault) throw new Error(fake.runtimeFault)
+        if (fake.runtimeError) throw new Error(fake.runtimeError)
         const cni = { cniDirectories: ['/usr/lib/cni'], cniKey: 'bin_dir', hasInternalLoopback: false } as const
         return { ...cni, sandboxImage: 'registry.k8s.io/pause:3.10', hasSandboxImage: true, restrictsOomScore: false, ...fake.runtime }
       },
       cniVersions: async () => (fake.cniVersions === 'unknown' ? undefined : (fake.cniVersions ?? ['0.4.0', '1.0.0'])),
       canLowerOomScore: async () => !fake.fixedOomScore && fake.root !== false,
       isServiceEnabled: async (name) => fake.enabled?.includes(name) ?? false,
-      runtimeFault: async () => fake.runtimeFault,
+      runtimeError: async () => fake.runtimeError,
       freeBytes: () => fake.freeBytes ?? 2 ** 34,
       isAddressTaken: async () => fake.taken ?? false,
       isServiceActive: async (name) => fake.services?.includes(name) ?? false,
@@ -124,7 +124,7 @@ describe('preflight', () => {
     ['Port-6443', { busy: [6443] }],
     ['Port-10257', { busy: [10_257] }],
     ['Port-2379', { busy: [2379] }],
-    ['CRI', { runtimeFault: 'nobody answers at /run/containerd/containerd.sock' }],
+    ['CRI', { runtimeError: 'nobody answers at /run/containerd/containerd.sock' }],
     ['SystemVerification', { files: { '/sys/fs/cgroup/cgroup.controllers': 'cpuset cpu io pids\n' } }],
     ['DiskSpace--etc-kubernetes', { freeBytes: 2 ** 20 }],
     ['DiskSpace--var-lib-kubelet', { freeBytes: 2 ** 20 }],

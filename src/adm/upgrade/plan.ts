@@ -13,7 +13,7 @@ export interface UpgradePlan {
   readonly cluster: Version
   readonly nodes: readonly PlannedNode[]
   /** The problems that block the upgrade. */
-  readonly faults: readonly string[]
+  readonly errors: readonly string[]
 }
 
 export interface PlannedNode {
@@ -34,7 +34,7 @@ export async function planUpgrade(client: Client, targetText: string): Promise<U
   if (!cluster)
     throw new QuorateError('NoControlPlane', `cannot identify the control plane nodes: no node has the label ${controlPlaneLabel}`)
   const kubelets = nodes.map(({ name: node, version }) => ({ node, version }))
-  return { target, cluster, nodes, faults: validateVersionSkew({ target, cluster, kubelets }) }
+  return { target, cluster, nodes, errors: validateVersionSkew({ target, cluster, kubelets }) }
 }
 
 /** Plans a worker's upgrade with only the kubelet's permissions. The version skew policy forbids a kubelet newer than the API server. */
@@ -46,10 +46,10 @@ export async function planWorkerUpgrade(client: Client, { targetText, name }: { 
   if (!cluster) throw new QuorateError('VersionUnknown', `cannot determine the API server version: /version returned HTTP ${status}`)
   const nodes = plannedNode(await client.resource<Node>(resources.nodes).get('', name), target)
   const isAhead = compareVersions(target, cluster) > 0
-  const faults = isAhead
+  const errors = isAhead
     ? [`the control plane runs ${cluster.text}, which is older than ${target.text}. Upgrade the control plane nodes first.`]
     : []
-  return { target, cluster, nodes, faults }
+  return { target, cluster, nodes, errors }
 }
 
 function plannedNode(node: Node, target: Version): PlannedNode[] {

@@ -43,15 +43,15 @@ export function isEarlierRelease(version: Version, installed: Version): boolean 
 
 /** Returns a message for each violation of the version skew policy. */
 export function validateVersionSkew({ target, cluster, kubelets }: Skew): string[] {
-  const faults: string[] = []
+  const errors: string[] = []
   if (compareVersions(target, cluster) < 0)
-    faults.push(`${target.text} is older than the cluster version ${cluster.text}. Downgrades are not supported.`)
+    errors.push(`${target.text} is older than the cluster version ${cluster.text}. Downgrades are not supported.`)
   if (target.minor - cluster.minor > 1)
-    faults.push(`${target.text} is more than one minor version newer than ${cluster.text}. Upgrade one minor version at a time.`)
+    errors.push(`${target.text} is more than one minor version newer than ${cluster.text}. Upgrade one minor version at a time.`)
   for (const { node, version } of kubelets)
     if (target.minor - version.minor > kubeletSkewMax)
-      faults.push(
+      errors.push(
         `the kubelet on ${node} (${version.text}) would be more than ${kubeletSkewMax} minor versions behind the control plane. Upgrade that node first.`,
       )
-  return faults
+  return errors
 }

@@ -46,20 +46,20 @@ const componentDialect: Dialect = {
 export interface Shaped {
   /** The value without its unknown fields. */
   readonly value: unknown
-  readonly faults: readonly FieldError[]
+  readonly errors: readonly FieldError[]
   readonly unknown: readonly FieldError[]
 }
 
 /** Checks a parsed YAML value against a shape. Null counts as absent, as in Go. */
 export function shaped(shape: Shape, value: unknown, path = '', dialect = componentDialect): Shaped {
-  const found = { faults: [], unknown: [] }
+  const found = { errors: [], unknown: [] }
   return { value: known(shape, value, path, { ...found, dialect }), ...found }
 }
 
 /** Checks a value against a shape and treats unknown fields as errors. */
 export function validateShape(shape: Shape, value: unknown): FieldError[] {
-  const { faults, unknown } = shaped(shape, value)
-  return [...faults, ...unknown]
+  const { errors, unknown } = shaped(shape, value)
+  return [...errors, ...unknown]
 }
 
 /** Returns whether the shape expects a string at the end of a path of keys and list indexes. */
@@ -75,7 +75,7 @@ export function isStringInShape(root: Shape | undefined, path: readonly (string 
 
 interface Walk {
   readonly dialect: Dialect
-  readonly faults: FieldError[]
+  readonly errors: FieldError[]
   readonly unknown: FieldError[]
 }
 
@@ -84,7 +84,7 @@ function known(shape: Shape, value: unknown, path: string, walk: Walk): unknown 
   if (shape === 'any') return value
   if (value === null || value === undefined) return dialect.decode(shape, value)
   const report = (detail: string) => {
-    walk.faults.push({ path, reason: 'FieldValueTypeInvalid', value, detail })
+    walk.errors.push({ path, reason: 'FieldValueTypeInvalid', value, detail })
     return value
   }
   if (typeof shape === 'function') {

@@ -16,7 +16,7 @@ export interface Machine {
 export function machineOf(
   rootfs: string | undefined,
   launcher: Launcher,
-  { dryRun, say }: { dryRun: boolean; say(line: string): void },
+  { dryRun, print }: { dryRun: boolean; print(line: string): void },
 ): Machine {
   const real = nodeFiles(rootfs)
   const service = kubeletService(real, launcher)
@@ -24,10 +24,10 @@ export function machineOf(
   const files = dryFiles(real)
   return {
     files,
-    service: dryService(service, say),
+    service: dryService(service, print),
     report: () => {
-      for (const line of files.report()) say(`[dryrun] ${line}`)
-      say('[dryrun] Nothing was changed.')
+      for (const line of files.report()) print(`[dryrun] ${line}`)
+      print('[dryrun] Nothing was changed.')
     },
   }
 }

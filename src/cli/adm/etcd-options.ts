@@ -37,7 +37,7 @@ export function withEndpoints(command: Command): Command {
 export function surveyOf(flags: AccessFlags): SurveyOptions {
   if (flags.cluster !== undefined) return openCluster(localContext(), flags.cluster).store.access()
   const files = nodeFiles()
-  return { access: etcdAccess(flags, files), clock: realClock(), ownFault: () => localDiskError(files) }
+  return { access: etcdAccess(flags, files), clock: realClock(), localError: () => localDiskError(files) }
 }
 
 /** Returns whether `-c` names a cluster that uses the embedded store. */

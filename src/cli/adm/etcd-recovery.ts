@@ -64,7 +64,7 @@ export function thisMember(flags: EtcdAccessFlags): MemberMachine {
   const clock = realClock()
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
   const survey = { access: etcdAccess({ endpoints: [memberSettings(member).clientUrl], ...flags }, files), clock }
-  return { member, files, clock, survey, service: memberService(member, files, launcher, clock), say: (line) => console.log(line) }
+  return { member, files, clock, survey, service: memberService(member, files, launcher, clock), print: (line) => console.log(line) }
 }
 
 async function runRestore(file: string, flags: { force?: true; skipHashCheck?: true; cluster?: string; dataDir?: string }): Promise<void> {
@@ -112,7 +112,7 @@ async function knownEndpoints(): Promise<string[]> {
   })
 }
 
-async function waitForControlPlane({ member, files, clock, service, say }: MemberMachine): Promise<void> {
+async function waitForControlPlane({ member, files, clock, service, print }: MemberMachine): Promise<void> {
   if (member.runsAs !== 'pod') return
   const { endpoint, name } = installedNode(files, hostname())
   if (!endpoint) return
@@ -122,7 +122,7 @@ async function waitForControlPlane({ member, files, clock, service, say }: Membe
     const caPem = files.read('/etc/kubernetes/pki/ca.crt') ?? ''
     const also = () => restoreControlPlaneMarks(client, name)
     const tookMs = await waitForApi({ url, caPem, timeout: apiTimeout, clock, logs: service.logs, also })
-    say(`The API server on this node is ready after ${(tookMs / 1000).toFixed(1)}s`)
+    print(`The API server on this node is ready after ${(tookMs / 1000).toFixed(1)}s`)
   } finally {
     await client.close()
   }

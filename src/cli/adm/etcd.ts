@@ -85,7 +85,7 @@ async function showStatus(flags: OutputFlags): Promise<void> {
   const survey = surveyOf(flags)
   const state = clusterStateOf(await surveyMembers(survey))
   console.log(flags.output === 'json' ? JSON.stringify(state) : statusText(state))
-  const own = survey.ownFault?.()
+  const own = survey.localError?.()
   if (own !== undefined && !usesEmbeddedStore(flags)) console.error(own)
   if (state.quorum.margin < 0) process.exitCode = 1
 }
@@ -102,11 +102,11 @@ function statusText(state: EtcdClusterState): string {
     String(member.raftIndex ?? ''),
     String(member.lag ?? ''),
   ])
-  const faults = state.members.flatMap(({ name, fault }) => (fault ? [`${name || 'unstarted'}: ${fault}`] : []))
+  const errors = state.members.flatMap(({ name, fault }) => (fault ? [`${name || 'unstarted'}: ${fault}`] : []))
   return [
     table([['MEMBER', 'ID', 'ROLE', 'HEALTHY', 'VERSION', 'SIZE', 'TERM', 'INDEX', 'LAG'], ...rows]),
     '',
-    ...faults.map(escapeLine),
+    ...errors.map(escapeLine),
     ...state.alarms.map(
       ({ member, alarm }) => `ALARM ${alarm} on ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'See docs/hosts/etcd.md.'}`,
     ),

@@ -164,10 +164,10 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
       remedy: 'Pass --pod-network-cidr, or set networking.podSubnet in the ClusterConfiguration.',
     })
   for (const warning of [...warnings, ...versionWarnings(cluster)]) printWarning(warning)
-  const say = (line: string) => console.log(line)
+  const print = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, print })
   const patches = flags.patches ?? init.patches?.directory
   const clock = realClock()
   let client: Client | undefined
@@ -185,7 +185,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     ...(kubeProxy ? { kubeProxy } : {}),
     service,
     dryRun,
-    say,
+    print,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),
     withheld: { token: flags.skipTokenPrint === true, certificateKey: flags.skipCertificateKeyPrint === true },
     ignoredErrors: flags.ignorePreflightErrors ?? [],
@@ -195,18 +195,18 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     // The super-admin works before any RBAC binding exists, and the local API server works before the control plane endpoint does.
     client: async () =>
       (client ??= dryRun
-        ? restClient(dryTransport(undefined, say))
+        ? restClient(dryTransport(undefined, print))
         : clusterClient(files, [kubeconfigPath('super-admin'), kubeconfigPath('admin')], {
             server: localUrl(init.localAPIEndpoint),
-            patience: init.timeouts.kubernetesAPICall,
+            retryFor: init.timeouts.kubernetesAPICall,
           })),
   }
   const skipPhases = context.skippedPhases ?? []
   const findings = await reviewComponents(context, { phase: path, skipPhases })
-  if (findings.faults.size > 0) throw badConfig(source.name, [...findings.faults])
+  if (findings.errors.size > 0) throw badConfig(source.name, [...findings.errors])
   for (const warning of findings.warnings) printWarning(warning)
   try {
-    if (path === undefined) say(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
+    if (path === undefined) print(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
     if (path === undefined) await runSetup(initSetup(context), context, (recorded) => runPhases(initPhases, recorded, skipPhases))
     else await runPhases([findPhase(initPhases, path)], context)
     report()

@@ -139,13 +139,13 @@ async function run(path: string | undefined, address: string | undefined, flags:
   const startsKubelet = path === undefined ? !skipped.includes('kubelet-start') : path === 'kubelet-start'
   if (startsKubelet) {
     const findings = await reviewJoin(join)
-    if (findings.faults.size > 0) throw badConfig(source.name, [...findings.faults])
+    if (findings.errors.size > 0) throw badConfig(source.name, [...findings.errors])
     for (const warning of findings.warnings) printWarning(warning)
   }
-  const say = (line: string) => console.log(line)
+  const print = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || join.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, print })
   const patches = flags.patches ?? join.patches?.directory
   const clock = realClock()
   const wire = (server: string, caPem: string | undefined, token?: string) =>
@@ -176,7 +176,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     ignoredErrors: flags.ignorePreflightErrors ?? [],
     service,
     dryRun,
-    say,
+    print,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),
     async client() {
       const token = join.discovery.tlsBootstrapToken
@@ -190,7 +190,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
         clock,
         join.timeouts.kubernetesAPICall,
       )
-      return (client ??= restClient(dryRun ? dryTransport(transport, say) : transport))
+      return (client ??= restClient(dryRun ? dryTransport(transport, print) : transport))
     },
     keys: () => (keys ??= context.configuration().then((given) => keysFor('join', given))),
     configuration: () => (configuration ??= context.client().then(readClusterConfiguration)),
@@ -199,10 +199,10 @@ async function run(path: string | undefined, address: string | undefined, flags:
     admin: async () =>
       dryRun
         ? context.client()
-        : (admin ??= clusterClient(files, [kubeconfigPath('admin')], { patience: join.timeouts.kubernetesAPICall })),
+        : (admin ??= clusterClient(files, [kubeconfigPath('admin')], { retryFor: join.timeouts.kubernetesAPICall })),
     etcdVersion: machineEtcd,
     async requestCertificate(server) {
-      if (dryRun) return say("[dryrun] Would request the kubelet's client certificate")
+      if (dryRun) return print("[dryrun] Would request the kubelet's client certificate")
       await bootstrapForKubelet({ files, clock, join, server })
     },
   }
@@ -210,7 +210,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     if (path === undefined)
       await runSetup(joinSetup(context), context, async (recorded) => {
         await runPhases(joinPhases, recorded, skipped)
-        if (!dryRun) say(joinedText(join, join.controlPlane ? await context.configuration() : undefined))
+        if (!dryRun) print(joinedText(join, join.controlPlane ? await context.configuration() : undefined))
       })
     else await runPhases([findPhase(joinPhases, path)], context)
     report()

@@ -117,7 +117,7 @@ async function runSsh(path: string, { example, kubeconfig, reset }: { example?: 
     build: buildOf(specified),
     hostPackage: () => specified ?? packRunningCopy(),
     provision: (packageSpec: string) => provisionScript({ nodeVersion: process.version, packageSpec }),
-    say: (host: string, line: string) => console.log(`${host.padEnd(Math.max(...hosts.map(({ name }) => name.length)))} ${line}`),
+    print: (host: string, line: string) => console.log(`${host.padEnd(Math.max(...hosts.map(({ name }) => name.length)))} ${line}`),
   }
   try {
     if (reset) return await removeCluster(file, deps)

@@ -67,9 +67,9 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
   const { reset: given, warnings } = loadReset(configSource(flags.config))
   warnings.forEach(printWarning)
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const say = (line: string) => console.log(line)
+  const print = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || given.dryRun === true
-  const { files, service } = machineOf(flags.rootfs, launcher, { dryRun, say })
+  const { files, service } = machineOf(flags.rootfs, launcher, { dryRun, print })
   const force = flags.force === true || given.force === true
   const context = {
     reset: {
@@ -83,7 +83,7 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
     clock: realClock(),
     service,
     dryRun,
-    say,
+    print,
     ignoredErrors: [...(given.ignorePreflightErrors ?? []), ...(flags.ignorePreflightErrors ?? [])],
     force,
     confirmed: async () => force || askConfirmation('[reset] Are you sure you want to proceed? [y/N]: '),

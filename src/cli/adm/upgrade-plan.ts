@@ -52,7 +52,7 @@ async function showPlan(version: string | undefined, { config, kubeconfig, outpu
   }
 }
 
-export function planText({ target, cluster, nodes, faults }: UpgradePlan): string {
+export function planText({ target, cluster, nodes, errors }: UpgradePlan): string {
   const behind = nodes.filter(({ isBehind }) => isBehind)
   const first = behind.find(({ role }) => role === 'control-plane')
   const command = (name: string) => (name === first?.name ? `quorate upgrade apply ${kubernetesVersion}` : 'quorate upgrade node')
@@ -71,7 +71,7 @@ export function planText({ target, cluster, nodes, faults }: UpgradePlan): strin
           '',
           'Upgrade one node at a time, in this order. On each node, install this version of Quorate and then run the command shown.',
         ]),
-    ...faults.map((fault) => `[ERROR] ${escapeLine(fault)}`),
+    ...errors.map((problem) => `[ERROR] ${escapeLine(problem)}`),
   ].join('\n')
 }
 

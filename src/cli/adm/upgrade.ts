@@ -145,7 +145,7 @@ async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags
     for (const { name, description, when } of phases)
       if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
   }
-  await withHostLock({ files: nodeFiles(), clock: realClock(), dryRun: flags.dryRun, say: console.log }, () => withContext(flags, work))
+  await withHostLock({ files: nodeFiles(), clock: realClock(), dryRun: flags.dryRun, print: console.log }, () => withContext(flags, work))
 }
 
 async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) => Promise<void>): Promise<void> {
@@ -162,7 +162,7 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
     init: defaultInit({ nodeRegistration: { name, criSocket }, localAPIEndpoint: endpoint, timeouts: flags.timeouts }, machineFacts()),
     service: kubeletService(files, launcher),
     client: async () => client,
-    say: (line) => console.log(line),
+    print: (line) => console.log(line),
   }
   try {
     if (!flags.dryRun) await recoverNode(node)

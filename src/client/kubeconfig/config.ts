@@ -151,7 +151,7 @@ export function parseKubeconfig(content: Uint8Array | string, source: string): C
 
 function read(value: unknown, shape: Shape, where: string): unknown {
   const result = shaped(shape, value, where, dialect)
-  const [error] = result.faults
+  const [error] = result.errors
   if (error) throw badKubeconfig(error.path, error.detail ?? '')
   return result.value
 }

@@ -8,7 +8,7 @@ import { componentMain } from './mains.js'
 
 export interface CheckedArgs {
   /** One line for each flag or combination of flags that the component would reject. */
-  readonly faults: readonly string[]
+  readonly errors: readonly string[]
   /** The flags that it would accept without acting on them. */
   readonly ignored: readonly IgnoredSetting[]
   /** The flags that its parser accepts. */
@@ -27,17 +27,17 @@ export function checkArgs(component: string, args: readonly { readonly name: str
 export async function checkCommandLine(component: string, argv: readonly string[]): Promise<CheckedArgs> {
   const { flags: table, flagChecks = [], ignoredFlags } = (await componentMain(component)) ?? {}
   if (!table) throw new Error(`assertion failed: ${component} has no flag table`)
-  const faults: string[] = []
+  const errors: string[] = []
   const accepted: string[] = []
   for (const words of wordsByFlag(argv)) {
     const found = rejections(() => parseFlags(table, words))
     if (found.length === 0) accepted.push(...words)
-    faults.push(...found)
+    errors.push(...found)
   }
   const flags = parseFlags(table, accepted)
   const invalid = flagChecks.flatMap((check) => rejections(() => check(flags)))
   const ignored = invalid.length === 0 && ignoredFlags ? ignoredFlags(flags) : []
-  return { faults: [...faults, ...invalid], ignored, flags, definitions: table.definitions }
+  return { errors: [...errors, ...invalid], ignored, flags, definitions: table.definitions }
 }
 
 /** Keeps a value that is a word of its own together with its flag, so that each flag can be parsed separately. */
@@ -52,7 +52,7 @@ function wordsByFlag(argv: readonly string[]): string[][] {
 }
 
 export interface CheckedFile {
-  readonly faults: readonly string[]
+  readonly errors: readonly string[]
   readonly ignored: readonly IgnoredSetting[]
 }
 
@@ -66,11 +66,11 @@ export async function checkFlagFile(
   if (!check) return undefined
   const path = flags.string(flag)
   const ignored: IgnoredSetting[] = []
-  const faults = rejections(() => {
+  const errors = rejections(() => {
     const file = { text: readFlagPath(flag, resolvePath(path)), source: `--${flag} ${path}`, flags, resolvePath }
     check(file, (fields) => ignored.push(...fields.map(({ setting, reason }) => ({ setting: `${setting} in ${path}`, reason }))))
   })
-  return { faults, ignored }
+  return { errors, ignored }
 }
 
 export function rejections(check: () => unknown): string[] {

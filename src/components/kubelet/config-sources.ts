@@ -43,8 +43,8 @@ export function readKubeletConfiguration({ flags, definitions, resolvePath }: Re
   for (const dropIn of directory === '' ? [] : dropIns(resolvePath(directory)))
     document = merged(document, readDocument('config-dir', dropIn))
   const given = file === '' ? {} : document
-  const { configuration, faults, ...read } = withFlagValues(document, flags, definitions)
-  if (faults.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(faults)}`)
+  const { configuration, errors, ...read } = withFlagValues(document, flags, definitions)
+  if (errors.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(errors)}`)
   return { configuration, document: { apiVersion, kind, ...read.document }, given }
 }
 
@@ -53,12 +53,12 @@ export function withFlagValues(
   base: Document,
   flags: Flags,
   definitions: readonly FlagDefinition[],
-): { configuration: KubeletConfiguration; document: Document; faults: readonly string[] } {
+): { configuration: KubeletConfiguration; document: Document; errors: readonly string[] } {
   const document = flagDocuments(flags, definitions).reduce((all, each) => merged(all, each.document), base)
   const read = readFields(kubeletFields, withDefaultEvictions(document))
   const configuration = read.values as unknown as KubeletConfiguration
-  const faults = [...read.faults, ...(read.faults.length === 0 ? validateKubeletConfiguration(configuration) : [])]
-  return { configuration, document: read.document, faults }
+  const errors = [...read.errors, ...(read.errors.length === 0 ? validateKubeletConfiguration(configuration) : [])]
+  return { configuration, document: read.document, errors }
 }
 
 /** Returns a document with one field for each given flag that stands for a field. Throws as `withFlagValues` does. */
@@ -80,7 +80,7 @@ function readDocument(flag: string, file: string): Document {
     const parsed = parseYamlFile(text, file, { isString: ({ path }) => isStringField(kubeletFields, path) })
     const { apiVersion: version, kind: found, ...document }: Document = isRecord(parsed) ? parsed : {}
     if (found !== kind || version !== apiVersion) throw new Error(`the file must have kind ${kind} and apiVersion ${apiVersion}`)
-    const unknown = readFields(kubeletFields, document).faults
+    const unknown = readFields(kubeletFields, document).errors
     if (unknown.length > 0) throw new Error(`strict decoding error: ${unknown.join(', ')}`)
     return document
   }
@@ -173,6 +173,6 @@ export function taintOf(text: string): Taint {
   return { key, ...(value ? { value } : {}), effect: effect as Taint['effect'] }
 }
 
-function list(faults: readonly string[]): string {
-  return faults.length === 1 ? (faults[0] as string) : `[${faults.join(', ')}]`
+function list(errors: readonly string[]): string {
+  return errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`
 }

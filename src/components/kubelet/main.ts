@@ -57,7 +57,7 @@ export interface KubeletComponent extends RunningComponent {
   /** Crashes one static pod component, as SIGKILL would. Returns false if it is not running. */
   crashComponent(name: string): boolean
   /** Returns the error of each invalid manifest file. */
-  manifestFaults(): ReadonlyMap<string, string>
+  manifestErrors(): ReadonlyMap<string, string>
   /** The static pods of the node with their status as the kubelet knows it, whether or not an API server does. */
   staticPods(): readonly Pod[]
 }
@@ -110,7 +110,7 @@ export function startKubeletComponent(argv: readonly string[], deps: HostedDeps)
       const found = [...(parts?.runtime.pods() ?? [])].find(({ containers }) => containers.some((container) => container.name === name))
       return found !== undefined && (parts?.runtime.crash(found.namespace, found.name, name) ?? false)
     },
-    manifestFaults: () => parts?.manifests.errors ?? new Map(),
+    manifestErrors: () => parts?.manifests.errors ?? new Map(),
     staticPods: () => staticPodsOf(parts?.kubelet),
   }
 }

@@ -11,15 +11,15 @@ export interface ReadFields {
   readonly values: Readonly<Record<string, unknown>>
   /** The defaulted document that /configz serves, with durations as strings. */
   readonly document: Document
-  readonly faults: readonly string[]
+  readonly errors: readonly string[]
 }
 
 export function readFields(fields: Fields, document: Document): ReadFields {
-  const { faults, unknown } = shaped(shapeOf({ kind: 'group', fields }), document)
+  const { errors, unknown } = shaped(shapeOf({ kind: 'group', fields }), document)
   const outermostFirst = unknown.map(({ path }) => path).sort((a, b) => a.split('.').length - b.split('.').length)
   return {
     ...withDefaults(fields, document),
-    faults: [...outermostFirst.map((path) => `unknown field "${path}"`), ...faults.map(({ path, detail }) => `${path}: ${detail}`)],
+    errors: [...outermostFirst.map((path) => `unknown field "${path}"`), ...errors.map(({ path, detail }) => `${path}: ${detail}`)],
   }
 }
 

@@ -83,11 +83,11 @@ export class RouteKeeper {
     this.resetCondition()
   }
 
-  #logProblems({ faults }: RoutePlan): void {
-    const text = faults.join('; ')
+  #logProblems({ problems }: RoutePlan): void {
+    const text = problems.join('; ')
     if (text === this.#loggedProblems) return
     this.#loggedProblems = text
-    for (const fault of faults) this.#options.logger.warn('Cannot route to the pods of a node', { fault })
+    for (const problem of problems) this.#options.logger.warn('Cannot route to the pods of a node', { problem })
   }
 }
 
@@ -98,6 +98,6 @@ export async function removeRoutes({
   network,
 }: Pick<RouteKeeperOptions, 'host' | 'confDir'> & { readonly network: RouteOptions }) {
   await confDir.remove()
-  const nothing = { routes: [], neighbors: [], tunnels: [], faults: [] }
+  const nothing = { routes: [], neighbors: [], tunnels: [], problems: [] }
   await applyRoutes(host, nothing, { vxlanName: vxlanName(network.vxlan.id), mtu: 0 })
 }

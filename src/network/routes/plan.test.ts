@@ -23,7 +23,7 @@ const plan = (backend: Backend, others: readonly NetworkNode[] = [near, far], re
 
 describe('auto', () => {
   it('goes directly to a node on the link, through the overlay to others, in both families', () => {
-    const { routes, neighbors, tunnels, faults } = plan('auto')
+    const { routes, neighbors, tunnels, problems } = plan('auto')
     expect(routes.map(({ to, via, device, onlink }) => [to, via, device, onlink])).toEqual([
       ['10.244.1.0/24', '192.0.2.2', 'eth0', false],
       ['fd00:a:0:1::/64', '2001:db8::2', 'eth0', false],
@@ -32,7 +32,7 @@ describe('auto', () => {
     ])
     expect(neighbors.map(({ address }) => address)).toEqual(['10.244.2.0', 'fd00:a:0:2::'])
     expect(tunnels).toEqual([{ mac: macOf(far), to: '198.51.100.3' }])
-    expect(faults).toEqual([])
+    expect(problems).toEqual([])
   })
 
   it('joins the overlay even if it reaches all nodes directly, because the return path may be routed', () => {
@@ -52,11 +52,11 @@ describe('auto', () => {
   })
 
   it('reports each unreachable pod CIDR and the reason', () => {
-    expect(plan('auto', [far], new Map()).faults).toEqual([
+    expect(plan('auto', [far], new Map()).problems).toEqual([
       'pod CIDR 10.244.2.0/24 of node c is unreachable: there is no route to 198.51.100.3',
       'pod CIDR fd00:a:0:2::/64 of node c is unreachable: there is no route to 198.51.100.3',
     ])
-    expect(plan('auto', [nodeOf('d', ['10.244.3.0/24'], [])]).faults).toEqual([
+    expect(plan('auto', [nodeOf('d', ['10.244.3.0/24'], [])]).problems).toEqual([
       'pod CIDR 10.244.3.0/24 of node d is unreachable: the node has no InternalIP',
     ])
   })
@@ -73,10 +73,10 @@ describe('an explicit backend', () => {
   })
 
   it('host-gw has no overlay, and reports nodes that are not on the link', () => {
-    const { vxlan, routes, faults } = plan('host-gw')
+    const { vxlan, routes, problems } = plan('host-gw')
     expect(vxlan).toBeUndefined()
     expect(routes.map(({ to }) => to)).toEqual(['10.244.1.0/24', 'fd00:a:0:1::/64'])
-    expect(faults[0]).toBe(
+    expect(problems[0]).toBe(
       'pod CIDR 10.244.2.0/24 of node c is unreachable: 198.51.100.3 is not on the same link as this node, which the host-gw backend requires',
     )
   })
@@ -93,7 +93,7 @@ describe('MTU', () => {
 
 describe('a node', () => {
   it('without a pod range needs no route', () => {
-    expect(plan('auto', [nodeOf('new', [], ['192.0.2.9'])])).toMatchObject({ routes: [], tunnels: [], faults: [] })
+    expect(plan('auto', [nodeOf('new', [], ['192.0.2.9'])])).toMatchObject({ routes: [], tunnels: [], problems: [] })
   })
 
   it('has a unique MAC address, also with IPv6 pod CIDRs', () => {

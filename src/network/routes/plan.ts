@@ -53,7 +53,7 @@ export interface RoutePlan {
   readonly neighbors: readonly { readonly address: string; readonly mac: string }[]
   readonly tunnels: readonly { readonly mac: string; readonly to: string }[]
   /** A message for each unreachable pod CIDR. */
-  readonly faults: readonly string[]
+  readonly problems: readonly string[]
 }
 
 export function vxlanName(id: number): string {
@@ -108,7 +108,7 @@ class Plan {
   finished(): RoutePlan {
     const { backend, vxlan } = this.#options
     const [main] = this.#local.addresses
-    const base = { routes: this.#routes, neighbors: this.#neighbors, tunnels: this.#tunnels, faults: this.#problems }
+    const base = { routes: this.#routes, neighbors: this.#neighbors, tunnels: this.#tunnels, problems: this.#problems }
     // A node that reaches all others directly still needs the device, because the return path may cross a router.
     if (backend === 'host-gw' || !main || this.#local.podCidrs.length === 0) return base
     const addresses = this.#local.podCidrs.map(({ family, first }) => `${formatIp(first)}/${family === 'IPv4' ? 32 : 128}`)

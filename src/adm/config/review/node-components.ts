@@ -43,21 +43,21 @@ export async function reviewKubelet({ configuration, patches, argv, where }: Kub
   for (const field of ['tlsCertFile', 'tlsPrivateKeyFile'])
     if (document[field]) findings.unchecked.add(`${place}: the file that ${field} names was not checked.`)
   try {
-    findings.add(place, { faults: withFlagValues(document, flags, definitions).faults })
+    findings.add(place, { errors: withFlagValues(document, flags, definitions).errors })
   } catch (error) {
-    findings.add(where, { faults: [rejectionText(error)] })
+    findings.add(where, { errors: [rejectionText(error)] })
   }
 }
 
 export function reviewKubeProxy(document: Document, findings: Findings): void {
   const where = 'KubeProxyConfiguration'
-  const { value, faults, unknown } = shaped(kubeProxyConfigShape, document)
-  if (faults.length > 0) return findings.add(where, { faults: faults.map(fieldErrorText) })
+  const { value, errors, unknown } = shaped(kubeProxyConfigShape, document)
+  if (errors.length > 0) return findings.add(where, { errors: errors.map(fieldErrorText) })
   // kube-proxy stops at the first error, so each field is checked on its own, except for the three that depend on each other.
   const { detectLocalMode, detectLocal, clusterCIDR, ...others } = value as Document
   const parts = [...Object.entries(others).map(([key, field]) => ({ [key]: field })), { detectLocalMode, detectLocal, clusterCIDR }]
   findings.add(where, {
-    faults: parts.flatMap((part) => rejections(() => configOf(part, ''))).map((error) => error.replace(/^KubeProxyConfiguration\./, '')),
+    errors: parts.flatMap((part) => rejections(() => configOf(part, ''))).map((error) => error.replace(/^KubeProxyConfiguration\./, '')),
     ignored: [...unknown.map(({ path }) => ({ setting: path, reason: 'kube-proxy has no such field' })), ...ignoredProxyFields(document)],
   })
 }

@@ -23,9 +23,9 @@ export const addonPhase: Phase<InitContext> = {
       description: 'Install CoreDNS',
       when: ({ cluster }) => cluster.dns.disabled !== true,
       async run(context) {
-        const { client, say } = context
+        const { client, print } = context
         await ensureObjects(await client(), dnsObjects(context))
-        say('[addons] Applied essential addon: CoreDNS')
+        print('[addons] Applied essential addon: CoreDNS')
       },
     },
     {
@@ -34,7 +34,7 @@ export const addonPhase: Phase<InitContext> = {
       when: ({ cluster }) => cluster.proxy.disabled !== true,
       async run(context) {
         await ensureObjects(await context.client(), kubeProxyObjects(context))
-        context.say('[addons] Applied essential addon: kube-proxy')
+        context.print('[addons] Applied essential addon: kube-proxy')
       },
     },
     {
@@ -53,8 +53,8 @@ export const addonPhase: Phase<InitContext> = {
 export async function installNetwork(context: InitContext, backend: Backend): Promise<void> {
   const objects = networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend, hostPid: true })
   await ensureObjects(await context.client(), objects)
-  context.say('[addons] Applied addon: pod network')
-  context.say(`[addons] The pod network uses the ${backend} backend`)
+  context.print('[addons] Applied addon: pod network')
+  context.print(`[addons] The pod network uses the ${backend} backend`)
 }
 
 /** Returns the objects of kube-proxy, with the administrator's patches. */
@@ -101,14 +101,14 @@ export const showJoinCommandPhase: Phase<InitContext> = {
   description: 'Show the join commands for control plane and worker nodes',
   would: () => 'print the commands for joining other nodes',
   run(context) {
-    const { say, cluster, init, withheld } = context
+    const { print, cluster, init, withheld } = context
     const shown = (value: string | undefined, isWithheld = false) => (value && isWithheld ? '<value withheld>' : value)
     const joinToken = shown(context.joinToken, withheld?.token)
     const certificateKey = shown(context.certificateKey, withheld?.certificateKey)
     const endpoint = new URL(clusterUrl(cluster, init.localAPIEndpoint)).host
     const caPem = certificatesOf(context).pemOf('ca')
     const command = (key?: string) => joinCommand({ endpoint, token: joinToken ?? '<token>', caPem, certificateKey: key })
-    say(`
+    print(`
 Your Kubernetes control-plane has initialized successfully!
 
 To start using your cluster, you need to run the following as a regular user:

@@ -63,7 +63,7 @@ async function context(): Promise<InitContext> {
     files: nodeFiles(root),
     nowMs,
     uploadCerts: true,
-    say: () => undefined,
+    print: () => undefined,
     clock: new VirtualClock(),
     hostname: 'cp-1',
     service: {} as KubeletService,
@@ -83,7 +83,7 @@ describe('the last message of init', () => {
   it('says how to get a pod network only if none was installed', async () => {
     const printed = async (made: InitContext) => {
       const lines: string[] = []
-      await runPhases([showJoinCommandPhase], { ...made, say: (line) => lines.push(line) })
+      await runPhases([showJoinCommandPhase], { ...made, print: (line) => lines.push(line) })
       return lines.join('\n')
     }
     const made = await context()
@@ -145,7 +145,7 @@ describe('addons that init leaves out', () => {
     const lines: string[] = []
     const { network: _, skippedPhases: __, ...rest } = made
     const cluster = await readClusterConfiguration(api.client)
-    await runPhases([upgradeAddonPhase], { ...rest, cluster, isControlPlane: true, say: (line) => lines.push(line) } as UpgradeContext)
+    await runPhases([upgradeAddonPhase], { ...rest, cluster, isControlPlane: true, print: (line) => lines.push(line) } as UpgradeContext)
     return lines.join('\n')
   }
 
@@ -166,7 +166,7 @@ describe('addons that init leaves out', () => {
   it('include the pod network if it is disabled, and init then prints the next step', async () => {
     const lines: string[] = []
     const made = { ...withPodSubnet(await context()), network: { disabled: true } }
-    await runPhases([uploadConfigPhase, addonPhase, showJoinCommandPhase], { ...made, say: (line) => lines.push(line) })
+    await runPhases([uploadConfigPhase, addonPhase, showJoinCommandPhase], { ...made, print: (line) => lines.push(line) })
     expect(lines.join('\n')).toMatch(/still needs a pod network.*configured for the pod CIDR 10\.244\.0\.0\/16/s)
     await upgrade(made)
     expect(await installed()).toEqual(['coredns', 'kube-proxy'])

@@ -6,7 +6,7 @@ import { certificatesOf, type InitContext, ownerOf } from './context.js'
 export const certsPhase: Phase<InitContext> = {
   name: 'certs',
   description: 'Generate the certificates and keys of the control plane',
-  run: ({ cluster, say }) => say(`[certs] Using certificateDir folder "${cluster.certificatesDir}"`),
+  run: ({ cluster, print }) => print(`[certs] Using certificateDir folder "${cluster.certificatesDir}"`),
   phases: [
     ...caSpecs.flatMap((authority) => [
       caPhase(authority),
@@ -17,7 +17,7 @@ export const certsPhase: Phase<InitContext> = {
       description: 'Generate the key pair that signs ServiceAccount tokens',
       async run(context) {
         const outcome = await certificatesOf(context).ensureServiceAccountKey()
-        context.say(outcome === 'made' ? '[certs] Generating "sa" key and public key' : '[certs] Using the existing "sa" key')
+        context.print(outcome === 'made' ? '[certs] Generating "sa" key and public key' : '[certs] Using the existing "sa" key')
       },
     },
   ],
@@ -30,7 +30,7 @@ function caPhase(spec: CaSpec): Phase<InitContext> {
     when: ({ cluster }) => isOwn(spec.name, cluster),
     async run(context) {
       const outcome = await certificatesOf(context).ensureCa(spec)
-      context.say(
+      context.print(
         outcome === 'made'
           ? `[certs] Generating "${spec.file}" certificate and key`
           : `[certs] Using existing ${spec.file} certificate authority`,
@@ -46,11 +46,13 @@ function leafPhase(spec: LeafSpec): Phase<InitContext> {
     when: ({ cluster }) => isOwn(spec.authority, cluster),
     async run(context) {
       const outcome = await certificatesOf(context).ensureLeaf(spec, ownerOf(context))
-      if (outcome === 'kept') return context.say(`[certs] Using existing ${spec.file} certificate and key on disk`)
-      context.say(`[certs] Generating "${spec.file}" certificate and key`)
+      if (outcome === 'kept') return context.print(`[certs] Using existing ${spec.file} certificate and key on disk`)
+      context.print(`[certs] Generating "${spec.file}" certificate and key`)
       const { dnsNames = [], ipAddresses = [] } = spec.leaf(ownerOf(context))
       if (dnsNames.length > 0)
-        context.say(`[certs] ${spec.file} serving cert is signed for DNS names [${dnsNames.join(' ')}] and IPs [${ipAddresses.join(' ')}]`)
+        context.print(
+          `[certs] ${spec.file} serving cert is signed for DNS names [${dnsNames.join(' ')}] and IPs [${ipAddresses.join(' ')}]`,
+        )
     },
   }
 }

@@ -20,15 +20,15 @@ export const controlPlaneLabels = {
 export const markControlPlanePhase: Phase<InitContext> = {
   name: 'mark-control-plane',
   description: 'Add the control plane labels and taint to this node',
-  async run({ say, init, client }) {
+  async run({ print, init, client }) {
     const { name, taints = [controlPlaneTaint] } = init.nodeRegistration
-    say(
+    print(
       `[mark-control-plane] Marking the node ${name} as control-plane by adding the labels: [${Object.keys(controlPlaneLabels).join(' ')}]`,
     )
     const nodes = (await client()).resource(resources.nodes)
     await mark(nodes, await nodes.get('', name), taints)
     const shown = taints.map(({ key, effect }) => `${key}:${effect}`)
-    if (taints.length > 0) say(`[mark-control-plane] Marking the node ${name} as control-plane by adding the taints [${shown.join(' ')}]`)
+    if (taints.length > 0) print(`[mark-control-plane] Marking the node ${name} as control-plane by adding the taints [${shown.join(' ')}]`)
   },
 }
 
@@ -53,10 +53,10 @@ export const bootstrapTokenPhase: Phase<InitContext> = {
   name: 'bootstrap-token',
   description: 'Generate the bootstrap tokens that nodes use to join the cluster',
   async run(context) {
-    const { say, init, cluster, nowMs } = context
+    const { print, init, cluster, nowMs } = context
     const client = await context.client()
     await ensureObjects(client, [adminBinding()])
-    say('[bootstrap-token] Configuring bootstrap tokens, the cluster-info ConfigMap and RBAC rules')
+    print('[bootstrap-token] Configuring bootstrap tokens, the cluster-info ConfigMap and RBAC rules')
     const tokens = init.bootstrapTokens.map((token) => ({ ...token, token: token.token || generateToken() }))
     await ensureObjects(client, [
       ...tokens.map((token) => tokenSecret(token, nowMs)),

@@ -13,7 +13,7 @@ export const etcdPhase: Phase<InitContext> = {
       name: 'local',
       description: 'Generate the static Pod manifest file for a local, single-member etcd cluster',
       run(context) {
-        context.say(`[etcd] Creating static Pod manifest for local etcd in "${manifestDirectory}"`)
+        context.print(`[etcd] Creating static Pod manifest for local etcd in "${manifestDirectory}"`)
         writePod(context.files, patched(context, 'etcd', memberPod(ownerOf(context), context.etcdVersion())))
       },
     },
@@ -23,12 +23,12 @@ export const etcdPhase: Phase<InitContext> = {
 export const controlPlanePhase: Phase<InitContext> = {
   name: 'control-plane',
   description: 'Generate the static Pod manifests of the control plane',
-  run: ({ say }) => say(`[control-plane] Using manifest folder "${manifestDirectory}"`),
+  run: ({ print }) => print(`[control-plane] Using manifest folder "${manifestDirectory}"`),
   phases: controlPlaneComponents.map((component) => ({
     name: component.replace(/^kube-/, ''),
     description: `Generate the ${component} static Pod manifest`,
     run(context) {
-      context.say(`[control-plane] Creating static Pod manifest for "${component}"`)
+      context.print(`[control-plane] Creating static Pod manifest for "${component}"`)
       writePod(context.files, patchedPod(context, component))
     },
   })),

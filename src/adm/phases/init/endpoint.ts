@@ -25,9 +25,9 @@ export const endpointPhase: Phase<InitContext> = {
       name: 'load-balancer',
       description: 'Generate the static Pod manifest for the node-local load balancer',
       when: ({ endpoint }) => endpoint?.nodeLoadBalancer === true,
-      run({ say, files, init, cluster }) {
+      run({ print, files, init, cluster }) {
         const { advertiseAddress, bindPort } = init.localAPIEndpoint
-        say(`[endpoint] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
+        print(`[endpoint] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
         const caFile = `${cluster.certificatesDir}/ca.crt`
         writePod(files, loadBalancerPod({ caFile, firstServer: joinHostPort(advertiseAddress, bindPort) }))
       },
@@ -36,9 +36,9 @@ export const endpointPhase: Phase<InitContext> = {
       name: 'virtual-ip',
       description: 'Generate the static Pod manifest for the control plane virtual IP',
       when: ({ endpoint }) => endpoint?.virtualIP !== undefined,
-      run({ say, files, init, cluster, endpoint }) {
+      run({ print, files, init, cluster, endpoint }) {
         const address = endpoint?.virtualIP ?? ''
-        say(`[endpoint] Creating static Pod manifest for the virtual IP ${address}`)
+        print(`[endpoint] Creating static Pod manifest for the virtual IP ${address}`)
         writePod(files, virtualIpPod({ address, caFile: `${cluster.certificatesDir}/ca.crt`, nodeName: init.nodeRegistration.name }))
       },
     },
@@ -50,8 +50,8 @@ export const uploadEndpointPhase: Phase<InitContext> = {
   description: 'Upload the EndpointConfiguration to a ConfigMap',
   when: ({ endpoint }) => endpoint?.virtualIP !== undefined || endpoint?.nodeLoadBalancer === true,
   async run(context) {
-    const { say, client, endpoint = {} } = context
-    say('[upload-config] Storing the endpoint configuration in ConfigMap "quorate-endpoint" in the "kube-system" Namespace')
+    const { print, client, endpoint = {} } = context
+    print('[upload-config] Storing the endpoint configuration in ConfigMap "quorate-endpoint" in the "kube-system" Namespace')
     await ensureObjects(await client(), endpointObjects(endpoint))
     if (endpoint.virtualIP && !context.dryRun) await waitForVirtualIp(context)
   },
@@ -59,7 +59,7 @@ export const uploadEndpointPhase: Phase<InitContext> = {
 
 /** The later phases and all joining nodes connect through the virtual IP. */
 async function waitForVirtualIp(context: InitContext): Promise<void> {
-  const { say, clock, cluster, init, endpoint } = context
+  const { print, clock, cluster, init, endpoint } = context
   const timeout = init.timeouts.kubernetesAPICall
   const url = clusterUrl(cluster, init.localAPIEndpoint)
   const transport = httpsTransport({ url, tls: { ca: certificatesOf(context).pemOf('ca') }, clock })
@@ -68,7 +68,7 @@ async function waitForVirtualIp(context: InitContext): Promise<void> {
       const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: scaled(2_000) })
       if (status !== 200) throw new Error(`the endpoint returned HTTP ${status}`)
     })
-    say(`[endpoint] The API server is reachable at ${url}`)
+    print(`[endpoint] The API server is reachable at ${url}`)
   } catch (error) {
     throw new QuorateError(
       'EndpointUnreachable',

@@ -13,14 +13,14 @@ const descriptions: Readonly<Record<KubeconfigName, string>> = {
 export const kubeconfigPhase: Phase<InitContext> = {
   name: 'kubeconfig',
   description: 'Generate the kubeconfig files for the control plane and the administrators',
-  run: ({ say }) => say(`[kubeconfig] Using kubeconfig folder "${kubeconfigDirectory}"`),
+  run: ({ print }) => print(`[kubeconfig] Using kubeconfig folder "${kubeconfigDirectory}"`),
   phases: (Object.keys(descriptions) as KubeconfigName[]).map((name) => ({
     name,
     description: descriptions[name],
     async run(context) {
-      const { files, say } = context
+      const { files, print } = context
       const outcome = await ensureKubeconfig(name, { owner: ownerOf(context), certificates: certificatesOf(context), files })
-      say(
+      print(
         outcome === 'made'
           ? `[kubeconfig] Writing "${name}.conf" kubeconfig file`
           : `[kubeconfig] Using existing kubeconfig file: "${name}.conf"`,

@@ -15,12 +15,12 @@ export const kubeletFinalizePhase: Phase<InitContext> = {
       description: 'Enable kubelet client certificate rotation',
       // The kubelet writes this file when it rotates its certificate. Until then, it uses the one embedded in its kubeconfig.
       when: ({ files }) => files.exists(current),
-      run({ say, files }) {
+      run({ print, files }) {
         const text = files.read(kubeletKubeconfigPath) ?? ''
         const config = parseKubeconfig(text, kubeletKubeconfigPath)
         const entry = currentUser(config)
         if (!entry || entry.value['client-certificate'] === current) return
-        say(`[kubelet-finalize] Updating "${kubeletKubeconfigPath}" to point to a rotatable kubelet client certificate and key`)
+        print(`[kubelet-finalize] Updating "${kubeletKubeconfigPath}" to point to a rotatable kubelet client certificate and key`)
         const data = kubeconfigData(text, kubeletKubeconfigPath)
         const user = { 'client-certificate': current, 'client-key': current }
         const users = (data.users as unknown[]).with(config.users.indexOf(entry), { name: entry.name, user })

@@ -16,13 +16,13 @@ export const kubeletStartPhase: Phase<InitContext> = {
   name: 'kubelet-start',
   description: 'Write kubelet settings and (re)start the kubelet',
   async run(context) {
-    const { say, cluster, kubelet, files, init, service, hostname } = context
-    say(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
+    const { print, cluster, kubelet, files, init, service, hostname } = context
+    print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
     files.write(kubeletFlagsPath, flagsText(kubeletFlags(init.nodeRegistration, hostname)), 0o600)
-    say(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
+    print(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
     const own = withHostSettings(kubeletConfiguration(cluster, kubelet), { files, node: init.nodeRegistration })
     files.write(kubeletConfigPath, kubeletConfigurationText(patched(context, 'kubeletconfiguration', own)))
-    say('[kubelet-start] Starting the kubelet')
+    print('[kubelet-start] Starting the kubelet')
     await service.start()
   },
 }
@@ -56,9 +56,9 @@ export const waitControlPlanePhase: Phase<InitContext> = {
   description: 'Wait for the control plane to start',
   would: () => 'wait for the control plane to become healthy',
   async run(context) {
-    const { say, init, service, clock } = context
+    const { print, init, service, clock } = context
     const timeout = init.timeouts.controlPlaneComponentHealthCheck
-    say(
+    print(
       `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods. This can take up to ${scaledDuration(timeout)}`,
     )
     const tookMs = await waitForApi({
@@ -71,6 +71,6 @@ export const waitControlPlanePhase: Phase<InitContext> = {
       // A later phase marks the Node, so the kubelet must have registered it.
       also: async () => (await context.client()).resource<Node>(resources.nodes).get('', init.nodeRegistration.name),
     })
-    say(`[wait-control-plane] The control plane is healthy after ${(tookMs / 1000).toFixed(1)}s`)
+    print(`[wait-control-plane] The control plane is healthy after ${(tookMs / 1000).toFixed(1)}s`)
   },
 }

@@ -49,7 +49,7 @@ function context(text = config): InitContext & { root: string; lines: string[] }
     etcdVersion: () => version,
     client: () => Promise.reject(new Error('no API yet')),
     uploadCerts: false,
-    say: (line) => lines.push(line),
+    print: (line) => lines.push(line),
     root,
     lines,
   }

@@ -10,8 +10,8 @@ export const preflightPhase: Phase<InitContext> = {
   name: 'preflight',
   description: 'Run pre-flight checks',
   async run(initContext) {
-    const { say, init, cluster, files, ignoredErrors, endpoint } = initContext
-    say('[preflight] Running pre-flight checks')
+    const { print, init, cluster, files, ignoredErrors, endpoint } = initContext
+    print('[preflight] Running pre-flight checks')
     const context = {
       machine: thisMachine(files),
       node: init.nodeRegistration,
@@ -25,6 +25,6 @@ export const preflightPhase: Phase<InitContext> = {
     const ignored = [...ignoredErrors, ...(init.nodeRegistration.ignorePreflightErrors ?? [])]
     const checks = checksFor(initContext, [...nodeChecks, ...networkChecks, ...controlPlaneChecks, ...firstChecks])
     const { warnings } = await runChecks(checks, context, ignored)
-    for (const warning of warnings) say(`\t${warning}`)
+    for (const warning of warnings) print(`\t${warning}`)
   },
 }

@@ -22,15 +22,15 @@ export const uploadConfigPhase: Phase<InitContext> = {
       name: 'kubeadm',
       description: 'Upload the kubeadm ClusterConfiguration to a ConfigMap',
       async run(context) {
-        context.say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace')
+        context.print('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace')
         await ensureObjects(await context.client(), [...kubeadmConfigObjects(withSkippedAddons(context)), ...networkReaderObjects()])
       },
     },
     {
       name: 'kubelet',
       description: 'Upload the kubelet component config to a ConfigMap',
-      async run({ say, cluster, kubelet, client }) {
-        say(
+      async run({ print, cluster, kubelet, client }) {
+        print(
           '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
         )
         const text = kubeletConfigurationText(kubeletConfiguration(cluster, kubelet))
@@ -47,8 +47,8 @@ export const uploadCertsPhase: Phase<InitContext> = {
   name: 'upload-certs',
   description: 'Upload the shared certificates to the kubeadm-certs Secret',
   async run(context) {
-    const { say, cluster, files, init, nowMs } = context
-    if (!context.uploadCerts) return say('[upload-certs] Skipping phase. Please see --upload-certs')
+    const { print, cluster, files, init, nowMs } = context
+    if (!context.uploadCerts) return print('[upload-certs] Skipping phase. Please see --upload-certs')
     const client = await context.client()
     const keyHex = init.certificateKey ?? generateCertificateKey()
     const description = 'Proxy for managing TTL for the kubeadm-certs secret'
@@ -56,9 +56,9 @@ export const uploadCertsPhase: Phase<InitContext> = {
     const owner = await client.resource<Secret>(resources.secrets).create(tokenSecret(proxy, nowMs))
     const { name = '', uid } = owner.metadata
     if (!uid) throw new QuorateError('NotStored', 'the API server returned no UID for the bootstrap token Secret')
-    say('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace')
+    print('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace')
     await ensureObjects(client, kubeadmCertsObjects(cluster, files, { keyHex, owner: { name, uid } }))
     context.certificateKey = keyHex
-    if (!context.withheld?.certificateKey) say(`[upload-certs] Using certificate key:\n${keyHex}`)
+    if (!context.withheld?.certificateKey) print(`[upload-certs] Using certificate key:\n${keyHex}`)
   },
 }

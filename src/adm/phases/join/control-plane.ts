@@ -27,7 +27,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
   description: 'Prepare this host to run the control plane',
   when: isControlPlane,
   async run(context) {
-    const { say, files, join, ignoredErrors } = context
+    const { print, files, join, ignoredErrors } = context
     const cluster = await context.configuration()
     const checked = {
       machine: thisMachine(files),
@@ -39,7 +39,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     const isApplicable = ({ id }: { id: unknown }) => id !== 'ExternalEtcdClientCertificates' || !join.controlPlane?.certificateKey
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
     const { warnings } = await runChecks(checksFor(context, controlPlaneChecks).filter(isApplicable), checked, ignored)
-    for (const warning of warnings) say(`\t${warning}`)
+    for (const warning of warnings) print(`\t${warning}`)
     if (!cluster.controlPlaneEndpoint)
       throw new QuorateError(
         'EndpointUnstable',
@@ -55,10 +55,10 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
       name: 'download-certs',
       description: 'Download the shared certificates from the kubeadm-certs Secret',
       async run(context) {
-        const { say, join, files } = context
+        const { print, join, files } = context
         const key = join.controlPlane?.certificateKey
-        if (key === undefined) return say('[download-certs] Skipping phase because --certificate-key was not specified')
-        say(`[download-certs] Downloading the certificates in Secret "${kubeadmCertsName}" in the "kube-system" Namespace`)
+        if (key === undefined) return print('[download-certs] Skipping phase because --certificate-key was not specified')
+        print(`[download-certs] Downloading the certificates in Secret "${kubeadmCertsName}" in the "kube-system" Namespace`)
         const cluster = await context.configuration()
         writeShared(await sharedData(context), { cluster, files, keyHex: key })
       },
@@ -83,7 +83,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
       description: 'Generate the manifests for the new control plane components',
       async run(context) {
         const init = await asInit(context)
-        for (const warning of await controlPlaneWarnings(init)) context.say(`[control-plane] WARNING: ${warning}`)
+        for (const warning of await controlPlaneWarnings(init)) context.print(`[control-plane] WARNING: ${warning}`)
         await runPhases([controlPlanePhase, endpointPhase], init, ['endpoint/load-balancer'])
       },
     },
@@ -96,9 +96,9 @@ export const etcdJoinPhase: Phase<JoinContext> = {
   when: isControlPlane,
   would: () => 'add a local etcd member and wait for its promotion to a voting member, unless the cluster uses external etcd',
   async run(context) {
-    const { say, files, join, clock } = context
+    const { print, files, join, clock } = context
     const cluster = await context.configuration()
-    if (cluster.etcd.external) return say('[etcd] Skipping phase because the cluster uses external etcd')
+    if (cluster.etcd.external) return print('[etcd] Skipping phase because the cluster uses external etcd')
     const init = await asInit(context)
     // An earlier run may have started this node's member as a learner, which rejects membership requests.
     const endpoints = await memberEndpoints(await context.admin(), join.nodeRegistration.name)
@@ -106,14 +106,14 @@ export const etcdJoinPhase: Phase<JoinContext> = {
     try {
       const peerUrl = peerUrlOf(init.init.localAPIEndpoint)
       const { own, others } = await addMember(members, peerUrl, { timeout: join.timeouts.etcdAPICall, clock })
-      say(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peerUrl}`)
+      print(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peerUrl}`)
       const known = others.filter(({ name }) => name !== '').map(({ name, peerUrls }) => ({ name, peerUrl: peerUrls[0] ?? '' }))
       writePod(files, patched(init, 'etcd', memberPod(ownerOf(init), init.etcdVersion(), known)))
-      say('[etcd] Creating static Pod manifest for "etcd" and waiting for its promotion to a voting member')
+      print('[etcd] Creating static Pod manifest for "etcd" and waiting for its promotion to a voting member')
       await promoteMember(members, own.id, join.timeouts.etcdAPICall, clock)
       const count = others.length + 1
       if (count % 2 === 0)
-        say(`[etcd] WARNING: ${evenMembersText(count)}\n\tJoin one more control plane node with "quorate join --control-plane".`)
+        print(`[etcd] WARNING: ${evenMembersText(count)}\n\tJoin one more control plane node with "quorate join --control-plane".`)
     } finally {
       members.close()
     }
@@ -159,7 +159,7 @@ async function sharedData({ client }: JoinContext): Promise<Readonly<Record<stri
 
 /** Returns a context in which a joining control plane node can reuse the phases of `init`. */
 async function asInit(context: JoinContext): Promise<InitContext> {
-  const { join, files, clock, hostname, service, ignoredErrors, say, dryRun = false, patches } = context
+  const { join, files, clock, hostname, service, ignoredErrors, print, dryRun = false, patches } = context
   const endpoint = join.controlPlane?.localAPIEndpoint
   if (!endpoint) throw new QuorateError('BadUsage', 'this phase applies only to control plane nodes', { remedy: 'Pass --control-plane.' })
   return {
@@ -172,7 +172,7 @@ async function asInit(context: JoinContext): Promise<InitContext> {
     hostname,
     service,
     ignoredErrors,
-    say,
+    print,
     etcdVersion: () => context.etcdVersion(),
     client: () => context.admin(),
     uploadCerts: false,

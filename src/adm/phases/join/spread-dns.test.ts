@@ -35,7 +35,7 @@ async function joinWith(items: readonly object[], nodes: object[] = [readyNode],
     clock,
     admin: async () => client,
     configuration: async () => defaultCluster({}),
-    say: (line: string) => lines.push(line),
+    print: (line: string) => lines.push(line),
   } as unknown as JoinContext
   await Promise.all([runPhases([spreadDnsPhase], context), clock.advance(60_000)])
   return { deleted, printed: lines.join('\n') }

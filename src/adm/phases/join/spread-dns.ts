@@ -25,12 +25,12 @@ export const spreadDnsPhase: Phase<JoinContext> = {
     if ((await context.configuration()).dns.disabled === true) return
     // The node has joined by now, so a failure here must not make the user reset it.
     await spread(context).catch((error: unknown) =>
-      context.say(`[spread-coredns] WARNING: cannot spread the CoreDNS replicas: ${messageOf(error)}\n\t${nextStep}`),
+      context.print(`[spread-coredns] WARNING: cannot spread the CoreDNS replicas: ${messageOf(error)}\n\t${nextStep}`),
     )
   },
 }
 
-async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
+async function spread({ admin, clock, join, print }: JoinContext): Promise<void> {
   const client = await admin()
   const pods = client.resource<Pod>(resources.pods)
   /** Returns the node that has all replicas if none can move yet. */
@@ -48,13 +48,13 @@ async function spread({ admin, clock, join, say }: JoinContext): Promise<void> {
     if (acceptsPods(node) && kept.some(isReady)) {
       const { name = '' } = moved.metadata
       await ignoreNotFound(pods.delete('kube-system', name))
-      say(`[spread-coredns] All CoreDNS replicas were on node ${crowded}. Deleted pod ${name} so that it is scheduled again`)
+      print(`[spread-coredns] All CoreDNS replicas were on node ${crowded}. Deleted pod ${name} so that it is scheduled again`)
       return undefined
     }
     return crowded
   }
   const onlyNode = await poll({ clock, timeoutMs: waitMs, intervalMs: pollMs }, tryToMove, (node) => node === undefined)
-  if (onlyNode) say(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${onlyNode}.\n\t${nextStep}`)
+  if (onlyNode) print(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${onlyNode}.\n\t${nextStep}`)
 }
 
 /** The not-ready taint outlasts the condition for a moment, and would send the new pod back to the same node. */

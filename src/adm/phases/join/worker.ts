@@ -41,17 +41,17 @@ export const joinPreflightPhase: Phase<JoinContext> = {
   name: 'preflight',
   description: 'Run join pre-flight checks',
   async run(context) {
-    const { say, files, join, ignoredErrors, cluster } = context
-    say('[preflight] Running pre-flight checks')
+    const { print, files, join, ignoredErrors, cluster } = context
+    print('[preflight] Running pre-flight checks')
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
     const [, host] = /^\[?(.*?)\]?:\d+$/.exec(join.discovery.bootstrapToken?.apiServerEndpoint ?? '') ?? []
     const checked = { machine: thisMachine(files), node: join.nodeRegistration, caCertPath: join.caCertPath, families: familiesOf([host]) }
     const checks = checksFor(context, [...nodeChecks, ...joinChecks, ...(join.controlPlane ? [] : workerChecks)])
     const { warnings } = await runChecks(checks, checked, ignored)
-    for (const warning of warnings) say(`\t${warning}`)
+    for (const warning of warnings) print(`\t${warning}`)
     const { server, skewMs = 0 } = await cluster()
-    say(`[preflight] Discovered the cluster at ${server}`)
-    if (Math.abs(skewMs) > skewWarningMs) say(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
+    print(`[preflight] Discovered the cluster at ${server}`)
+    if (Math.abs(skewMs) > skewWarningMs) print(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
     // These checks must run before any file is written.
     if (context.resumes) await assertSameCluster(context)
     await assertNameFree(context)
@@ -66,14 +66,14 @@ async function checkPodNetwork(context: JoinContext, checked: PreflightContext):
   const podSubnet = builtInNetwork === undefined ? undefined : (await context.configuration()).networking.podSubnet
   const families = new Set([...(checked.families ?? []), ...familiesOf([podSubnet])])
   const { warnings } = await runChecks(networkChecks, { ...checked, builtInNetwork, podSubnet, families }, ['all'])
-  for (const warning of warnings) context.say(`\t${warning}`)
+  for (const warning of warnings) context.print(`\t${warning}`)
 }
 
 export const joinKubeletStartPhase: Phase<JoinContext> = {
   name: 'kubelet-start',
   description: 'Write kubelet settings, certificates and (re)start the kubelet',
   async run(context) {
-    const { say, files, join, hostname, service } = context
+    const { print, files, join, hostname, service } = context
     const { name } = join.nodeRegistration
     const found = await context.cluster()
     const client = await context.client()
@@ -82,26 +82,26 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
       throw new QuorateError('BadUsage', 'cannot request a kubelet certificate without a bootstrap token', {
         remedy: 'Pass --token or --tls-bootstrap-token.',
       })
-    say('[kubelet-start] Reading configuration from the "kubelet-config" ConfigMap in namespace "kube-system"')
+    print('[kubelet-start] Reading configuration from the "kubelet-config" ConfigMap in namespace "kube-system"')
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
-    say(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
+    print(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
     const own = withHostSettings(configuration, { files, node: join.nodeRegistration })
-    for (const warning of await kubeletWarnings(own, context.patches)) say(`[kubelet-start] WARNING: ${warning}`)
+    for (const warning of await kubeletWarnings(own, context.patches)) print(`[kubelet-start] WARNING: ${warning}`)
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))
-    say(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
+    print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
     files.write(kubeletFlagsPath, flagsText(kubeletFlags(join.nodeRegistration, hostname)))
     files.write(join.caCertPath, found.caPem, 0o644)
     files.write(bootstrapKubeconfigPath, bootstrapKubeconfigText(found, token))
     if ((await context.endpoint()).nodeLoadBalancer) await prepareLoadBalancer(context, found)
-    say(`[kubelet-start] Starting the kubelet on ${name}`)
+    print(`[kubelet-start] Starting the kubelet on ${name}`)
     await service.start()
   },
 }
 
 /** The kubelet will reach the API through a load balancer that it runs itself, so `join` requests its certificate first. */
-async function prepareLoadBalancer({ say, files, join, requestCertificate }: JoinContext, { server }: FoundCluster): Promise<void> {
-  say(`[kubelet-start] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
+async function prepareLoadBalancer({ print, files, join, requestCertificate }: JoinContext, { server }: FoundCluster): Promise<void> {
+  print(`[kubelet-start] Creating static Pod manifest for the node-local load balancer at ${loadBalancerUrl}`)
   writePod(files, loadBalancerPod({ caFile: join.caCertPath, firstServer: new URL(server).host }))
   await requestCertificate(loadBalancerUrl)
 }
@@ -131,9 +131,9 @@ export const kubeletWaitBootstrapPhase: Phase<JoinContext> = {
   name: 'kubelet-wait-bootstrap',
   description: 'Wait for the kubelet to bootstrap itself',
   would: () => 'wait for the kubelet to obtain its certificate and register this node',
-  async run({ say, files, join, clock, service, client }) {
+  async run({ print, files, join, clock, service, client }) {
     const timeout = join.timeouts.tlsBootstrap
-    say(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${scaledDuration(timeout)}`)
+    print(`[kubelet-wait-bootstrap] Waiting for the kubelet to perform the TLS Bootstrap. This can take up to ${scaledDuration(timeout)}`)
     const nodes = (await client()).resource<Node>(resources.nodes)
     const isRegistered = async () => {
       if (!files.exists(kubeletKubeconfigPath)) return false

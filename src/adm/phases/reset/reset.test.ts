@@ -10,7 +10,7 @@ it.each(['/var/lib/etcd', '/var/lib/etcd/'])("deletes the member's data in %s an
   onTestFinished(() => rmSync(root, { recursive: true }))
   const files = nodeFiles(root)
   for (const name of ['default/member', 'member', 'member-until-2026']) files.write(`/var/lib/etcd/${name}/wal/0.wal`, name)
-  deleteEtcdData({ files, say: () => undefined }, dataDir)
+  deleteEtcdData({ files, print: () => undefined }, dataDir)
   expect(files.list('/var/lib/etcd')).toEqual(['default'])
   expect(files.read('/var/lib/etcd/default/member/wal/0.wal')).toBe('default/member')
 })

@@ -70,11 +70,11 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
   {
     name: 'preflight',
     description: 'Run reset pre-flight checks',
-    async run({ say, confirmed, files, ignoredErrors, dryRun }) {
+    async run({ print, confirmed, files, ignoredErrors, dryRun }) {
       const { warnings } = await runChecks([privilegedCheck], { machine: thisMachine(files) }, ignoredErrors)
-      for (const warning of warnings) say(`\t${warning}`)
+      for (const warning of warnings) print(`\t${warning}`)
       if (dryRun) return
-      say('[reset] WARNING: Changes made to this host by "init" or "join" will be reverted.')
+      print('[reset] WARNING: Changes made to this host by "init" or "join" will be reverted.')
       if (await confirmed()) return
       throw new QuorateError('NotConfirmed', 'reset canceled: nothing was changed', {
         remedy: 'Answer "y" at the prompt, or pass --force.',
@@ -86,18 +86,18 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     description: 'Remove the local etcd member from the etcd cluster',
     when: ({ files }) => ownMember(files) !== undefined,
     would: () => 'remove the local etcd member from the etcd cluster',
-    async run({ say, files, reset, clock, force }) {
-      say('[reset] Removing the local etcd member from the etcd cluster')
+    async run({ print, files, reset, clock, force }) {
+      print('[reset] Removing the local etcd member from the etcd cluster')
       const leftBehind = (why: string) => {
-        say(`[reset] WARNING: the etcd member was not removed: ${why}`)
-        say('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
+        print(`[reset] WARNING: the etcd member was not removed: ${why}`)
+        print('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
       }
       try {
-        const fault = await removalBlocker(files, clock)
-        if (fault !== undefined && !force) throw new MemberNeeded(fault)
-        if (fault !== undefined) return leftBehind(fault)
+        const problem = await removalBlocker(files, clock)
+        if (problem !== undefined && !force) throw new MemberNeeded(problem)
+        if (problem !== undefined) return leftBehind(problem)
         const left = await leaveMembers(files, reset.certificatesDir, clock)
-        if (left === 0) say('[reset] This is the only etcd member, so all cluster data will be deleted')
+        if (left === 0) print('[reset] This is the only etcd member, so all cluster data will be deleted')
       } catch (error) {
         if (error instanceof MemberNeeded) throw error
         leftBehind(messageOf(error).replaceAll(/\n\s*/g, ' '))
@@ -115,22 +115,22 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         `[dryrun] Would remove ${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(', ')} and ${stateDirectory}`,
       ].join('\n'),
     async run(context) {
-      const { say, files, service, reset } = context
+      const { print, files, service, reset } = context
       const dataDir = etcdDataDir(files)
       // These go first, so that no command resumes on a host that is partly reset.
       for (const path of [unfinishedSetupPath, unfinishedUpgradePath]) files.remove(path)
-      say('[reset] Stopping the kubelet service')
+      print('[reset] Stopping the kubelet service')
       await service.remove()
       await removeEtcdService(context)
       await removePods(context)
       await stopPodSlices(context)
       for (const name of cleaners) await clean(context, name)
       const mounts = mountsUnder(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
-      if (mounts.length > 0) say(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
+      if (mounts.length > 0) print(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
       for (const path of mounts) await run('umount', ['-f', ...(reset.unmountFlags ?? []), path])
-      say(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
+      print(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
       for (const directory of [manifestDirectory, reset.certificatesDir, ...stateDirectories]) files.empty(directory)
-      say(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
+      print(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
       for (const name of kubeconfigs) files.remove(`/etc/kubernetes/${name}.conf`)
       if (dataDir !== undefined) deleteEtcdData(context, dataDir)
       files.remove(stateDirectory)
@@ -145,7 +145,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         '/etc/kubernetes',
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
-      say(
+      print(
         '\nThis host has been reset. User kubeconfig files ($HOME/.kube/config) and third-party CNI configuration (/etc/cni/net.d) were not removed.',
       )
     },
@@ -157,36 +157,36 @@ function etcdDataDir(files: NodeFiles): string | undefined {
   return ownMember(files)?.flag('data-dir') ?? (files.exists(etcdDirectory) ? etcdDirectory : undefined)
 }
 
-export function deleteEtcdData({ files, say }: Pick<ResetContext, 'files' | 'say'>, dataDir: string): void {
+export function deleteEtcdData({ files, print }: Pick<ResetContext, 'files' | 'print'>, dataDir: string): void {
   const paths = clusterDataIn(files, dataDir)
-  if (paths.length > 0) say(`[reset] Deleting the etcd data in ${dataDir}`)
+  if (paths.length > 0) print(`[reset] Deleting the etcd data in ${dataDir}`)
   for (const path of paths) files.remove(path)
-  if (files.exists(packagedDataPath)) say(`[reset] Keeping ${packagedDataPath}, which belongs to the distribution's etcd package`)
+  if (files.exists(packagedDataPath)) print(`[reset] Keeping ${packagedDataPath}, which belongs to the distribution's etcd package`)
 }
 
 /** Removes the service from a dedicated etcd host. */
-async function removeEtcdService({ files, launcher, clock, say }: ResetContext): Promise<void> {
+async function removeEtcdService({ files, launcher, clock, print }: ResetContext): Promise<void> {
   const member = ownMember(files)
   if (member?.runsAs !== 'service') return
-  say('[reset] Stopping the etcd service')
+  print('[reset] Stopping the etcd service')
   await memberService(member, files, launcher, clock).remove()
   files.remove(memberServicePath)
 }
 
-async function removePods({ reset, clock, say, files }: ResetContext): Promise<void> {
+async function removePods({ reset, clock, print, files }: ResetContext): Promise<void> {
   if (files.kind(socketPath(reset.criSocket)) !== 'socket') return
   try {
     // A graceful stop releases the virtual IP and the Leases.
     await stopComponents(reset.criSocket, clock)
     const count = await removeSandboxes(reset.criSocket, clock)
-    if (count > 0) say(`[reset] Removed ${count} pods from the container runtime`)
+    if (count > 0) print(`[reset] Removed ${count} pods from the container runtime`)
   } catch (error) {
-    say(`[reset] WARNING: cannot remove the pods from the container runtime: ${messageOf(error)}`)
+    print(`[reset] WARNING: cannot remove the pods from the container runtime: ${messageOf(error)}`)
   }
 }
 
 /** If only their cgroups are removed, the slices stay active, and the next kubelet cannot create them again. */
-async function stopPodSlices({ files, say }: ResetContext): Promise<void> {
+async function stopPodSlices({ files, print }: ResetContext): Promise<void> {
   // With --rootfs, systemctl would act on another system.
   if (files.locate('/run') !== '/run' || !hasSystemd(files)) return
   try {
@@ -195,15 +195,15 @@ async function stopPodSlices({ files, say }: ResetContext): Promise<void> {
     // systemd stores the limits of a slice here if the runtime started it before the kubelet did.
     for (const name of files.list(unitSettings)) if (/^kubepods(-.+)?\.slice\.d$/.test(name)) files.remove(`${unitSettings}/${name}`)
   } catch (error) {
-    say(`[reset] WARNING: cannot stop kubepods.slice: ${messageOf(error).trim().replaceAll('\n', ': ')}`)
+    print(`[reset] WARNING: cannot stop kubepods.slice: ${messageOf(error).trim().replaceAll('\n', ': ')}`)
   }
 }
 
-async function clean({ launcher, say }: ResetContext, component: string): Promise<void> {
+async function clean({ launcher, print }: ResetContext, component: string): Promise<void> {
   try {
     await run(launcher.node, [launcher.entry, component, '--cleanup'])
   } catch (error) {
     // A host without nft or ip has nothing to clean up, so this is only a warning.
-    say(`[reset] WARNING: ${component} --cleanup failed: ${messageOf(error).split('\n')[0] ?? ''}`)
+    print(`[reset] WARNING: ${component} --cleanup failed: ${messageOf(error).split('\n')[0] ?? ''}`)
   }
 }

@@ -34,7 +34,7 @@ export const upgradeAddonPhase: Phase<UpgradeContext> = {
         if (isReplacement(installed, wanted)) return skip(context, 'coredns', replaced('Deployment', 'coredns'))
         const hasCorefile = (await find(client, resources.configMaps, 'coredns')) !== undefined
         await ensureObjects(client, hasCorefile ? wanted.filter(({ kind }) => kind !== 'ConfigMap') : wanted)
-        context.say('[addons] Applied essential addon: CoreDNS')
+        context.print('[addons] Applied essential addon: CoreDNS')
       },
     },
     {
@@ -49,7 +49,7 @@ export const upgradeAddonPhase: Phase<UpgradeContext> = {
         const text = (await find<ConfigMap>(client, resources.configMaps, 'kube-proxy'))?.data?.['config.conf'] ?? '{}'
         const kubeProxy = parseStoredConfig(text, 'ConfigMap kube-system/kube-proxy', 'KubeProxyConfiguration')
         await ensureObjects(client, kubeProxyObjects({ ...context, kubeProxy }))
-        context.say('[addons] Applied essential addon: kube-proxy')
+        context.print('[addons] Applied essential addon: kube-proxy')
       },
     },
     {
@@ -64,8 +64,8 @@ export const upgradeAddonPhase: Phase<UpgradeContext> = {
   ],
 }
 
-function skip({ say }: UpgradeContext, addon: string, reason: string): void {
-  say(`[upgrade/addon] Skipping the addon/${addon} phase. ${reason}`)
+function skip({ print }: UpgradeContext, addon: string, reason: string): void {
+  print(`[upgrade/addon] Skipping the addon/${addon} phase. ${reason}`)
 }
 
 function disabledBy(section: string): string {

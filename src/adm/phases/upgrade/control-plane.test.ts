@@ -57,11 +57,11 @@ function context(files: NodeFiles, clock: VirtualClock, started: string[]): Upgr
     changesEtcd: true,
     force: false,
     launcher: { node: '', entry: '' },
-    plan: { target: version, cluster: version, nodes: [], faults: [] },
+    plan: { target: version, cluster: version, nodes: [], errors: [] },
     etcdVersion: () => ({ text: '3.6.8', major: 3, minor: 6, patch: 8 }),
     client: () => Promise.reject(new Error('no API')),
     confirmed: async () => true,
-    say: () => undefined,
+    print: () => undefined,
   }
 }
 

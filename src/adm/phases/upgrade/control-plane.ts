@@ -31,11 +31,11 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
   description: 'Upgrade the control plane',
   when: ({ isControlPlane }) => isControlPlane,
   async run(context) {
-    const { say, files, clock, plan } = context
+    const { print, files, clock, plan } = context
     const changes = manifestChanges(context)
     const directory = `/etc/kubernetes/tmp/quorate-backup-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
     for (const { path, before } of changes) files.write(join(directory, path.slice(manifestDirectory.length)), before)
-    say(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
+    print(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
     await transferLeadership(context, changes, directory)
     const rollback = interruptedRollback(files) ?? {
       manifests: Object.fromEntries(changes.map(({ path, before }) => [path, before])),
@@ -44,7 +44,7 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     }
     beginRestart(files, rollback)
     if (context.renewsCertificates) await renewAll(context)
-    say(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
+    print(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
     try {
       // Every component restarts, also if its manifest stays the same, and no old process can answer the health checks below.
       await withComponents(context.service, files, clock).stop()
@@ -70,39 +70,39 @@ export function manifestChanges(context: UpgradeContext): ManifestChange[] {
 }
 
 async function renewAll(context: UpgradeContext): Promise<void> {
-  const { files, say } = context
+  const { files, print } = context
   for (const name of renewableNames())
     try {
-      if (await renew(name, ownerOf(context), files)) say(`[upgrade/staticpods] Renewing ${name} certificate`)
+      if (await renew(name, ownerOf(context), files)) print(`[upgrade/staticpods] Renewing ${name} certificate`)
     } catch (error) {
       // Only an external CA can renew the certificates that it has signed.
       if (!(error instanceof QuorateError) || error.code !== 'CertificateMissing') throw error
-      say(`[upgrade/staticpods] Not renewing ${name} certificate because the CA key is not on this host`)
+      print(`[upgrade/staticpods] Not renewing ${name} certificate because the CA key is not on this host`)
     }
 }
 
 /** Transfers etcd leadership before the local member restarts, so that no write has to wait for an election. */
 async function transferLeadership(context: UpgradeContext, changes: readonly ManifestChange[], directory: string): Promise<void> {
-  const { cluster, files, clock, say, init } = context
+  const { cluster, files, clock, print, init } = context
   if (!cluster.etcd.local) return
   const options = { access: etcdAccess({}, files), clock }
   const state = clusterStateOf(await surveyMembers(options))
-  const { fault, warning } = restartImpactOf(state)
-  if (fault)
-    throw new QuorateError('NoQuorum', fault, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
-  if (warning) say(`[upgrade/etcd] WARNING: ${warning}`)
+  const { problem, warning } = restartImpactOf(state)
+  if (problem)
+    throw new QuorateError('NoQuorum', problem, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
+  if (warning) print(`[upgrade/etcd] WARNING: ${warning}`)
   if (changes.some(({ path, before, after }) => path.endsWith('/etcd.yaml') && before !== after)) {
     const file = files.locate(join(directory, 'etcd.db'))
     await saveSnapshot(file, options)
-    say(`[upgrade/etcd] Saved an etcd snapshot to "${file}"`)
+    print(`[upgrade/etcd] Saved an etcd snapshot to "${file}"`)
   }
   if (state.leader !== init.nodeRegistration.name || state.quorum.voters === 1) return
   const { to } = await moveLeader(undefined, options)
-  say(`[upgrade/etcd] Transferred etcd leadership to ${to}`)
+  print(`[upgrade/etcd] Transferred etcd leadership to ${to}`)
 }
 
 /** Waits until the pod passes the probe that the kubelet also uses. */
-async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
+async function waitForPod({ clock, print, init, files }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
   const timeout = init.timeouts.upgradeManifests
   const [container] = (spec as { containers: [Container] }).containers
   const probe = container.readinessProbe ?? container.livenessProbe ?? {}
@@ -112,7 +112,7 @@ async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadat
     await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, () =>
       network.probe({ kind: 'Readiness', probe, container, podIp: '127.0.0.1', uid: '', timeoutMs: scaled(requestTimeoutMs) }),
     )
-    return say(`[upgrade/staticpods] Component "${name}" upgraded successfully!`)
+    return print(`[upgrade/staticpods] Component "${name}" upgraded successfully!`)
   } catch (error) {
     last = messageOf(error)
   } finally {
@@ -122,7 +122,7 @@ async function waitForPod({ clock, say, init, files }: UpgradeContext, { metadat
   const { criSocket } = init.nodeRegistration
   const hasRuntime = files.kind(socketPath(criSocket)) === 'socket'
   const output = hasRuntime ? await failureOutput(container.name, criSocket, clock).catch(() => undefined) : undefined
-  if (output) say(`[upgrade/staticpods] The log of "${name}" ends with:\n${output}`)
+  if (output) print(`[upgrade/staticpods] The log of "${name}" ends with:\n${output}`)
   throw new QuorateError('ComponentDown', `${name} did not become healthy within ${scaledDuration(timeout)}: ${last}`, {
     remedy: slowMachineHint,
   })

@@ -18,7 +18,7 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
   name: 'kubelet-config',
   description: 'Upgrade the kubelet configuration for this node',
   async run(context) {
-    const { say, files, init, service, client, isControlPlane } = context
+    const { print, files, init, service, client, isControlPlane } = context
     const { data } = await (await client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
     const own = withHostSettings(configuration, { files, node: init.nodeRegistration })
@@ -28,10 +28,10 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
     if (isControlPlane && !isNew) return endRestart(files)
     beginRestart(files)
     if (isNew) {
-      say(`[upgrade/kubelet-config] Writing kubelet configuration to file "${kubeletConfigPath}"`)
+      print(`[upgrade/kubelet-config] Writing kubelet configuration to file "${kubeletConfigPath}"`)
       files.write(kubeletConfigPath, text)
     }
-    say('[upgrade/kubelet-config] Restarting the kubelet')
+    print('[upgrade/kubelet-config] Restarting the kubelet')
     await (isControlPlane ? service.start() : restartWorker(context))
     endRestart(files)
   },

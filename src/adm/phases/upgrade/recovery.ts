@@ -21,7 +21,7 @@ import type { Launcher } from '../../service/machine-service.js'
 import type { UpgradeContext } from './context.js'
 
 /** The part of the context that is known without the API. */
-export type UpgradedNode = Pick<UpgradeContext, 'files' | 'clock' | 'say' | 'service' | 'launcher' | 'init' | 'client'>
+export type UpgradedNode = Pick<UpgradeContext, 'files' | 'clock' | 'print' | 'service' | 'launcher' | 'init' | 'client'>
 
 /** The control plane of a node before its upgrade. */
 export interface Rollback {
@@ -55,11 +55,11 @@ export function interruptedRollback(files: NodeFiles): Rollback | undefined {
 
 /** Starts the services that an interrupted upgrade has stopped. Rolls back and throws if the API server does not become healthy. */
 export async function recoverNode(node: UpgradedNode): Promise<void> {
-  const { files, clock, say, service, init } = node
+  const { files, clock, print, service, init } = node
   const record = readUnfinished<UpgradeRecord>(files, unfinishedUpgradePath)
   if (!record) return
   const { target, rollback } = record
-  say('[upgrade] Resuming an interrupted upgrade. Starting the kubelet and waiting for this node')
+  print('[upgrade] Resuming an interrupted upgrade. Starting the kubelet and waiting for this node')
   if (rollback) for (const { file } of leaves) repairPair(files, join(rollback.certificatesDir, file))
   await service.start()
   if (rollback)
@@ -78,15 +78,15 @@ export async function recoverNode(node: UpgradedNode): Promise<void> {
 
 /** Restores the previous control plane, and returns the error to report. */
 export async function rollBack(
-  { say, files, clock, launcher, service }: UpgradedNode,
+  { print, files, clock, launcher, service }: UpgradedNode,
   { manifests, launcher: before }: Rollback,
   cause: unknown,
 ): Promise<QuorateError> {
-  say('[upgrade/staticpods] A component failed to start. Restoring the previous manifests')
+  print('[upgrade/staticpods] A component failed to start. Restoring the previous manifests')
   for (const [path, text] of Object.entries(manifests)) files.write(path, text)
   const hasPrevious = before !== undefined && before.entry !== launcher.entry
   if (!hasPrevious)
-    say(
+    print(
       '[upgrade/staticpods] Cannot switch back to the previous version of Quorate because this installation replaced it. If the control plane stays down, reinstall the previous version',
     )
   await withComponents(hasPrevious ? kubeletService(files, before) : service, files, clock).start()

@@ -8,7 +8,7 @@ it.each([
   ['a', {}],
   ['a b', { warning: expect.stringContaining('cannot accept writes while') }],
   ['a b c', {}],
-  ['a b c-', { fault: expect.stringContaining('these members are unhealthy: c') }],
+  ['a b c-', { problem: expect.stringContaining('these members are unhealthy: c') }],
   ['a b c d e-', {}],
 ])('the impact of restarting a member of %s is %j', (text, expected) => {
   const members = text

@@ -2,7 +2,7 @@ import type { EtcdClusterState } from '../../etcd/cluster-state.js'
 
 export interface RestartImpact {
   /** The reason why the member must not restart. */
-  readonly fault?: string
+  readonly problem?: string
   readonly warning?: string
 }
 
@@ -15,7 +15,7 @@ export function restartImpactOf({ members, quorum }: Pick<EtcdClusterState, 'mem
   const down = members.filter(({ healthy }) => !healthy).map(({ name }) => name)
   if (down.length > 0)
     return {
-      fault: `restarting the local etcd member would leave etcd without quorum because these members are unhealthy: ${down.join(', ')}`,
+      problem: `restarting the local etcd member would leave etcd without quorum because these members are unhealthy: ${down.join(', ')}`,
     }
   return quorum.voters > 1 ? { warning: 'etcd has only two members, so it cannot accept writes while the local member restarts' } : {}
 }

@@ -17,15 +17,17 @@ import { upgradeKubeletConfigPhase } from './kubelet-config.js'
 const preflightPhase: Phase<UpgradeContext> = {
   name: 'preflight',
   description: 'Run upgrade pre-flight checks',
-  async run({ say, plan, force, ignoredErrors, confirmed }) {
-    say('[preflight] Running pre-flight checks')
+  async run({ print, plan, force, ignoredErrors, confirmed }) {
+    print('[preflight] Running pre-flight checks')
     const down = plan.nodes.filter(({ role, ready }) => role === 'control-plane' && !ready).map(({ name }) => name)
     const findings = [
-      ...plan.faults.map((fault) => ({ id: 'VersionSkew', fault })),
-      ...(down.length > 0 ? [{ id: 'ControlPlaneNodesReady', fault: `these control plane nodes are not Ready: ${down.join(', ')}` }] : []),
+      ...plan.errors.map((problem) => ({ id: 'VersionSkew', problem })),
+      ...(down.length > 0
+        ? [{ id: 'ControlPlaneNodesReady', problem: `these control plane nodes are not Ready: ${down.join(', ')}` }]
+        : []),
     ]
     const isIgnored = (id: string) => force || ignoredErrors.some((each) => ['all', id.toLowerCase()].includes(each.toLowerCase()))
-    for (const { id, fault } of findings) say(`\t[${isIgnored(id) ? 'WARNING' : 'ERROR'} ${id}]: ${fault}`)
+    for (const { id, problem } of findings) print(`\t[${isIgnored(id) ? 'WARNING' : 'ERROR'} ${id}]: ${problem}`)
     if (findings.some(({ id }) => !isIgnored(id)))
       throw new QuorateError('PreflightFailed', 'the upgrade pre-flight checks failed: nothing was changed', {
         remedy: 'Fix the errors above, or ignore a check with --ignore-preflight-errors=ID.',
@@ -55,22 +57,22 @@ const bootstrapTokenPhase: Phase<UpgradeContext> = {
   name: 'bootstrap-token',
   description: 'Configure bootstrap tokens and cluster-info RBAC rules',
   async run(context) {
-    const { say, cluster, init } = context
+    const { print, cluster, init } = context
     const caPem = certificatesOf(context).pemOf('ca')
     const objects = bootstrapTokenObjects({ serverUrl: clusterUrl(cluster, init.localAPIEndpoint), caPem })
     await ensureObjects(await context.client(), [adminBinding(), ...objects])
-    say('[bootstrap-token] Configured the cluster-info ConfigMap and the RBAC rules for bootstrap tokens')
+    print('[bootstrap-token] Configured the cluster-info ConfigMap and the RBAC rules for bootstrap tokens')
   },
 }
 
 const postUpgradePhase: Phase<UpgradeContext> = {
   name: 'post-upgrade',
   description: 'Report the result and list the nodes that still need an upgrade',
-  run({ say, plan, init }) {
+  run({ print, plan, init }) {
     const left = plan.nodes.filter(({ isBehind, name }) => isBehind && name !== init.nodeRegistration.name).map(({ name }) => name)
-    say(`\n[upgrade] SUCCESS! This node was upgraded to ${plan.target.text}.`)
+    print(`\n[upgrade] SUCCESS! This node was upgraded to ${plan.target.text}.`)
     if (left.length > 0)
-      say(
+      print(
         `[upgrade] Install this version and run "quorate upgrade node" on each remaining node, control plane nodes first: ${left.join(', ')}`,
       )
   },

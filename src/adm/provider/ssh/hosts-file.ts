@@ -68,9 +68,9 @@ export function readHostsFile(text: string, source: string): HostsFile {
     .filter((value) => value !== hosts)
     .map((value) => writeYaml(value))
     .join('---\n')
-  const faults = [...validateHosts([...controlPlanes, ...workers]), ...validateSharedEndpoint(controlPlanes, config, source)]
-  if (controlPlanes.length === 0) faults.push('controlPlanes: must list at least one host')
-  if (faults.length > 0) throw bad(source, faults)
+  const errors = [...validateHosts([...controlPlanes, ...workers]), ...validateSharedEndpoint(controlPlanes, config, source)]
+  if (controlPlanes.length === 0) errors.push('controlPlanes: must list at least one host')
+  if (errors.length > 0) throw bad(source, errors)
   return { ssh, controlPlanes, workers, files, config, ...(spec ? { package: spec } : {}) }
 }
 
@@ -98,12 +98,12 @@ function withoutNulls(value: unknown): unknown {
 }
 
 function validateHosts(hosts: readonly HostEntry[]): string[] {
-  const faults = hosts.flatMap(({ name, address }) => [
+  const errors = hosts.flatMap(({ name, address }) => [
     ...(namePattern.test(name ?? '') ? [] : [`${JSON.stringify(name ?? '')} is not a valid node name`]),
     ...(isIP(address ?? '') ? [] : [`${name}: ${JSON.stringify(address ?? '')} is not a valid IP address`]),
   ])
   const doubled = (values: readonly string[]) => values.filter((value, at) => values.indexOf(value) !== at)
-  return [...faults, ...doubled(hosts.flatMap(({ name, address }) => [name, address])).map((value) => `${value} is listed more than once`)]
+  return [...errors, ...doubled(hosts.flatMap(({ name, address }) => [name, address])).map((value) => `${value} is listed more than once`)]
 }
 
 function validateSharedEndpoint(controlPlanes: readonly HostEntry[], config: string, source: string): string[] {
@@ -114,8 +114,8 @@ function validateSharedEndpoint(controlPlanes: readonly HostEntry[], config: str
   ]
 }
 
-function bad(source: string, faults: readonly string[]): QuorateError {
-  return new QuorateError('BadConfig', `${source} is not valid:\n  ${faults.join('\n  ')}`, {
+function bad(source: string, errors: readonly string[]): QuorateError {
+  return new QuorateError('BadConfig', `${source} is not valid:\n  ${errors.join('\n  ')}`, {
     remedy: 'Run "quorate provider ssh --example" to print an example file.',
   })
 }

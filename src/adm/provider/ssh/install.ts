@@ -18,7 +18,7 @@ export interface InstallDeps {
   hostPackage(): Uint8Array | string
   /** Returns the script that prepares a host and installs `packageSpec`. Its $1 is the host's address. */
   provision(packageSpec: string): string
-  say(host: string, line: string): void
+  print(host: string, line: string): void
 }
 
 interface State {
@@ -81,9 +81,9 @@ async function stateOf(remote: Remote, deps: InstallDeps): Promise<State> {
     isNode: node === 'node',
     isControlPlane: controlPlane === 'control-plane',
   }
-  if (state.isProvisioned) deps.say(remote.host.name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
+  if (state.isProvisioned) deps.print(remote.host.name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
   if (state.isProvisioned && !deps.build)
-    deps.say(
+    deps.print(
       remote.host.name,
       `has version ${deps.version}, but may have another build. To compare builds, set "package" to a tarball file.`,
     )
@@ -92,7 +92,7 @@ async function stateOf(remote: Remote, deps: InstallDeps): Promise<State> {
 
 async function provisionHost(remote: Remote, hostPackage: Uint8Array | string, deps: InstallDeps): Promise<void> {
   const { name, address } = remote.host
-  deps.say(name, 'is being provisioned')
+  deps.print(name, 'is being provisioned')
   const install = (spec: string) => must(remote, ['bash', '-s', '--', address], deps, { input: deps.provision(spec) })
   if (typeof hostPackage === 'string') return void (await install(hostPackage))
   const { stdout } = await must(remote, ['sh', '-c', upload], deps, { input: hostPackage, quiet: true })
@@ -142,13 +142,13 @@ function withoutControlPlane(words: readonly string[]): string[] {
 async function must(
   remote: Remote,
   command: readonly string[],
-  { say }: InstallDeps,
+  { print }: InstallDeps,
   { input, quiet = false }: { input?: string | Uint8Array; quiet?: boolean } = {},
 ): Promise<RemoteResult> {
   const { name, address } = remote.host
   const result = await remote.run(command, {
     ...(input === undefined ? {} : { input }),
-    ...(quiet ? {} : { onLine: (line: string) => void (line.startsWith('[') && say(name, line)) }),
+    ...(quiet ? {} : { onLine: (line: string) => void (line.startsWith('[') && print(name, line)) }),
   })
   if (result.code === 0) return result
   const said = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-12).join('\n  ')

@@ -46,7 +46,7 @@ function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {},
     build,
     hostPackage: () => expect.unreachable('no host needs the package'),
     provision: () => '',
-    say: () => undefined,
+    print: () => undefined,
   }
   return { file, deps, log }
 }
@@ -76,7 +76,7 @@ describe('installing a cluster over SSH', () => {
   ])('%s', async (_, wanted, expected) => {
     const { file, deps } = machines()
     const lines: string[] = []
-    await installCluster(file, { ...deps, build: wanted, hostPackage: () => 'example', say: (_host, line) => lines.push(line) })
+    await installCluster(file, { ...deps, build: wanted, hostPackage: () => 'example', print: (_host, line) => lines.push(line) })
     expect(lines.filter((line) => line.includes(expected))).toHaveLength(deps.remotes.size)
   })
 

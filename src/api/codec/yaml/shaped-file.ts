@@ -20,9 +20,9 @@ export function parseShapedFile(text: string, source: string, { shape, logger, o
     isString: ({ path }) => isStringInShape(shape, path),
   })
   if (!isRecord(document)) throw new QuorateError('BadConfig', `${source}: the file does not contain an object`)
-  const { value, faults, unknown } = shaped(shape, document)
-  if (faults.length > 0)
-    throw new QuorateError('BadConfig', `${source}: ${faults.map(({ path, detail }) => `${path}: ${detail}`).join('; ')}`)
+  const { value, errors, unknown } = shaped(shape, document)
+  if (errors.length > 0)
+    throw new QuorateError('BadConfig', `${source}: ${errors.map(({ path, detail }) => `${path}: ${detail}`).join('; ')}`)
   const paths = unknown.map(({ path }) => path)
   if (onUnknown) onUnknown(paths)
   else if (paths.length > 0) logger.warn(`Ignoring unknown fields in ${source}`, { fields: paths.join(',') })

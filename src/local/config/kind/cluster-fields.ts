@@ -58,8 +58,8 @@ function switches({ featureGates = {}, runtimeConfig = {} }: KindConfig): Patche
 }
 
 function volumesOf({ value, field }: PatchField, review: Review): ExtraVolume[] {
-  const [fault] = validateShape(volumesShape, value)
-  if (fault) return review.reject(`${field}${fault.path}`, fault.detail ?? 'is not valid')
+  const [error] = validateShape(volumesShape, value)
+  if (error) return review.reject(`${field}${error.path}`, error.detail ?? 'is not valid')
   return (value as (ExtraVolume | null)[]).flatMap((volume, index) => {
     if (!volume?.name || !volume.hostPath || !volume.mountPath)
       return review.reject(`${field}[${index}]`, 'must have a name, a hostPath and a mountPath')
@@ -91,17 +91,17 @@ const reservedKubeletFields = new Set([
 /** `fields` are those of the KubeletConfiguration patches. */
 export async function kubeletSettings(fields: readonly PatchField[], review: Review): Promise<Pick<ClusterSettings, 'kubelet'>> {
   const entries = fields.flatMap(({ path, value, field }) => {
-    const [fault] = reservedKubeletFields.has(path)
+    const [error] = reservedKubeletFields.has(path)
       ? ['Quorate sets this field itself']
-      : readFields(kubeletFields, { [path]: value }).faults
-    if (fault !== undefined) return review.ignore(field, fault)
+      : readFields(kubeletFields, { [path]: value }).errors
+    if (error !== undefined) return review.ignore(field, error)
     reviewKubeletField({ path, value, field }, review)
     return [[path, value] as const]
   })
   if (entries.length === 0) return {}
   const kubelet = Object.fromEntries(entries)
   const { flags, definitions } = await checkArgs('kubelet', [])
-  for (const fault of withFlagValues(kubelet, flags, definitions).faults) review.reject('the KubeletConfiguration patches', fault)
+  for (const error of withFlagValues(kubelet, flags, definitions).errors) review.reject('the KubeletConfiguration patches', error)
   return { kubelet }
 }
 

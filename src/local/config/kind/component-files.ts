@@ -20,7 +20,7 @@ export async function reviewComponentFiles(
       const file = value.startsWith('/') ? onMachine(value) : undefined
       if (file === undefined || !existsSync(file)) continue
       const checked = await checkFlagFile(component, name, { flags, resolvePath: (path) => onMachine(path) ?? path })
-      for (const fault of checked?.faults ?? []) review.reject(`the files of ${component}`, fault)
+      for (const error of checked?.errors ?? []) review.reject(`the files of ${component}`, error)
       for (const { setting, reason } of checked?.ignored ?? []) review.ignore(setting, reason)
     }
   }

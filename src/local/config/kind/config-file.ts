@@ -107,9 +107,9 @@ export function parseKindConfig(text: string, source: string): KindConfig {
     throw new QuorateError('BadConfig', `${source} is not a kind configuration file`, {
       remedy: `The file must have \`kind: Cluster\` and \`apiVersion: ${apiVersion}\`. Pass a kubeadm configuration to \`quorate init --config\`.`,
     })
-  const { value, faults, unknown } = shaped(shape, document)
-  const errors = [...faults, ...unknown].map(({ path, detail }) => `${path}: ${detail}`)
-  if (errors.length > 0) throw invalidConfig(source, errors)
+  const { value, errors, unknown } = shaped(shape, document)
+  const messages = [...errors, ...unknown].map(({ path, detail }) => `${path}: ${detail}`)
+  if (messages.length > 0) throw invalidConfig(source, messages)
   return withoutNulls(value) as KindConfig
 }
 

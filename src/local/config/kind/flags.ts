@@ -54,9 +54,9 @@ export async function acceptedArgs(component: string, given: readonly PatchedArg
 }
 
 async function reviewTogether(component: string, args: readonly PatchedArg[], review: Review): Promise<void> {
-  const { faults, ignored, flags, definitions } = await checkArgs(component, args)
-  for (const fault of faults) review.reject(`the flags of ${component}`, fault)
-  if (faults.length > 0) return
+  const { errors, ignored, flags, definitions } = await checkArgs(component, args)
+  for (const error of errors) review.reject(`the flags of ${component}`, error)
+  if (errors.length > 0) return
   const needRuntime = (component === 'kubelet' ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
     Object.keys(document).some((field) => needsContainers(field, review)) ? { setting: `--${flag}`, reason: noRuntime } : [],
   )
@@ -72,7 +72,7 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
 async function reasonToIgnore(component: string, arg: Arg, { runtime }: Review): Promise<string | undefined> {
   if (reserved.has(arg.name) || (component === 'kubelet' && arg.name === 'config')) return 'Quorate sets this flag itself'
   if (arg.name === 'bind-address' && !capabilitiesOf[runtime].hosts) return "it would open the component to this machine's network"
-  const { faults, flags } = await checkArgs(component, [arg])
+  const { errors, flags } = await checkArgs(component, [arg])
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
-  return lists.has(arg.name) || !flags.has(arg.name) ? faults[0] : undefined
+  return lists.has(arg.name) || !flags.has(arg.name) ? errors[0] : undefined
 }

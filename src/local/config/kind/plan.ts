@@ -92,8 +92,8 @@ async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
     const isSimulated = role === 'worker' && review.runtime === 'sim'
     const settings = await nodeSettings({ node, field, patches, isSimulated }, review)
     if (!isSimulated && settings.labels)
-      for (const fault of (await checkArgs('kubelet', kubeletArgsOf({ labels: settings.labels }))).faults)
-        review.reject(`${field}.labels`, fault)
+      for (const error of (await checkArgs('kubelet', kubeletArgsOf({ labels: settings.labels }))).errors)
+        review.reject(`${field}.labels`, error)
     nodes[role === 'worker' ? 'workers' : 'controlPlanes'].push({ field, settings })
   }
   if (nodes.controlPlanes.length === 0 || nodes.controlPlanes.length > controlPlanesMax)

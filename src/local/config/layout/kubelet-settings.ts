@@ -8,9 +8,9 @@ export async function checkKubeletSettings(settings: NodeSettings = {}): Promise
     throw new QuorateError('BadUsage', '--capacity works only for simulated workers, because other nodes measure their capacity', {
       remedy: 'Omit --capacity.',
     })
-  const [fault] = (await checkArgs('kubelet', kubeletArgsOf(settings))).faults
-  if (fault)
-    throw new QuorateError('BadUsage', `the kubelet of the new node would reject --label: ${fault}`, {
+  const [error] = (await checkArgs('kubelet', kubeletArgsOf(settings))).errors
+  if (error)
+    throw new QuorateError('BadUsage', `the kubelet of the new node would reject --label: ${error}`, {
       remedy: 'Add the node without this label, and then set it with `kubectl label node`.',
     })
 }

@@ -40,7 +40,7 @@ function hasOwnNamespace(pid: number, kind: 'user' | 'net' | 'pid'): boolean {
   }
 }
 
-async function until(fault: string, clock: Clock, done: () => boolean): Promise<void> {
+async function until(problem: string, clock: Clock, done: () => boolean): Promise<void> {
   if (!(await pollUntil({ clock, timeoutMs, intervalMs: pollMs }, done)))
-    throw new QuorateError('HostNotMade', fault, { remedy: slowMachineHint })
+    throw new QuorateError('HostNotMade', problem, { remedy: slowMachineHint })
 }

@@ -135,12 +135,12 @@ async function componentsOf(
     machinePods(context, cluster, node, timeoutMs),
     manifestErrors(context, cluster, node, timeoutMs),
   ]).catch(() => undefined)
-  const [pods, faults = {}] = asked ?? []
+  const [pods, errors = {}] = asked ?? []
   return names.map((name) => {
     const pod = pods?.find(({ metadata }) => metadata.labels?.component === name)
-    const fault = Object.entries(faults).find(([file]) => basename(file) === `${name}.yaml`)?.[1]
+    const problem = Object.entries(errors).find(([file]) => basename(file) === `${name}.yaml`)?.[1]
     const state = stateOf(pod, asked !== undefined)
-    return { name, node, ...state, ...(fault ? { state: pod ? state.state : 'BadManifest', message: fault } : {}) }
+    return { name, node, ...state, ...(problem ? { state: pod ? state.state : 'BadManifest', message: problem } : {}) }
   })
 }
 

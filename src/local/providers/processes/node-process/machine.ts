@@ -64,7 +64,7 @@ function handleControlRequest(kubelet: KubeletComponent, { op, component }: Cont
     case 'pods':
       return kubelet.staticPods()
     case 'faults':
-      return Object.fromEntries(kubelet.manifestFaults())
+      return Object.fromEntries(kubelet.manifestErrors())
     case 'kill':
       if (!kubelet.crashComponent(String(component))) throw new QuorateError('NotRunning', `${String(component)} is not running`)
       return undefined

@@ -51,15 +51,15 @@ function accessTo(context: LocalContext, { state, paths, processes }: ProcessClu
   const { name } = state
   if (state.store !== 'embedded') {
     const files = nodeFiles(paths.node(state.controlPlanes[0]?.name ?? ''))
-    return { access: etcdAccess({}, files), clock, ownFault: () => localDiskError(files) }
+    return { access: etcdAccess({}, files), clock, localError: () => localDiskError(files) }
   }
   if (!processes.running(storeProcess))
     throw new QuorateError('EtcdUnreachable', `the store of cluster ${name} is not running`, {
       remedy: `Start it with \`${commandOn(name, 'start store')}\`.`,
     })
-  const ownFault = () =>
+  const localError = () =>
     `If an older release started the store, restart it: \`${commandOn(name, 'stop store')}\`, then \`${commandOn(name, 'start store')}\`.`
-  return { access: { endpoints: [maintenanceUrl(context, paths)] }, clock, ownFault }
+  return { access: { endpoints: [maintenanceUrl(context, paths)] }, clock, localError }
 }
 
 async function restore(
