@@ -1,8 +1,7 @@
 /** Sets the conntrack sysctls. A failure, for example in a namespace or with a read-only /proc, is only logged. */
-import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
-import { promisify } from 'node:util'
+import { runProgram } from '../base/node/run-program.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 
@@ -21,7 +20,7 @@ const directory = '/proc/sys/net/netfilter'
 /** After a boot, the sysctls do not exist until the first rule that tracks connections loads this module. */
 export async function loadConntrack(logger: Logger): Promise<void> {
   if (existsSync(`${directory}/nf_conntrack_count`)) return
-  await promisify(execFile)('modprobe', ['nf_conntrack']).catch((error: unknown) =>
+  await runProgram('modprobe', ['nf_conntrack']).catch((error: unknown) =>
     logger.warn('Failed to load a kernel module', { module: 'nf_conntrack', error: messageOf(error) }),
   )
 }

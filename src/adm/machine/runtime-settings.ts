@@ -1,7 +1,6 @@
 /** Reads the settings of the host's container runtime. CRI does not standardize them, so only containerd's are known. */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
 import { parse, TomlError } from 'smol-toml'
+import { runProgram } from '../../base/node/run-program.js'
 import { realClock } from '../../base/real-clock.js'
 import type { CgroupDriver } from '../../kubelet/cgroups/names.js'
 import { scaled } from '../../base/timeout-scale.js'
@@ -38,7 +37,6 @@ interface ContainerdDump {
   readonly plugins?: Readonly<Record<string, { readonly pinned_images?: { readonly sandbox?: string } }>>
 }
 
-const run = promisify(execFile)
 const dumpTimeoutMs = 10_000
 
 /** Throws if the runtime does not respond. */
@@ -88,7 +86,7 @@ function parseDump(dump: string): ContainerdDump {
 
 /** Returns an empty string on a host without containerd. */
 function containerdDump(): Promise<string> {
-  return run('containerd', ['config', 'dump'], { timeout: scaled(dumpTimeoutMs) }).then(
+  return runProgram('containerd', ['config', 'dump'], { timeout: scaled(dumpTimeoutMs) }).then(
     ({ stdout }) => stdout,
     () => '',
   )

@@ -1,12 +1,11 @@
 /** The interface through which preflight checks inspect a host. Tests provide a fake. */
-import { execFile } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
 import { createServer } from 'node:net'
 import { delimiter, resolve as resolvePath } from 'node:path'
-import { promisify } from 'node:util'
+import { runProgram } from '../../base/node/run-program.js'
 import { messageOf } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import { scaled } from '../../base/timeout-scale.js'
@@ -55,7 +54,6 @@ export interface CheckedMachine {
   syncMs(directory: string): number | undefined
 }
 
-const run = promisify(execFile)
 /** An ARP reply takes about a millisecond, and the kernel retries only after a second. */
 const arpWaitMs = 300
 const discardPort = 9
@@ -93,7 +91,7 @@ export function thisMachine(files: NodeFiles): CheckedMachine {
 }
 
 function output(program: string, args: readonly string[]): Promise<string | undefined> {
-  return run(program, args, { env: { ...process.env, LC_ALL: 'C', LANGUAGE: 'C' }, timeout: scaled(programTimeoutMs) }).then(
+  return runProgram(program, args, { env: { ...process.env, LC_ALL: 'C', LANGUAGE: 'C' }, timeout: scaled(programTimeoutMs) }).then(
     ({ stdout }) => stdout,
     () => undefined,
   )
@@ -125,10 +123,10 @@ async function isAddressTaken(address: string): Promise<boolean> {
   const socket = createSocket('udp4')
   try {
     // The kernel would keep the entry of a host that no longer has the address, such as a node of a cluster that was reset.
-    await run('ip', ['neighbour', 'flush', 'to', address])
+    await runProgram('ip', ['neighbour', 'flush', 'to', address])
     await new Promise<void>((resolve) => socket.send(new Uint8Array(1), discardPort, address, () => resolve()))
     await realClock().sleep(arpWaitMs)
-    const { stdout } = await run('ip', ['-j', 'neighbour', 'show', 'to', address])
+    const { stdout } = await runProgram('ip', ['-j', 'neighbour', 'show', 'to', address])
     return stdout.includes('"lladdr"')
   } catch {
     // Without iproute2, the address cannot be checked.
@@ -140,7 +138,7 @@ async function isAddressTaken(address: string): Promise<boolean> {
 
 /** Tries it in a child process, because capabilities do not show the limits of a user namespace. */
 function canLowerOomScore(): Promise<boolean> {
-  return run('/bin/sh', ['-c', 'echo -998 > /proc/self/oom_score_adj']).then(
+  return runProgram('/bin/sh', ['-c', 'echo -998 > /proc/self/oom_score_adj']).then(
     () => true,
     () => false,
   )
@@ -148,7 +146,7 @@ function canLowerOomScore(): Promise<boolean> {
 
 /** "systemctl is-enabled" would also count a unit that only has an alias, which nothing starts. */
 function isServiceEnabled(name: string): Promise<boolean> {
-  return run('systemctl', ['show', '--property=WantedBy', '--value', name]).then(
+  return runProgram('systemctl', ['show', '--property=WantedBy', '--value', name]).then(
     ({ stdout }) => stdout.trim() !== '',
     () => false,
   )
@@ -156,7 +154,7 @@ function isServiceEnabled(name: string): Promise<boolean> {
 
 async function cniVersions(plugin: string): Promise<readonly string[] | undefined> {
   try {
-    const running = run(plugin, [], { env: { CNI_COMMAND: 'VERSION' }, timeout: scaled(pluginTimeoutMs) })
+    const running = runProgram(plugin, [], { env: { CNI_COMMAND: 'VERSION' }, timeout: scaled(pluginTimeoutMs) })
     running.child.stdin?.end()
     const { supportedVersions } = JSON.parse((await running).stdout) as { supportedVersions?: unknown }
     return Array.isArray(supportedVersions) ? supportedVersions.map(String) : undefined

@@ -1,7 +1,6 @@
 /** Runs a service without systemd. `quorate supervise` keeps it running and writes a PID file, and an init script starts it at boot. */
-import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { promisify } from 'node:util'
+import { runProgram } from '../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { rotatedLogPath } from '../../base/node/process-log.js'
 import { processStart } from '../../base/node/process-start.js'
@@ -12,8 +11,6 @@ import { slowMachineHint } from '../../base/timeout-scale.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { initScriptPath, initScriptText, installInitScript, removeInitScript } from './init-script.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
-
-const run = promisify(execFile)
 
 /** Longer than the grace period that the supervisor gives the service. */
 const stopTimeoutMs = 40_000
@@ -44,7 +41,7 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
       await stop()
       const places = { pidFile: files.locate(pidPath), logFile: files.locate(logPath) }
       installInitScript(spec, files, initScriptText(spec, launcher, places))
-      await run(files.locate(initScriptPath(spec)), ['start']).catch((error: unknown) => {
+      await runProgram(files.locate(initScriptPath(spec)), ['start']).catch((error: unknown) => {
         throw new QuorateError('ServiceFailed', `${initScriptPath(spec)} start failed: ${messageOf(error)}`, { cause: error })
       })
       if (await pollUntil(waiting, () => running() !== undefined)) return

@@ -1,13 +1,11 @@
 /** Runs a service as a systemd unit. */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+import { runProgram } from '../../base/node/run-program.js'
 import { QuorateError } from '../../base/errors.js'
 import { syncDirectory } from '../../base/node/files.js'
 import { smallEnvironment } from '../../component-base/small-memory.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
 
-const run = promisify(execFile)
 const wantsDirectory = '/etc/systemd/system/multi-user.target.wants'
 
 export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: Launcher): MachineService {
@@ -71,7 +69,7 @@ WantedBy=multi-user.target
 
 async function runSystemctl(name: string, args: readonly string[]): Promise<void> {
   try {
-    await run('systemctl', args)
+    await runProgram('systemctl', args)
   } catch (error) {
     throw new QuorateError('ServiceFailed', `systemctl ${args.join(' ')} failed: ${(error as Error).message}`, {
       remedy: `Check the output of "systemctl status ${name}" and "journalctl -xeu ${name}".`,

@@ -6,9 +6,8 @@ import { get } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { runProgram } from '../../base/node/run-program.js'
 import type { RunningComponent } from '../../base/component.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
@@ -70,7 +69,7 @@ async function start(corefile: string | Buffer, { port, argv = [] }: { port?: nu
 const answer = (ip: string) => `template IN A {\n answer "{{ .Name }} 60 A ${ip}"\n}`
 
 async function dig(port: number, ...args: readonly string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)('dig', ['@127.0.0.1', '-p', String(port), '+time=2', '+tries=1', ...args])
+  const { stdout } = await runProgram('dig', ['@127.0.0.1', '-p', String(port), '+time=2', '+tries=1', ...args])
   return stdout
 }
 

@@ -1,15 +1,14 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { createInterface } from 'node:readline'
-import { promisify } from 'node:util'
+import { runProgram } from '../../base/node/run-program.js'
 import type { ShutdownNotice } from '../shutdown/shutdown-manager.js'
 
 /**
  * Receives shutdown notices from systemd-logind and delays the shutdown with an inhibitor lock (KEP-2000). It runs systemd's command-line
  * tools, and throws if logind is unavailable.
  */
-const run = promisify(execFile)
 const login = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager']
 const configuration = '/etc/systemd/logind.conf.d/99-kubelet.conf'
 const match = "type='signal',interface='org.freedesktop.login1.Manager',member='PrepareForShutdown'"
@@ -23,7 +22,7 @@ export class Logind implements ShutdownNotice {
     if ((await this.#delaySeconds()) < seconds) {
       await mkdir(dirname(configuration), { recursive: true })
       await writeFile(configuration, `# Kubelet logind override\n[Login]\nInhibitDelayMaxSec=${seconds}\n`)
-      await run('systemctl', ['kill', '--signal=HUP', 'systemd-logind.service'])
+      await runProgram('systemctl', ['kill', '--signal=HUP', 'systemd-logind.service'])
       for (let turn = 0; turn < 50 && (await this.#delaySeconds()) < seconds; turn++);
       const delay = await this.#delaySeconds()
       if (delay < seconds)
@@ -60,7 +59,7 @@ export class Logind implements ShutdownNotice {
   }
 
   async #delaySeconds(): Promise<number> {
-    const { stdout } = await run('busctl', ['get-property', ...login, 'InhibitDelayMaxUSec'])
+    const { stdout } = await runProgram('busctl', ['get-property', ...login, 'InhibitDelayMaxUSec'])
     return Number(stdout.trim().split(' ')[1]) / 1e6
   }
 }

@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+import { runProgram } from '../../base/node/run-program.js'
 import { scaled } from '../../base/timeout-scale.js'
 import type { Limits } from '../cgroups/limits.js'
 import { cpuWeight } from '../cgroups/limits.js'
@@ -10,7 +9,6 @@ import type { CgroupTree } from './cgroup-tree.js'
  * Manages pod cgroups as transient systemd slices through busctl, for the systemd cgroup driver. systemd would revert direct writes to the
  * cgroup files.
  */
-const run = promisify(execFile)
 const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager']
 const timeoutMs = 25_000
 const defaultPeriodUs = 100_000
@@ -58,7 +56,7 @@ export class SystemdSlices implements CgroupFiles {
   }
 
   async #call(method: string, signature: string, args: readonly string[]): Promise<void> {
-    await run('busctl', ['call', '--quiet', ...manager, method, signature, ...args], { timeout: scaled(timeoutMs) })
+    await runProgram('busctl', ['call', '--quiet', ...manager, method, signature, ...args], { timeout: scaled(timeoutMs) })
   }
 }
 

@@ -2,6 +2,7 @@
  * `quorate status` reports a cluster's parts, their health, the leaders and the failure tolerance. All probes run concurrently and have a
  * timeout, so that the command also works on a cluster that hangs.
  */
+import { holderHostname } from '../../api/lease-holder.js'
 import { isReady } from '../../api/conditions.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node } from '../../api/types/core-v1.js'
@@ -126,10 +127,10 @@ async function list<T extends Node | Lease>(
 /** Returns the node that holds each component's Lease. A holder identity is the node name, an underscore and a unique suffix. */
 export function leadersOf(leases: readonly Lease[]): Record<string, string> {
   const leaders: Record<string, string> = {}
-  for (const { metadata, spec } of leases) {
-    const { name = '' } = metadata
+  for (const lease of leases) {
+    const { name = '' } = lease.metadata
     if (name !== 'kube-controller-manager' && name !== 'kube-scheduler') continue
-    const holder = spec?.holderIdentity?.split('_')[0]
+    const holder = holderHostname(lease)
     if (holder) leaders[name] = holder
   }
   return leaders

@@ -1,6 +1,7 @@
 /** Removes the empty directories and cgroups that a node's pods leave behind. Any that are in use or not empty stay. */
 import { readdirSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { removeSubtree } from '../../../base/node/cgroup-removal.js'
 import { restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 
@@ -16,13 +17,8 @@ export function removeIfEmpty(files: NodeFiles, directories: readonly string[]):
 /** Removes the pod cgroups from the cgroup v2 hierarchy and from each v1 hierarchy. */
 export function removePodCgroups(files: NodeFiles): void {
   const root = files.locate(cgroupRoot)
-  for (const hierarchy of [root, ...directoriesIn(root)]) for (const group of podCgroups) removeGroup(join(hierarchy, group))
+  for (const hierarchy of [root, ...directoriesIn(root)]) for (const group of podCgroups) removeSubtree(join(hierarchy, group))
   restoreRootControllers(files.locate('/'))
-}
-
-function removeGroup(path: string): void {
-  for (const inner of directoriesIn(path)) removeGroup(inner)
-  removed(path)
 }
 
 function directoriesIn(path: string): string[] {

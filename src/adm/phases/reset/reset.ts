@@ -2,8 +2,7 @@
  * `reset` reverts the changes that `init` and `join` made to this host. It tolerates missing parts, so it also works after a failed `init`
  * or an earlier reset.
  */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { stateDirectory } from '../../endpoint/manifests.js'
@@ -28,8 +27,6 @@ import { runChecks } from '../../preflight/check.js'
 import { privilegedCheck } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
 import type { Phase, PhaseContext } from '../phase.js'
-
-const run = promisify(execFile)
 
 export interface ResetContext extends PhaseContext {
   readonly reset: ResetConfiguration
@@ -127,7 +124,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       for (const name of cleaners) await clean(context, name)
       const mounts = mountsUnder(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
       if (mounts.length > 0) print(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
-      for (const path of mounts) await run('umount', ['-f', ...(reset.unmountFlags ?? []), path])
+      for (const path of mounts) await runProgram('umount', ['-f', ...(reset.unmountFlags ?? []), path])
       print(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
       for (const directory of [manifestDirectory, reset.certificatesDir, ...stateDirectories]) files.empty(directory)
       print(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
@@ -191,7 +188,7 @@ async function stopPodSlices({ files, print }: ResetContext): Promise<void> {
   if (files.locate('/run') !== '/run' || !hasSystemd(files)) return
   try {
     // This also stops the slices in it.
-    await run('systemctl', ['stop', 'kubepods.slice'])
+    await runProgram('systemctl', ['stop', 'kubepods.slice'])
     // systemd stores the limits of a slice here if the runtime started it before the kubelet did.
     for (const name of files.list(unitSettings)) if (/^kubepods(-.+)?\.slice\.d$/.test(name)) files.remove(`${unitSettings}/${name}`)
   } catch (error) {
@@ -201,7 +198,7 @@ async function stopPodSlices({ files, print }: ResetContext): Promise<void> {
 
 async function clean({ launcher, print }: ResetContext, component: string): Promise<void> {
   try {
-    await run(launcher.node, [launcher.entry, component, '--cleanup'])
+    await runProgram(launcher.node, [launcher.entry, component, '--cleanup'])
   } catch (error) {
     // A host without nft or ip has nothing to clean up, so this is only a warning.
     print(`[reset] WARNING: ${component} --cleanup failed: ${messageOf(error).split('\n')[0] ?? ''}`)

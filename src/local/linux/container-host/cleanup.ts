@@ -8,7 +8,7 @@ import { remove } from '../../../base/node/files.js'
 import { pollUntil } from '../../../base/poll.js'
 import { recordRootControllers, restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
-import { removeSubtree } from '../cgroup-tree.js'
+import { removeSubtree } from '../../../base/node/cgroup-removal.js'
 import { mapUserIds } from './namespaces.js'
 
 const pollMs = 20

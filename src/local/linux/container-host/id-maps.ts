@@ -1,8 +1,7 @@
 /**
  * Maps the IDs of a user namespace. Root maps to the namespace's creator, and all other users map to the creator's range in /etc/subuid.
  */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+import { runProgram } from '../../../base/node/run-program.js'
 
 export interface IdRange {
   readonly first: number
@@ -30,7 +29,7 @@ export function subordinateRange(text: string, { name, id }: Owner): IdRange | u
 /** Only newuidmap(1) and newgidmap(1) may give a namespace more than one id. */
 export async function writeIdMaps(pid: number, users: IdRange & { self: number }, groups: IdRange & { self: number }): Promise<void> {
   const write = (program: string, { first, count, self }: IdRange & { self: number }) =>
-    promisify(execFile)(program, [pid, 0, self, 1, 1, first, count].map(String))
+    runProgram(program, [pid, 0, self, 1, 1, first, count].map(String))
   await write('newuidmap', users)
   await write('newgidmap', groups)
 }

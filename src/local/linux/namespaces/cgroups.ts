@@ -11,7 +11,7 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { pollUntil } from '../../../base/poll.js'
 import { recordRootControllers, restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
 import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
-import { removeGroup, subtree, removeSubtree } from '../cgroup-tree.js'
+import { removeGroup, subtree, removeSubtree } from '../../../base/node/cgroup-removal.js'
 import { kill, intervalMs } from './run.js'
 
 const cgroupRoot = '/sys/fs/cgroup'

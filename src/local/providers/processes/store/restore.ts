@@ -1,9 +1,8 @@
 /** Replaces the data of a `quorate up` cluster by a snapshot. */
-import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { runProgram } from '../../../../base/node/run-program.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { makeDirectory, remove, syncDirectory } from '../../../../base/node/files.js'
 import { restoreDirectory, verifySnapshot } from '../../../../storage/embedded/restore.js'
@@ -98,7 +97,7 @@ async function restoreMembers(context: LocalContext, cluster: ProcessCluster, sn
     for (const { name, peerUrl } of members) {
       const own = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`, `--data-dir=${join(staging, name)}`]
       const env = { ...process.env, ETCDCTL_API: '3' }
-      await promisify(execFile)(program, ['snapshot', 'restore', file, ...own, ...common], { env }).catch((error: unknown) => {
+      await runProgram(program, ['snapshot', 'restore', file, ...own, ...common], { env }).catch((error: unknown) => {
         throw new QuorateError('RestoreFailed', `${program} snapshot restore failed: ${lastLine(error)}`, {
           remedy: 'The cluster was not changed.',
           cause: error,
