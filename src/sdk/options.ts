@@ -79,8 +79,8 @@ function checkShapeLeniently(what: string, fields: Fields, options: unknown): vo
 
 /** Returns a message for each unknown option. Throws a TypeError for an option of the wrong type. */
 function unknownOptions(what: string, fields: Fields, options: unknown): string[] {
-  const { faults, unknown } = shaped({ fields }, options)
-  const [wrong] = faults
+  const { errors, unknown } = shaped({ fields }, options)
+  const [wrong] = errors
   if (wrong) throw new TypeError(`${what}: ${wrong.path ? `the option ${wrong.path}` : 'the options'} ${wrong.detail}`)
   return unknown.map(({ path }) => `${what}: there is no option named ${path}.${suggestion(path, Object.keys(fields))}`)
 }

@@ -44,7 +44,7 @@ export function accessClient(access: ClusterAccess, { server, retryFor, around }
     userAgent: 'quorate',
     observe(wire) {
       const retrying = transportWithRetries(wire, clock, retryFor)
-      return around ? around(retrying) : patient
+      return around ? around(retrying) : retrying
     },
     ...(server ? { server } : {}),
   })

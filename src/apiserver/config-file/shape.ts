@@ -14,9 +14,9 @@ type Fields = Readonly<Record<string, Reader<unknown>>>
 
 /** Returns the unknown fields and type errors. They omit the values, because a file can hold secret keys. */
 export function validateShape({ shape }: Reader<unknown>, value: unknown, root = ''): FieldError[] {
-  const { faults, unknown } = shaped(shape, value, root)
+  const { errors, unknown } = shaped(shape, value, root)
   const forbidden = unknown.map((error): FieldError => ({ ...error, reason: 'FieldValueForbidden' }))
-  return [...forbidden, ...faults.map(({ path, reason, detail }) => ({ path, reason, detail }))]
+  return [...forbidden, ...errors.map(({ path, reason, detail }) => ({ path, reason, detail }))]
 }
 
 const scalar = <T>(shape: Shape, standard: T): Reader<T> => ({ shape, decode: (value) => (value ?? standard) as T })
