@@ -31,12 +31,13 @@ export class CgroupTree {
     this.#mounts = mounts
   }
 
-  /** Finds the mounted hierarchies. It chooses v2 if the unified hierarchy has the memory controller. */
+  /** Finds the mounted hierarchies. It chooses v2 if the unified hierarchy has the memory controller, or is the only one. */
   static async open(proc = '/proc'): Promise<CgroupTree> {
     const mounts = parseMountInfo(await readFile(`${proc}/self/mountinfo`, 'utf8').catch(() => ''))
     const unified = mounts.find(({ type }) => type === 'cgroup2')?.path
     const controllers = unified ? ((await read(join(unified, 'cgroup.controllers'))) ?? '') : ''
-    if (unified && controllers.split(/\s+/).includes('memory')) return new CgroupTree(2, new Map([['', unified]]))
+    const hasV1 = mounts.some(({ type }) => type === 'cgroup')
+    if (unified && (!hasV1 || controllers.split(/\s+/).includes('memory'))) return new CgroupTree(2, new Map([['', unified]]))
     const found = new Map<string, string>()
     // The name of a v1 mount point lists its controllers, as in "cpu,cpuacct".
     for (const { type, path, source } of mounts) {
