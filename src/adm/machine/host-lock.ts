@@ -6,6 +6,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import { processStart } from '../../base/node/process-start.js'
+import { scaled } from '../../base/timeout-scale.js'
 import type { NodeFiles } from './node-files.js'
 
 export interface LockedHost {
@@ -31,7 +32,7 @@ export async function withHostLock<T>(host: LockedHost, act: () => Promise<T>): 
 }
 
 async function acquire(own: string, { files, clock, print }: LockedHost): Promise<boolean> {
-  const deadline = clock.monotonic() + lockWaitMs
+  const deadline = clock.monotonic() + scaled(lockWaitMs)
   for (let tries = 1; announce(own); tries++) {
     const other = otherHolder(files)
     if (other === undefined) return true
