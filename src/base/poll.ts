@@ -1,12 +1,13 @@
 /** Repeats a check until it passes or a deadline has passed. A check that throws ends the polling with its error. */
 import type { Clock } from './clock.js'
-import { scaled } from './timeout-scale.js'
+import { delayScale, scaled } from './timeout-scale.js'
 import { untilAborted } from './until-aborted.js'
 
 export interface PollOptions {
   readonly clock: Pick<Clock, 'monotonic' | 'sleep'>
   /** The limit on a machine of normal speed. It is multiplied by the timeout scale. */
   readonly timeoutMs: number
+  /** It is longer on a slow machine, where frequent checks would take the CPU from the work that they wait for. */
   readonly intervalMs: number
   /** Aborting it rejects immediately, even during a check. */
   readonly signal?: AbortSignal
@@ -21,7 +22,7 @@ export async function poll<T>(options: PollOptions, read: () => T | Promise<T>, 
   for (let calls = 1; ; calls++) {
     const value = await (signal ? untilAborted(Promise.resolve(read()), signal) : read())
     if (isDone(value) || (calls >= callsMin && clock.monotonic() >= deadline)) return value
-    await clock.sleep(intervalMs, signal)
+    await clock.sleep(intervalMs * delayScale(), signal)
   }
 }
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { poll } from './poll.js'
 import { progressLimit } from './progress-limit.js'
-import { electionScale, scaled, scaledDuration, timeoutScaleEnvironment, timeoutScaleVariable } from './timeout-scale.js'
+import { delayScale, scaled, scaledDuration, timeoutScaleEnvironment, timeoutScaleVariable } from './timeout-scale.js'
 import { VirtualClock } from './virtual-clock.js'
 
 afterEach(() => void vi.unstubAllEnvs())
@@ -12,7 +12,7 @@ test.each([
   { value: '30', limit: 150, duration: '2h0m0s', election: 10 },
 ])('applies the scale $value', ({ value, limit, duration, election }) => {
   vi.stubEnv(timeoutScaleVariable, value)
-  expect([scaled(5), scaledDuration('4m'), electionScale()]).toEqual([limit, duration, election])
+  expect([scaled(5), scaledDuration('4m'), delayScale()]).toEqual([limit, duration, election])
   expect(timeoutScaleEnvironment()).toEqual(value ? { QUORATE_TIMEOUT_SCALE: value } : {})
 })
 
@@ -24,14 +24,14 @@ test.each(['0', '0.5', '-2', '10x', 'Infinity', '0x10', ' ', '501'])('rejects th
 test('polling lasts longer at the same interval', async () => {
   vi.stubEnv(timeoutScaleVariable, '10')
   const clock = new VirtualClock()
-  let calls = 0
+  const start = clock.monotonic()
   const last = poll(
     { clock, timeoutMs: 300, intervalMs: 100 },
-    () => ++calls,
+    () => clock.monotonic() - start,
     () => false,
   )
   await clock.advance(10_000)
-  expect(await last).toBe(31)
+  expect(await last).toBe(3_000)
 })
 
 test('only a new step restarts a progress limit, and none does after it has ended', async () => {

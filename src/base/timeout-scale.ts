@@ -12,7 +12,7 @@ export const slowMachineHint = `On a slow machine, raise all time limits with ${
 
 /** Keeps the longest limit, one hour, within the range of a Node.js timer. */
 const scaleMax = 500
-const electionScaleMax = 10
+const delayScaleMax = 10
 
 /** Throws QuorateError BadUsage, which names `source`, if the value is invalid. */
 export function parseTimeoutScale(text: string, source: string = timeoutScaleVariable): number {
@@ -38,9 +38,9 @@ export function scaledDuration(duration: string): string {
   return timeoutScale() === 1 ? duration : goDuration(scaled(parseDurationMs(duration) ?? 0))
 }
 
-/** Returns the whole factor for election timeouts. It is capped, because every failover and reboot waits for such a timeout to pass. */
-export function electionScale(): number {
-  return Math.min(Math.ceil(timeoutScale()), electionScaleMax)
+/** Returns the whole factor for election timeouts and polling intervals. It is capped, because these pass even when nothing is slow. */
+export function delayScale(): number {
+  return Math.min(Math.ceil(timeoutScale()), delayScaleMax)
 }
 
 /** Returns the variable, if it is set, for a process that does not inherit this one's environment. */

@@ -5,7 +5,7 @@
 import { hostname } from 'node:os'
 import type { RunningComponent } from '../base/component.js'
 import { messageOf, QuorateError } from '../base/errors.js'
-import { electionScale } from '../base/timeout-scale.js'
+import { delayScale } from '../base/timeout-scale.js'
 import type { HostedDeps } from '../client/hosted.js'
 import { running } from '../component-base/components/component.js'
 
@@ -39,6 +39,6 @@ export function runCandidate(deps: HostedDeps, start: (candidacy: Candidacy) => 
 
 /** Lengthens a Lease on a slow machine. The Lease records its duration, so candidates with different scales agree on when it expires. */
 export function scaledElection<T extends { readonly leaseDurationMs: number; readonly renewDeadlineMs: number }>(election: T): T {
-  const scale = electionScale()
+  const scale = delayScale()
   return { ...election, leaseDurationMs: election.leaseDurationMs * scale, renewDeadlineMs: election.renewDeadlineMs * scale }
 }

@@ -1,6 +1,6 @@
 /** Builds an etcd member's static pod and flags as kubeadm does. The flags depend on the installed version, which must be 3.4 or later. */
 import { QuorateError } from '../base/errors.js'
-import { electionScale } from '../base/timeout-scale.js'
+import { delayScale } from '../base/timeout-scale.js'
 import { type ComponentExtras, probes, type StaticPod, staticPod } from './static-pod.js'
 
 export interface EtcdMemberOptions {
@@ -55,7 +55,7 @@ export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {
     'client-cert-auth': 'true',
     'data-dir': dataDir,
     // etcd also derives its request timeout from this one, which defaults to 1000 ms.
-    ...(electionScale() > 1 ? { 'election-timeout': String(1_000 * electionScale()) } : {}),
+    ...(delayScale() > 1 ? { 'election-timeout': String(1_000 * delayScale()) } : {}),
     ...(version.minor >= 6 ? { 'feature-gates': 'InitialCorruptCheck=true' } : { 'experimental-initial-corrupt-check': 'true' }),
     'initial-advertise-peer-urls': peerUrl,
     'initial-cluster': initialCluster.map((member) => `${member.name}=${member.peerUrl}`).join(','),

@@ -23,7 +23,7 @@ export function addCreate(kind: Command): void {
     .option('--config <file>', 'kind configuration file, or - for standard input')
     .option('--image <image>', 'Accepted as in kind, with a warning. Nodes have no image')
     .option('--retain', 'Accepted as in kind. A cluster that does not become Ready is always kept')
-    .addOption(waitOption('Maximum time to wait for all nodes to be Ready, or 0 to wait only for the control plane'))
+    .addOption(waitOption('Maximum time without progress while waiting for all nodes to be Ready, or 0 to wait only for the control plane'))
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .addOption(
       new Option('--runtime <kind>', 'Runtime for pods, as in `quorate up`').choices(runtimes).default('cri').env('QUORATE_KIND_RUNTIME'),

@@ -38,7 +38,7 @@ export function addNode(program: Command): void {
       'Resources of new simulated workers, comma-separated or repeated (default: cpu=4,memory=8Gi,pods=110)',
       capacities,
     )
-    .addOption(waitOption('Maximum time to wait for the new nodes to be Ready, or 0 to skip the wait'))
+    .addOption(waitOption('Maximum time without progress while waiting for the new nodes to be Ready, or 0 to skip the wait'))
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (flags: AddFlags) => {

@@ -70,7 +70,7 @@ export function addUp(program: Command): void {
     .option('--host-root <dir>', "With --runtime hosts and --no-init, boot the hosts from this Linux distribution's root directory")
     .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
-    .addOption(waitOption('Maximum time to wait for all nodes to be Ready, or 0 to wait only for the control plane'))
+    .addOption(waitOption('Maximum time without progress while waiting for all nodes to be Ready, or 0 to wait only for the control plane'))
     .addOption(outputOption())
     .addHelpText('after', details)
     .action((name: string, flags: UpFlags, { args }: Command) =>
