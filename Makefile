@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-install test-stock docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-install test-stock test-vm test-arm test-interrupted docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -49,6 +49,17 @@ test-faults: build packages ## Inject, diagnose and repair every host fault on -
 test-stock: package packages ## Follow docs/hosts/deploy.md on stock Debian roots, as root (DEBIAN=12 or 13, default both; KEEP=1 keeps the hosts)
 	@node scripts/bundle.mjs test/stock/main.ts node_modules/.cache/quorate/stock.cjs
 	@node node_modules/.cache/quorate/stock.cjs
+
+test-vm: package ## Follow the guides in VMs with Debian's own kernel, as root (STEPS=names of steps to repeat; KEEP=1 pauses after a failure)
+	@node scripts/system-packages.mjs vm
+	@node scripts/bundle.mjs test/vm/main.ts node_modules/.cache/quorate/vm.cjs
+	@node node_modules/.cache/quorate/vm.cjs
+
+test-arm: build ## Test the package on emulated arm64, as root on Debian (downloads packages)
+	@npx --no-install vitest run --config vitest.lab.config.ts test/arm
+
+test-interrupted: build packages ## Kill commands at each of their steps and run them again, as root
+	@npx --no-install vitest run --config vitest.lab.config.ts test/interrupted
 
 docs: build ## Regenerate the generated pages in docs/reference
 	@npx --no-install vitest run test/reference --update

@@ -1,11 +1,11 @@
 // Installs the executables that the system tests need, or lists them if it cannot. It never fails, because a test that lacks one is
-// skipped.
+// skipped. With the name of a long suite as its argument, it installs the executables of that suite instead.
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
 /** Each executable, its Debian package and the tests that need it. */
-const wanted = [
+const system = [
   { program: 'etcd', package: 'etcd-server', for: 'clusters with real etcd (--etcd stacked, external)' },
   { program: 'etcdctl', package: 'etcd-client', for: 'etcdctl on real and embedded stores' },
   ...[
@@ -35,6 +35,16 @@ const wanted = [
   { program: 'kubectl', package: undefined, for: 'kubectl commands' },
   { program: 'go', package: undefined, for: 'client-go programs' },
 ]
+
+const vm = [
+  ['qemu-system-x86_64', 'qemu-system-x86'],
+  ['qemu-img', 'qemu-utils'],
+  ['mkfs.ext4', 'e2fsprogs'],
+  ['ssh', 'openssh-client'],
+  ['busybox', 'busybox-static'],
+].map(([program, name]) => ({ program, package: name, for: 'virtual machines' }))
+
+const wanted = { system, vm }[process.argv[2] ?? 'system']
 
 const onPath = (program) =>
   [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/sbin', '/usr/lib/cni', '/opt/cni/bin'].some((dir) => {
