@@ -123,10 +123,13 @@ export function runsWithProcessRuntime(root: string): Promise<string[]> {
       { name: 'http', port: 80 },
       { name: 'dns', port: 53, protocol: 'UDP' as const },
     ]
-    await client
-      .resource(resources.services)
-      .create({ metadata: { namespace: 'default', name: 'web' }, spec: { type: 'NodePort', ports } })
-      .finally(() => client.close())
+    try {
+      await client
+        .resource(resources.services)
+        .create({ metadata: { namespace: 'default', name: 'web' }, spec: { type: 'NodePort', ports } })
+    } finally {
+      await client.close()
+    }
     await record('service web -o json')
   })
 }
