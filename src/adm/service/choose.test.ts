@@ -5,9 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { hostScaleFile, loadTimeoutScale } from '../../base/node/timeout-scale-file.js'
 import { timeoutScale, timeoutScaleVariable } from '../../base/timeout-scale.js'
 import { nodeFiles } from '../machine/node-files.js'
-import { kubeletService } from './choose.js'
-
-vi.mock('./supervised.js', () => ({ supervisedService: () => ({ start: vi.fn(), remove: vi.fn() }) }))
+import { withTimeoutScale } from './choose.js'
 
 test('a host keeps the timeout scale until its service is removed', async () => {
   const root = mkdtempSync(join(tmpdir(), 'quorate-scale-'))
@@ -16,7 +14,10 @@ test('a host keeps the timeout scale until its service is removed', async () => 
     rmSync(root, { recursive: true })
   })
   const files = nodeFiles(root)
-  const service = kubeletService(files, { node: 'node', entry: 'quorate.js' })
+  const service = withTimeoutScale(
+    { logs: '', start: vi.fn(), stop: vi.fn(), remove: vi.fn(), isActive: vi.fn(), launched: vi.fn() },
+    files,
+  )
   const scaleWith = (variable: string): number => {
     vi.stubEnv(timeoutScaleVariable, variable)
     loadTimeoutScale(files.locate(hostScaleFile.path))

@@ -17,7 +17,7 @@ export function machineService(spec: ServiceSpec, files: NodeFiles, launcher: La
 }
 
 /** A service does not inherit the command's environment, so it reads the scale from a file. */
-function withTimeoutScale(service: MachineService, files: NodeFiles): MachineService {
+export function withTimeoutScale(service: MachineService, files: NodeFiles): MachineService {
   return {
     ...service,
     async start() {
