@@ -2,7 +2,7 @@ import type { AnyContainer } from '../../../api/pods/containers.js'
 import { quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { podUsage } from '../../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
-import { cpuQuotaUs } from '../../cgroups/limits.js'
+import { cpuQuotaUs, cpuShares } from '../../cgroups/limits.js'
 import { isSidecar } from '../../pods/containers.js'
 import { isCritical } from '../../pods/critical.js'
 import { unitsOf } from '../../pods/node-usage.js'
@@ -22,9 +22,6 @@ export interface NodeResources {
   readonly cpuPeriodUs?: number
 }
 
-const sharesPerCpu = 1024
-const sharesMin = 2
-const sharesMax = 262_144
 const periodUs = 100_000
 const guaranteedScore = -997
 const bestEffortScore = 1000
@@ -46,7 +43,7 @@ export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResourc
     ...(node.swapBytes === undefined ? {} : { 'memory.swap.max': String(swap) }),
   }
   return {
-    cpuShares: sharesOf(cpu),
+    cpuShares: cpuShares(cpu),
     ...(enforcesQuota && cpuLimit > 0 ? { cpuPeriod: cpuPeriodUs, cpuQuota: cpuQuotaUs(cpuLimit, cpuPeriodUs) } : {}),
     ...(memoryLimit > 0 ? { memoryLimitInBytes: memoryLimit, memorySwapLimitInBytes: memoryLimit + swap } : {}),
     oomScoreAdj: oomScoreOf(pod, container, node.memoryBytes),
@@ -59,11 +56,6 @@ export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResourc
 function swapOf(pod: Pod, request: number, limit: number, { memoryBytes, swapBytes = 0 }: NodeResources): number {
   if (swapBytes === 0 || isCritical(pod) || qosClassOf(pod) !== 'Burstable' || request === limit || request > memoryBytes) return 0
   return Math.floor((request / memoryBytes) * swapBytes)
-}
-
-export function sharesOf(milliCpu: number): number {
-  if (milliCpu === 0) return sharesMin
-  return Math.min(Math.max(Math.floor((milliCpu * sharesPerCpu) / 1000), sharesMin), sharesMax)
 }
 
 /**
@@ -113,7 +105,7 @@ export function podResourcesOf(pod: Pod): Resources {
   const memoryLimits = containers.map(({ resources }) => quantityValue(resources?.limits?.memory))
   const total = (values: readonly number[]) => values.reduce((all, value) => all + value, 0)
   return {
-    cpuShares: sharesOf(sum(({ resources }) => quantityMilliValue(resources?.requests?.cpu ?? resources?.limits?.cpu))),
+    cpuShares: cpuShares(sum(({ resources }) => quantityMilliValue(resources?.requests?.cpu ?? resources?.limits?.cpu))),
     cpuPeriod: periodUs,
     ...(cpuLimits.every((value) => value > 0) ? { cpuQuota: Math.floor((total(cpuLimits) * periodUs) / 1000) } : {}),
     ...(memoryLimits.every((value) => value > 0) ? { memoryLimitInBytes: total(memoryLimits) } : {}),
