@@ -1,29 +1,40 @@
+/** Chooses the ports of servers that tests start. */
 import { randomInt } from 'node:crypto'
-import { createServer, type Server } from 'node:net'
+import { connect } from 'node:net'
 
-/** This range is below Linux's ephemeral ports (32768 and up), which an outgoing connection could take before the test listens. */
-const [from, to] = [20_000, 32_000]
+/** This range is below the port blocks of local clusters, the NodePorts, and the ephemeral ports that outgoing connections take. */
+const [from, to] = [12_000, 20_000]
 
-/** Returns unused ports. Each is held until all are found, so that they are distinct. */
-export async function freePorts(count: number): Promise<number[]> {
-  const held = await Promise.all(Array.from({ length: count }, hold))
-  await Promise.all(held.map(({ server }) => new Promise((resolve) => server.close(resolve))))
-  return held.map(({ port }) => port)
+/** A test may not listen on its port yet, or may have stopped its server for a while. */
+const chosen = new Set<number>()
+
+/** Returns distinct unused ports. */
+export function freePorts(count: number): Promise<number[]> {
+  return Promise.all(Array.from({ length: count }, freePort))
 }
 
+/** Returns an unused port that no earlier call has returned. */
 export async function freePort(): Promise<number> {
-  const [port] = await freePorts(1)
-  return port as number
+  while (chosen.size < to - from) {
+    const port = randomInt(from, to)
+    if (chosen.has(port)) continue
+    chosen.add(port)
+    if (await isRefused(port)) return port
+  }
+  throw new Error(`the tests have used every port from ${from} to ${to - 1}`)
 }
 
-async function hold(): Promise<{ server: Server; port: number }> {
-  for (;;) {
-    const port = randomInt(from, to)
-    const server = createServer()
-    const isFree = await new Promise<boolean>((resolve) => {
-      server.once('error', () => resolve(false))
-      server.listen(port, () => resolve(true))
+/**
+ * Listening is no safe test. If another thread starts a process meanwhile, the child has a copy of the socket until it executes its
+ * program, and so the port stays in use after the socket is closed.
+ */
+function isRefused(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1')
+    socket.once('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'ECONNREFUSED'))
+    socket.once('connect', () => {
+      socket.destroy()
+      resolve(false)
     })
-    if (isFree) return { server, port }
-  }
+  })
 }
