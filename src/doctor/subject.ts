@@ -33,6 +33,9 @@ export const etcdMemberSubject = (name: string): Subject => ({ kind: 'EtcdMember
 /** A process that the control plane nodes of `quorate up` share. */
 export const processSubject = (name: 'store' | 'load balancer'): Subject => ({ kind: 'Process', namespace: '', name })
 
+/** The Service that every cluster has for its API servers. It stands for the API server that responds, whichever one that is. */
+export const apiServiceSubject: Subject = { kind: 'Service', namespace: 'default', name: 'kubernetes' }
+
 /** The controller manager of a cluster, wherever it runs, and its leader Lease. */
 export const controllerManagerSubjects = [
   { kind: 'Component', namespace: '', name: 'kube-controller-manager' },

@@ -1,6 +1,6 @@
 import type { Check, Finding } from '../check.js'
 import { shownLines, errorLine } from '../log-lines.js'
-import { componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../subject.js'
+import { apiServiceSubject, componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../subject.js'
 import { clipped } from '../text.js'
 import { fatalErrorIn } from './fatal-error.js'
 import type { Host, HostComponent, Hosts, SharedPart } from './host.js'
@@ -72,7 +72,8 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
   const said = hasLostLease ? 'it exited because it could not renew its leader Lease' : reported
   return {
     cause: `${name} on ${host.node} ${isRunning ? 'is not ready' : 'is not running'}${said ? `: ${said}` : ''}`,
-    about: [componentSubject(name, host.node)],
+    // Only an API server that runs can be the one that fails the doctor's own request for /readyz.
+    about: [componentSubject(name, host.node), ...(name === 'kube-apiserver' && isRunning ? [apiServiceSubject] : [])],
     because: [
       machineSubject(host.node),
       certificatesSubject(host),

@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { viewCluster } from '../../cluster-view.js'
+import { diagnose, examine } from '../../diagnose.js'
+import { components } from '../../host/components.js'
 import { type Patient, resources, startPatient } from '../../testdata/patient.js'
 import { apiHealth } from './api-health.js'
 import { mirrorPod } from './testdata/mirror-pod.js'
@@ -30,4 +32,18 @@ test('the finding survives if pods cannot be listed', async () => {
   const view = viewCluster(patient.clientAs({ name: 'guest', groups: [] }), { nowMs: patient.clock.now() })
   const text = () => Promise.resolve({ status: 500, body: '[-]etcd failed: reason withheld\n' })
   expect(await apiHealth.run({ ...view, text })).toMatchObject([{ cause: 'the API server is not ready: it cannot reach etcd' }])
+})
+
+test.each([
+  { name: 'runs without being ready explains', isRunning: true, checks: [components.id] },
+  { name: 'is not running does not explain', isRunning: false, checks: [components.id, apiHealth.id] },
+])("a host's API server that $name the failed checks", async ({ isRunning, checks }) => {
+  const view = viewCluster(patient.client, { nowMs: patient.clock.now() })
+  const text = () => Promise.resolve({ status: 500, body: '[-]poststarthook/crd-informer-synced failed: reason withheld\n' })
+  const host = { node: 'cp-1', isOn: true, components: [{ name: 'kube-apiserver', isServing: false, isRunning, message: '' }] }
+  const { causes } = diagnose([
+    await examine([components], { nowMs: 0, hosts: [host], shared: [] }),
+    await examine([apiHealth], { ...view, text }),
+  ])
+  expect(causes.map(({ check }) => check)).toEqual(checks)
 })

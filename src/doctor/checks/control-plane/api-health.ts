@@ -2,11 +2,8 @@ import { StatusError } from '../../../api/status.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { Check } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { processSubject, subjectOf } from '../../subject.js'
+import { apiServiceSubject, processSubject, subjectOf } from '../../subject.js'
 import { componentOf, staticPods } from './components.js'
-
-/** Every cluster has this Service for its API servers. */
-const apiServer = { kind: 'Service', namespace: 'default', name: 'kubernetes' }
 
 /** Reads /readyz from one API server. Others behind the same load balancer may be healthy. */
 export const apiHealth: Check = {
@@ -27,8 +24,8 @@ export const apiHealth: Check = {
     return [
       {
         cause: `the API server is not ready: ${isStore ? 'it cannot reach etcd' : `/readyz fails for ${names.join(', ')}`}`,
-        about: [apiServer],
-        because: [...members.map((pod) => subjectOf('Pod', pod)), ...(isStore ? [processSubject('store')] : [])],
+        about: [apiServiceSubject],
+        because: [...members.map((pod) => subjectOf('Pod', pod)), isStore ? processSubject('store') : apiServiceSubject],
         evidence: failed.map(({ line }) => line),
         isClusterWide: true,
         remedy: isStore

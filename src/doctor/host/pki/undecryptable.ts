@@ -3,6 +3,7 @@ import { StatusError } from '../../../api/status.js'
 import { ConnectionError } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import type { Finding } from '../../check.js'
+import { apiServiceSubject } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { lastLinesOn } from '../pod-logs.js'
 import { type EncryptionFile, encryptionFlag, keysFor } from './encryption-file.js'
@@ -11,7 +12,6 @@ import { nodesText, type Survey } from './survey.js'
 
 /** The API server's error is "unable to transform key KEY: REASON". A log can escape its quotes and redact its first word. */
 const transformError = /to transform key \\*"(\/[^/"]+\/([^/"]+)\/[^"\\]+)\\*": (.*)/
-const kubernetesService = { kind: 'Service', namespace: 'default', name: 'kubernetes' }
 
 export async function undecryptable(survey: Survey, files: readonly EncryptionFile[]): Promise<Finding[]> {
   const line = (await errorLines(survey, files)).findLast((each) => transformError.test(each))
@@ -30,7 +30,7 @@ export async function undecryptable(survey: Survey, files: readonly EncryptionFi
   return [
     {
       cause: `${problem} to read the stored ${resource}, such as ${clipped(key ?? '')}`,
-      about: [kubernetesService, ...files.flatMap(({ node }) => subjectsOf(node, ['kube-apiserver']))],
+      about: [apiServiceSubject, ...files.flatMap(({ node }) => subjectsOf(node, ['kube-apiserver']))],
       evidence: [
         clipped(`unable ${error}`),
         ...(first?.path
