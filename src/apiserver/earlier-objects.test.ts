@@ -51,7 +51,7 @@ it('requires the reference of an image volume only in new templates', async () =
   const restarted = await restartWith('"reference":"data",', '')
   const stored = await restarted.resource(resources.deployments).patch('default', 'a', label)
   expect(stored.spec?.template.spec?.volumes?.[0]?.image).not.toHaveProperty('reference')
-  // Its next rollout needs a new ReplicaSet.
+  // The Deployment's next rollout creates a ReplicaSet with the same template, so that must be accepted too.
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'a', uid: stored.metadata.uid ?? '', controller: true }]
   await restarted.resource(resources.replicaSets).create({ metadata: { ...metadata, ownerReferences }, spec: specWith({}) })
 })

@@ -21,7 +21,7 @@ afterAll(async () => {
   await engine.close()
 })
 
-/** Applies the next commit of an object, and then lets `then` decide what its writer gets. */
+/** Intercepts the next commit of an object. The store applies it, but the API server receives the result of `then`. */
 function afterCommit(object: string, then: (change: Change, result: CommitResult) => Promise<CommitResult>) {
   link.onCommit = async (change) => {
     if (!change.key.endsWith(`/${object}`)) return engine.commit(change)

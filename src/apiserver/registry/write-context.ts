@@ -43,7 +43,7 @@ export interface WriteRequest {
 /** The form of an object that admission sees if the subresource has its own kind, such as Scale. */
 export interface AdmittedForm {
   readonly kind: GroupVersionKind
-  /** Returns the objects for mutating plugins: the form as the client sent it, and the one that it replaces. */
+  /** Returns the new and the old object for mutating plugins, such as the Scale that the client sent and the current Scale. */
   sent(): Pick<AdmissionRequest, 'object' | 'oldObject'> | undefined
   /** Returns the form of an object, for validating plugins. */
   of(object: UnknownObject): UnknownObject

@@ -43,7 +43,7 @@ const defaultTimeoutMs = 5_000
 /** Compaction and defragmentation process the whole database, which takes a few seconds per gigabyte. */
 const wholeDatabaseTimeoutMs = 10 * 60_000
 
-/** AlarmRequest's action and AlarmType. */
+/** These numbers are the values of the enums AlarmAction and AlarmType in etcd's API. */
 const get = 0
 const deactivate = 2
 const alarmTypes: Readonly<Record<string, number>> = { NOSPACE: 1, CORRUPT: 2 }

@@ -33,7 +33,7 @@ export function certificateSigning({ authorizer }: AdmissionDeps): AdmissionPlug
 
 /** Publishing trust anchors under a signer's name needs the permission to attest for that signer. */
 export function clusterTrustBundleAttest({ authorizer }: AdmissionDeps): AdmissionPlugin {
-  // The garbage collector changes only the owners and finalizers, and cannot attest.
+  // Owners and finalizers are left out, because the garbage collector must update them without the attest permission.
   const attested = (object: unknown) => {
     const { spec, metadata } = object as ClusterTrustBundle
     return [spec, metadata.labels, metadata.annotations]
