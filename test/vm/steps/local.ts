@@ -1,7 +1,6 @@
 /** Runs the clusters of docs/guides/real-nodes.md and docs/guides/labs.md on a workstation that also runs Docker Engine. */
-import { busyboxImage } from '../../hosts/images.js'
 import { stepsOf } from '../../stock/guide.js'
-import { Api, testImage } from '../api.js'
+import { Api } from '../api.js'
 import type { Guest } from '../guest.js'
 import { ordinaryUser } from '../image.js'
 import { assertNoLeftovers, recordBaseline } from '../leftovers.js'
@@ -13,12 +12,15 @@ import { createService, reachService } from './service.js'
 
 /** Docker builds this image, so `quorate load` gets the engine's own export. */
 const image = 'app:dev'
+const dockerfile = `FROM scratch
+COPY busybox /bin/
+RUN ["/bin/busybox", "sh", "-c", "/bin/busybox --install -s /bin && mkdir /tmp"]
+`
 
 export async function prepareWorkstation(guest: Guest): Promise<void> {
   await checkKernel(guest)
   await guest.shell(`systemctl disable --now etcd; usermod -aG docker ${ordinaryUser}; loginctl enable-linger ${ordinaryUser}`)
-  await guest.shell('docker load', { input: busyboxImage(testImage) })
-  await guest.shell(`docker build -t ${image} -`, { input: `FROM ${testImage}\nRUN touch /built\n` })
+  await guest.shell(`cd "$(mktemp -d)"; cp /usr/bin/busybox .; cat > Dockerfile; docker build -t ${image} .`, { input: dockerfile })
   for (const { script } of stepsOf('guides/real-nodes.md', 'Running without root')) await guest.shell(script)
 }
 
