@@ -1,78 +1,114 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { silentLogger as logger } from '../../base/logger.js'
+import { type CgroupDriver, cgroupName, podParts } from '../cgroups/names.js'
 import { CgroupTree } from '../machine/cgroup-tree.js'
 import { ContainerUsage } from '../machine/container-usage.js'
 import { LinuxMachine } from '../machine/linux.js'
 import { sliceProperties } from '../machine/systemd-slices.js'
 import type { RuntimePod } from '../runtime.js'
-import { type StatsInput, statsSummary } from '../server/stats-summary.js'
+import { resourceMetrics, type StatsInput, statsSummary } from '../server/stats-summary.js'
 import { type DriverChange, leaveOtherDriver } from './driver-change.js'
 import { nodeSwap } from './swap.js'
 
-const pressure = (total: number) =>
-  `some avg10=1.50 avg60=0.00 avg300=0.00 total=${total}\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=0\n`
-const files = {
-  'proc/meminfo': 'MemTotal: 1000 kB\nMemAvailable: 1 kB\n',
-  'proc/swaps': 'Filename\tType\tSize\tUsed\tPriority\n/swap   file\t\t6\t\t1\t\t-2\n/dev/vdb   partition\t2\t\t0\t\t-3\n',
-  'cgroup/memory.stat': 'anon 5000\nfile 3000\nfile_mapped 7\ninactive_file 1000\n',
-  'cgroup/cpu.pressure': pressure(1),
-  'cgroup/pod/io.pressure': pressure(2),
-  'cgroup/pod/memory.swap.current': '10\n',
-  'cgroup/pod/memory.swap.max': 'max\n',
-  'cgroup/pod/cri-containerd-abc.scope/memory.pressure': pressure(3),
-  'cgroup/pod/cri-containerd-abc.scope/memory.swap.current': '0\n',
-  'cgroup/pod/cri-containerd-abc.scope/memory.swap.max': '0\n',
-}
+const MiB = 2 ** 20
 
-function host() {
+/** Unpacks the files that the `record` step of `make test-vm` has read from Linux 6.12, on a node with a pod that is limited to 64 MiB. */
+function host(driver: CgroupDriver = 'systemd') {
+  const { uid, containerId, files } = JSON.parse(readFileSync(new URL(`testdata/cgroups-${driver}.json`, import.meta.url), 'utf8'))
   const root = mkdtempSync(join(tmpdir(), 'quorate-cgroups-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
-  for (const [path, text] of Object.entries(files)) {
+  for (const [path, text] of Object.entries<string>(files)) {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }
-  const cgroups = new CgroupTree(2, new Map([['', join(root, 'cgroup')]]))
+  const mount = join(root, 'sys/fs/cgroup')
+  const cgroups = new CgroupTree(2, new Map([['', mount]]))
+  const machine = new LinuxMachine({ proc: join(root, 'proc'), sys: root, rootDir: root, imagesDir: () => undefined, cgroups })
+  return { root, mount, cgroups, machine, uid, containerId }
+}
+
+/** The runtime reports no usage, so every figure comes from the cgroups. */
+async function statsOf(driver: CgroupDriver): Promise<StatsInput> {
+  const { cgroups, machine, uid, containerId } = host(driver)
+  const cgroupOf = () => cgroupName(driver, '', podParts(uid, 'Guaranteed')).path
+  const usage = new ContainerUsage({ cgroups, machine, above: [], directories: () => [], cgroupOf })
+  const pod = { metadata: { namespace: 'default', name: 'web' } }
+  const running = { containers: [{ name: 'main', id: containerId }] } as unknown as RuntimePod
   return {
-    root,
-    cgroups,
-    machine: new LinuxMachine({ proc: join(root, 'proc'), sys: root, rootDir: root, imagesDir: () => undefined, cgroups }),
-  }
+    nowMs: 0,
+    startedAtMs: 0,
+    node: { memory: {}, processes: {} },
+    runtime: { stats: () => [{ name: 'main', startedAtMs: 0, cpuNanoCores: 0, cpuCoreNanoSeconds: 0, memoryBytes: 0 }] },
+    records: [{ uid, pod }],
+    cgroups: { node: (await usage.ofMachine())[0]?.usage, pods: new Map([[uid, await usage.ofPod(pod, running)]]) },
+  } as unknown as StatsInput
 }
 
 it("computes the node's memory usage from the root cgroup's statistics", async () => {
-  expect(await host().machine.memory()).toMatchObject({ usage: 8_000, workingSet: 7_000, available: 1_017_000 })
+  const [total, anon, file, inactiveFile] = [3_050_064 * 1_024, 533_172_224, 449_531_904, 115_257_344]
+  const workingSet = anon + file - inactiveFile
+  expect(await host().machine.memory()).toEqual({ capacity: total, usage: anon + file, workingSet, available: total - workingSet })
 })
 
-it('reports pressure and swap for the node, a pod and a container', async () => {
-  const usage = new ContainerUsage({ ...host(), above: [], directories: () => [], cgroupOf: () => '/pod' })
-  const pod = { metadata: {} }
-  const running = { containers: [{ name: 'app', id: 'containerd://abc' }] } as unknown as RuntimePod
-  const summary = statsSummary({
-    nowMs: 0,
-    startedAtMs: 0,
-    node: { processes: {} },
-    runtime: { stats: () => [{ name: 'app', startedAtMs: 0 }] },
-    records: [{ uid: 'u', pod }],
-    cgroups: { node: (await usage.ofMachine())[0]?.usage, pods: new Map([['u', await usage.ofPod(pod, running)]]) },
-  } as unknown as StatsInput)
-  const stalled = (total: number) => ({ psi: { some: { total, avg10: 1.5 }, full: { total: 0 } } })
+it.each([
+  { driver: 'systemd', podMicros: 5_773_024, podBytes: 487_424, containerMicros: 3_263_987, containerBytes: 282_624 },
+  { driver: 'cgroupfs', podMicros: 4_804_990, podBytes: 475_136, containerMicros: 2_179_575, containerBytes: 274_432 },
+] as const)("reports a pod's usage from its own cgroup with the $driver driver", async ({ driver, ...kernel }) => {
+  const input = await statsOf(driver)
+  const workingSetBytes = kernel.podBytes - 57_344
+  expect(statsSummary(input)).toMatchObject({
+    pods: [
+      {
+        cpu: { usageCoreNanoSeconds: kernel.podMicros * 1_000 },
+        memory: { usageBytes: kernel.podBytes, workingSetBytes, rssBytes: 53_248, availableBytes: 64 * MiB - workingSetBytes },
+        containers: [{ cpu: { usageCoreNanoSeconds: kernel.containerMicros * 1_000 }, memory: { usageBytes: kernel.containerBytes } }],
+      },
+    ],
+  })
+  const page = resourceMetrics(input)
+  expect(page).toContain(`pod_cpu_usage_seconds_total{namespace="default",pod="web"} ${kernel.podMicros / 1e6} `)
+  expect(page).toContain(`pod_memory_working_set_bytes{namespace="default",pod="web"} ${workingSetBytes} `)
+})
+
+it('reports pressure, page faults and swap for the node, a pod and a container', async () => {
+  const summary = statsSummary(await statsOf('systemd'))
+  const stalled = (total: number, avg10: number) => ({ psi: { some: { total, avg10 } } })
   expect(summary).toMatchObject({
-    node: { cpu: stalled(1), swap: { swapUsageBytes: 1_024, swapAvailableBytes: 7_168 } },
-    pods: [{ io: stalled(2), swap: { swapUsageBytes: 10 }, containers: [{ memory: stalled(3), swap: { swapAvailableBytes: 0 } }] }],
+    node: {
+      cpu: stalled(1_736_332_964, 89.53),
+      memory: stalled(127, 0),
+      io: stalled(81_874_779, 0.32),
+      swap: { swapUsageBytes: 0, swapAvailableBytes: 524_284 * 1_024 },
+    },
+    pods: [
+      {
+        cpu: stalled(8_035_744, 0.13),
+        memory: { pageFaults: 2_397 },
+        swap: { swapUsageBytes: 0 },
+        containers: [{ cpu: stalled(5_099_660, 0.15), memory: { pageFaults: 1_569 }, swap: { swapAvailableBytes: 0 } }],
+      },
+    ],
   })
   expect(summary).not.toHaveProperty('pods.0.swap.swapAvailableBytes')
 })
 
-it('applies the swap settings', async () => {
+it('adds up all swap areas', async () => {
   const { root, machine } = host()
+  appendFileSync(join(root, 'proc/swaps'), '/dev/vdb   partition\t16\t\t3\t\t-3\n')
+  expect(await machine.swap()).toEqual({ capacity: 524_300 * 1_024, usage: 3 * 1_024 })
+})
+
+it('applies the swap settings', async () => {
+  const { mount, machine } = host()
+  const capacity = 524_284 * 1_024
   const swap = (swapBehavior: string, failSwapOn = false) => nodeSwap(machine, { failSwapOn, memorySwap: { swapBehavior } }, logger)
-  expect(await swap('')).toEqual({ capacity: 8_192, forContainers: 0 })
-  expect((await swap('LimitedSwap')).forContainers).toBe(8_192)
+  expect(await swap('')).toEqual({ capacity, forContainers: 0 })
+  expect((await swap('LimitedSwap')).forContainers).toBe(capacity)
   await expect(swap('', true)).rejects.toThrow('failSwapOn is true')
-  rmSync(join(root, 'cgroup/pod/memory.swap.max'))
+  for (const group of ['system.slice', 'kubepods.slice']) rmSync(join(mount, group, 'memory.swap.max'))
   expect((await swap('LimitedSwap')).forContainers).toBeUndefined()
 })
 
@@ -84,8 +120,8 @@ it('gives systemd a CPU quota that a reload does not change', () => {
 })
 
 it('stops only the pods of the previous cgroup driver, and removes their cgroups', async () => {
-  const { root, cgroups: tree } = host()
-  for (const id of ['s1', 'c1']) mkdirSync(join(root, 'cgroup/kubepods/burstable/poda', id), { recursive: true })
+  const { mount, cgroups: tree } = host()
+  for (const id of ['s1', 'c1']) mkdirSync(join(mount, 'kubepods/burstable/poda', id), { recursive: true })
   const stopped: string[] = []
   const stop = async (id: string) => void stopped.push(id)
   const cri = {
@@ -98,5 +134,5 @@ it('stops only the pods of the previous cgroup driver, and removes their cgroups
   expect(stopped).toEqual([])
   await leaveOtherDriver({ cri, tree, driver: 'systemd', root: '', logger })
   expect(stopped).toEqual(['c1', 's1'])
-  expect(existsSync(join(root, 'cgroup/kubepods'))).toBe(false)
+  expect(existsSync(join(mount, 'kubepods'))).toBe(false)
 })

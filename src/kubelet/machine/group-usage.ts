@@ -33,6 +33,8 @@ function usageV1({ read }: GroupFiles): GroupUsage {
     memoryMappedFileBytes: memory.get('total_mapped_file'),
     memorySwapBytes: memory.get('total_swap'),
     memoryMaxUsageBytes: numberOf(read('memory', 'memory.max_usage_in_bytes')),
+    pageFaults: memory.get('total_pgfault'),
+    majorPageFaults: memory.get('total_pgmajfault'),
     oomKills: fieldsOf(read('memory', 'memory.oom_control')).get('oom_kill'),
     threads: numberOf(read('pids', 'pids.current')),
     limits: {
@@ -66,6 +68,8 @@ function usageV2({ read: readOf }: GroupFiles): GroupUsage {
     memorySwapBytes: numberOf(read('memory.swap.current')),
     allowedSwapBytes: numberOf(read('memory.swap.max')),
     memoryMaxUsageBytes: numberOf(read('memory.peak')),
+    pageFaults: memory.get('pgfault'),
+    majorPageFaults: memory.get('pgmajfault'),
     oomKills: fieldsOf(read('memory.events')).get('oom_kill'),
     threads: numberOf(read('pids.current')),
     pressure: {

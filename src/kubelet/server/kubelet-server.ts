@@ -134,7 +134,11 @@ export class KubeletServer {
   async #resourceMetrics(request: ServerRequest): Promise<string> {
     const { runtime, measured } = this.#options
     await Promise.all([runtime.refreshStats?.(), measured?.refresh()])
-    return resourceMetrics(this.#statsInput(request))
+    const input = this.#statsInput(request)
+    if (!measured) return resourceMetrics(input)
+    // The runtime reports the containers, so only each pod's own cgroup is read.
+    const pods = input.records.map(async ({ uid, pod }) => [uid, await measured.usage.ofPod(pod, undefined)] as const)
+    return resourceMetrics({ ...input, cgroups: { pods: new Map(await Promise.all(pods)) } })
   }
 
   async #cadvisor(request: ServerRequest): Promise<string> {

@@ -16,12 +16,12 @@ export interface StatsInput {
   readonly node?: NodeStats
   /** Returns the usage of a pod's local volumes. */
   readonly diskOf?: (uid: string) => readonly VolumeStats[]
-  /** The source of pressure stall information and swap usage, which not every runtime reports. */
+  /** The kernel's own figures, which are more complete than the runtime's. */
   readonly cgroups?: CgroupStats
 }
 
 export interface CgroupStats {
-  readonly node: GroupUsage | undefined
+  readonly node?: GroupUsage | undefined
   /** The cgroups of each pod and of its containers, by pod UID. */
   readonly pods: ReadonlyMap<string, readonly LabelledUsage[]>
 }
@@ -61,19 +61,39 @@ function statsOf({ runtime, records }: StatsInput): PodStats[] {
 const sum = (containers: readonly ContainerStats[], field: 'cpuNanoCores' | 'cpuCoreNanoSeconds' | 'memoryBytes') =>
   containers.reduce((total, container) => total + container[field], 0)
 
+/** A pod's cgroup also counts its sandbox, its containers that have exited and its volumes in memory. Simulated pods have no cgroup. */
+function cpuNanosecondsOf(containers: readonly ContainerStats[], group: GroupUsage | undefined): number {
+  return group?.cpuSeconds === undefined ? sum(containers, 'cpuCoreNanoSeconds') : Math.round(group.cpuSeconds * 1e9)
+}
+
+function workingSetOf(containers: readonly ContainerStats[], group: GroupUsage | undefined): number {
+  return group?.memoryWorkingSetBytes ?? sum(containers, 'memoryBytes')
+}
+
+function cpuSummary(containers: readonly ContainerStats[], group: GroupUsage | undefined, time: string): object {
+  return { time, usageNanoCores: sum(containers, 'cpuNanoCores'), usageCoreNanoSeconds: cpuNanosecondsOf(containers, group) }
+}
+
+function memorySummary(containers: readonly ContainerStats[], group: GroupUsage | undefined, time: string): object {
+  const workingSetBytes = workingSetOf(containers, group)
+  const limit = group?.limits?.memoryBytes
+  return {
+    time,
+    ...(limit ? { availableBytes: Math.max(0, limit - workingSetBytes) } : {}),
+    usageBytes: group?.memoryUsageBytes ?? workingSetBytes,
+    workingSetBytes,
+    rssBytes: group?.memoryRssBytes ?? workingSetBytes,
+    pageFaults: group?.pageFaults ?? 0,
+    majorPageFaults: group?.majorPageFaults ?? 0,
+  }
+}
+
 export function statsSummary(input: StatsInput): object {
   const time = timestamp(input.nowMs)
   const pods = statsOf(input)
   const all = pods.flatMap(({ containers }) => [...containers])
-  const cpu = (containers: readonly ContainerStats[]) => ({
-    time,
-    usageNanoCores: sum(containers, 'cpuNanoCores'),
-    usageCoreNanoSeconds: sum(containers, 'cpuCoreNanoSeconds'),
-  })
-  const memory = (containers: readonly ContainerStats[]) => {
-    const bytes = sum(containers, 'memoryBytes')
-    return { time, usageBytes: bytes, workingSetBytes: bytes, rssBytes: bytes, pageFaults: 0, majorPageFaults: 0 }
-  }
+  const usage = (containers: readonly ContainerStats[], group: GroupUsage | undefined): object =>
+    usageSummary(cpuSummary(containers, group, time), memorySummary(containers, group, time), group, time)
   const { node } = input
   return {
     node: {
@@ -81,7 +101,10 @@ export function statsSummary(input: StatsInput): object {
       startTime: timestamp(input.startedAtMs),
       ...(node
         ? nodeSummary(node, input.cgroups?.node, time)
-        : { cpu: cpu(all), memory: { ...memory(all), availableBytes: Math.max(0, input.memoryBytes - sum(all, 'memoryBytes')) } }),
+        : {
+            cpu: cpuSummary(all, undefined, time),
+            memory: { ...memorySummary(all, undefined, time), availableBytes: Math.max(0, input.memoryBytes - sum(all, 'memoryBytes')) },
+          }),
     },
     pods: pods.map(({ record: { pod, uid }, containers }) => ({
       podRef: { name: pod.metadata.name, namespace: pod.metadata.namespace, uid },
@@ -89,13 +112,13 @@ export function statsSummary(input: StatsInput): object {
       containers: containers.map((container) => ({
         name: container.name,
         startTime: timestamp(container.startedAtMs),
-        ...usageSummary(cpu([container]), memory([container]), cgroupOf(input, uid, container.name), time),
+        ...usage([container], cgroupOf(input, uid, container.name)),
         ...(container.writableBytes === undefined
           ? {}
           : { rootfs: { time, usedBytes: container.writableBytes, inodesUsed: container.writableInodes ?? 0 } }),
         logs: { time, usedBytes: container.logBytes },
       })),
-      ...usageSummary(cpu(containers), memory(containers), cgroupOf(input, uid), time),
+      ...usage(containers, cgroupOf(input, uid)),
       ...diskSummary(containers, input.diskOf?.(uid), node?.fileSystem, time),
     })),
   }
@@ -167,10 +190,10 @@ export function resourceMetrics(input: StatsInput): string {
           `${name}{container="${container.name}",namespace="${pod.metadata.namespace}",pod="${pod.metadata.name}"} ${value(container)} ${at}`,
       ),
     )
-  const podSamples = (name: string, value: (containers: readonly ContainerStats[]) => number) =>
+  const podSamples = (name: string, value: (containers: readonly ContainerStats[], group: GroupUsage | undefined) => number) =>
     pods.map(
-      ({ record: { pod }, containers }) =>
-        `${name}{namespace="${pod.metadata.namespace}",pod="${pod.metadata.name}"} ${value(containers)} ${at}`,
+      ({ record: { pod, uid }, containers }) =>
+        `${name}{namespace="${pod.metadata.namespace}",pod="${pod.metadata.name}"} ${value(containers, cgroupOf(input, uid))} ${at}`,
     )
   const cpuOf = (container: ContainerStats) => seconds(container.cpuCoreNanoSeconds)
   const cpu = 'Cumulative cpu time consumed by the %s in core-seconds'
@@ -193,10 +216,10 @@ export function resourceMetrics(input: StatsInput): string {
     `node_memory_working_set_bytes ${input.node?.memory.workingSetBytes ?? sum(all, 'memoryBytes')} ${at}`,
   ])
   family('pod_cpu_usage_seconds_total', 'counter', cpu.replace('%s', 'pod'), [
-    ...podSamples('pod_cpu_usage_seconds_total', (containers) => seconds(sum(containers, 'cpuCoreNanoSeconds'))),
+    ...podSamples('pod_cpu_usage_seconds_total', (containers, group) => seconds(cpuNanosecondsOf(containers, group))),
   ])
   family('pod_memory_working_set_bytes', 'gauge', 'Current working set of the pod in bytes', [
-    ...podSamples('pod_memory_working_set_bytes', (containers) => sum(containers, 'memoryBytes')),
+    ...podSamples('pod_memory_working_set_bytes', workingSetOf),
   ])
   family('resource_scrape_error', 'gauge', '1 if there was an error while getting container metrics, 0 otherwise', [
     'resource_scrape_error 0',

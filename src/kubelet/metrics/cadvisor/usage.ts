@@ -15,6 +15,8 @@ export interface GroupUsage {
   /** The swap that the cgroup may use. Here 0 means none, and an unlimited cgroup has no value. */
   readonly allowedSwapBytes?: number | undefined
   readonly memoryMaxUsageBytes?: number | undefined
+  readonly pageFaults?: number | undefined
+  readonly majorPageFaults?: number | undefined
   readonly oomKills?: number | undefined
   readonly threads?: number | undefined
   readonly pressure?: { readonly cpu?: Pressure; readonly memory?: Pressure; readonly io?: Pressure } | undefined
