@@ -81,7 +81,9 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       chmodSync(nodeHome, 0o755)
       nodeBinary = installNode(nodeHome)
       // The commands run on that copy, in a directory that the node does not share with the machine.
-      const prefix = [...user.prefix, 'sh', '-c', 'shift; exec "$0" "$@"', nodeBinary]
+      // A login session sets these variables to directories that the node does not have.
+      const session = ['env', `XDG_RUNTIME_DIR=${files}`, `TMPDIR=${files}`]
+      const prefix = [...user.prefix, ...session, 'sh', '-c', 'shift; exec "$0" "$@"', nodeBinary]
       cluster = await upClusterAs({ ...user, prefix }, name, `--config=${files}/kind.json`, '--runtime=cri', ...registries)
       const archive = join(cluster.home, 'busybox.tar')
       writeFileSync(archive, withMissingPlatforms(busyboxImage(image)))

@@ -94,6 +94,8 @@ done
 umount -l /.machine
 rmdir /.machine
 mount --make-rshared /
+# These name directories of the machine. containerd would create a file there for each exec.
+unset XDG_RUNTIME_DIR TMPDIR
 "$@" &
 program=$!
 # The end of an orphan, which it reaps too, ends the wait.
