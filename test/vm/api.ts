@@ -3,10 +3,11 @@ import assert from 'node:assert/strict'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { isReady } from '../../src/api/conditions.js'
 import type { Container, Pod, PodSpec } from '../../src/api/types/core-v1.js'
+import { messageOf } from '../../src/base/errors.js'
 import { currentCluster, parseKubeconfig } from '../../src/client/kubeconfig/config.js'
 import { must } from '../programs.js'
 import type { Guest } from './guest.js'
-import { commandTimeoutMs, eventually } from './waiting.js'
+import { commandTimeoutMs, eventually, timeoutScale } from './waiting.js'
 
 export const testImage = 'localhost/busybox:1'
 
@@ -29,10 +30,17 @@ export class Api {
     return api
   }
 
-  kubectl(args: readonly string[], input = ''): Promise<string> {
+  /** kubectl allows a fixed 10 s for the TLS handshake. No request is sent before that, so it is safe to try again. */
+  async kubectl(args: readonly string[], input = ''): Promise<string> {
     appendFileSync(this.#guest.file('log'), `${new Date().toISOString()} kubectl ${args.join(' ')}\n`)
     const env = { KUBECONFIG: this.#guest.file('kubeconfig'), KUBECACHEDIR: this.#guest.file('cache') }
-    return must('kubectl', args, { env, input, timeoutMs: commandTimeoutMs })
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await must('kubectl', args, { env, input, timeoutMs: commandTimeoutMs })
+      } catch (error) {
+        if (attempt >= timeoutScale || !messageOf(error).includes('TLS handshake timeout')) throw error
+      }
+    }
   }
 
   async get<T>(path: string): Promise<T> {
