@@ -98,6 +98,15 @@ describe.skipIf(why !== undefined)(`a node with systemd (skipped: ${why ?? 'no'}
     expect((await stock.exec(['test', '-e', '/var/lib/kubelet/pki'])).code).toBe(1)
   })
 
+  it('leaves no failed kubelet unit after a reset', async () => {
+    const units = () => stock.must(['systemctl', 'list-units', '--all', '--no-legend', 'kubelet*'])
+    stock.write('/etc/systemd/system/kubelet.service', '[Service]\nExecStart=/bin/false\n')
+    await stock.must(['systemctl', 'start', 'kubelet'])
+    await vi.waitFor(async () => expect(await units()).toContain('failed'), soon)
+    await stock.must(quorate('reset', '--force'))
+    expect(await units()).toBe('')
+  })
+
   it('terminates its pods gracefully on shutdown, and reports it in their status', async () => {
     expect(await node.must(['systemd-inhibit', '--list', '--no-pager'])).toMatch(/kubelet .*shutdown .*delay/)
     await node.must(['systemctl', 'poweroff'])

@@ -1,6 +1,7 @@
 /** Stops and restarts the containers of Quorate's components on this host, which keep running when only the kubelet stops. */
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { retry } from '../../base/poll.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { containerState } from '../../kubelet/runtimes/cri/api/types.js'
 import { label } from '../../kubelet/runtimes/cri/names.js'
@@ -35,6 +36,11 @@ export function withComponents(kubelet: KubeletService, files: NodeFiles, clock:
   return { ...kubelet, stop, start: () => stop().then(() => kubelet.start()) }
 }
 
+/** containerd can fail a call to stop a container that exits at that moment. Like kubeadm, this makes five attempts. */
+export function retryStop(clock: Clock, stop: () => Promise<unknown>): Promise<unknown> {
+  return retry({ clock, timeoutMs: 0, intervalMs: 100, callsMin: 5 }, stop)
+}
+
 /** Stops the containers gracefully. Throws if the runtime does not respond. */
 export async function stopComponents(criSocket: string, clock: Clock): Promise<void> {
   const client = new CriClient({ clock, runtimeSocket: socketPath(criSocket) })
@@ -44,8 +50,10 @@ export async function stopComponents(criSocket: string, clock: Clock): Promise<v
       const name = labels[label.component]
       return name === undefined ? [] : [{ id, name, rank: servers.indexOf(name) + 1 }]
     })
-    for (let round = 0; round <= servers.length; round++)
-      await Promise.all(ranked.filter(({ rank }) => rank === round).map(({ id, name }) => client.stopContainer(id, graceSecondsOf(name))))
+    for (let round = 0; round <= servers.length; round++) {
+      const due = ranked.filter(({ rank }) => rank === round)
+      await Promise.all(due.map(({ id, name }) => retryStop(clock, () => client.stopContainer(id, graceSecondsOf(name)))))
+    }
   } finally {
     client.close()
   }

@@ -12,6 +12,11 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
   const { name } = spec
   const unitPath = `/etc/systemd/system/${name}.service`
   const systemctl = (...args: string[]) => runSystemctl(name, args)
+  const isInState = (state: 'active' | 'failed'): Promise<boolean> =>
+    systemctl(`is-${state}`, '--quiet', name).then(
+      () => true,
+      () => false,
+    )
   return {
     logs: `journalctl -xeu ${name}`,
     async start() {
@@ -28,14 +33,12 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
     async remove() {
       if (!files.exists(unitPath)) return
       await systemctl('disable', '--now', name)
+      // systemd keeps listing a unit that has failed or was killed while stopping, even without its file.
+      if (await isInState('failed')) await systemctl('reset-failed', name)
       files.remove(unitPath)
       await systemctl('daemon-reload')
     },
-    isActive: () =>
-      systemctl('is-active', '--quiet', name).then(
-        () => true,
-        () => false,
-      ),
+    isActive: () => isInState('active'),
     async launched() {
       const [, program, script] = /^ExecStart=(\S+) (\S+) /m.exec(files.read(unitPath) ?? '') ?? []
       return program && script ? { node: program, entry: script } : undefined

@@ -119,7 +119,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       print('[reset] Stopping the kubelet service')
       await service.remove()
       await removeEtcdService(context)
-      await removePods(context)
+      const arePodsGone = await removePods(context)
       await stopPodSlices(context)
       for (const name of cleaners) await clean(context, name)
       const mounts = mountsUnder(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
@@ -142,9 +142,10 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         '/etc/kubernetes',
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
-      print(
-        '\nThis host has been reset. User kubeconfig files ($HOME/.kube/config) and third-party CNI configuration (/etc/cni/net.d) were not removed.',
-      )
+      const outcome = arePodsGone
+        ? 'This host has been reset.'
+        : 'The files of this node are deleted, but its pods may still be running. Fix the container runtime, then run "quorate reset" again.'
+      print(`\n${outcome} User kubeconfig files ($HOME/.kube/config) and third-party CNI configuration (/etc/cni/net.d) were not removed.`)
     },
   },
 ]
@@ -170,15 +171,18 @@ async function removeEtcdService({ files, launcher, clock, print }: ResetContext
   files.remove(memberServicePath)
 }
 
-async function removePods({ reset, clock, print, files }: ResetContext): Promise<void> {
-  if (files.kind(socketPath(reset.criSocket)) !== 'socket') return
+/** Returns false if pods may remain. */
+async function removePods({ reset, clock, print, files }: ResetContext): Promise<boolean> {
+  if (files.kind(socketPath(reset.criSocket)) !== 'socket') return true
+  // A graceful stop releases the virtual IP and the Leases. If it fails, the removal kills the containers or reports the cause.
+  await stopComponents(reset.criSocket, clock).catch(() => undefined)
   try {
-    // A graceful stop releases the virtual IP and the Leases.
-    await stopComponents(reset.criSocket, clock)
     const count = await removeSandboxes(reset.criSocket, clock)
     if (count > 0) print(`[reset] Removed ${count} pods from the container runtime`)
+    return true
   } catch (error) {
     print(`[reset] WARNING: cannot remove the pods from the container runtime: ${messageOf(error)}`)
+    return false
   }
 }
 
