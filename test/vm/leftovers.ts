@@ -11,7 +11,7 @@ const describe = `describe() {
   ls /sys/class/net
   ip -4 route show table all
   nft list tables
-  pgrep -a 'kube|quorate|node|etcd|coredns|containerd-shim|pause|httpd|sleep|slirp|unshare' || true
+  pgrep -a '^(kube|quorate|node|etcd|coredns|containerd-shim|pause|httpd|sleep|slirp|unshare)' || true
   find /etc/kubernetes /etc/cni /var/lib/kubelet /var/lib/etcd/member /var/log/pods {/root,/home/*}/.quorate/clusters ! -type d 2>/dev/null || true
 }`
 
