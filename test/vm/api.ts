@@ -4,6 +4,8 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { isReady } from '../../src/api/conditions.js'
 import type { Container, Pod, PodSpec } from '../../src/api/types/core-v1.js'
 import { messageOf } from '../../src/base/errors.js'
+import { retry } from '../../src/base/poll.js'
+import { realClock } from '../../src/base/real-clock.js'
 import { currentCluster, parseKubeconfig } from '../../src/client/kubeconfig/config.js'
 import { must } from '../programs.js'
 import type { Guest } from './guest.js'
@@ -31,16 +33,14 @@ export class Api {
   }
 
   /** kubectl allows a fixed 10 s for the TLS handshake. No request is sent before that, so it is safe to try again. */
-  async kubectl(args: readonly string[], input = ''): Promise<string> {
+  kubectl(args: readonly string[], input = ''): Promise<string> {
     appendFileSync(this.#guest.file('log'), `${new Date().toISOString()} kubectl ${args.join(' ')}\n`)
     const env = { KUBECONFIG: this.#guest.file('kubeconfig'), KUBECACHEDIR: this.#guest.file('cache') }
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await must('kubectl', args, { env, input, timeoutMs: commandTimeoutMs })
-      } catch (error) {
-        if (attempt >= timeoutScale || !messageOf(error).includes('TLS handshake timeout')) throw error
-      }
-    }
+    return retry(
+      { clock: realClock(), timeoutMs: 0, intervalMs: 0, callsMin: timeoutScale },
+      () => must('kubectl', args, { env, input, timeoutMs: commandTimeoutMs }),
+      (error) => messageOf(error).includes('TLS handshake timeout'),
+    )
   }
 
   async get<T>(path: string): Promise<T> {
