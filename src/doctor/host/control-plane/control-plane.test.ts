@@ -264,6 +264,20 @@ test('a member that runs a cluster of its own is named', async () => {
   ])
 })
 
+test('a kubeadm member that lost its data is added again with etcdctl, unless the quorum depends on one other member', async () => {
+  const lost: Setup = { down: 'etcd', log: 'member 3 has already been bootstrapped' }
+  const [{ commands } = { commands: [] }] = await causesOn(...cluster(lost))
+  expect(commands).toEqual([
+    expect.stringContaining('mv /etc/kubernetes/manifests/etcd.yaml '),
+    expect.stringContaining('/var/lib/etcd/member /var/lib/etcd/member.old'),
+    expect.stringMatching(/--endpoints https:..10.0.0.1:2379 .* member remove 3/),
+    expect.stringContaining('member add cp-3 --peer-urls https://10.0.0.3:2380'),
+    expect.stringMatching(/initial-cluster=cp-1=\S+,cp-2=\S+,cp-3=.*initial-cluster-state=existing/),
+  ])
+  const members = [1, 3].map(memberOf)
+  expect(await causesOn(controlPlane(1, { members }), controlPlane(3, { ...lost, members }))).toMatchObject([{ commands: [] }])
+})
+
 test("a kubeadm cluster's NOSPACE alarm is repaired with etcdctl", async () => {
   const status = { errors: ['memberID:1 alarm:NOSPACE '], dbSize: '2147500000', dbSizeInUse: '1000000' }
   const [{ cause, commands } = { cause: '', commands: [] }] = await causesOn(controlPlane(1, { status }))

@@ -10,7 +10,18 @@ export interface Operation {
   readonly etcdctl: string
 }
 
-const isQuorates = ({ manifest, file }: Instance): boolean => manifest?.container.image?.startsWith('quorate/') ?? file.endsWith('etcd.env')
+export const isQuorates = ({ manifest, file }: Instance): boolean =>
+  manifest?.container.image?.startsWith('quorate/') ?? file.endsWith('etcd.env')
+
+/** Returns the start of an etcdctl command that uses the certificates of the client's host. */
+export async function etcdctlOn(client: Instance | undefined, endpoint: string | undefined): Promise<string> {
+  const [files] = client ? await clientFilesOf(client) : []
+  const tls =
+    client && files
+      ? sh` --cacert ${client.view.shown(files.ca)} --cert ${client.view.shown(files.cert)} --key ${client.view.shown(files.key)}`
+      : ''
+  return sh`ETCDCTL_API=3 etcdctl --endpoints ${endpoint}` + tls
+}
 
 /** Returns the commands for the operations, to be run through a member that has a leader. */
 export async function etcdCommands(hosts: Hosts, ...operations: readonly Operation[]): Promise<readonly string[]> {
@@ -19,32 +30,11 @@ export async function etcdCommands(hosts: Hosts, ...operations: readonly Operati
   const member = instances.find(({ component, host }) => component === 'etcd' && working.some(({ node }) => node === host.node))
   const client = member ?? instances.find(({ component }) => component === 'kube-apiserver')
   const isLocal = hosts.storeAnswers !== undefined
-  const [files] = client ? await clientFilesOf(client) : []
-  const tls =
-    client && files
-      ? sh` --cacert ${client.view.shown(files.ca)} --cert ${client.view.shown(files.cert)} --key ${client.view.shown(files.key)}`
-      : ''
-  const etcdctl = sh`ETCDCTL_API=3 etcdctl --endpoints ${member ? ownUrl(member) : working[0]?.url}` + tls
+  const etcdctl = await etcdctlOn(client, member ? ownUrl(member) : working[0]?.url)
   return operations.flatMap(({ quorate, etcdctl: words }) => {
     if (quorate === undefined || !(isLocal || (client && isQuorates(client)))) return client?.view.command(`${etcdctl} ${words}`) ?? []
     if (quorate === '') return []
     const command = ['quorate etcd', quorate].join(' ')
     return isLocal ? `${command} ${sh`-c ${hosts.cluster}`}` : (client?.view.command(command) ?? [])
   })
-}
-
-/** Returns the advice for a member whose data cannot be used. Its scripts run on the member's host. */
-export async function rejoinAdvice(hosts: Hosts, etcd: Instance | undefined): Promise<{ remedy: string; scripts?: readonly string[] }> {
-  const others = (await etcdAnswers(hosts)).filter(({ node, status }) => node !== etcd?.host.node && status && status.leaderId !== '0')
-  const [url] = others.flatMap(({ status }) => status?.members.find(({ id }) => id === status.memberId)?.clientUrls ?? [])
-  if (url === undefined) return { remedy: 'No other member is known to work, so restore a snapshot of etcd (docs/hosts/etcd.md).' }
-  if (!etcd?.view.canRun) return { remedy: 'Save a snapshot from a working member, and restore it to all members (docs/hosts/etcd.md).' }
-  if (!isQuorates(etcd))
-    return {
-      remedy: 'Remove the member with etcdctl, move its data directory away, and add it again with --initial-cluster-state=existing.',
-    }
-  return {
-    remedy: 'Add the member again, so that it copies the data of the others.',
-    scripts: [sh`quorate etcd rejoin --endpoints ${url}`],
-  }
 }
