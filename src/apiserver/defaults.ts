@@ -40,6 +40,7 @@ import { accessReviews } from './virtual/subject-access-review.js'
 import { tokenRequest } from './virtual/token-request.js'
 import { selfSubjectReview, tokenReview } from './virtual/token-review.js'
 import { virtualKey, type VirtualResource } from './virtual/virtual-resource.js'
+import { rejectionLog } from './authn/rejection-log.js'
 
 export { postStartHooks } from './bootstrap/hooks.js'
 
@@ -119,7 +120,7 @@ export function defaultAuthenticators(
       ...(options.clientCertificates ? [clientCertificate()] : []),
       bearerToken(tokens, audiences),
     ],
-    { anonymous: options.anonymous },
+    { anonymous: options.anonymous, onRejection: logger && rejectionLog(clock, logger) },
   )
   const [issuer] = serviceAccounts?.issuers ?? []
   if (!signing || !issuer) return { authenticator, tokens, audiences, keys }

@@ -26,8 +26,8 @@ export interface Credentials {
     readonly credentialId?: string
     readonly notAfter?: Date
   }
-  /** Is set if the client presented a certificate that no trusted CA signed, or that is outside its validity period. */
-  readonly untrustedCertificate?: true
+  /** Holds the reason why the client's certificate is not trusted, in the words of Go's x509 package. */
+  readonly untrustedCertificate?: string
   /** Is set if the client certificate was verified against --requestheader-client-ca-file, so the client is a front proxy. */
   readonly frontProxyCertificate?: { readonly commonName: string }
   /** Returns the lowercase names of all headers, so that an authenticator can find them by prefix (x-remote-extra-*). */

@@ -3,11 +3,16 @@ import { type Authenticator, anonymous, type Credentials, type UserInfo } from '
 
 const authenticatedGroup = 'system:authenticated'
 
+export interface UnionOptions {
+  readonly anonymous: boolean
+  readonly onRejection?: ((rejection: unknown, credentials: Credentials) => void) | undefined
+}
+
 /**
  * Tries each authenticator in order and adds system:authenticated to the first user found. An invalid credential fails the request only if
  * no other credential is valid. Without credentials, the result is the anonymous user if that is enabled, or else undefined.
  */
-export function unionAuthenticators(authenticators: readonly Authenticator[], options: { readonly anonymous: boolean }): Authenticator {
+export function unionAuthenticators(authenticators: readonly Authenticator[], options: UnionOptions): Authenticator {
   // A cached credential returns the same UserInfo object each time, so the copy with the added group can be cached too.
   const enlarged = new WeakMap<UserInfo, UserInfo>()
   const finish = (user: UserInfo): UserInfo => {
@@ -35,8 +40,9 @@ export function unionAuthenticators(authenticators: readonly Authenticator[], op
         rejection = error
       }
     }
-    if (rejection) throw rejection
-    return options.anonymous ? anonymous : undefined
+    if (!rejection) return options.anonymous ? anonymous : undefined
+    options.onRejection?.(rejection, credentials)
+    throw rejection
   }
   const continueAfter = async (pending: Promise<UserInfo | undefined>, at: number, credentials: Credentials, earlierRejection: unknown) => {
     let rejection = earlierRejection

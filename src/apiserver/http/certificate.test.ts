@@ -45,7 +45,7 @@ async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = a
     ...serving,
     clientCertificates: new ClientCertificates({ clock, users: authority.cert }),
     handle({ credentials: { certificate, untrustedCertificate } }, responder) {
-      responder.respond(200, {}, [Buffer.from(untrustedCertificate ? 'a stranger' : (certificate?.commonName ?? 'nobody'))])
+      responder.respond(200, {}, [Buffer.from(untrustedCertificate ?? certificate?.commonName ?? 'nobody')])
     },
   })
   const transport = httpsTransport({ url: `https://127.0.0.1:${listening.port}`, tls: { ca: authority.cert, ...client }, clock })
@@ -60,8 +60,8 @@ async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = a
 test('client and server trust an intermediate CA in a CA file, as Go does', async () => {
   const authority = await intermediateCa(30)
   expect(await seenAs(authority, 'client')).toBe('jane')
-  expect(await seenAs(authority, 'server')).toBe('a stranger')
-  expect(await seenAs(authority, 'client', await intermediateCa(30))).toBe('a stranger')
+  expect(await seenAs(authority, 'server')).toBe('x509: certificate specifies an incompatible key usage')
+  expect(await seenAs(authority, 'client', await intermediateCa(30))).toBe('x509: certificate signed by unknown authority')
 })
 
 test('an expired intermediate CA is not trusted', async () => {

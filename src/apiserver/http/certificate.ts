@@ -21,7 +21,6 @@ export interface ClientCas {
 }
 
 const noIdentity: ClientIdentity = {}
-const untrusted: ClientIdentity = { untrustedCertificate: true }
 
 export class ClientCertificates {
   readonly #clock: Pick<Clock, 'now'>
@@ -65,12 +64,23 @@ export class ClientCertificates {
     const isSignedBy = socket.authorized ? isInChainOf(peer, this.#clock.now()) : isIssuerOf(peer, this.#clock.now())
     const isUser = this.#users.some(isSignedBy)
     const isFrontProxy = this.#frontProxies.some(isSignedBy)
-    if (!socket.authorized && !isUser && !isFrontProxy) return untrusted
+    if (!socket.authorized && !isUser && !isFrontProxy) return { untrustedCertificate: whyUntrusted(peer, this.#clock.now()) }
     return {
       ...(isUser ? { certificate: userOf(peer) } : {}),
       ...(isFrontProxy ? { frontProxyCertificate: { commonName: lastOf(peer.subject.CN) } } : {}),
     }
   }
+}
+
+function whyUntrusted(peer: DetailedPeerCertificate, nowMs: number): string {
+  const leaf = new X509Certificate(peer.raw)
+  if (!isValidAt(leaf, nowMs)) return 'x509: certificate has expired or is not yet valid'
+  // words-ok: Go's x509 package returns this message.
+  return isForClients(leaf) ? 'x509: certificate signed by unknown authority' : 'x509: certificate specifies an incompatible key usage'
+}
+
+function isForClients({ keyUsage }: X509Certificate): boolean {
+  return keyUsage === undefined || keyUsage.includes(oids.client)
 }
 
 function certificatesOf(pem = ''): X509Certificate[] {
@@ -102,8 +112,8 @@ function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): CaTest {
 /** Verifies a leaf directly against a CA. Go trusts an intermediate CA in a CA file without its root, but a Node.js TLS server cannot. */
 function isIssuerOf(peer: DetailedPeerCertificate, nowMs: number): CaTest {
   const leaf = new X509Certificate(peer.raw)
-  const isForClients = leaf.keyUsage === undefined || leaf.keyUsage.includes(oids.client)
-  return (authority) => isForClients && isValidAt(leaf, nowMs) && isValidAt(authority, nowMs) && authority.ca && issued(authority, leaf)
+  return (authority) =>
+    isForClients(leaf) && isValidAt(leaf, nowMs) && isValidAt(authority, nowMs) && authority.ca && issued(authority, leaf)
 }
 
 function isValidAt({ validFrom, validTo }: X509Certificate, nowMs: number): boolean {
