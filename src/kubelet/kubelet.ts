@@ -130,7 +130,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
   })
 
   const { csiNode = new CsiNode(client, name) } = options
-  const syncCsiNode = () => writes.put('csinode', () => csiNode.sync())
+  const syncCsiNode = () => writes.put('csinode', 'Failed to update the CSINode', () => csiNode.sync())
 
   const podInformer = informers.informer<Pod>(resources.pods, { fieldSelector: `spec.nodeName=${name}` })
   const nodeInformer = informers.informer<Node>(resources.nodes, { fieldSelector: `metadata.name=${name}` })

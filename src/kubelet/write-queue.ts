@@ -3,7 +3,11 @@ import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 import { StatusError } from '../api/status.js'
 
-export type WriteTask = () => Promise<void>
+interface WriteTask {
+  /** The log message for a failure, in the Kubernetes kubelet's words where it has some. */
+  readonly failure: string
+  run(): Promise<void>
+}
 
 /**
  * Runs API writes in order, with a concurrency limit and at most one in flight per key. A new task replaces a waiting task with the same
@@ -26,11 +30,11 @@ export class WriteQueue {
     this.#inFlightMax = options.inFlightMax ?? 64
   }
 
-  put(key: string, task: WriteTask): void {
+  put(key: string, failure: string, run: WriteTask['run']): void {
     if (this.#stopped) return
     this.#retries.get(key)?.()
     this.#retries.delete(key)
-    this.#waiting.set(key, task)
+    this.#waiting.set(key, { failure, run })
     this.#pump()
   }
 
@@ -68,7 +72,7 @@ export class WriteQueue {
 
   async #run(key: string, task: WriteTask): Promise<void> {
     try {
-      await task()
+      await task.run()
       this.#failures.delete(key)
     } catch (error) {
       this.#failed(key, task, error)
@@ -83,15 +87,14 @@ export class WriteQueue {
     if (this.#stopped) return
     if (!isTransient(error)) {
       this.#failures.delete(key)
-      this.#logger.warn('A write to the API server failed, will not retry', { key, error: messageOf(error) })
+      this.#logger.warn(task.failure, { key, error: messageOf(error) })
       return
     }
     const failures = (this.#failures.get(key) ?? 0) + 1
     this.#failures.set(key, failures)
     const retryAfterMs = error instanceof StatusError ? (error.status.details?.retryAfterSeconds ?? 0) * 1000 : 0
     const delayMs = Math.max(retryAfterMs, Math.min(200 * 2 ** Math.min(failures - 1, 10), 5_000))
-    if (failures === 1 || failures % 10 === 0)
-      this.#logger.info('A write to the API server failed, will retry', { key, failures, error: messageOf(error) })
+    if (failures === 1 || failures % 10 === 0) this.#logger.info(`${task.failure}, will retry`, { key, failures, error: messageOf(error) })
     if (this.#waiting.has(key)) return
     this.#retries.set(
       key,

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import type { Health } from '../health.js'
+import { listenErrorText } from '../../base/node/system-errors.js'
 
 export interface PlainOptions {
   readonly component: string
@@ -31,7 +32,7 @@ export async function servePlain(options: PlainOptions): Promise<{ readonly port
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) =>
       reject(
-        new QuorateError('ListenFailed', `${component} cannot listen on ${host}:${port}: ${error.message}`, {
+        new QuorateError('ListenFailed', `${component} cannot listen on ${host}:${port}: ${listenErrorText(error, host, port)}`, {
           cause: error,
           remedy: `Stop the process that is using the port, or choose another address with --${flag}.`,
         }),

@@ -18,6 +18,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { followAuthenticationInfo } from './authentication-info.js'
 import { type DelegatedAuth, type DelegatedAuthOptions, delegatedAuth } from './delegated-auth.js'
 import { ownCertificate } from './own-certificate.js'
+import { listenErrorText } from '../../base/node/system-errors.js'
 
 export type TlsLimits = Pick<ListenOptions, 'minVersion' | 'ciphers'>
 
@@ -83,8 +84,8 @@ export async function assertPortFree(place: Place): Promise<void> {
   await new Promise((resolve) => server.close(resolve))
 }
 
-function listenFailed({ component, host, port }: Place, error: unknown): QuorateError {
-  return new QuorateError('ListenFailed', `${component} cannot listen on ${host}:${port}: ${messageOf(error)}`, {
+export function listenFailed({ component, host, port }: Place, error: unknown): QuorateError {
+  return new QuorateError('ListenFailed', `${component} cannot listen on ${host}:${port}: ${listenErrorText(error, host, port)}`, {
     cause: error,
     remedy: 'Stop the process that is using the port, or choose another port.',
   })

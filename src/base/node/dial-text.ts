@@ -1,18 +1,9 @@
 import { isIP } from 'node:net'
 import { joinHostPort } from '../host-port.js'
+import { goReasons } from './system-errors.js'
 
 /** The destination of a connection attempt. */
 export type DialTarget = { readonly host: string; readonly port: number } | { readonly socketPath: string }
-
-const reasons: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'connection reset by peer',
-  EHOSTUNREACH: 'no route to host',
-  ENETUNREACH: 'network is unreachable',
-  ETIMEDOUT: 'connection timed out',
-  ENOENT: 'no such file or directory',
-  EACCES: 'permission denied',
-}
 
 const unverified = 'tls: failed to verify certificate: x509: '
 // words-ok: Go's TLS client returns this message.
@@ -36,7 +27,7 @@ export function dialText(error: Error, target: DialTarget): string {
   if (errors?.[0]) return dialText(errors[0], target)
   if (code === 'ENOTFOUND' && 'host' in target) return `dial tcp: lookup ${target.host}: no such host`
   if (code === 'ECONNRESET' && syscall === undefined) return 'EOF'
-  const reason = reasons[code]
+  const reason = goReasons[code]
   if (reason === undefined) return certificateErrors[code] ?? message
   if (syscall !== 'connect') return `${syscall}: ${reason}`
   // For a hostname, report the resolved address. Report an IP as given, because a cluster IP may have been dialed at another address.

@@ -169,7 +169,7 @@ export class Reflector<T extends KubeObject> {
       logger.info('The resource version of the watch has expired; relisting', { resource: resource.of.resource })
       return 'at once'
     }
-    logger.warn('A watch failed', { resource: resource.of.resource, error: messageOf(error) })
+    logger.warn('Failed to watch', { resource: resource.of.resource, error: messageOf(error) })
     return 'later'
   }
 }

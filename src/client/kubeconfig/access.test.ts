@@ -42,7 +42,7 @@ test.each([
   [text('token: [SECRET]'), 'users[0].user.token: must be a string'],
   [text('token: "SECRET'), 'line'],
   [text('token: SECRET, username: ada'), 'context "c": user "u": has both a token and a username'],
-  [text('tokenFile: missing'), 'user "u": tokenFile: ENOENT'],
+  [text('tokenFile: missing'), 'user "u": tokenFile: open '],
   [text('client-key-data: "SECRET!"'), 'client-key-data: must be base64'],
   [text(`client-certificate-data: ${btoa(pem)}`), 'has a client certificate without a key'],
   [text(`client-certificate-data: ${btoa(pem)}, client-key: ${btoa(pem)}SECRET`), 'client-key: the value looks like inline data'],

@@ -132,6 +132,6 @@ describe('connectKubeconfig', () => {
     expect(bad({ 'current-context': 'c', contexts, clusters, users: [{ name: 'u', user: { exec: {} } }] })).toThrow(
       /"exec" needs a command/,
     )
-    expect(() => connectKubeconfig('/none.conf', deps(), { userAgent: 'test' })).toThrow(/the kubeconfig: ENOENT/)
+    expect(() => connectKubeconfig('/none.conf', deps(), { userAgent: 'test' })).toThrow(/stat \S+none.conf: no such file or directory/)
   })
 })

@@ -2,7 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, resolve } from 'node:path'
 import { decodeText } from '../../base/decode-text.js'
-import { messageOf, QuorateError } from '../../base/errors.js'
+import { QuorateError } from '../../base/errors.js'
+import { fileErrorText } from '../../base/node/system-errors.js'
 import { badKubeconfig, type Config, type Entry, mergeConfigs, parseKubeconfig } from './config.js'
 
 /** Throws QuorateError FileUnreadable or BadKubeconfig. */
@@ -57,9 +58,11 @@ function readBytes(file: string, what: string, kubeconfig: string): Buffer {
   try {
     return readFileSync(file)
   } catch (error) {
+    // client-go checks that a kubeconfig exists before it opens the file.
+    const operation = file === kubeconfig && !existsSync(file) ? 'stat' : 'open'
     // A key or token pasted where a path belongs must not end up in the message.
     const isPasted = file !== kubeconfig && /[^/\\]{100}|-----BEGIN|LS0tLS1CRUdJTi/.test(file)
-    const cause = isPasted ? 'the value looks like inline data, but must be a file name' : messageOf(error)
+    const cause = isPasted ? 'the value looks like inline data, but must be a file name' : fileErrorText(error, file, operation)
     throw new QuorateError('FileUnreadable', `${what}: ${cause}`, {
       remedy: `Check the path and the permissions of ${isPasted ? 'the file' : file}.`,
     })

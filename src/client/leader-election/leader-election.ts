@@ -132,7 +132,7 @@ class Election implements LeaderElection {
     await this.#renew()
     this.#leads = false
     if (signal.aborted) return 'stopped'
-    logger.error('Lost leadership: failed to renew the Lease', { lease: this.#leaseName, identity: this.#options.identity })
+    logger.error('Failed to renew lease, leaderelection lost', { lease: this.#leaseName, identity: this.#options.identity })
     this.#leading.abort(new Error('leadership was lost'))
     return 'lost'
   }
@@ -147,7 +147,7 @@ class Election implements LeaderElection {
   #lead(): void {
     const { identity, logger, events, onLeading } = this.#options
     this.#leads = true
-    logger.info('Became the leader', { lease: this.#leaseName, identity })
+    logger.info('Successfully acquired lease', { lease: this.#leaseName, identity })
     const about = { ...this.#observed?.lease, apiVersion: 'coordination.k8s.io/v1', kind: 'Lease' } as Lease
     events?.event(about, 'Normal', 'LeaderElection', `${identity} became leader`)
     onLeading(this.#leading.signal)

@@ -28,10 +28,8 @@ test('reads the resolved path of a flag, and nothing for a flag that is not set'
 
 test('an unreadable file is reported with the flag, the path and a next step', () => {
   const absent = join(dir, 'absent')
-  expect(() => readFlagPath('ca-file', absent)).toThrow(
-    failure('FileUnreadable', `--ca-file: cannot read ${absent}: ENOENT: no such file or directory`),
-  )
-  expect(() => readFlagPath('ca-file', dir)).toThrow(failure('FileUnreadable', expect.stringContaining(`--ca-file: cannot read ${dir}: `)))
+  expect(() => readFlagPath('ca-file', absent)).toThrow(failure('FileUnreadable', `--ca-file: open ${absent}: no such file or directory`))
+  expect(() => readFlagPath('ca-file', dir)).toThrow(failure('FileUnreadable', `--ca-file: open ${dir}: is a directory`))
   const binary = write(Buffer.from([0x61, 0xff, 0x62]))
   expect(() => readFlagPath('ca-file', binary)).toThrow(failure('FileUnreadable', expect.stringContaining(`--ca-file: ${binary}`)))
 })
@@ -42,6 +40,6 @@ test("read errors and parse errors both have the caller's code", () => {
   }
   expect(() => parseFlagPath('config', write('x'), parse, 'BadConfig')).toThrow(failure('BadConfig', '--config: line 1: bad'))
   expect(() => parseFlagPath('config', join(dir, 'absent'), parse, 'BadConfig')).toThrow(
-    failure('BadConfig', expect.stringMatching(/^--config: cannot read /)),
+    failure('BadConfig', expect.stringMatching(/^--config: open /)),
   )
 })

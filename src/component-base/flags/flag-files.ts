@@ -1,5 +1,6 @@
 /** Reads the files that flags name, so that every component decodes them alike and reports the same errors. */
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { fileErrorText } from '../../base/node/system-errors.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import type { Flags } from './flags.js'
 
@@ -16,8 +17,7 @@ export function readFlagPath(flag: string, path: string, code = 'FileUnreadable'
   } catch (error) {
     // Encoding and size errors already name the path and a next step.
     if (error instanceof QuorateError) throw new QuorateError(code, `--${flag}: ${error.message}`, { cause: error, remedy: error.remedy })
-    const reason = messageOf(error).replace(`, open '${path}'`, '')
-    throw new QuorateError(code, `--${flag}: cannot read ${path}: ${reason}`, {
+    throw new QuorateError(code, `--${flag}: ${fileErrorText(error, path)}`, {
       cause: error,
       remedy: 'Check that the path names a file and that this user can read it.',
     })

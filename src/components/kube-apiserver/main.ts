@@ -36,6 +36,7 @@ import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
 import { type IgnoredSetting, logIgnored } from '../../component-base/ignored/ignored-settings.js'
 import { tlsLimits } from '../tls-limits.js'
 import { fileChecks } from './file-checks.js'
+import { listenFailed } from '../../apiserver/component-server/serve.js'
 
 export const kubeApiserver: ComponentMain = {
   name: 'kube-apiserver',
@@ -154,6 +155,8 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     ...(flags.int('http2-max-streams-per-connection') > 0 ? { maxStreams: flags.int('http2-max-streams-per-connection') } : {}),
     ...(goawayChance > 0 ? { goawayChance: { chance: goawayChance, random: deps.random } } : {}),
     handle: origins.length > 0 ? allowingOrigins(origins, handle) : handle,
+  }).catch((error: unknown) => {
+    throw listenFailed({ component: 'kube-apiserver', host: flags.string('bind-address'), port }, error)
   })
   logger.info('Serving securely', { address: `${flags.string('bind-address')}:${listening.port}` })
   const gone = new AbortController()

@@ -16,6 +16,7 @@ import { type Document, isStringField, merged, readFields, withPath } from '../.
 import { validateKubeletConfiguration } from '../../kubelet/configuration/validate.js'
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { parseBool } from '../../base/parse-bool.js'
+import { withPrefix } from './with-prefix.js'
 
 export interface ReadConfiguration {
   readonly configuration: KubeletConfiguration
@@ -84,13 +85,7 @@ function readDocument(flag: string, file: string): Document {
     if (unknown.length > 0) throw new Error(`strict decoding error: ${unknown.join(', ')}`)
     return document
   }
-  try {
-    return parseFlagPath(flag, file, parse)
-  } catch (error) {
-    // Users search for the Kubernetes kubelet's wording, so it comes first.
-    const { code, message, remedy } = error as QuorateError
-    throw new QuorateError(code, `failed to load kubelet config file, path: ${file}, error: ${message}`, { cause: error, remedy })
-  }
+  return withPrefix(`failed to load kubelet config file, path: ${file}, error`, () => parseFlagPath(flag, file, parse))
 }
 
 /** Returns all .conf files under the directory, sorted by path. */

@@ -52,6 +52,7 @@ import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
 import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { ignoredKubeletFlags } from './ignored-fields.js'
+import { withPrefix } from './with-prefix.js'
 
 /** A running kubelet, with operations for the process that hosts it. */
 export interface KubeletComponent extends RunningComponent {
@@ -101,7 +102,7 @@ export interface KubeletDeps extends HostedDeps {
 }
 
 export function startKubeletComponent(argv: readonly string[], deps: KubeletDeps): KubeletComponent {
-  const flags = parseFlags(table, argv)
+  const flags = withPrefix('failed to parse kubelet flag', () => parseFlags(table, argv))
   if (flags.string('kubeconfig') === '')
     throw new FlagError(
       '--kubeconfig is required: standalone mode is not implemented',
@@ -320,7 +321,7 @@ async function serveApi(
 ): Promise<Serving> {
   const read = (flag: string, file: string) => (file === '' ? undefined : readFlagPath(flag, deps.resolvePath(file)))
   const [cert, key] = [read('tls-cert-file', config.tlsCertFile), read('tls-private-key-file', config.tlsPrivateKeyFile)]
-  const clientCa = read('client-ca-file', config.clientCaFile)
+  const clientCa = withPrefix(`unable to load client CA file ${config.clientCaFile}`, () => read('client-ca-file', config.clientCaFile))
   const { tlsMinVersion, tlsCipherSuites, enableDebuggingHandlers } = config.configuration
   const { name: nodeName, ips: ipAddresses } = kubelet.node.description
   // With serverTLSBootstrap, a self-signed certificate is used only until the cluster issues one, so it is not stored.

@@ -34,7 +34,7 @@ export function bootstrapKubelet(options: KubeletBootstrap, deps: HostedDeps, si
   if (!existsSync(deps.resolvePath(options.bootstrapKubeconfig)))
     throw new QuorateError(
       'NoCredentials',
-      `${problem}, and the kubelet cannot request a certificate because ${options.bootstrapKubeconfig} does not exist`,
+      `${problem}, and the kubelet is unable to load bootstrap kubeconfig: stat ${options.bootstrapKubeconfig}: no such file or directory`,
       {
         remedy: 'Join the node again. To get the command, run "quorate token create --print-join-command" on a control plane node.',
       },

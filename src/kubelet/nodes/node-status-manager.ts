@@ -39,6 +39,7 @@ export interface NodeStatusManagerOptions {
 /** nodeStatusReportFrequency. */
 const reportMs = 300_000
 const fewNodes = 10
+const registrationFailed = 'Unable to register node with API server'
 const heldEventsMax = 100
 /** Many nodes renew their Leases in batches at this interval. A batch shares its system calls, its wake-ups and its sync of the store. */
 const renewBatchMs = 250
@@ -74,7 +75,7 @@ export class NodeStatusManager {
     if (node) {
       record.registered = true
       this.observed(node)
-    } else if (record.registers) this.#options.writes.put(`node/${record.name}`, () => this.#register(record))
+    } else if (record.registers) this.#options.writes.put(`node/${record.name}`, registrationFailed, () => this.#register(record))
   }
 
   /** Stops managing a node. Its Node object is left unchanged. */
@@ -126,7 +127,8 @@ export class NodeStatusManager {
       const node = nodes.get(record.name)
       if (node && this.#needsStatus(record, node)) this.stateChanged(record.name)
       if (node) this.observed(node)
-      else if (record.registers) this.#options.writes.put(`registration/${record.name}`, () => this.#registerIfLost(record, relist))
+      else if (record.registers)
+        this.#options.writes.put(`registration/${record.name}`, registrationFailed, () => this.#registerIfLost(record, relist))
     }
   }
 
@@ -187,7 +189,7 @@ export class NodeStatusManager {
     if (record.nextRenewMs <= nowMs) {
       // Schedule from the due time to preserve the spread. Missed renewals are not made up.
       record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + this.#gapMs(record), nowMs + renewMs / 2))
-      this.#options.leaseWrites.put(record.name, () => this.#renew(record))
+      this.#options.leaseWrites.put(record.name, 'Failed to update lease', () => this.#renew(record))
     }
     this.#schedule(record)
   }
@@ -203,7 +205,7 @@ export class NodeStatusManager {
   }
 
   #queueStatus(record: NodeRecord): void {
-    this.#options.writes.put(`node/${record.name}`, async () => {
+    this.#options.writes.put(`node/${record.name}`, 'Error updating node status', async () => {
       const { node, description, isReportDue } = record
       // A write that was in flight when this one was queued may have corrected the status already.
       if (!isReportDue && node && conditionsMatch(node, description)) return

@@ -1,6 +1,7 @@
 /** Serves the kubelet's /healthz over plain HTTP (port 10248), which kubeadm and service managers probe. */
 import { createServer } from 'node:http'
 import { QuorateError } from '../../base/errors.js'
+import { listenErrorText } from '../../base/node/system-errors.js'
 
 export async function serveHealthz(host: string, port: number): Promise<{ close(): Promise<void> }> {
   const server = createServer((request, response) => {
@@ -11,7 +12,7 @@ export async function serveHealthz(host: string, port: number): Promise<{ close(
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) =>
       reject(
-        new QuorateError('ListenFailed', `the kubelet cannot listen on ${host}:${port}: ${error.message}`, {
+        new QuorateError('ListenFailed', `the kubelet cannot listen on ${host}:${port}: ${listenErrorText(error, host, port)}`, {
           cause: error,
           remedy: 'Stop the process that is using the port, or choose another port with --healthz-port.',
         }),

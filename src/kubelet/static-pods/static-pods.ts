@@ -97,8 +97,9 @@ export class StaticPods {
     const current = pod && mirror && !mirror.metadata.deletionTimestamp && isMirrorOf(mirror, pod) ? mirror : undefined
     if (pod) workers.setMirror(pod.metadata.uid ?? '', current)
     if (current) return
-    if (mirror) writes.put(`mirror/${name}`, () => this.#remove(name))
-    else if (pod && host.node && this.#active.get(name) === pod.metadata.uid) writes.put(`mirror/${name}`, () => this.#create(name))
+    if (mirror) writes.put(`mirror/${name}`, 'Failed deleting a mirror pod', () => this.#remove(name))
+    else if (pod && host.node && this.#active.get(name) === pod.metadata.uid)
+      writes.put(`mirror/${name}`, 'Failed creating a mirror pod', () => this.#create(name))
   }
 
   async #remove(name: string): Promise<void> {

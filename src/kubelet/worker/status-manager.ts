@@ -33,7 +33,7 @@ export class StatusManager {
   }
 
   #write(record: PodRecord): void {
-    this.#options.writes.put(record.uid, () => this.#writeNow(record))
+    this.#options.writes.put(record.uid, 'Failed to update status for pod', () => this.#writeNow(record))
   }
 
   async #writeNow(record: PodRecord): Promise<void> {
