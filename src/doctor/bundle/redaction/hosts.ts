@@ -44,8 +44,8 @@ function treatOutput(command: string, output: string, treatment: Treatment): str
   if (factsCommand.test(command)) return treatment.name(output)
   if (firewallCommand.test(command)) return output.replace(firewallText, (text) => treatment.text(text))
   if (command.startsWith('journalctl ') && !command.includes('--output=export')) return treatment.text(output)
-  if (!command.endsWith('/v3/cluster/member/list')) return treatment.configuration(output)
-  // The responses of etcd's gateway have IDs, sizes and the addresses of members.
+  if (!/\/v3\/(?:cluster\/member\/list|kv\/range)$/.test(command)) return treatment.configuration(output)
+  // The responses of etcd's gateway have IDs, sizes, counts and the addresses of members.
   return output.replace(/.+/g, (line) => (line.startsWith('{"header":') ? treatment.name(line) : treatment.text(line)))
 }
 

@@ -264,6 +264,18 @@ test('a member that runs a cluster of its own is named', async () => {
   ])
 })
 
+test("a data directory that is newer than the kubelet's certificate is lost only if etcd lacks kubeadm's objects", async () => {
+  const causesWith = (count?: string) => {
+    const files = { '/var/lib/kubelet/pki/kubelet-client-2026.pem': 'pair' }
+    const host = controlPlane(1, { files, programs: { '/v3/kv/range': JSON.stringify({ header: {}, count }) } })
+    const list = async (path: string) =>
+      (await host.view.list(path)).map((entry) => ({ ...entry, modifiedMs: entry.name === 'member' ? 5_000 : 0 }))
+    return causesOn({ ...host, view: { ...host.view, list } })
+  }
+  expect(await causesWith()).toMatchObject([{ cause: expect.stringContaining('etcd has started an empty cluster') }])
+  expect(await causesWith('1')).toEqual([])
+})
+
 test('a kubeadm member that lost its data is added again with etcdctl, unless the quorum depends on one other member', async () => {
   const lost: Setup = { down: 'etcd', log: 'member 3 has already been bootstrapped' }
   const [{ commands } = { commands: [] }] = await causesOn(...cluster(lost))

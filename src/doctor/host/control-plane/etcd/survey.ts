@@ -68,15 +68,27 @@ export async function clientFilesOf(instance: Instance): Promise<readonly Client
   return candidates.filter((_, at) => texts[at])
 }
 
-/** The request sends no secret, so it does not verify the member's certificate. Other checks do. */
+/** Returns a curl command for each client certificate. It sends no secret, so it does not verify the member's certificate. Other checks do. */
+async function curlCommands(client: Instance, url: string, body: object): Promise<readonly (readonly string[])[]> {
+  const curl = ['curl', '-sSkg', '--fail-early', '--noproxy', '*', '--max-time', '3', '--write-out', '\\n', '--data', JSON.stringify(body)]
+  const files = url.startsWith('https:') ? await clientFilesOf(client) : []
+  return files.length > 0 ? files.map(({ cert, key }) => [...curl, '--cert', cert, '--key', key]) : [curl]
+}
+
+/** Returns whether the member reports that it has the key. It does not read the value. */
+export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
+  const url = ownUrl(etcd)
+  for (const curl of await curlCommands(etcd, url, { key: btoa(key), count_only: true })) {
+    const result = await ifReadable(etcd.view.run([...curl, `${url}/v3/kv/range`]))
+    if (parsed(result?.stdout ?? '').some(({ count }) => count === '1')) return true
+  }
+  return false
+}
+
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
-  const curl = ['curl', '-sSkg', '--fail-early', '--noproxy', '*', '--max-time', '3', '--write-out', '\\n', '--data', '{}']
-  const identities = url.startsWith('https:') ? (await clientFilesOf(client)).map(({ cert, key }) => ['--cert', cert, '--key', key]) : []
   let problem = ''
-  for (const identity of identities.length > 0 ? identities : [[]]) {
-    const result = await ifReadable(
-      client.view.run([...curl, ...identity, `${url}/v3/maintenance/status`, `${url}/v3/cluster/member/list`]),
-    )
+  for (const curl of await curlCommands(client, url, {})) {
+    const result = await ifReadable(client.view.run([...curl, `${url}/v3/maintenance/status`, `${url}/v3/cluster/member/list`]))
     const status = statusIn(result?.stdout ?? '')
     if (status) return { url, status }
     problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
@@ -87,6 +99,7 @@ async function query(client: Instance, url: string): Promise<EtcdAnswer> {
 
 interface GatewayResponse {
   readonly header?: { readonly cluster_id?: string; readonly member_id?: string; readonly revision?: string }
+  readonly count?: string
   readonly leader?: string
   readonly dbSize?: string
   readonly dbSizeInUse?: string

@@ -6,7 +6,7 @@ import { ifReadable } from '../../per-host.js'
 import type { HostView } from '../../view.js'
 import { lineOf, replaceField } from '../edits.js'
 import { rejoinAdvice } from '../etcd/rejoin.js'
-import { etcdAnswers } from '../etcd/survey.js'
+import { etcdAnswers, hasKey } from '../etcd/survey.js'
 import { defaultDataDirectory } from '../expected.js'
 import { containerOf, listFlag, pathOnHost } from '../instances.js'
 import { mountOf } from '../manifests.js'
@@ -140,6 +140,9 @@ export const unusableData: Rule = async (site) => {
   return emptyStore(site)
 }
 
+/** etcd can show this object when the doctor cannot reach the API. */
+const kubeadmConfigKey = '/registry/configmaps/kube-system/kubeadm-config'
+
 /** A kubelet gets its first certificate from the running cluster, so the cluster's data must be older than that certificate. */
 async function emptyStore(site: Site): Promise<Problem | undefined> {
   const directory = pathOnHost(site, site.flags.get('data-dir') ?? '')
@@ -151,9 +154,9 @@ async function emptyStore(site: Site): Promise<Problem | undefined> {
   ])
   const isNewer = data && entries.some(({ name, modifiedMs }) => name.startsWith('kubelet-client-2') && modifiedMs < data.createdMs)
   if (!isNewer || data.hasSnapshot || !answers.some(({ status }) => status?.members.length === 1)) return undefined
-  // Each start of etcd touches the directory, and the first node's certificate comes from `init`. Only the API can confirm the loss.
+  // Each start of etcd touches the directory, and the first node's certificate comes from `init`. Only the contents confirm the loss.
   if (site.host.components.some(({ name, isServing }) => name === 'kube-apiserver' && !isServing)) return undefined
-  if (await hasClusterObjects(site, data.createdMs)) return undefined
+  if ((await hasClusterObjects(site, data.createdMs)) || (await hasKey(site, kubeadmConfigKey))) return undefined
   return {
     what: `sets --data-dir=${site.flags.get('data-dir')}, which has lost its data, so etcd has started an empty cluster`,
     remedy: 'Put the original data directory back, or restore a snapshot (docs/hosts/etcd.md).',
