@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { etcdctl } from '../../src/drills/hosts/control-plane/etcd.js'
 import { drillNamed } from '../../src/drills/session.js'
 import { demoImage } from '../../src/manifests/images.js'
-import { describeLab, soon, type TestLab, untilHealthy } from './matrix.js'
+import { describeLab, isUpstream, soon, type TestLab, untilHealthy } from './matrix.js'
 
 const size = ['--control-planes=1', '--workers=1']
 
@@ -104,7 +104,7 @@ describeLab('build tasks', size, (lab) => {
     await end()
   })
 
-  it('patchday rejects a partial upgrade and a cordoned node, and passes with its solution', async () => {
+  it.skipIf(isUpstream)('patchday rejects a partial upgrade and a cordoned node, and passes with its solution', async () => {
     await start('patchday')
     await failsWith('the kubelet of cp-1 does not run')
     await ssh('cp-1', 'quorate upgrade apply --yes --skip-phases addon')
@@ -117,7 +117,7 @@ describeLab('build tasks', size, (lab) => {
     await untilHealthy(lab())
   })
 
-  it('patchday rejects lost data, and upgrades the nodes when it ends', async () => {
+  it.skipIf(isUpstream)('patchday rejects lost data, and upgrades the nodes when it ends', async () => {
     await start('patchday')
     await lab().kubectl('delete', 'configmap', 'orders', '-n', 'drill-patchday')
     await lab().kubectl('create', 'configmap', 'orders', '-n', 'drill-patchday')
@@ -133,28 +133,33 @@ describeLab('build tasks', size, (lab) => {
   })
 })
 
-describeLab('building a cluster', [...size, '--no-init'], (lab) => {
-  const { start, failsWith, solve, ssh } = stepsOn(lab)
+// The upstream distribution has neither `opening` nor `patchday`.
+if (!isUpstream)
+  describeLab('building a cluster', [...size, '--no-init'], (lab) => {
+    const { start, failsWith, solve, ssh } = stepsOn(lab)
 
-  it('opening rejects a cluster without the worker, and empties the hosts when it ends', async () => {
-    await start('opening')
-    await failsWith('the API server is not responding')
-    await lab().paste(drillNamed('opening').solution.mend[0] ?? '')
-    await failsWith('worker-1 is not reporting')
-    await lab().quorate('drill', 'end')
-    expect(await ssh('cp-1', 'crictl ps -q')).toBe('')
-  })
+    it('opening rejects a cluster without the worker, and empties the hosts when it ends', async () => {
+      await start('opening')
+      await failsWith('the API server is not responding')
+      await lab().paste(drillNamed('opening').solution.mend[0] ?? '')
+      await failsWith('worker-1 is not reporting')
+      await lab().quorate('drill', 'end')
+      expect(await ssh('cp-1', 'crictl ps -q')).toBe('')
+    })
 
-  it('opening passes with its solution, and keeps the cluster', async () => {
-    await start('opening')
-    await solve('opening')
-    await untilHealthy(lab())
-  })
+    it('opening passes with its solution, and keeps the cluster', async () => {
+      await start('opening')
+      await solve('opening')
+      await untilHealthy(lab())
+    })
 
-  it('opening does not start on a cluster whose API is down, and does not reset it', async () => {
-    await ssh('cp-1', 'mv /etc/kubernetes/manifests/kube-apiserver.yaml /root')
-    await vi.waitFor(async () => expect((await lab().tryQuorate('drill', 'start', 'opening')).stderr).toContain('files of a cluster'), soon)
-    await ssh('cp-1', 'mv /root/kube-apiserver.yaml /etc/kubernetes/manifests')
-    await untilHealthy(lab())
+    it('opening does not start on a cluster whose API is down, and does not reset it', async () => {
+      await ssh('cp-1', 'mv /etc/kubernetes/manifests/kube-apiserver.yaml /root')
+      await vi.waitFor(
+        async () => expect((await lab().tryQuorate('drill', 'start', 'opening')).stderr).toContain('files of a cluster'),
+        soon,
+      )
+      await ssh('cp-1', 'mv /root/kube-apiserver.yaml /etc/kubernetes/manifests')
+      await untilHealthy(lab())
+    })
   })
-})

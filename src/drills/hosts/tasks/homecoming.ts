@@ -11,18 +11,17 @@ import { controlPlane, hostTask, joinSymptoms, joinWorker, lacks, worker } from 
 export const homecoming: Drill = {
   ...hostTask,
   id: 'homecoming',
-  needsOwnComponents: true,
   controlPlane: 'pods',
   level: 1,
   title: 'Join a worker that was reset',
   complaint: `We reset ${worker} and lent it to the photo studio for the summer. Now the shop needs it again. Join it to the cluster under its old name, with credentials of its own. The join command in our notes no longer works.`,
   hints: [
-    `List the bootstrap tokens on ${controlPlane}: quorate token list`,
-    '`quorate token create` has a flag that prints a complete join command.',
+    `List the bootstrap tokens on ${controlPlane}: kubeadm token list`,
+    '`kubeadm token create` has a flag that prints a complete join command.',
   ],
   solution: {
     fault: 'The cluster has no bootstrap token. A token expires after 24 hours by default, so a node that joins later needs a new one.',
-    find: [sh`quorate ssh ${controlPlane} -- quorate token list`],
+    find: [sh`quorate ssh ${controlPlane} -- kubeadm token list`],
     mend: [joinWorker],
   },
   isClusterWide: true,
@@ -44,21 +43,29 @@ export const homecoming: Drill = {
   },
 }
 
+/** The hosts of `--host-root` have no kubeadm, and `quorate join` would give an upstream cluster a node of another distribution. */
+const installerOf = ({ cluster }: DrillContext): string => (cluster.state.settings?.upstream ? 'kubeadm' : 'quorate')
+
 async function removeWorker(context: DrillContext): Promise<void> {
-  await context.cluster.node(worker).shell('quorate reset --force')
+  await context.cluster.node(worker).shell(sh`${installerOf(context)} reset --force`)
   await removeGlobal(context, resources.nodes, worker)
 }
 
-/** The token goes into a file, because every user of this machine can read the hosts' command lines. */
-async function join({ cluster }: DrillContext): Promise<void> {
-  const printed = await cluster.node(controlPlane).shell('quorate token create --ttl 10m --print-join-command')
+/**
+ * The token goes into a file, because every user of this machine can read the hosts' command lines. Upstream's SystemVerification needs
+ * the kernel's configuration, which a lab's host may not be able to read.
+ */
+async function join(context: DrillContext): Promise<void> {
+  const { cluster } = context
+  const installer = installerOf(context)
+  const printed = await cluster.node(controlPlane).shell(sh`${installer} token create --ttl 10m --print-join-command`)
   const [, apiServerEndpoint, token, hash] = /join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)/.exec(printed) ?? []
-  assert(hash, 'the output of quorate token create contains no join command')
+  assert(hash, `the output of ${installer} token create contains no join command`)
   const discovery = { bootstrapToken: { apiServerEndpoint, token, caCertHashes: [hash] } }
   await cluster
     .node(worker)
     .shell(
-      `file=$(mktemp); trap 'rm -f "$file"' EXIT; cat > "$file"; quorate join --config "$file"`,
+      sh`file=$(mktemp); trap 'rm -f "$file"' EXIT; cat > "$file"; ${installer} join --config "$file" --ignore-preflight-errors SystemVerification`,
       writeYaml({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'JoinConfiguration', discovery }),
     )
 }

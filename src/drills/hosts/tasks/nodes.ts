@@ -11,7 +11,7 @@ export const worker = 'worker-1'
 
 export const hostTask = { area: 'cluster', domain: 'architecture', runsOn: 'hosts', isTask: true } as const satisfies Partial<Drill>
 
-export const joinWorker = sh`quorate ssh ${worker} -- "$(quorate ssh ${controlPlane} -- quorate token create --print-join-command)"`
+export const joinWorker = sh`quorate ssh ${worker} -- "$(quorate ssh ${controlPlane} -- kubeadm token create --print-join-command)"`
 
 /** Returns the reason why a drill is unfit if the lab lacks one of these nodes. */
 export function lacks({ controlPlanes, workers }: LocalCluster, ...nodes: readonly string[]): string | undefined {
