@@ -62,7 +62,8 @@ const isReported = ({ name, isServing, isRunning }: HostComponent): boolean => !
 /** A refused connection or a timeout shows only that the component is down. Older releases report a timeout as "no answer". */
 const isSymptom = /ECONN|no answer|no response/
 
-const isOnlyExitCode = /^exited with code \d+$/
+/** The log does not explain code 137, which means that the container was killed. */
+const isOnlyExitCode = /^exited with code (?!137$)\d+$/
 
 /** Matches the exit message of both Quorate's and upstream's components. */
 const lostLease = /leader ?election lost/i
@@ -92,7 +93,18 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
       hasLostLease && !unit
         ? 'If the API accepts writes again, the kubelet restarts it after a back-off of up to five minutes.'
         : `Read its log, and check ${host.view?.shown(file) ?? file} for errors.`,
-    // The kubelet keeps its restart back-off in memory.
-    retry: host.view?.canRun && !isRunning && !unit ? [host.view.command('systemctl restart kubelet')] : [],
+    retry: host.view?.canRun && !isRunning && !unit ? [host.view.command(retryScript(host))] : [],
   }
+}
+
+/**
+ * The kubelet keeps its restart back-off in memory. After a restart, upstream's kubelet waits for a response from the API server before it
+ * starts a container. An API server without etcd delays that by two minutes, whereas a stopped one refuses the connection.
+ */
+function retryScript({ components }: Host): string {
+  const hangs = components.some(({ name, isRunning, isServing }) => name === 'kube-apiserver' && isRunning && !isServing)
+  const lacksEtcd = components.some(({ name, isRunning }) => name === 'etcd' && !isRunning)
+  return hangs && lacksEtcd
+    ? 'systemctl stop kubelet; crictl ps -q --name kube-apiserver | xargs -r crictl stop; systemctl start kubelet'
+    : 'systemctl restart kubelet'
 }

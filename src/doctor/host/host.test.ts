@@ -11,6 +11,7 @@ import { components as componentsCheck } from './components.js'
 import { directoryView } from './directory-view.js'
 import type { Host } from './host.js'
 import { surveyStaticPods } from './survey.js'
+import { diagnoseHosts, fakeHost } from '../testdata/fake-view.js'
 
 const nowMs = Date.now()
 const root = mkdtempSync(join(tmpdir(), 'quorate-host-'))
@@ -62,6 +63,18 @@ test('a stopped etcd explains a stopped API server, and its last log lines are s
     leadsTo: ['kube-apiserver on cp-1 is not running'],
   })
   expect(causes[0]?.evidence.at(-1)).toBe('log: no space left on device')
+})
+
+test('the retry for a killed etcd also stops an API server that hangs without it', async () => {
+  const causesWith = async (isRunning: boolean) => {
+    const etcd = { name: 'etcd', isServing: false, isRunning: false, message: 'exited with code 137' }
+    const components = [etcd, { name: 'kube-apiserver', isServing: false, isRunning, message: '' }]
+    const files = { '/var/log/pods/kube-system_etcd-cp-1_0123/etcd/0.log': 'rejected connection: error EOF\n' }
+    return (await diagnoseHosts([componentsCheck], [fakeHost('cp-1', { files }, { components })])).causes
+  }
+  const cause = 'etcd on cp-1 is not running: exited with code 137'
+  expect(await causesWith(true)).toMatchObject([{ cause, retry: [expect.stringMatching(/kube-apiserver.*crictl stop/)] }])
+  expect(await causesWith(false)).toMatchObject([{ cause, retry: ['systemctl restart kubelet'] }])
 })
 
 test('a component that lost its Lease is not blamed on its manifest', async () => {

@@ -19,7 +19,9 @@ export const restartCommand = (component: string): string => sh`crictl ps -q --n
 
 /** Restarts static pods. The kubelet restarts too, so that it reads the manifests again and forgets its back-off delays. */
 export async function restartPods({ cluster }: DrillContext, nodes: readonly string[], ...components: readonly string[]): Promise<void> {
-  const script = sh`systemctl stop kubelet; crictl ps -q --name ${`^(${components.join('|')})$`} | xargs -r crictl stop; systemctl start kubelet`
+  // An API server without etcd leaves requests unanswered, and upstream's kubelet would wait for those before it starts etcd.
+  const stopped = components.includes('etcd') ? [...components, 'kube-apiserver'] : components
+  const script = sh`systemctl stop kubelet; crictl ps -q --name ${`^(${stopped.join('|')})$`} | xargs -r crictl stop; systemctl start kubelet`
   await Promise.all(nodes.map((node) => cluster.node(node).shell(script)))
 }
 
