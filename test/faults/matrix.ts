@@ -77,7 +77,7 @@ export function testFaults(lab: () => TestLab, cases: readonly FaultCase[]): voi
 /** A component that crashed repeatedly can be in a back-off of minutes. The doctor must then say how to retry now. */
 async function untilRecovered(lab: TestLab, isRecovered: () => Promise<void>): Promise<void> {
   try {
-    await vi.waitFor(isRecovered, { ...soon, timeout: soon.timeout / 2 })
+    await vi.waitFor(isRecovered, { ...soon, timeout: 20_000 })
   } catch {
     for (const commandLine of new Set((await lab.diagnosis()).causes.flatMap(({ retry }) => retry))) await lab.paste(commandLine)
     await vi.waitFor(isRecovered, soon)
