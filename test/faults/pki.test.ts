@@ -25,7 +25,7 @@ import { nameplate } from '../../src/drills/hosts/pki/nameplate.js'
 import { notReady, restartPods, restorePods, untilReady } from '../../src/drills/hosts/pki/restarts.js'
 import { strongbox } from '../../src/drills/hosts/pki/strongbox.js'
 import { createCa, createSigningKey } from '../../src/pki/certificates.js'
-import { describeLab, type FaultCase, soon, symptomsOf, type TestLab, testFaults } from './matrix.js'
+import { describeLab, type FaultCase, isUpstream, soon, symptomsOf, type TestLab, testFaults } from './matrix.js'
 
 const apiServer = 'kube-apiserver'
 const pairs = ['apiserver', 'apiserver-etcd-client']
@@ -139,19 +139,20 @@ const certificateCases: readonly FaultCase[] = [
     fault: onNode('kube-scheduler', (context) => writeFile(context, 'cp-1', '/etc/kubernetes/scheduler.conf', '')),
     cause: /scheduler\.conf on cp-1 is empty/,
   },
-  {
-    name: 'certificate that was renewed without a restart',
-    fault: {
-      ...onNode(apiServer, async () => undefined, canList('admin.conf', asPod)),
-      async inject(context) {
-        await onNode(apiServer, reissued('apiserver', 'ca', lastYear)).inject(context)
-        await vi.waitFor(async () => expect(await servedCertificate(context, 'cp-1', 6443)).toBeDefined(), soon)
-        await context.cluster.node('cp-1').shell('quorate certs renew apiserver')
-      },
-    },
-    cause: /kube-apiserver on cp-1 still uses the old certificate/,
-  },
 ]
+
+const notRestarted: FaultCase = {
+  name: 'certificate that was renewed without a restart',
+  fault: {
+    ...onNode(apiServer, async () => undefined, canList('admin.conf', asPod)),
+    async inject(context) {
+      await onNode(apiServer, reissued('apiserver', 'ca', lastYear)).inject(context)
+      await vi.waitFor(async () => expect(await servedCertificate(context, 'cp-1', 6443)).toBeDefined(), soon)
+      await context.cluster.node('cp-1').shell('quorate certs renew apiserver')
+    },
+  },
+  cause: /kube-apiserver on cp-1 still uses the old certificate/,
+}
 
 const key = (name: string, bytes = 32) => ({ name, secret: randomBytes(bytes).toString('base64') })
 const [oldKey, newKey] = [key('old'), key('new')]
@@ -229,7 +230,8 @@ const untilSolved = (fault: Fault, context: DrillContext) =>
   vi.waitFor(async () => expect(await symptomsOf(fault, context)).toEqual([]), soon)
 
 describeLab('certificates and encryption', ['--control-planes=1', '--workers=1'], (lab) => {
-  testFaults(lab, [...certificateCases, ...encryptionCases])
+  // Upstream's API server reloads its serving certificate without a restart.
+  testFaults(lab, [...certificateCases, ...(isUpstream ? [] : [notRestarted]), ...encryptionCases])
 
   it("giftwrap: rejects the administrator's credentials", async () => {
     const context = await lab().inject(giftwrap)
@@ -238,13 +240,15 @@ describeLab('certificates and encryption', ['--control-planes=1', '--workers=1']
     await vi.waitFor(async () => expect(await giftwrap.faults(context)).toEqual([expect.stringContaining('own identity')]), soon)
   })
 
-  it('anniversary: is a risk for the doctor, and needs the restart', async () => {
+  it('anniversary: is a risk for the doctor, and needs the servers to use the new certificates', async () => {
     const context = await lab().inject(anniversary)
     const risk = (await lab().diagnosis()).causes.find(({ check }) => check === 'host-certificates')
     expect(risk).toMatchObject({ isRisk: true, cause: expect.stringMatching(/^4 certificates on .* will expire/) })
     for (const command of risk?.commands?.filter((each) => each.includes('certs renew')) ?? []) await lab().paste(command)
-    expect(await anniversary.faults(context)).toEqual([expect.stringContaining('the API server presents on cp-1 expires')])
-    await restartPods(context, ['cp-1'], apiServer)
+    if (!isUpstream) {
+      expect(await anniversary.faults(context)).toEqual([expect.stringContaining('the API server presents on cp-1 expires')])
+      await restartPods(context, ['cp-1'], apiServer)
+    }
     await untilSolved(anniversary, context)
   })
 

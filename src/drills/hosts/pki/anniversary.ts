@@ -26,7 +26,7 @@ export const anniversary: Drill = {
   hints: [
     'List the dates on a control plane node: kubeadm certs check-expiration',
     '`kubeadm certs renew` changes only the files of the node on which it runs.',
-    'The API server keeps its old certificate until it restarts. To see what it presents: openssl s_client -connect 127.0.0.1:6443',
+    'A component can keep its old certificate until it restarts. To see what the API server presents: openssl s_client -connect 127.0.0.1:6443',
   ],
   solution: {
     fault: `Several certificates on each control plane node expire in ${daysLeft} days.`,
