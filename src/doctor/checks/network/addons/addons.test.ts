@@ -106,6 +106,13 @@ test.each<[RegExp, Scenario]>([
       crashes: { 'kube-proxy': 'F0513 15:57:17.447425 1 server.go:495] open /proc/sys/net/netfilter/nf_conntrack_max: permission denied' },
     },
   ],
+  [
+    /not privileged/,
+    {
+      ...edit('"privileged":true', '"privileged":false'),
+      crashes: { 'kube-proxy': 'open /proc/sys/net/netfilter/nf_conntrack_max: read-only file system' },
+    },
+  ],
   [/inotify/, { crashes: { 'kube-proxy': '"command failed" err="failed complete: too many open files"' } }],
   [/quorate-network does not exist/, { without: ['DaemonSet/quorate-network'] }],
   [

@@ -17,7 +17,8 @@ export function daemonErrors(cluster: ClusterView, addon: Addon): readonly LogRu
   const editConfig = editCommand(configMap ? { ...addon.subject, kind: 'ConfigMap', name: configMap } : addon.subject)
   return [
     {
-      pattern: /operation not permitted|permission denied|you must be root/i,
+      // A container runtime mounts /proc/sys and /sys read-only unless the container is privileged.
+      pattern: /operation not permitted|permission denied|you must be root|\/sys\/\S+ read-only file system/i,
       repeats: 2,
       explain: () =>
         privileged || capabilities?.add?.includes('NET_ADMIN')
