@@ -1,4 +1,5 @@
 /** The add-ons of an upstream lab. A Kubernetes release has none of them, so they are Quorate's components. */
+import { defaultBackend } from '../../../../adm/config/network.js'
 import { writeYaml } from '../../../../api/codec/yaml/write-yaml.js'
 import { formatIp, parseCidr } from '../../../../api/ip.js'
 import type { KubeObject } from '../../../../api/object.js'
@@ -30,7 +31,7 @@ export function addOnFiles(state: LabState): ImageFile[] {
 
 function addOnsByName(state: LabState): Record<string, readonly KubeObject[]> {
   const server = apiServerOf(state)
-  const network = networkManifests({ image: addOnImage, server, hostPid: true })
+  const network = networkManifests({ image: addOnImage, server, backend: defaultBackend, hostPid: true })
   return {
     ...(state.settings?.noPodNetwork ? {} : { 'pod-network': network }),
     'metrics-server': metricsServerManifests(addOnImage),
