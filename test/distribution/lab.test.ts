@@ -62,8 +62,14 @@ describe('an upstream lab with three control plane nodes', () => {
       await lab.ssh(node, `install ${directory}/kubelet ${directory}/kubectl /usr/bin/; systemctl restart kubelet`)
     await vi.waitFor(async () => expect(await kubeletVersions(lab)).toEqual({ 'cp-1': version, 'cp-2': version, 'cp-3': version }), soon)
     await untilSettled(lab)
-    const images = await lab.kubectl('get', 'pods', '-n', 'kube-system', '-o', 'jsonpath={.items[*].spec.containers[*].image}')
-    expect(images.split(' ').filter((image) => image.endsWith(`:${version}`))).toHaveLength(4 * controlPlanes.length)
+    // Ready nodes do not show that their kubelets have replaced the mirror pods.
+    await vi.waitFor(async () => {
+      const images = await lab.kubectl('get', 'pods', '-n', 'kube-system', '-o', 'jsonpath={.items[*].spec.containers[*].image}')
+      expect(
+        images.split(' ').filter((image) => image.endsWith(`:${version}`)),
+        images,
+      ).toHaveLength(4 * controlPlanes.length)
+    }, soon)
   })
 
   it('adds a worker of the new version, and passes quorate e2e again', async () => {
