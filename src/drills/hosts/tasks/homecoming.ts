@@ -51,13 +51,12 @@ async function removeWorker(context: DrillContext): Promise<void> {
   await removeGlobal(context, resources.nodes, worker)
 }
 
-/**
- * The token goes into a file, because every user of this machine can read the hosts' command lines. Upstream's SystemVerification needs
- * the kernel's configuration, which a lab's host may not be able to read.
- */
+/** The token goes into a file, because every user of this machine can read the hosts' command lines. */
 async function join(context: DrillContext): Promise<void> {
   const { cluster } = context
   const installer = installerOf(context)
+  // Upstream's SystemVerification needs the kernel's configuration, which a lab's host may not be able to read.
+  const flags = installer === 'kubeadm' ? ' --ignore-preflight-errors SystemVerification' : ''
   const printed = await cluster.node(controlPlane).shell(sh`${installer} token create --ttl 10m --print-join-command`)
   const [, apiServerEndpoint, token, hash] = /join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)/.exec(printed) ?? []
   assert(hash, `the output of ${installer} token create contains no join command`)
@@ -65,7 +64,7 @@ async function join(context: DrillContext): Promise<void> {
   await cluster
     .node(worker)
     .shell(
-      sh`file=$(mktemp); trap 'rm -f "$file"' EXIT; cat > "$file"; ${installer} join --config "$file" --ignore-preflight-errors SystemVerification`,
+      sh`file=$(mktemp); trap 'rm -f "$file"' EXIT; cat > "$file"; ${installer} join --config "$file"` + flags,
       writeYaml({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'JoinConfiguration', discovery }),
     )
 }
