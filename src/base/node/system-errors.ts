@@ -26,6 +26,6 @@ export function fileErrorText(error: unknown, path: string, operation: 'open' | 
 }
 
 /** Returns a message such as "listen tcp 0.0.0.0:10250: bind: address already in use". */
-export function listenErrorText(error: unknown, host: string, port: number): string {
-  return `listen tcp ${joinHostPort(host, port)}: bind: ${reasonOf(error)}`
+export function listenErrorText(error: unknown, host: string, port: number, protocol: 'tcp' | 'udp' = 'tcp'): string {
+  return `listen ${protocol} ${joinHostPort(host, port)}: bind: ${reasonOf(error)}`
 }

@@ -3,7 +3,7 @@ import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer, isIPv6, type Server, type Socket } from 'node:net'
 import { QuorateError } from '../../base/errors.js'
-import { joinHostPort } from '../../base/host-port.js'
+import { listenErrorText } from '../../base/node/system-errors.js'
 import { framed, unframer } from './framing.js'
 import type { Listening, Serve } from './network.js'
 
@@ -136,8 +136,6 @@ async function close(udp: UdpSocket, { server, sockets }: { server: Server; sock
   await closed
 }
 
-function listenError(protocol: string, host: string, port: number, error: unknown): QuorateError {
-  const { code, message } = error as NodeJS.ErrnoException
-  const why = code === 'EADDRINUSE' ? 'bind: address already in use' : code === 'EACCES' ? 'bind: permission denied' : message
-  return new QuorateError('ListenFailed', `listen ${protocol} ${joinHostPort(host, port)}: ${why}`, { cause: error })
+export function listenError(protocol: 'tcp' | 'udp', host: string, port: number, error: unknown): QuorateError {
+  return new QuorateError('ListenFailed', listenErrorText(error, host, port, protocol), { cause: error })
 }

@@ -3,8 +3,7 @@ import { once } from 'node:events'
 import { createServer, get } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { QuorateError } from '../../base/errors.js'
-import { listenDns } from './listener.js'
+import { listenDns, listenError } from './listener.js'
 import type { HttpPage, Listening, Network } from './network.js'
 import { streamPeer, udpPeer } from './peers.js'
 
@@ -20,9 +19,7 @@ async function listenHttp(host: string, port: number, page: (path: string) => Ht
   const listening = once(server, 'listening')
   server.listen({ port, ...(host === '' ? {} : { host }) })
   await listening.catch((error: unknown) => {
-    const { code, message } = error as NodeJS.ErrnoException
-    const why = code === 'EADDRINUSE' ? 'bind: address already in use' : message
-    throw new QuorateError('ListenFailed', `listen tcp ${host}:${port}: ${why}`, { cause: error })
+    throw listenError('tcp', host, port, error)
   })
   const close = async () => {
     const closed = new Promise<void>((resolve) => void server.close(() => resolve()))
