@@ -105,10 +105,10 @@ describe('an upstream lab with three control plane nodes', () => {
   })
 })
 
-describe('an upstream lab with one host', () => {
+describe('an upstream lab of the oldest supported version with one host', () => {
   beforeAll(async () => {
     lab = labNamed('single')
-    await upLab(lab, '1.34', '--control-planes=1', '--workers=0')
+    await upLab(lab, '1.31', '--control-planes=1', '--workers=0')
   })
   afterAll(() => lab?.remove())
 

@@ -182,8 +182,8 @@ describe('other layouts', { timeout }, () => {
     return cluster
   }
 
-  it('adds and removes nodes and restores a snapshot with v1.33 and external etcd', async () => {
-    const cluster = await up('1.33', '--etcd=external', '--control-planes=1', '--workers=1')
+  it('adds and removes nodes and restores a snapshot with v1.31 and external etcd', async () => {
+    const cluster = await up('1.31', '--etcd=external', '--control-planes=1', '--workers=1')
     await cluster.quorate('node', 'add', '--control-plane')
     await cluster.quorate('node', 'add')
     await cluster.quorate('node', 'remove', 'cp-1')
