@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ImageFile } from '../../src/local/linux/container-host/image-archive.js'
+import type { ImageFile } from '../../src/local/linux/container-host/tar.js'
 import { busyboxImage, group, passwd, pauseImage } from '../hosts/images.js'
 import { binaryPath, sourceDirectory } from '../upstream/binaries.js'
 import { programFiles } from './program-files.js'

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ImageFile } from '../../src/local/linux/container-host/image-archive.js'
+import type { ImageFile } from '../../src/local/linux/container-host/tar.js'
 import { programFiles } from '../conformance/program-files.js'
 import { busyboxImage } from '../hosts/images.js'
 import { must } from '../programs.js'

@@ -2,7 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { imageArchitecture, type ImageOptions, makeImage, tar } from '../../src/local/linux/container-host/image-archive.js'
+import { imageArchitecture, type ImageOptions, makeImage } from '../../src/local/linux/container-host/image-archive.js'
+import { tar } from '../../src/local/linux/container-host/tar.js'
 
 export { pauseImage, pauseName } from '../../src/local/linux/container-host/pause-image.js'
 

@@ -1,5 +1,5 @@
 /** The commands that Quorate adds to a host. They are files on the PATH, so they also work without a login shell. */
-import type { ImageFile } from '../../../linux/container-host/image-archive.js'
+import type { ImageFile } from '../../../linux/container-host/tar.js'
 import { borrowed } from './programs.js'
 
 const borrowedKubectl = `if [ ! -x ${borrowed.kubectl} ]; then

@@ -1,6 +1,7 @@
 /** Builds the images that a host has without a pull: the demo image, from the host's BusyBox, and the pause image. */
 import { demoImage } from '../../../../manifests/images.js'
-import { type ImageFile, makeImage } from '../../../linux/container-host/image-archive.js'
+import { makeImage } from '../../../linux/container-host/image-archive.js'
+import type { ImageFile } from '../../../linux/container-host/tar.js'
 import { hasPauseImage, pauseImage, pauseName } from '../../../linux/container-host/pause-image.js'
 
 export { demoImage }

@@ -2,7 +2,7 @@
  * Turns a booted host into an empty node, as "Preparing a host" in docs/hosts/deploy.md does. Configuration, services and images are set up
  * only once, so a user's changes to them survive a reboot. Quorate's commands and the proxy setting are refreshed on every call.
  */
-import { type ImageFile, tar } from '../../../linux/container-host/image-archive.js'
+import { type ImageFile, tar } from '../../../linux/container-host/tar.js'
 import { commandFiles } from './commands.js'
 import { containerdFiles, pluginDirectory, proxyEnvironment, proxyFile } from './containerd-service.js'
 import { demoArchive, pauseArchive } from './demo-image.js'

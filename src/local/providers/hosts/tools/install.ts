@@ -1,6 +1,6 @@
 /** Gives a host the commands that CKA courses use. It does so once, so a user's changes to them survive a reboot. */
 import { existsSync } from 'node:fs'
-import { tar } from '../../../linux/container-host/image-archive.js'
+import { tar } from '../../../linux/container-host/tar.js'
 import type { Host } from '../../../linux/namespaces/host.js'
 import type { Lab } from '../lab.js'
 import { stateDirectory } from '../software/survey.js'

@@ -1,5 +1,5 @@
 /** The `k` shortcut, kubectl's completion and the commands of a host's components. Paths are relative to the host's root. */
-import type { ImageFile } from '../../../linux/container-host/image-archive.js'
+import type { ImageFile } from '../../../linux/container-host/tar.js'
 import { borrowed } from '../software/programs.js'
 
 /** bash-completion loads this file at the first Tab, so that a login does not have to run kubectl. */

@@ -6,7 +6,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../../base/node/files.js'
 import type { ClusterPaths } from '../../../home/paths.js'
-import type { ImageFile } from '../../../linux/container-host/image-archive.js'
+import type { ImageFile } from '../../../linux/container-host/tar.js'
 
 /** Private keys in PEM format. All hosts of a lab share them. */
 export interface LabKeys {

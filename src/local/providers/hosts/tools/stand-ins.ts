@@ -1,5 +1,5 @@
 /** Scripts that take the place of programs that a host lacks, for example because its lab was created with `--offline`. */
-import type { ImageFile } from '../../../linux/container-host/image-archive.js'
+import type { ImageFile } from '../../../linux/container-host/tar.js'
 import { stateDirectory } from '../software/survey.js'
 import { scriptFile } from './shell.js'
 

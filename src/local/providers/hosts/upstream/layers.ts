@@ -2,16 +2,8 @@
 import { createHash } from 'node:crypto'
 import { createReadStream, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
-import {
-  type Blob,
-  blobPath,
-  type Image,
-  type ImageFile,
-  layoutFiles,
-  tar,
-  tarHeader,
-  tarPadding,
-} from '../../../linux/container-host/image-archive.js'
+import { type Blob, blobPath, type Image, layoutFiles } from '../../../linux/container-host/image-archive.js'
+import { type ImageFile, tar, tarHeader, tarPadding } from '../../../linux/container-host/tar.js'
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
