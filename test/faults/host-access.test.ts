@@ -1,5 +1,5 @@
 /** The ways in which the doctor reaches a host: on the node itself, and over SSH. */
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { sh } from '../../src/base/shell-word.js'
 import type { Diagnosis } from '../../src/doctor/diagnose.js'
 import { dispatch } from '../../src/drills/hosts/worker/kubelet.js'
@@ -24,22 +24,18 @@ describeLab('access to hosts', ['--control-planes=1', '--workers=1'], (lab) => {
       'setpriv --reuid nobody --regid nogroup --clear-groups env HOME=/nonexistent',
     )
     expect(verdict).toBe('inconclusive')
-    expect(notChecked).toContainEqual({ check: 'kubelet-service', why: expect.stringContaining('no permission to read /var/lib/kubelet') })
+    expect(notChecked).toContainEqual({ check: 'kubelet-service', why: expect.stringMatching(/^no permission to read \/.*kubelet/) })
   })
 
   it('names a fault on the node itself and over SSH, with a command that repairs it', async () => {
-    const directory = '/run/test-sshd'
-    const key = await on(
-      'cp-1',
-      `mkdir -p ~/.ssh; cd ~/.ssh; rm -f test_key*; ssh-keygen -q -t ed25519 -N '' -f test_key; cat test_key.pub
-      printf 'Host shop-node\\nHostName worker-1\\nIdentityFile ~/.ssh/test_key\\nStrictHostKeyChecking accept-new\\nUserKnownHostsFile /dev/null\\n' > config`,
-    )
-    onTestFinished(async () => void (await on('worker-1', `systemctl stop test-sshd; rm -r ${directory}`)), 60_000)
-    await on(
-      'worker-1',
-      `mkdir -p /run/sshd ${directory}; cd ${directory}; ssh-keygen -q -t ed25519 -N '' -f host; ${sh`echo ${key.trim()}`} > keys
-      systemd-run --collect --unit test-sshd /usr/sbin/sshd -D -f /dev/null -h $PWD/host -o AuthorizedKeysFile=$PWD/keys`,
-    )
+    // The alias differs from the node's name, which the doctor must read from the host.
+    const alias = [
+      'Host shop-node',
+      'HostName worker-1',
+      'IdentityFile /etc/ssh/lab/user_key',
+      'GlobalKnownHostsFile /etc/ssh/lab/known_hosts',
+    ]
+    await on('cp-1', sh`mkdir -p ~/.ssh; printf '%s\\n' ${alias} > ~/.ssh/config`)
     const context = await lab().inject(dispatch)
     expect(failuresOf(await doctorOn('worker-1'))).toMatchObject([{ cause: stopped, commands: ['systemctl enable --now kubelet'] }])
 
