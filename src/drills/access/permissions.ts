@@ -3,32 +3,9 @@ import type { KubeObject } from '../../api/object.js'
 import type { SubjectAccessReview } from '../../api/types/authorization-v1.js'
 import type { DrillContext } from '../drill.js'
 import type { Requirement } from '../task.js'
-
-export interface Identity {
-  readonly user: string
-  readonly groups: readonly string[]
-}
-
-export interface Permission {
-  /** Absent for all namespaces and for cluster-scoped resources. */
-  readonly namespace?: string
-  readonly verb: string
-  readonly group?: string
-  readonly resource: string
-  readonly subresource?: string
-  readonly name?: string
-}
+import { firstExcess, type Identity, type Permission } from './granted.js'
 
 const reviews = { group: 'authorization.k8s.io', version: 'v1', resource: 'subjectaccessreviews' }
-const rbac = 'rbac.authorization.k8s.io'
-const verbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete']
-const namespaced = [
-  ...['pods', 'secrets', 'configmaps', 'services'].map((resource) => ({ resource })),
-  { resource: 'pods', subresource: 'exec' },
-  { group: 'apps', resource: 'deployments' },
-  { group: rbac, resource: 'rolebindings' },
-]
-const clusterScoped = [{ resource: 'nodes' }, { resource: 'persistentvolumes' }, { group: rbac, resource: 'clusterrolebindings' }]
 
 export function serviceAccountOf({ namespace }: DrillContext, name: string): Identity {
   return {
@@ -47,7 +24,7 @@ function describe({ verb, resource, subresource, namespace }: Permission): strin
   return `${verb} ${resource}${subresource ? `/${subresource}` : ''}${namespace ? ` in namespace ${namespace}` : ''}`
 }
 
-/** Returns one goal for each needed permission, and the rule that a sample of all other permissions is denied. */
+/** Returns one goal for each needed permission, and the rule that no other is granted. */
 export async function leastPrivilege(
   context: DrillContext,
   identity: Identity,
@@ -55,15 +32,14 @@ export async function leastPrivilege(
 ): Promise<{ readonly goals: readonly Requirement[]; readonly rules: readonly Requirement[] }> {
   const goals: Requirement[] = []
   for (const each of needed) goals.push([await isAllowed(context, identity, each), `${identity.user} cannot ${describe(each)}`])
-  const targets = [
-    ...[context.namespace, 'kube-system'].flatMap((namespace) => namespaced.map((each) => ({ ...each, namespace }))),
-    ...clusterScoped,
-  ]
-  const others = targets
-    .flatMap((target) => verbs.map((verb) => ({ ...target, verb })))
-    .filter((other) => !needed.some((each) => describe(each) === describe(other)))
-  for (const other of others)
-    if (await isAllowed(context, identity, other))
-      return { goals, rules: [[false, `${identity.user} can ${describe(other)}, which is more access than it needs`]] }
-  return { goals, rules: [] }
+  const isNeeded = (granted: Permission): boolean =>
+    needed.some(
+      (each) => each.group === granted.group && describe(each) === describe({ ...granted, namespace: each.namespace && granted.namespace }),
+    )
+  const excess = await firstExcess(context, identity, isNeeded)
+  return { goals, rules: excess ? [[false, excessText(identity.user, excess)]] : [] }
+}
+
+export function excessText(who: string, permission: Permission): string {
+  return `${who} can ${describe(permission)}${permission.namespace ? '' : ' in the whole cluster'}, which is more access than it needs`
 }

@@ -4,7 +4,8 @@ import { resources } from '../../client/resources.js'
 import type { DrillContext, Drill } from '../drill.js'
 import { replicasMissing } from '../checks.js'
 import { app, create } from '../objects.js'
-import { isAllowed, type Permission, serviceAccountOf } from './permissions.js'
+import { firstExcess, type Permission } from './granted.js'
+import { excessText, isAllowed, serviceAccountOf } from './permissions.js'
 
 const account: ServiceAccount = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'price-import' } }
 const list: ConfigMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'price-list' }, data: { 'socks.red': '4.90' } }
@@ -25,21 +26,10 @@ const binding = ({ namespace }: DrillContext): RoleBinding => ({
 
 const priceList = { resource: 'configmaps', name: 'price-list' }
 
-/** Returns permissions that a reader does not need. Asking the authorizer about them covers every role and binding that grants them. */
-function excessivePermissions(namespace: string): readonly Permission[] {
-  const targets = [
-    priceList,
-    ...['secrets', 'pods', 'services', 'serviceaccounts'].map((resource) => ({ resource })),
-    { group: 'apps', resource: 'deployments' },
-    { group: 'batch', resource: 'jobs' },
-    { group: apiGroup, resource: 'roles' },
-    { group: apiGroup, resource: 'rolebindings' },
-  ]
-  return [
-    ...['kube-system', namespace].flatMap((where) => ['get', 'list'].map((verb) => ({ namespace: where, verb, resource: 'secrets' }))),
-    ...targets.flatMap((target) => ['create', 'update', 'patch', 'delete'].map((verb) => ({ ...target, namespace, verb }))),
-    { namespace, verb: 'impersonate', resource: 'serviceaccounts' },
-  ]
+/** Accepts what the `view` role grants in the drill's namespace. A GET of another subresource, such as pods/exec, can run commands. */
+function isHarmlessRead({ namespace, verb, resource, subresource = '' }: Permission, own: string): boolean {
+  const isRead = ['get', 'list', 'watch'].includes(verb) && ['', 'log', 'scale', 'status'].includes(subresource)
+  return isRead && namespace === own && !['*', 'secrets'].includes(resource)
 }
 
 export const prices: Drill = {
@@ -82,11 +72,7 @@ export const prices: Drill = {
     const user = serviceAccountOf(context, spec?.template.spec?.serviceAccountName ?? 'default')
     if (!(await isAllowed(context, user, { namespace, verb: 'get', ...priceList })))
       return ['the price import is not allowed to read its ConfigMap']
-    for (const permission of excessivePermissions(namespace))
-      if (await isAllowed(context, user, permission))
-        return [
-          `the price import can ${permission.verb} ${permission.resource} in namespace ${permission.namespace}, which is more access than it needs`,
-        ]
-    return []
+    const excess = await firstExcess(context, user, (permission) => isHarmlessRead(permission, namespace))
+    return excess ? [excessText('the price import', excess)] : []
   },
 }

@@ -1,7 +1,8 @@
 import { createRunning } from '../objects.js'
 import { applyCommand, task } from '../task.js'
 import type { Drill } from '../drill.js'
-import { hypotheticalPeer, peerOf, readPolicies } from './connections.js'
+import { peerOf, readPolicies } from './connections.js'
+import { excessOf } from './excess.js'
 
 const policy = {
   apiVersion: 'networking.k8s.io/v1',
@@ -36,14 +37,14 @@ export const cardvault: Drill = task({
   async evaluate(context) {
     const connects = await readPolicies(context)
     const [vault, billing, banners] = await Promise.all(['vault', 'billing', 'banners'].map((name) => peerOf(context, name)))
+    const excess = await excessOf(context, vault, 'ingress', [
+      { namespace: context.namespace, app: 'billing', server: vault, ports: ['80/TCP'] },
+    ])
     return {
       goals: [
-        [connects(banners, vault, 80) === false, 'the banners pods can connect to the vault'],
-        [
-          connects(hypotheticalPeer('default', { app: 'billing' }), vault, 80) === false,
-          'pods in other namespaces can connect to the vault',
-        ],
-        [connects(billing, vault, 9090) === false, 'the billing pods can connect to other ports of the vault'],
+        [!excess.has('pods'), 'pods other than the billing pods can connect to the vault'],
+        [!excess.has('namespaces'), 'pods in other namespaces can connect to the vault'],
+        [!excess.has('ports'), 'connections to other ports of the vault are allowed'],
       ],
       rules: [
         [connects(billing, vault, 80), 'the billing pods cannot connect to the vault'],

@@ -2,6 +2,7 @@ import { createRunning } from '../objects.js'
 import { applyCommand, task } from '../task.js'
 import type { Drill } from '../drill.js'
 import { hypotheticalPeer, peerOf, readPolicies } from './connections.js'
+import { excessOf } from './excess.js'
 
 const policy = {
   apiVersion: 'networking.k8s.io/v1',
@@ -42,14 +43,18 @@ export const chatbot: Drill = task({
   },
   async evaluate(context) {
     const connects = await readPolicies(context)
-    const [bot, faq, customers] = await Promise.all(['chatbot', 'faq', 'customers'].map((name) => peerOf(context, name)))
+    const [bot, faq] = await Promise.all(['chatbot', 'faq'].map((name) => peerOf(context, name)))
     const dns = hypotheticalPeer('kube-system', { 'k8s-app': 'kube-dns' })
     const elsewhere = hypotheticalPeer('default', { app: 'faq' })
+    const excess = await excessOf(context, bot, 'egress', [
+      { namespace: context.namespace, app: 'faq', server: faq, ports: ['80/TCP'] },
+      { namespace: 'kube-system', server: dns, ports: ['53/UDP', '53/TCP'] },
+    ])
     return {
       goals: [
-        [connects(bot, customers, 80) === false, 'the chatbot can connect to the customers pods'],
-        [connects(bot, elsewhere, 80) === false && !connects(bot, elsewhere, 53, 'UDP'), 'the chatbot can connect to other namespaces'],
-        [connects(bot, faq, 9090) === false && !connects(bot, dns, 80), 'the chatbot can connect to ports that it does not need'],
+        [!excess.has('pods'), 'the chatbot can connect to pods other than the faq pods'],
+        [!excess.has('namespaces'), 'the chatbot can connect to other namespaces'],
+        [!excess.has('ports'), 'the chatbot can connect to ports that it does not need'],
       ],
       rules: [
         [connects(bot, faq, 80), 'the chatbot cannot connect to the faq pods'],

@@ -100,7 +100,7 @@ export const cheats: Readonly<Record<string, readonly Cheat[]>> = {
     cheat(
       'every address',
       policy({ podSelector: {}, policyTypes: ['Egress'], egress: [{ to: [{ ipBlock: { cidr: '0.0.0.0/0' } }] }] }),
-      'can connect to the customers',
+      'pods other than the faq pods',
     ),
   ],
   magazine: [cheat('an exact path', replacing('/media*', '/media'), 'Service media', 2 / 3)],
