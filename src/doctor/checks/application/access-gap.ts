@@ -173,31 +173,42 @@ function wrongRule(denial: Denial, own: readonly Grant[]): Gap | undefined {
     const near = rules.find(({ rule }) => mismatches(rule, denial).join() === field)
     if (!near) continue
     const value = requested(denial)[field]
+    const values = field === 'verbs' ? verbsFor(denial).filter((verb) => !near.rule.verbs.includes(verb)) : [value]
     const path = `/rules/${near.index}/${field}`
     const isRemoval = field === 'resourceNames' && !value
-    const change = isRemoval ? 'Remove resourceNames from the rule' : `Add "${value}" to ${field} in the rule`
+    const change = isRemoval
+      ? 'Remove resourceNames from the rule'
+      : `Add ${values.map((each) => `"${each}"`).join(', ')} to ${field} in the rule`
     return {
       why: `the closest rule of ${subjectText(near.role)} (bound by ${subjectText(near.binding)}) has ${field} ${JSON.stringify(near.rule[field] ?? [])}`,
       remedy: `${change}.`,
       commands: [
-        jsonPatch(near.role, isRemoval ? { op: 'remove', path } : { op: 'add', path, value: [...(near.rule[field] ?? []), value] }),
+        jsonPatch(near.role, isRemoval ? { op: 'remove', path } : { op: 'add', path, value: [...(near.rule[field] ?? []), ...values] }),
       ],
     }
   }
   return undefined
 }
 
-function grantAdvice({ account, verb, resource, group, namespace }: Denial): Advice {
-  const name = `${account.name}-${verb}-${resource.replace('/', '-')}`
+/** A log shows only the first request that is denied, and leader election needs three. */
+function verbsFor({ verb, resource, group }: Denial): readonly string[] {
+  const election = ['get', 'create', 'update']
+  return group === 'coordination.k8s.io' && resource === 'leases' && election.includes(verb) ? election : [verb]
+}
+
+function grantAdvice(denial: Denial): Advice {
+  const { account, resource, group, namespace } = denial
+  const verbs = verbsFor(denial)
+  const name = `${account.name}-${verbs.join('-')}-${resource.replace('/', '-')}`
   const qualified = group ? resource.replace(/^[^/]+/, `$&.${group}`) : resource
   const holder = `${account.namespace}:${account.name}`
   const commands = namespace
     ? [
-        sh`kubectl create role ${name} -n ${namespace} --verb=${verb} --resource=${qualified}`,
+        sh`kubectl create role ${name} -n ${namespace} --verb=${verbs.join()} --resource=${qualified}`,
         sh`kubectl create rolebinding ${name} -n ${namespace} --role=${name} --serviceaccount=${holder}`,
       ]
     : [
-        sh`kubectl create clusterrole ${name} --verb=${verb} --resource=${qualified}`,
+        sh`kubectl create clusterrole ${name} --verb=${verbs.join()} --resource=${qualified}`,
         sh`kubectl create clusterrolebinding ${name} --clusterrole=${name} --serviceaccount=${holder}`,
       ]
   return { remedy: 'If the application needs this permission, grant it.', commands }

@@ -4,8 +4,9 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isActivePod, manifestSubjects, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, manifestSubjects, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
@@ -125,10 +126,27 @@ async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVo
   const lost = nodes.filter((each) => each.metadata.name === node && !isReady(each))
   return {
     why: `it is still attached to ${node ? `node ${node}` : 'another node'}${holder ? ` for pod ${holder.metadata.namespace}/${holder.metadata.name}` : ''}`,
-    remedy: holder
-      ? 'The volume attaches to one node at a time. Use the Recreate strategy, or delete the other pod.'
-      : 'Wait for the volume to detach from the other node, which can take a few minutes.',
-    commands: [holder ? sh`kubectl delete pod ${holder.metadata.name} -n ${holder.metadata.namespace}` : 'kubectl get volumeattachments'],
+    ...(holder
+      ? sharingAdvice(pod, holder, await workloadOf(cluster))
+      : {
+          remedy: 'Wait for the volume to detach from the other node, which can take a few minutes.',
+          commands: ['kubectl get volumeattachments'],
+        }),
     because: lost.map((each) => subjectOf('Node', each)),
+  }
+}
+
+/** Deleting the holder helps only if no controller replaces it. */
+function sharingAdvice(pod: Pod, holder: Pod, workload: WorkloadOf): Advice {
+  const owner = workload(holder)
+  const limit = 'The volume attaches to one node at a time.'
+  if (owner.kind === 'Pod')
+    return { remedy: `${limit} If the other pod is no longer needed, delete it.`, commands: [kubectlOn('delete', owner)] }
+  const revisionOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences?.find(({ controller }) => controller)?.name
+  if (owner.kind !== 'Deployment' || subjectText(owner) !== subjectText(workload(pod)) || revisionOf(pod) === revisionOf(holder))
+    return { remedy: `${limit} Give each pod a PVC of its own, run the pods on one node, or use a ReadWriteMany volume.` }
+  return {
+    remedy: `${limit} Use the Recreate strategy, which stops the old pod first. The application is then down during each rollout.`,
+    commands: [jsonPatch(owner, { op: 'replace', path: '/spec/strategy', value: { type: 'Recreate' } })],
   }
 }

@@ -4,7 +4,7 @@
  */
 import { nodeSelectorMatcher, requiredNodeMatcher, untoleratedTaint } from '../../../api/selectors/node.js'
 import type { Node, PersistentVolume, Pod, PodSpec, Taint } from '../../../api/types/core-v1.js'
-import { unschedulableTaint } from '../../../api/well-known.js'
+import { controlPlaneLabel, unschedulableTaint } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Advice } from '../../check.js'
 import { missingLabelText } from './missing-label.js'
@@ -15,6 +15,8 @@ export interface Misfit extends Advice {
   readonly why: string
   /** The nodes that might fit the pod if they were in service. */
   readonly outOfService?: readonly Node[]
+  /** The taints that the pod must tolerate to run on one of its eligible nodes. */
+  readonly taints?: readonly Taint[]
 }
 
 const effects = ['NoSchedule', 'NoExecute']
@@ -58,10 +60,14 @@ export function misfitOf(
   const open = near.filter((each) => !blockingTaint(each))
   if (open.length > 0) return misfitInSize(pod, open)
   const taints = [...new Set(near.map(blockingTaint).map(taintText))].slice(0, 3)
+  const worker = near.find((each) => blockingTaint(each)?.key !== controlPlaneLabel)
   return {
     why: `it does not tolerate the ${taints.length === 1 ? 'taint' : 'taints'} ${taints.join(', ')} on ${nodesText(near)}${nearTolerationText(spec, near.map(blockingTaint))}`,
-    remedy: 'Add a toleration to the pod spec, or remove the taint.',
-    commands: [sh`kubectl taint nodes ${near[0]?.node.metadata.name} ${taints[0]}-`],
+    remedy: 'If the pod belongs on such a node, add a toleration to its spec. Removing the taint would open the node to every pod.',
+    taints:
+      (worker ?? near[0])?.node.spec?.taints?.filter(
+        (taint) => !stateTaint.test(taint.key) && untoleratedTaint([taint], spec.tolerations, effects),
+      ) ?? [],
   }
 }
 

@@ -8,12 +8,13 @@ import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
 import { hopelessPods } from './hopeless-pods.js'
-import { misfitOf } from './node-fit.js'
+import { type Misfit, misfitOf } from './node-fit.js'
 import { missingCompanion, missingTopology, rolloutDeadlock, takenHostPort } from './placement-rules.js'
 import { type PodClaims, podClaims } from './pod-claims.js'
 import { type NodeRoom, roomOf } from './room.js'
 import { saidByScheduler } from './scheduler-message.js'
 import { excludingTerm, unreachableSpread } from './spread-rules.js'
+import { tolerationCommands } from './toleration-advice.js'
 import { unlessForbidden } from './unless-forbidden.js'
 import { unseenFindings } from './unseen-pods.js'
 import type { Conclusion } from './conclusion.js'
@@ -68,17 +69,19 @@ export const unschedulable: Check = {
         takenHostPort(pod, message)
       )
     }
-    const explained = (pod: Waiting): Conclusion =>
+    const explained = (pod: Waiting): Conclusion & Pick<Misfit, 'taints'> =>
       rolloutDeadlock(pod, findCondition(pod, 'PodScheduled')?.message ?? '', deployments.get(subjectText(owner(pod)))) ??
       conclusionOf(pod, room, claimsOf(pod), ruleOf)
     const groups = grouped(
       overdue.filter((pod) => !isUnseen(pod)),
       (pod) => subjectText(owner(pod)),
     )
-    return [
-      ...unseenFindings(overdue.filter(isUnseen)),
-      ...groups.map((group) => findingOf(group, subjectText(owner(group[0])), explained(group[0]))),
-    ]
+    const findings = groups.map(async (group) => {
+      const { taints, ...conclusion } = explained(group[0])
+      const commands = taints ? await tolerationCommands(cluster, owner(group[0]), taints) : conclusion.commands
+      return findingOf(group, subjectText(owner(group[0])), { ...conclusion, commands })
+    })
+    return [...unseenFindings(overdue.filter(isUnseen)), ...(await Promise.all(findings))]
   },
 }
 
