@@ -30,7 +30,7 @@ export interface ClusterView {
   lastLines(pod: Pod, container: string, options?: { readonly previous?: boolean }): Promise<readonly string[]>
   /** Sends a GET request to a path such as /readyz?verbose. */
   text(path: string): Promise<TextResponse>
-  /** Sends a GET that the API server forwards to a kubelet. Returns undefined if no response arrives in time. */
+  /** Sends a GET that the API server forwards, as to a kubelet. Returns undefined if no response arrives in time. */
   fromKubelet(path: string): Promise<TextResponse | undefined>
   readonly local?: LocalAccess | undefined
 }

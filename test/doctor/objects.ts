@@ -19,6 +19,7 @@ interface ShortObject extends Fields {
 export type Objects = Readonly<Record<string, ShortObject | 'delete'>>
 
 const gatewayApi = { group: 'gateway.networking.k8s.io', version: 'v1', namespaced: true }
+const certManager = { group: 'cert-manager.io', version: 'v1', namespaced: true }
 const customKinds = [
   { ...gatewayApi, kind: 'GatewayClass', resource: 'gatewayclasses', namespaced: false },
   { ...gatewayApi, kind: 'Gateway', resource: 'gateways' },
@@ -26,6 +27,12 @@ const customKinds = [
   { ...gatewayApi, kind: 'GRPCRoute', resource: 'grpcroutes' },
   { ...gatewayApi, kind: 'ReferenceGrant', resource: 'referencegrants', version: 'v1beta1' },
   { group: 'example.com', version: 'v1', namespaced: true, kind: 'Widget', resource: 'widgets' },
+  { ...certManager, kind: 'Certificate', resource: 'certificates' },
+  { ...certManager, kind: 'CertificateRequest', resource: 'certificaterequests' },
+  { ...certManager, kind: 'Issuer', resource: 'issuers' },
+  { ...certManager, kind: 'ClusterIssuer', resource: 'clusterissuers', namespaced: false },
+  { group: 'source.toolkit.fluxcd.io', version: 'v1', namespaced: true, kind: 'GitRepository', resource: 'gitrepositories' },
+  { group: 'kustomize.toolkit.fluxcd.io', version: 'v1', namespaced: true, kind: 'Kustomization', resource: 'kustomizations' },
 ]
 
 /** CRDs without a schema for the custom kinds that cases can use. */

@@ -51,6 +51,7 @@ import { serviceNoEndpoints } from './network/service-no-endpoints.js'
 import { servicePorts } from './network/service-ports.js'
 import { serviceSelector } from './network/service-selector.js'
 import { serviceTargets } from './network/service-targets.js'
+import { resourceStatus } from './resources/resource-status.js'
 import { claimPending } from './storage/claim-pending.js'
 import { mountFailed } from './storage/mount-failed.js'
 import { autoscaler } from './workload/autoscaler.js'
@@ -99,6 +100,7 @@ export const checks: readonly Check[] = [
   unmatchedSelectors,
   spreadSelector,
   autoscaler,
+  resourceStatus,
   claimPending,
   mountFailed,
   explainedByDnsWiring(serviceSelector),

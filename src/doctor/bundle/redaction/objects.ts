@@ -1,5 +1,6 @@
 /** Chooses the treatment of each string in an API response. A string in a field that this file does not list is replaced whole. */
 import { isRecord, type Reply } from '../format.js'
+import { isCustomList, reducedList } from './custom-resources.js'
 import type { Treatment } from './treatment.js'
 
 const fieldSet = (fields: string): ReadonlySet<string> => new Set(fields.split(/\s+/))
@@ -7,7 +8,7 @@ const fieldSet = (fields: string): ReadonlySet<string> => new Set(fields.split(/
 /** The fields that hold a name, a reference, an address, a time, a quantity or one of a fixed set of values. */
 const nameFields = fieldSet(`accessModes acquireTime action add address addressType addresses apiGroup apiGroups apiVersion apiVersions
   appProtocol architecture attacher averageValue cidr claimName clusterDNS clusterDomain clusterIP clusterIPs completedIndexes completionMode
-  completionTime component concurrencyPolicy conditionType container containerID containerName containerRuntimeVersion controller
+  completionTime completionTimestamp component concurrencyPolicy conditionType container containerID containerName containerRuntimeVersion controller
   controllerName creationTimestamp currentRevision deletionTimestamp devicePath dnsPolicy driver drop effect eventTime except externalIPs
   externalName externalTrafficPolicy failedIndexes failurePolicy fieldPath finalizers finishedAt firstTimestamp from fsType gatewayClassName
   generateName gitVersion group groupVersion holderIdentity host hostIP hostname hostnames hosts imagePullPolicy ingressClassName
@@ -52,7 +53,8 @@ export function treatReply([, path = '', form]: readonly string[], reply: Reply,
   if (status !== 200) return { status, json: treatAll(json, (value) => treatment.text(value)) }
   // A server may ignore the request for metadata and return whole objects.
   const isMetadata = form === 'metadata' || /^\/api\/v1\/(?:namespaces\/[^/]+\/)?secrets\b/.test(path)
-  return { status, json: treatObject(isMetadata ? metadataOf(json) : json, treatment) }
+  const kept = isMetadata ? metadataOf(json) : isCustomList(path) ? reducedList(json) : json
+  return { status, json: treatObject(kept, treatment) }
 }
 
 function metadataOf({ metadata, items }: Record<string, unknown>): unknown {

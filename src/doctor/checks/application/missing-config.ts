@@ -121,7 +121,7 @@ function findingOf(group: readonly [Missing, ...Missing[]], owners: readonly str
   return {
     cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}`}, so ${who} cannot start`,
     about: group.map((each) => subjectOf('Pod', each.pod)),
-    ...(name === rootCaConfigMap ? { because: controllerManagerSubjects } : {}),
+    because: name === rootCaConfigMap ? controllerManagerSubjects : [{ kind: kind === 'secret' ? 'Secret' : 'ConfigMap', namespace, name }],
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])} cannot start`, ...told.slice(0, 2).map(clipped)],
     ...adviceOf(group[0]),
     // The missing object does not block pods that are not scheduled yet.

@@ -64,6 +64,7 @@ function findingOf(group: readonly [Named, ...Named[]]): Finding {
   return {
     cause: `TLS Secret ${namespace}/${secret} of Ingress ${names.join(', ')} does not exist`,
     about: group.map((each) => subjectOf('Ingress', each.ingress)),
+    because: [{ kind: 'Secret', namespace: namespace ?? '', name: secret }],
     evidence: [isIssued(ingress) ? 'cert-manager has not issued the certificate' : `no Secret ${secret} in namespace ${namespace}`],
     remedy: isIssued(ingress)
       ? 'Check the status of the cert-manager resources.'
