@@ -1,7 +1,7 @@
-/** The checks' read-only view of a cluster. Each kind is listed once and cached. Only the metadata of Secrets is read. */
+/** The checks' read-only view of a cluster. Each kind is listed once and cached. By default, only the metadata of Secrets is read. */
 import { keyOf, type KubeObject, type TypedResource } from '../api/object.js'
 import { builtinResource } from '../api/registry.js'
-import { StatusError } from '../api/status.js'
+import { ignoreNotFound, StatusError } from '../api/status.js'
 import type { Event, Pod } from '../api/types/core-v1.js'
 import { type Client, ConnectionError } from '../client/client.js'
 import { listAll } from '../client/list-all.js'
@@ -22,6 +22,8 @@ export interface ClusterView {
   names(of: TypedResource<KubeObject>): Promise<ReadonlySet<string>>
   /** The names of a Secret's keys, as far as its managedFields show them. No value is read. */
   secretKeys(namespace: string, name: string): Promise<readonly string[]>
+  /** Present only with --read-secrets. */
+  readonly secretData?: SecretData | undefined
   /** The objects of a kind that are being deleted, with only their names, finalizers and deletion times. */
   terminating(of: TypedResource<KubeObject>): Promise<readonly KubeObject[]>
   /** Returns an object's events, newest first. */
@@ -34,6 +36,9 @@ export interface ClusterView {
   fromKubelet(path: string): Promise<TextResponse | undefined>
   readonly local?: LocalAccess | undefined
 }
+
+/** Returns the decoded values of a Secret, or none if it does not exist. Throws StatusError Forbidden. */
+export type SecretData = (namespace: string, name: string) => Promise<ReadonlyMap<string, Buffer>>
 
 export interface TextResponse {
   readonly status: number
@@ -53,9 +58,10 @@ export interface ClusterViewOptions {
   /** Defaults to all namespaces. */
   readonly namespace?: string
   readonly local?: LocalAccess
+  readonly readsSecrets?: boolean
 }
 
-export function viewCluster(client: Client, { nowMs, namespace, local }: ClusterViewOptions): ClusterView {
+export function viewCluster(client: Client, { nowMs, namespace, local, readsSecrets }: ClusterViewOptions): ClusterView {
   const lists = new Map<string, Promise<readonly KubeObject[]>>()
   const scope = namespace === undefined ? {} : { namespace }
   const once = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean): Promise<readonly T[]> => {
@@ -80,6 +86,7 @@ export function viewCluster(client: Client, { nowMs, namespace, local }: Cluster
       })
       return [...new Set(fields)].filter((field) => field.startsWith('f:')).map((field) => field.slice('f:'.length))
     },
+    secretData: readsSecrets ? (inNamespace, name) => readSecret(client, inNamespace, name) : undefined,
     terminating: async (of) =>
       (await once(of, true)).flatMap(({ metadata: { namespace = '', name = '', finalizers = [], deletionTimestamp } }) =>
         deletionTimestamp ? [{ metadata: { namespace, name, finalizers, deletionTimestamp } }] : [],
@@ -106,6 +113,11 @@ export function viewCluster(client: Client, { nowMs, namespace, local }: Cluster
       return known
     },
   }
+}
+
+async function readSecret(client: Client, namespace: string, name: string): ReturnType<SecretData> {
+  const secret = await ignoreNotFound(client.resource(resources.secrets).get(namespace, name))
+  return new Map(Object.entries(secret?.data ?? {}).map(([key, value]) => [key, Buffer.from(value, 'base64')]))
 }
 
 async function readLog(client: Client, path: string): Promise<readonly string[]> {

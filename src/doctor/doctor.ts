@@ -35,6 +35,8 @@ export interface ExamineOptions {
   readonly namespace?: string
   /** Allows the doctor to send traffic from temporary pods. Without it, the doctor is read-only. */
   readonly probe?: TestAccess
+  /** Allows the doctor to read the values of Secrets. A bundle must not record such a run. */
+  readonly readsSecrets?: boolean
   readonly target?: KubectlTarget
   /** Changes or removes findings before root causes are separated from effects. */
   readonly review?: (found: readonly Found[]) => readonly Found[]

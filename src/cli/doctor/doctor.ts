@@ -27,6 +27,12 @@ export function addDoctor(program: Command): void {
     )
     .option('--probe', 'Also test DNS, Services and the pod network with traffic from temporary pods')
     .addOption(imageOption())
+    .addOption(
+      new Option(
+        '--read-secrets',
+        'Also check the contents of the Secrets of failing pods and Ingresses. No value is printed or saved',
+      ).conflicts(['bundle', 'fromBundle']),
+    )
     .addOption(new Option('--bundle <file>', 'File in which to save the redacted data of this run').conflicts('probe'))
     .addOption(
       new Option('--from-bundle <file>', 'Bundle to diagnose instead of a cluster').conflicts([

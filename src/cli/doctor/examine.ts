@@ -15,17 +15,20 @@ import type { TestAccess } from '../../test-pods/scratch.js'
 import { isThisMachineANode, mergeHosts, thisMachine, withSshHosts } from './real-hosts.js'
 import { accessOf, kubectlTargetOf, patientOf, type TargetFlags } from './target.js'
 import { withTestAccess } from './test-access.js'
+import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 
 export interface ExamineFlags extends TargetFlags {
   readonly namespace?: string
   readonly ssh?: readonly string[]
   readonly probe?: true
+  readonly readSecrets?: true
   readonly image?: string
   readonly bundle?: string
 }
 
 /** Returns the diagnosis, and the display name of the cluster or hosts. */
-export async function examineTarget(context: LocalContext, flags: ExamineFlags): Promise<{ name: string; diagnosis: Diagnosis }> {
+export async function examineTarget(context: LocalContext, given: ExamineFlags): Promise<{ name: string; diagnosis: Diagnosis }> {
+  const flags = await withAdminKubeconfig(context, given)
   if (flags.image !== undefined && !flags.probe)
     throw new QuorateError('BadUsage', '--image works only with --probe', { remedy: 'Add --probe, or omit --image.' })
   const destinations = destinationsOf(flags.ssh ?? [])
@@ -51,12 +54,28 @@ export async function examineTarget(context: LocalContext, flags: ExamineFlags):
       const examined = { ...patient, machines: withHosts(patient.machines, remote) }
       const aimed = { ...options(), target: await kubectlTargetOf(context, flags) }
       if (flags.bundle !== undefined) return { name, diagnosis: await collect(flags.bundle, name, examined, aimed) }
-      const examine = (probe?: TestAccess) => examineCluster(examined, { ...aimed, probe })
+      const examine = (probe?: TestAccess) => examineCluster(examined, { ...aimed, probe, readsSecrets: flags.readSecrets })
       return { name, diagnosis: await (flags.probe ? withTestAccess(context, access, flags.image, examine) : examine()) }
     } finally {
       await patient.client.close()
     }
   })
+}
+
+/** On a control plane host, a user without a kubeconfig gets the administrator's, if that file is readable. */
+async function withAdminKubeconfig(context: LocalContext, flags: ExamineFlags): Promise<ExamineFlags> {
+  if (flags.cluster ?? flags.kubeconfig ?? flags.context ?? context.kubeconfigVariable) return flags
+  const isMissing = await accessOf(context, flags).then(
+    () => false,
+    (error: unknown) => error instanceof QuorateError && error.code === 'KubeconfigMissing',
+  )
+  if (!isMissing) return flags
+  const withAdmin = { ...flags, kubeconfig: kubeconfigPath('admin') }
+  // The host checks report a file that is damaged.
+  return accessOf(context, withAdmin).then(
+    () => withAdmin,
+    () => flags,
+  )
 }
 
 const contentsNote = `Variables, arguments, ConfigMap values, logs and host files are redacted, except for the parts that checks need.
@@ -81,12 +100,12 @@ export async function examineBundle(path: string): Promise<{ name: string; diagn
   return { name: bundle.name, diagnosis }
 }
 
-/** Returns whether the doctor can run without a kubeconfig. Flags that refer to a context, a namespace or test pods require one. */
+/** Returns whether the doctor can run without a kubeconfig. Flags that refer to a context, a namespace, Secrets or test pods require one. */
 function canRunWithoutKubeconfig(
   context: LocalContext,
-  { cluster, kubeconfig, context: chosen, namespace, ssh, probe }: ExamineFlags,
+  { cluster, kubeconfig, context: chosen, namespace, ssh, probe, readSecrets }: ExamineFlags,
 ): boolean {
-  if ((kubeconfig ?? chosen ?? namespace ?? probe) !== undefined) return false
+  if ((kubeconfig ?? chosen ?? namespace ?? probe ?? readSecrets) !== undefined) return false
   return cluster === undefined ? ssh !== undefined || isThisMachineANode() : openCluster(context, cluster).capabilities.hosts
 }
 

@@ -52,6 +52,7 @@ import { servicePorts } from './network/service-ports.js'
 import { serviceSelector } from './network/service-selector.js'
 import { serviceTargets } from './network/service-targets.js'
 import { resourceStatus } from './resources/resource-status.js'
+import { secretContents } from './secrets/secret-contents.js'
 import { claimPending } from './storage/claim-pending.js'
 import { mountFailed } from './storage/mount-failed.js'
 import { autoscaler } from './workload/autoscaler.js'
@@ -85,6 +86,7 @@ export const checks: readonly Check[] = [
   accessDenied,
   roleBindings,
   podSettings,
+  secretContents,
   listeningAddress,
   tinyMemory,
   withPodRetry(unavailable),

@@ -4,7 +4,7 @@ import type { Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { readObject } from '../../read-object.js'
-import { type Subject, subjectOf } from '../../subject.js'
+import { networkSubject, type Subject, subjectOf } from '../../subject.js'
 import { similarServiceText } from '../network/meant-host.js'
 import { selectsPods, slicesOf } from '../network/services.js'
 
@@ -53,7 +53,9 @@ async function behind(cluster: ClusterView, namespace: string, labels: Readonly<
   const [pods, deployments] = await Promise.all([cluster.list(resources.pods), cluster.list(resources.deployments)])
   const isHere = ({ metadata }: { readonly metadata: { readonly namespace?: string } }) => metadata.namespace === namespace
   return [
-    ...pods.filter((pod) => isHere(pod) && selector.matches(pod.metadata.labels ?? {})).map((pod) => subjectOf('Pod', pod)),
+    ...pods
+      .filter((pod) => isHere(pod) && selector.matches(pod.metadata.labels ?? {}))
+      .flatMap((pod) => [subjectOf('Pod', pod), networkSubject('Traffic', pod.spec?.nodeName ?? '')]),
     ...deployments
       .filter((each) => isHere(each) && each.spec?.replicas !== 0 && selector.matches(each.spec?.template.metadata?.labels ?? {}))
       .map((each) => subjectOf('Deployment', each)),

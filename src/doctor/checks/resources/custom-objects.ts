@@ -95,7 +95,8 @@ async function kindsIn(cluster: ClusterView, group: string, version: string): Pr
   // The request is forwarded if the API is aggregated, and can then hang.
   const response = await cluster.fromKubelet(`/apis/${encodeURIComponent(group)}/${encodeURIComponent(version)}`)
   if (response?.status !== 200) return undefined
-  const { resources = [] } = JSON.parse(response.body) as APIResourceList
+  // An aggregated server can send null for an empty list.
+  const resources = (JSON.parse(response.body) as Partial<APIResourceList>).resources ?? []
   // A kind without watch, such as PodMetrics, is computed on request and has no controller.
   return resources
     .filter(({ name, verbs }) => !name.includes('/') && verbs.includes('list') && verbs.includes('watch'))

@@ -5,4 +5,4 @@ nodes: 1
 objects:
   Deployment/cert-manager: { spec: { replicas: 0 } }
   Certificate/web: { spec: { secretName: web-tls } }
-expect: ['no controller has processed Certificate', 'cert-manager.* is scaled to zero']
+expect: ["no controller has processed Certificate", "cert-manager.* is scaled to zero"]

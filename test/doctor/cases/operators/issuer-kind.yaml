@@ -9,4 +9,4 @@ objects:
   Deployment/web:
     container: { volumeMounts: [{ name: tls, mountPath: /tls }] }
     pod: { volumes: [{ name: tls, secret: { secretName: web-tls } }] }
-expect: ['^Certificate', 'spec.issuerRef', 'but ClusterIssuer', '/spec/issuerRef/kind']
+expect: ["^Certificate", "spec.issuerRef", "but ClusterIssuer", "/spec/issuerRef/kind"]

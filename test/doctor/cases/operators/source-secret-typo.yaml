@@ -12,4 +12,4 @@ objects:
   Kustomization/shop:
     spec: { dependsOn: [{ name: storage }] }
     status: { conditions: [{ type: Ready, status: "False", message: dependency is not ready }] }
-expect: ['^GitRepository', 'git-logni', 'but git-login does']
+expect: ["^GitRepository", "git-logni", "but git-login does"]

@@ -1,0 +1,49 @@
+/** Finds image pull Secrets that have no entry for the registry which rejects the pull. */
+import { type Credential, credentialsFor, credentialsOf } from '../../../kubelet/runtimes/cri/credentials.js'
+import { parseImageName } from '../../../kubelet/runtimes/cri/image-name.js'
+import type { ClusterView } from '../../cluster-view.js'
+import { subjectOf, subjectText } from '../../subject.js'
+import { activeContainers, grouped, type PodContainer, podsText, workloadOf } from '../../workloads.js'
+import { specSubject } from '../application/pod-spec.js'
+import { registryOf } from '../application/pull-failure.js'
+import type { Suspect } from './variables.js'
+
+export async function pullSecretSuspects(cluster: ClusterView): Promise<readonly Suspect[]> {
+  const workload = await workloadOf(cluster)
+  const rejected = (await activeContainers(cluster)).filter(isRejected)
+  return grouped(rejected, ({ pod, container }) => `${subjectText(workload(pod))} ${container.image}`).map((group) => async (read) => {
+    const [{ pod, container }, ...others] = group
+    const { namespace = '' } = pod.metadata
+    const names = (pod.spec?.imagePullSecrets ?? []).flatMap(({ name }) => name ?? [])
+    const secrets = await Promise.all(names.map((name) => read(namespace, name)))
+    const image = parseImageName(container.image ?? '')
+    // The image-pull check reports a Secret that does not exist.
+    if (secrets.some(({ size }) => size === 0) || credentialsFor(image, secrets.flatMap(credentialsIn)).length > 0) return []
+    const registry = registryOf(container.image ?? '')
+    return [
+      {
+        cause: `no image pull Secret of ${subjectText(workload(pod))} (${names.join(', ')}) has credentials for ${registry}`,
+        about: group.map((each) => specSubject(subjectOf('Pod', each.pod))),
+        evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: the registry rejects the pull of ${container.image}`],
+        remedy: `Create the Secret again with --docker-server=${registry}.`,
+        isLatent: true,
+      },
+    ]
+  })
+}
+
+function isRejected({ pod, status }: PodContainer): boolean {
+  const { reason = '', message = '' } = status?.state?.waiting ?? {}
+  return (
+    Boolean(pod.spec?.imagePullSecrets?.length) && reason.includes('ImagePull') && /authoriz|authenticat|denied|forbidden/i.test(message)
+  )
+}
+
+function credentialsIn(data: ReadonlyMap<string, Buffer>): readonly Credential[] {
+  try {
+    return credentialsOf(JSON.parse(new TextDecoder().decode(data.get('.dockerconfigjson') ?? data.get('.dockercfg'))))
+  } catch {
+    // The kubelet cannot use such a Secret either, and the error would quote its contents.
+    return []
+  }
+}
