@@ -20,6 +20,8 @@ export interface ClusterView {
   list<T extends KubeObject>(of: TypedResource<T>): Promise<readonly T[]>
   /** Returns the "namespace/name" of each object, without reading its contents. */
   names(of: TypedResource<KubeObject>): Promise<ReadonlySet<string>>
+  /** Lists the metadata of a kind's objects. */
+  metadata(of: TypedResource<KubeObject>): Promise<readonly KubeObject[]>
   /** The names of a Secret's keys, as far as its managedFields show them. No value is read. */
   secretKeys(namespace: string, name: string): Promise<readonly string[]>
   /** Present only with --read-secrets. */
@@ -78,6 +80,7 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
     local,
     list: (of) => once(of, false),
     names: async (of) => new Set((await once(of, true)).map(keyOf)),
+    metadata: (of) => once(of, true),
     secretKeys: async (namespace, name) => {
       const secret = (await once(resources.secrets, true)).find((each) => keyOf(each) === `${namespace}/${name}`)
       const fields = (secret?.metadata.managedFields ?? []).flatMap(({ fieldsV1 }) => {

@@ -26,11 +26,15 @@ export interface KubectlTarget {
   readonly context?: string | undefined
 }
 
-/** Matches quoted text, so that it is skipped, or a call of kubectl that selects no cluster. */
-const quotedOrCall = /'[^']*'|"'"|(?<=^|[|&;(] ?)(kubectl) (?!--kubeconfig|--context)/g
+/** Matches quoted text, so that it is skipped, or a call of kubectl or Helm that selects no cluster. */
+const quotedOrCall = /'[^']*'|"'"|(?<=^|[|&;(] ?)(kubectl|helm) (?!--kubeconfig|--context)/g
 
-/** Returns the command with the target's flags in each call of kubectl. A quoted script for another host stays as it is. */
+/** Returns the command with the target's flags in each call of kubectl or Helm. A quoted script for another host stays as it is. */
 export function aimedAt({ kubeconfig, context }: KubectlTarget, command: string): string {
-  const flags = [kubeconfig && sh`--kubeconfig=${kubeconfig} `, context && sh`--context=${context} `].join('')
-  return command.replace(quotedOrCall, (match, call?: string) => (call ? match + flags : match))
+  const flagsOf = (program: string): string =>
+    [
+      kubeconfig && sh`--kubeconfig=${kubeconfig} `,
+      context && (program === 'helm' ? sh`--kube-context=${context} ` : sh`--context=${context} `),
+    ].join('')
+  return command.replace(quotedOrCall, (match, program?: string) => (program ? match + flagsOf(program) : match))
 }

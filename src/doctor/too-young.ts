@@ -7,6 +7,8 @@ import type { Deployment, StatefulSet } from '../api/types/apps-v1.js'
 import type { Node, PersistentVolumeClaim, Pod, Service } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import { changedAt, msSince, startMs } from './age.js'
+import { customObjects } from './checks/resources/custom-objects.js'
+import { youngFailureOf } from './checks/resources/health.js'
 import type { ClusterView } from './cluster-view.js'
 import { type Subject, subjectOf } from './subject.js'
 import { isActivePod } from './workloads.js'
@@ -45,8 +47,21 @@ export async function youngObjects(cluster: ClusterView): Promise<readonly Young
     find('Pod', resources.pods, podState),
     find('PersistentVolumeClaim', resources.persistentVolumeClaims, claimState),
     find('Service', resources.services, serviceState),
+    youngCustomObjects(cluster),
   ])
   return found.flat()
+}
+
+async function youngCustomObjects(cluster: ClusterView): Promise<readonly YoungObject[]> {
+  try {
+    return (await customObjects(cluster)).objects.flatMap((each) => {
+      const state = youngFailureOf(each, cluster.nowMs)
+      return state === undefined ? [] : [{ ...each.subject, state }]
+    })
+  } catch {
+    // The resource-status check reads the same objects, and reports the failure.
+    return []
+  }
 }
 
 function nodeState({ metadata, status }: Node, nowMs: number): string | undefined {

@@ -51,6 +51,7 @@ import { serviceNoEndpoints } from './network/service-no-endpoints.js'
 import { servicePorts } from './network/service-ports.js'
 import { serviceSelector } from './network/service-selector.js'
 import { serviceTargets } from './network/service-targets.js'
+import { helmReleases } from './resources/helm-releases.js'
 import { resourceStatus } from './resources/resource-status.js'
 import { secretContents } from './secrets/secret-contents.js'
 import { claimPending } from './storage/claim-pending.js'
@@ -103,6 +104,7 @@ export const checks: readonly Check[] = [
   spreadSelector,
   autoscaler,
   resourceStatus,
+  helmReleases,
   claimPending,
   mountFailed,
   explainedByDnsWiring(serviceSelector),

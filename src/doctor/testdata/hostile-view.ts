@@ -38,6 +38,7 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
     list: async (of) => marked(await view.list(of), mark),
     secretKeys: async (namespace, name) => (await view.secretKeys(plain(namespace), plain(name))).map(mark),
     names: async (of) => new Set([...(await view.names(of))].map(markKey)),
+    metadata: async (of) => marked(await view.metadata(of), mark),
     terminating: async (of) => marked(await view.terminating(plainCopy(of)), mark),
     eventsOf: async (subject) => marked(await view.eventsOf(plainCopy(subject)), mark),
     lastLines: async (pod, container, options) => (await view.lastLines(plainCopy(pod), plain(container), options)).map((line) => line + suffix),

@@ -13,6 +13,7 @@ const javaHeap = /(-Xmx\d{1,6}[mMgG]\b)/
 const encryptionKey = /((?<=\bsecret"?: *["']?)redacted-\d+-[\da-f]{12}(?:-\d+bytes)?)/
 const wellKnownLabel =
   /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
+const helmStatus = /^(?:deployed|pending-(?:install|upgrade|rollback))$/
 
 export class Redactor implements Treatment {
   readonly #names: Names
@@ -61,7 +62,7 @@ export class Redactor implements Treatment {
 
   label(key: string, value: string): string {
     const isKept = this.#names.selectorKeys.has(key) || wellKnownLabel.test(key) || this.#policy.isName(value.toLowerCase())
-    return isKept ? value : this.hidden(value)
+    return isKept || (key === 'status' && helmStatus.test(value)) ? value : this.hidden(value)
   }
 
   variable(name: string, value: string): string {

@@ -24,11 +24,11 @@ export const holdFields = ['suspend', 'suspended', 'paused', 'replicas'] as cons
 export const finishFields = ['completionTime', 'completionTimestamp', 'finishedAt'] as const
 
 /** Returns undefined for an object that is healthy, on hold, or too young to tell. */
-export function problemOf({ of, object }: CustomObject, nowMs: number): Problem | undefined {
+export function problemOf(custom: CustomObject, nowMs: number): Problem | undefined {
+  const { of, object } = custom
   const status = fieldsOf(object.status)
-  if (isOnHold(object) || finishFields.some((field) => status[field] && msSince(nowMs, textOf(status[field])) > recordMs)) return undefined
-  // Without a status subresource, each report of the controller looks like a change of the object.
-  const unchangedMs = msSince(nowMs, of.hasStatus ? changedAt(object) : object.metadata.creationTimestamp)
+  if (isExempt(object, nowMs)) return undefined
+  const unchangedMs = unchangedMsOf(custom, nowMs)
   const { generation = 0 } = object.metadata
   const failure = failureIn(status, nowMs)
   // A controller that retries resets the time of its conditions, so the age of the spec counts.
@@ -38,6 +38,22 @@ export function problemOf({ of, object }: CustomObject, nowMs: number): Problem 
   if (typeof status.observedGeneration === 'number' && status.observedGeneration < generation)
     return { state: 'outdated', sign: `generation is ${generation}, but observedGeneration is ${status.observedGeneration}`, message: '' }
   return undefined
+}
+
+/** Returns the sign of a failure that is too young to tell. */
+export function youngFailureOf(custom: CustomObject, nowMs: number): string | undefined {
+  if (isExempt(custom.object, nowMs) || unchangedMsOf(custom, nowMs) > startMs) return undefined
+  return failureIn(fieldsOf(custom.object.status), nowMs)?.sign
+}
+
+/** Without a status subresource, each report of the controller looks like a change of the object. */
+function unchangedMsOf({ of, object }: CustomObject, nowMs: number): number {
+  return msSince(nowMs, of.hasStatus ? changedAt(object) : object.metadata.creationTimestamp)
+}
+
+function isExempt(object: CustomObject['object'], nowMs: number): boolean {
+  const status = fieldsOf(object.status)
+  return isOnHold(object) || finishFields.some((field) => status[field] && msSince(nowMs, textOf(status[field])) > recordMs)
 }
 
 /** Returns whether the object's controller reports that it works. */

@@ -88,6 +88,7 @@ export function addonCluster({ edits = [], without = [], more = [], crashes, kub
     list: async ({ resource }) => objects.filter((object) => resourceOf(object) === resource) as never,
     secretKeys: async () => [],
     names: async () => new Set(),
+    metadata: async () => [],
     terminating: async () => [],
     eventsOf: async () => [],
     lastLines: async ({ metadata }) => crashes?.[metadata.ownerReferences?.[0]?.name ?? '']?.split('\n') ?? [],

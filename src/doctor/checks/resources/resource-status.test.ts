@@ -1,0 +1,55 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { examineCluster } from '../../doctor.js'
+import { resources, startPatient } from '../../testdata/patient.js'
+import { withScriptedLogs } from '../../testdata/scripted-logs.js'
+import { resourceStatus } from './resource-status.js'
+
+const group = 'example.com'
+const widgets = { group, version: 'v1', resource: 'widgets' }
+const failing = { conditions: [{ type: 'Ready', status: 'False', message: 'no disk' }] }
+
+async function start() {
+  const patient = await startPatient({ nodes: 1 })
+  onTestFinished(() => patient.stop())
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
+  const versions = [{ name: 'v1', served: true, storage: true, subresources: { status: {} }, schema }]
+  const spec = { group, scope: 'Namespaced', names: { plural: 'widgets', kind: 'Widget' }, versions }
+  await patient.client.resource(resources.customResourceDefinitions).create({ metadata: { name: `widgets.${group}` }, spec })
+  await patient.clock.advance(1_000)
+  const objects = patient.client.resource(widgets)
+  async function create(name: string, status: object, owner?: { metadata: { name?: string; uid?: string } }) {
+    const type = { apiVersion: `${group}/v1`, kind: 'Widget' }
+    const ownerReferences = owner ? [{ ...type, name: owner.metadata.name, uid: owner.metadata.uid }] : []
+    await objects.create({ ...type, metadata: { name, namespace: 'default', ownerReferences } })
+    return objects.patch('default', name, { type: 'merge', body: { status } }, { subresource: 'status' })
+  }
+  const causes = async () => (await patient.diagnosis([resourceStatus])).causes.map(({ cause }) => cause)
+  return { ...patient, create, causes }
+}
+
+test('a failing dependent explains its owner, but does not count if the owner is Ready', async () => {
+  const { clock, create, causes } = await start()
+  await create('part', failing, await create('whole', failing))
+  await create('old-attempt', failing, await create('working', { conditions: [{ type: 'Ready', status: 'True' }] }))
+  await clock.advance(200_000)
+  expect(await causes()).toEqual(['Widget default/part is failing: no disk'])
+})
+
+test.each([
+  [{ conditions: [{ type: 'ComparisonError', message: 'no repository' }] }, /failing: no repository/],
+  [{ health: { status: 'Degraded' } }, /health is Degraded/],
+  [{ phase: 'Failed' }, /phase is Failed/],
+  [{ observedGeneration: 0 }, /no controller has processed/],
+])('the status %j is a failure', async (status, cause) => {
+  const { clock, create, causes } = await start()
+  await create('one', status)
+  await clock.advance(660_000)
+  expect(await causes()).toEqual([expect.stringMatching(cause)])
+})
+
+test('a new object that fails is too young to tell', async () => {
+  const { client, clock, create } = await start()
+  await create('new', failing)
+  const { causes, tooYoung } = await examineCluster(withScriptedLogs(client), { nowMs: clock.now() })
+  expect({ causes, tooYoung }).toMatchObject({ causes: [], tooYoung: [{ kind: 'Widget', name: 'new', state: 'Ready is False' }] })
+})
