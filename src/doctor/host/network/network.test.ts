@@ -38,7 +38,7 @@ async function diagnosis({ files, programs }: FakeMachine) {
     },
     programs: {
       'containerd config dump': containerd('/opt/cni/bin'),
-      'ip -json address': '[]',
+      '-details address': '[]',
       'ip -json route': JSON.stringify(routes),
       'type vxlan': JSON.stringify([{ ifname: 'vx0', linkinfo: { info_data: { port: 8472 } } }]),
       'iptables-save': '',

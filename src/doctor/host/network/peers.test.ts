@@ -13,10 +13,11 @@ function host(number: number, { mtu = 1500, podMtu = 1450, more = [] }: Settings
   const links = [
     { ifname: 'eth0', mtu, addr_info: [`192.0.2.1${number}`, ...more].map((local) => ({ local })) },
     { ifname: 'veth1', mtu: podMtu, link_netnsid: 1 },
+    { ifname: 'flannel.1', mtu: podMtu, linkinfo: { info_kind: 'vxlan' } },
   ]
   return fakeHost(`node-${number}`, {
     files: { '/var/lib/kubelet/config.yaml': 'kind: KubeletConfiguration' },
-    programs: { 'ip -json address': JSON.stringify(links), 'ip -json route': JSON.stringify([{ dst: '10.244.0.0/16', dev: 'flannel.1' }]) },
+    programs: { '-details address': JSON.stringify(links), 'ip -json route': JSON.stringify([{ dst: '10.244.0.0/16', dev: 'flannel.1' }]) },
   })
 }
 

@@ -5,11 +5,12 @@ import { networkSubject, type Subject } from '../../subject.js'
 import type { Hosts } from '../host.js'
 import { addressOf, jsonOf, type NodeContext, perNode, podAddressOf, routerOf } from './node-context.js'
 
-/** An entry of `ip -json address`. */
+/** An entry of `ip -json -details address`. */
 interface Link {
   readonly ifname: string
   readonly mtu: number
   readonly link_netnsid?: number
+  readonly linkinfo?: { readonly info_kind?: string }
   readonly addr_info?: readonly { readonly local?: string }[]
 }
 
@@ -51,14 +52,14 @@ const pathsOf = ({ name }: Peer): readonly Subject[] => [networkSubject('Traffic
 async function peerOf(context: NodeContext): Promise<readonly Peer[]> {
   const { node, peers: others } = context
   if (!node || !others[0]) return []
-  const links = await jsonOf<readonly Link[]>(context, ['ip', '-json', 'address'])
+  const links = await jsonOf<readonly Link[]>(context, ['ip', '-json', '-details', 'address'])
   const uplink = links.find((link) => has(link, addressOf(node)))
   if (!uplink) return []
   const podMtus = links
     .filter((link) => link !== uplink && link.link_netnsid !== undefined && !link.addr_info?.some(isIpv4))
     .map(({ mtu }) => mtu)
   const device = (await routerOf(context))(podAddressOf(others[0]))?.dev
-  const overhead = /vx|flannel/.test(device ?? '') ? tunnelBytes : 0
+  const overhead = links.some(({ ifname, linkinfo }) => ifname === device && linkinfo?.info_kind === 'vxlan') ? tunnelBytes : 0
   return [{ ...context, links, uplink, packetBytes: podMtus.length > 0 ? Math.min(Math.max(...podMtus) + overhead, uplink.mtu) : 0 }]
 }
 
