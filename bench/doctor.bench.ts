@@ -1,10 +1,12 @@
-/** `quorate doctor` on 1,000 simulated nodes with 3,000 pods: healthy, and with ten more Deployments that are broken. */
+/** `quorate doctor` on 1,000 simulated nodes with 3,000 pods: healthy, with ten more Deployments that are broken, and with 300 CRDs. */
 import { clock, figure, until } from './processes.js'
 import { UpCluster } from './up-cluster.js'
 
 const workers = 1_000
 const deployments = 100
 const replicas = 30
+const definitions = 300
+const groups = 30
 const runs = 3
 const limitMs = 600_000
 const deploymentsPath = '/apis/apps/v1/namespaces/default/deployments'
@@ -17,6 +19,16 @@ async function deploy(cluster: UpCluster, name: string, image: string): Promise<
   await cluster.request('POST', '/api/v1/namespaces/default/services', {
     metadata: { name },
     spec: { selector: labels, ports: [{ port: 80 }] },
+  })
+}
+
+async function define(cluster: UpCluster, index: number): Promise<void> {
+  const [group, kind, plural] = [`group${index % groups}.example.com`, `Kind${index}`, `kinds${index}`]
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
+  const versions = [{ name: 'v1', served: true, storage: true, subresources: { status: {} }, schema }]
+  await cluster.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    metadata: { name: `${plural}.${group}` },
+    spec: { group, scope: 'Namespaced', names: { plural, kind }, versions },
   })
 }
 
@@ -52,6 +64,8 @@ async function main(): Promise<void> {
     const broken = deployments / 10
     for (let i = 0; i < broken; i++) await deploy(cluster, `broken-${i}`, 'example.com/app:1+2')
     await measure(cluster, `the same with ${broken * replicas} more that fail`, broken)
+    for (let i = 0; i < definitions; i++) await define(cluster, i)
+    await measure(cluster, `the same with ${definitions} CRDs`, broken)
   } finally {
     await cluster.remove()
   }

@@ -1,5 +1,5 @@
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { mountFailed } from './mount-failed.js'
 
 let patient: Patient
@@ -60,4 +60,26 @@ test('a CSI driver that a node lacks is named', async () => {
 
 test('a missing ConfigMap is not a storage problem', async () => {
   expect(await foundWith('fourth', 'FailedMount', 'MountVolume.SetUp failed for volume "config" : configmap "app" not found')).toEqual([])
+})
+
+test('a rollout that waits for the volume of its old pod needs the Recreate strategy', async () => {
+  const { client, clock, findings, stop } = await startPatient()
+  onTestFinished(stop)
+  const spec = { accessModes: ['ReadWriteOnce' as const], resources: { requests: { storage: '1Gi' } } }
+  await client.resource(resources.persistentVolumeClaims).create({ metadata: { name: 'data', namespace: 'default' }, spec })
+  const deploy = async (nodeName: string, annotations: Record<string, string>) => {
+    const body = deploymentOf('web', 1, { annotations, spec: { volumes, nodeName } })
+    await client.resource(resources.deployments).patch('default', 'web', { type: 'apply', body }, { fieldManager: 'test' })
+    await clock.advance(70_000)
+  }
+  await deploy('node-1', {})
+  await deploy('node-2', { 'sim.quorate.dev/start-delay': '1h' })
+  const { items } = await client.resource(resources.pods).list({ fieldSelector: 'spec.nodeName=node-2' })
+  await client.resource(resources.events).create({
+    metadata: { name: 'attach', namespace: 'default' },
+    involvedObject: { kind: 'Pod', namespace: 'default', name: items[0]?.metadata.name },
+    reason: 'FailedAttachVolume',
+    message: 'Multi-Attach error for volume "disk"',
+  })
+  expect(await findings(mountFailed)).toMatchObject([{ commands: [expect.stringMatching(/^kubectl patch deployment web .*Recreate/)] }])
 })
