@@ -74,6 +74,13 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
   }
   const forwarded = new Map<string, Promise<TextResponse | undefined>>()
   const logs = new Map<string, Promise<readonly string[]>>()
+  const secrets = new Map<string, ReturnType<SecretData>>()
+  const secretData: SecretData = (inNamespace, name) => {
+    const key = `${inNamespace}/${name}`
+    const known = secrets.get(key) ?? readSecret(client, inNamespace, name)
+    secrets.set(key, known)
+    return known
+  }
   let events: Promise<ReadonlyMap<string, readonly Event[]>> | undefined
   return {
     nowMs,
@@ -89,7 +96,7 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
       })
       return [...new Set(fields)].filter((field) => field.startsWith('f:')).map((field) => field.slice('f:'.length))
     },
-    secretData: readsSecrets ? (inNamespace, name) => readSecret(client, inNamespace, name) : undefined,
+    secretData: readsSecrets ? secretData : undefined,
     terminating: async (of) =>
       (await once(of, true)).flatMap(({ metadata: { namespace = '', name = '', finalizers = [], deletionTimestamp } }) =>
         deletionTimestamp ? [{ metadata: { namespace, name, finalizers, deletionTimestamp } }] : [],

@@ -1,6 +1,7 @@
 /** Reduces a custom resource to the fields that the checks read. Its other fields can hold credentials under any name. */
+import { isRecord } from '../../../base/record.js'
 import { isCustomGroup } from '../../checks/resources/custom-objects.js'
-import { type Fields, fieldsOf, isFields, itemsOf } from '../../checks/resources/fields.js'
+import { type Fields, fieldsOf, itemsOf } from '../../checks/resources/fields.js'
 import { finishFields, holdFields } from '../../checks/resources/health.js'
 import { foreignField, referenceDepthMax, referenceField } from '../../checks/resources/references.js'
 
@@ -45,7 +46,7 @@ function referencesIn(value: unknown, field: string, depth: number): unknown {
     const items = value.map((item) => referencesIn(item, field, depth + 1))
     return items.some(Boolean) ? items.map((item) => item ?? {}) : undefined
   }
-  if (!isFields(value)) return undefined
+  if (!isRecord(value)) return undefined
   if (value.name && referenceField.test(field)) return asReference(value)
   const entries = Object.entries(value).map(([key, item]) => [key, referencesIn(item, key, depth + 1)] as const)
   return entries.some(([, item]) => item) ? Object.fromEntries(entries.filter(([, item]) => item)) : undefined

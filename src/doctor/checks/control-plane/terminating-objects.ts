@@ -158,11 +158,11 @@ export async function obstacleOfObject(cluster: ClusterView, held: Held): Promis
   const obstacle = abandoned(held)
   const owner = await stoppedOwner(cluster, held.finalizers)
   if (!owner) return obstacle
-  const { subject, isScaledToZero } = owner
+  const { subject, state, commands } = owner
   return {
-    why: `${obstacle.why}, and ${subjectText(subject)}, which seems to own it, ${isScaledToZero ? 'is scaled to zero' : 'has no ready pods'}`,
+    why: `${obstacle.why}, and ${subjectText(subject)}, which seems to own it, ${state}`,
     remedy: 'Start that controller, so that it can finish its cleanup.',
-    commands: isScaledToZero ? [sh`kubectl scale deployment ${subject.name} -n ${subject.namespace} --replicas=1`] : [],
+    commands,
     because: [subject],
   }
 }

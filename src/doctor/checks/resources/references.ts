@@ -1,7 +1,8 @@
 /** Finds the objects that a custom resource refers to or creates, by the names of its fields. */
+import { isRecord } from '../../../base/record.js'
 import type { Subject } from '../../subject.js'
 import type { CustomKind, CustomObject } from './custom-objects.js'
-import { fieldsOf, isFields, textOf } from './fields.js'
+import { fieldsOf, textOf } from './fields.js'
 
 export interface Reference {
   /** The keys that lead to the reference, starting with "spec". */
@@ -22,7 +23,7 @@ export function referencesOf(from: CustomObject, kinds: readonly CustomKind[]): 
   const visit = (value: unknown, path: readonly string[], field: string): readonly Reference[] => {
     if (path.length > referenceDepthMax || foreignField.test(field)) return []
     if (Array.isArray(value)) return value.flatMap((item, at) => visit(item, [...path, String(at)], field))
-    if (!isFields(value)) return []
+    if (!isRecord(value)) return []
     const name = textOf(value.name)
     if (!name || !referenceField.test(field)) return Object.entries(value).flatMap(([key, item]) => visit(item, [...path, key], key))
     const kind = textOf(value.kind) || impliedKind(field, from.of, kinds)

@@ -1,5 +1,4 @@
 import type { KubeObject } from '../../../api/object.js'
-import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -125,14 +124,14 @@ async function controllerFindings(
   const finding = { about: [first, ...others].map(({ subject }) => subject), evidence: [first.problem.sign], confidence: 'likely' as const }
   if (!controller)
     return [{ ...finding, cause: waits, remedy: `Check that the controller for ${first.of.group} is running, and read its log.` }]
-  const { subject, isScaledToZero } = controller
+  const { subject, state, commands } = controller
   return [
     {
       ...finding,
-      cause: `${waits}: ${subjectText(subject)}, which seems to be its controller, ${isScaledToZero ? 'is scaled to zero' : 'has no ready pods'}`,
+      cause: `${waits}: ${subjectText(subject)}, which seems to be its controller, ${state}`,
       because: [subject],
       remedy: 'Start that controller.',
-      commands: isScaledToZero ? [sh`kubectl scale deployment ${subject.name} -n ${subject.namespace} --replicas=1`] : [],
+      commands,
     },
   ]
 }

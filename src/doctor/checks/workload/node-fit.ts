@@ -60,14 +60,11 @@ export function misfitOf(
   const open = near.filter((each) => !blockingTaint(each))
   if (open.length > 0) return misfitInSize(pod, open)
   const taints = [...new Set(near.map(blockingTaint).map(taintText))].slice(0, 3)
-  const worker = near.find((each) => blockingTaint(each)?.key !== controlPlaneLabel)
+  const chosen = near.find((each) => blockingTaint(each)?.key !== controlPlaneLabel) ?? near[0]
   return {
     why: `it does not tolerate the ${taints.length === 1 ? 'taint' : 'taints'} ${taints.join(', ')} on ${nodesText(near)}${nearTolerationText(spec, near.map(blockingTaint))}`,
     remedy: 'If the pod belongs on such a node, add a toleration to its spec. Removing the taint would open the node to every pod.',
-    taints:
-      (worker ?? near[0])?.node.spec?.taints?.filter(
-        (taint) => !stateTaint.test(taint.key) && untoleratedTaint([taint], spec.tolerations, effects),
-      ) ?? [],
+    taints: (chosen && onPurpose(chosen.node))?.filter((taint) => untoleratedTaint([taint], spec.tolerations, effects)) ?? [],
   }
 }
 
