@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest'
 import { sh } from '../../src/base/shell-word.js'
 import type { Diagnosis } from '../../src/doctor/diagnose.js'
 import { dispatch } from '../../src/drills/hosts/worker/kubelet.js'
-import { describeLab, soon, symptomsOf } from './matrix.js'
+import { describeLab, isUpstream, soon, symptomsOf } from './matrix.js'
 
 const stopped = 'the kubelet service on worker-1 is stopped and disabled'
 const failuresOf = ({ causes }: Diagnosis) => causes.filter(({ isRisk }) => !isRisk)
@@ -24,7 +24,8 @@ describeLab('access to hosts', ['--control-planes=1', '--workers=1'], (lab) => {
       'setpriv --reuid nobody --regid nogroup --clear-groups env HOME=/nonexistent',
     )
     expect(verdict).toBe('inconclusive')
-    expect(notChecked).toContainEqual({ check: 'kubelet-service', why: expect.stringMatching(/^no permission to read \/.*kubelet/) })
+    const unreadable = isUpstream ? '/etc/kubernetes/kubelet.conf' : '/var/lib/kubelet'
+    expect(notChecked).toContainEqual({ check: 'kubelet-service', why: expect.stringContaining(`no permission to read ${unreadable}`) })
   })
 
   it('names a fault on the node itself and over SSH, with a command that repairs it', async () => {
