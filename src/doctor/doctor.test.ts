@@ -97,7 +97,7 @@ describe('a running cluster', () => {
     expect(notChecked.map(({ why }) => why)).toContain('no permission to read nodes')
     expect(notChecked).toContainEqual({
       check: 'terminating-objects',
-      why: expect.stringMatching(/^no permission to read custom resources, /),
+      why: expect.stringMatching(/^no permission to read customresourcedefinitions, /),
     })
   })
 

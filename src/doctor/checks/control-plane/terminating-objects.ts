@@ -1,4 +1,4 @@
-import type { GroupVersionResource } from '../../../api/object.js'
+import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import { podReferences } from '../../../api/pods/references.js'
 import { builtinResources } from '../../../api/registry.js'
 import { StatusError } from '../../../api/status.js'
@@ -12,6 +12,7 @@ import { PartlyChecked } from '../../partly-checked.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { grouped } from '../../workloads.js'
+import { type CustomObjects, customObjects } from '../resources/custom-objects.js'
 import { stoppedOwner } from './finalizer-owner.js'
 
 /** Controllers that delete cloud resources need a few minutes. */
@@ -66,7 +67,22 @@ export const terminatingObjects: Check = {
 
 /** Returns the deleted objects that a finalizer has held for longer than usual, except pods and namespaces. */
 export async function heldObjects(cluster: ClusterView): Promise<readonly Held[]> {
-  return (await Promise.all((await kindsOf(cluster)).map((kind) => heldOf(cluster, kind)))).flat()
+  const listed = await Promise.all((await kindsOf(cluster)).map((kind) => terminatingOf(cluster, kind)))
+  return [...listed.flat(), ...(await discovered(cluster)).objects].flatMap(({ of, object }) => {
+    const { finalizers: all = [], deletionTimestamp } = object.metadata
+    // Foreground deletion waits for a dependent, which is reported itself.
+    const finalizers = all.filter((each) => each !== 'foregroundDeletion')
+    const waitedMs = deletionTimestamp ? msSince(cluster.nowMs, deletionTimestamp) : 0
+    return finalizers.length > 0 && waitedMs > usualMs ? [{ of, subject: subjectOf(of.kind, object), finalizers, waitedMs }] : []
+  })
+}
+
+/** The resource-status check reports a discovery that fails. */
+async function discovered(cluster: ClusterView): Promise<CustomObjects> {
+  return customObjects(cluster).catch((error: unknown) => {
+    if (error instanceof StatusError) return { kinds: [], objects: [], gaps: [] }
+    throw error
+  })
 }
 
 interface Unlisted {
@@ -78,7 +94,7 @@ interface Unlisted {
 async function unlistedKinds(cluster: ClusterView): Promise<readonly Unlisted[]> {
   const kinds = await kindsOf(cluster)
   const lists = [
-    { name: 'custom resources', list: cluster.list(resources.customResourceDefinitions) },
+    { name: 'customresourcedefinitions', list: cluster.list(resources.customResourceDefinitions) },
     ...kinds.map((kind) => ({ name: resourceName(kind), list: cluster.terminating(kind) })),
   ]
   const results = await Promise.all(
@@ -99,6 +115,7 @@ function namesOf(unlisted: readonly Unlisted[]): string {
   return `${names.join(', ')}${unlisted.length > namesMax ? ` and ${unlisted.length - namesMax} more kinds` : ''}`
 }
 
+/** Returns the built-in kinds, and the custom ones that discovery has not provided, as in the bundle of an earlier release. */
 async function kindsOf(cluster: ClusterView): Promise<readonly Kind[]> {
   const builtin = builtinResources().filter(
     ({ kind, version, verbs }) => /^v\d+$/.test(version) && verbs.includes('list') && !skipped.has(kind),
@@ -109,24 +126,20 @@ async function kindsOf(cluster: ClusterView): Promise<readonly Kind[]> {
       .filter(({ served, storage }) => served && storage)
       .map(({ name }) => ({ group, version: name, resource: names.plural, kind: names.kind })),
   )
-  return grouped<Kind>([...builtin, ...custom], resourceName).map(([first]) => first)
+  const known = new Set((await discovered(cluster)).kinds.map(resourceName))
+  return grouped<Kind>([...builtin, ...custom], resourceName).flatMap(([first]) => (known.has(resourceName(first)) ? [] : [first]))
 }
 
 const resourceName = ({ group, resource }: Kind): string => (group ? `${resource}.${group}` : resource)
 const isProtection = (finalizer: string): boolean => /^kubernetes\.io\/pvc?-protection$/.test(finalizer)
 
-async function heldOf(cluster: ClusterView, of: Kind): Promise<readonly Held[]> {
+async function terminatingOf(cluster: ClusterView, of: Kind): Promise<readonly { readonly of: Kind; readonly object: KubeObject }[]> {
   // One kind that cannot be listed must not hide the findings for the others.
   const objects = await cluster.terminating(of).catch((error: unknown) => {
     if (error instanceof StatusError) return []
     throw error
   })
-  return objects.flatMap((object) => {
-    // Foreground deletion waits for a dependent, which is reported itself.
-    const finalizers = (object.metadata.finalizers ?? []).filter((each) => each !== 'foregroundDeletion')
-    const waitedMs = msSince(cluster.nowMs, object.metadata.deletionTimestamp)
-    return finalizers.length > 0 && waitedMs > usualMs ? [{ of, subject: subjectOf(of.kind, object), finalizers, waitedMs }] : []
-  })
+  return objects.map((object) => ({ of, object }))
 }
 
 async function findingOf(cluster: ClusterView, group: readonly [Held, ...Held[]]): Promise<Finding> {

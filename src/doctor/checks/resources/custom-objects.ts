@@ -23,7 +23,7 @@ export interface CustomObject {
 }
 
 export interface CustomObjects {
-  /** The kinds whose objects are all in `objects`. */
+  /** The kinds that could be listed. A user with a role in one namespace gets only the objects there. */
   readonly kinds: readonly CustomKind[]
   readonly objects: readonly CustomObject[]
   readonly gaps: readonly Gap[]
@@ -46,7 +46,16 @@ export const qualifiedName = ({ resource, group }: CustomKind): string => `${res
 /** Returns the object as kubectl needs it. Several add-ons can have the same kind. */
 export const qualifiedSubject = ({ of, subject }: CustomObject): Subject => ({ ...subject, kind: qualifiedName(of) })
 
-export async function customObjects(cluster: ClusterView): Promise<CustomObjects> {
+const found = new WeakMap<ClusterView, Promise<CustomObjects>>()
+
+/** Returns the same result to every check of a run. Throws StatusError if the API groups cannot be listed. */
+export function customObjects(cluster: ClusterView): Promise<CustomObjects> {
+  const known = found.get(cluster) ?? listCustomObjects(cluster)
+  found.set(cluster, known)
+  return known
+}
+
+async function listCustomObjects(cluster: ClusterView): Promise<CustomObjects> {
   const apis = await customApis(cluster)
   // A group's preferred version comes first, and can lack some of its kinds.
   const all = grouped(

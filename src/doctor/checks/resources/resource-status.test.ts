@@ -1,4 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { collectBundle } from '../../bundle/record.js'
+import { diagnoseBundle } from '../../bundle/replay.js'
+import { clientOver, replyOf } from '../../bundle/replies.js'
 import { examineCluster } from '../../doctor.js'
 import { resources, startPatient } from '../../testdata/patient.js'
 import { withScriptedLogs } from '../../testdata/scripted-logs.js'
@@ -24,7 +27,7 @@ async function start() {
     return objects.patch('default', name, { type: 'merge', body: { status } }, { subresource: 'status' })
   }
   const causes = async () => (await patient.diagnosis([resourceStatus])).causes.map(({ cause }) => cause)
-  return { ...patient, create, causes }
+  return { ...patient, objects, create, causes }
 }
 
 test('a failing dependent explains its owner, but does not count if the owner is Ready', async () => {
@@ -52,4 +55,39 @@ test('a new object that fails is too young to tell', async () => {
   await create('new', failing)
   const { causes, tooYoung } = await examineCluster(withScriptedLogs(client), { nowMs: clock.now() })
   expect({ causes, tooYoung }).toMatchObject({ causes: [], tooYoung: [{ kind: 'Widget', name: 'new', state: 'Ready is False' }] })
+})
+
+test('a run discovers and lists each kind once', async () => {
+  const { client, clock } = await start()
+  const paths: string[] = []
+  const counting = clientOver(async (request) => {
+    paths.push(request.path.replace(/\?.*/, ''))
+    return replyOf(request, await client.raw(request))
+  })
+  await examineCluster(withScriptedLogs(counting), { nowMs: clock.now() })
+  expect(paths.filter((path) => path === '/apis' || path.includes(group))).toEqual([
+    '/apis',
+    `/apis/${group}/v1`,
+    `/apis/${group}/v1/widgets`,
+  ])
+})
+
+test('a bundle without discovery, as earlier releases wrote it, is inconclusive but still shows a held custom resource', async () => {
+  const { client, clock, objects, create } = await start()
+  async function replayed() {
+    const withoutDiscovery = clientOver(async (request) =>
+      request.path === '/apis' ? { status: 404, text: '' } : replyOf(request, await client.raw(request)),
+    )
+    const { bundle } = await collectBundle('old', withScriptedLogs(withoutDiscovery), { nowMs: clock.now() })
+    const { '["GET","/apis"]': _, ...calls } = bundle.calls
+    return diagnoseBundle({ ...bundle, calls }, 'old')
+  }
+  await create('held', {})
+  const { verdict, notChecked } = await replayed()
+  expect(verdict).toBe('inconclusive')
+  expect(notChecked).toContainEqual({ check: 'resource-status', why: 'the bundle does not contain this resource' })
+  await objects.patch('default', 'held', { type: 'merge', body: { metadata: { finalizers: ['example.com/cleanup'] } } })
+  await objects.delete('default', 'held')
+  await clock.advance(200_000)
+  expect((await replayed()).causes).toContainEqual(expect.objectContaining({ check: 'terminating-objects' }))
 })

@@ -1,5 +1,5 @@
 /** Finds image pull Secrets that have no entry for the registry which rejects the pull. */
-import { type Credential, credentialsFor, credentialsOf } from '../../../kubelet/runtimes/cri/credentials.js'
+import { credentialsFor, credentialsInSecret } from '../../../kubelet/runtimes/cri/credentials.js'
 import { parseImageName } from '../../../kubelet/runtimes/cri/image-name.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
@@ -17,8 +17,9 @@ export async function pullSecretSuspects(cluster: ClusterView): Promise<readonly
     const names = (pod.spec?.imagePullSecrets ?? []).flatMap(({ name }) => name ?? [])
     const secrets = await Promise.all(names.map((name) => read(namespace, name)))
     const image = parseImageName(container.image ?? '')
+    const credentials = secrets.flatMap((data) => credentialsInSecret((key) => data.get(key)))
     // The image-pull check reports a Secret that does not exist.
-    if (secrets.some(({ size }) => size === 0) || credentialsFor(image, secrets.flatMap(credentialsIn)).length > 0) return []
+    if (secrets.some(({ size }) => size === 0) || credentialsFor(image, credentials).length > 0) return []
     const registry = registryOf(container.image ?? '')
     return [
       {
@@ -37,13 +38,4 @@ function isRejected({ pod, status }: PodContainer): boolean {
   return (
     Boolean(pod.spec?.imagePullSecrets?.length) && reason.includes('ImagePull') && /authoriz|authenticat|denied|forbidden/i.test(message)
   )
-}
-
-function credentialsIn(data: ReadonlyMap<string, Buffer>): readonly Credential[] {
-  try {
-    return credentialsOf(JSON.parse(new TextDecoder().decode(data.get('.dockerconfigjson') ?? data.get('.dockercfg'))))
-  } catch {
-    // The kubelet cannot use such a Secret either, and the error would quote its contents.
-    return []
-  }
 }

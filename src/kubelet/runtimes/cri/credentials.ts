@@ -1,3 +1,4 @@
+import { decodeText } from '../../../base/decode-text.js'
 import type { AuthConfig } from './api/types.js'
 import type { ImageName } from './image-name.js'
 import type { PullSecret } from './pull-records/pull-records.js'
@@ -44,6 +45,17 @@ export function credentialsOf(document: unknown): Credential[] {
       },
     ]
   })
+}
+
+/** Returns the credentials of an image pull Secret, or none if it is malformed. `read` returns the decoded value of a key. */
+export function credentialsInSecret(read: (key: string) => Uint8Array | undefined): Credential[] {
+  const bytes = read('.dockerconfigjson') ?? read('.dockercfg')
+  try {
+    return bytes ? credentialsOf(JSON.parse(decodeText(bytes, 'the Secret'))) : []
+  } catch {
+    // The error would quote the contents of the Secret.
+    return []
+  }
 }
 
 /** Removes the scheme, and the registry API version that `docker login` puts before the path. */

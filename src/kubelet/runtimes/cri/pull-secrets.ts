@@ -1,10 +1,9 @@
 /** Reads the registry credentials that a pod's imagePullSecrets name. */
 import { createHash } from 'node:crypto'
-import { decodeText } from '../../../base/decode-text.js'
 import type { Pod, Secret } from '../../../api/types/core-v1.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
-import { type Credential, credentialsOf, type PullSecrets } from './credentials.js'
+import { type Credential, credentialsInSecret, type PullSecrets } from './credentials.js'
 
 /** A missing Secret is reported but does not stop the pull, as in Kubernetes. */
 export async function pullSecrets(client: Client, { spec, metadata }: Pod): Promise<PullSecrets> {
@@ -15,16 +14,10 @@ export async function pullSecrets(client: Client, { spec, metadata }: Pod): Prom
   return { credentials: found.flatMap((secret) => (secret ? credentialsIn(secret) : [])), missing: names.filter((_, at) => !found[at]) }
 }
 
-/** Returns no credentials for a malformed Secret. */
 function credentialsIn({ data, metadata }: Secret): Credential[] {
   const { uid = '', namespace = '', name = '' } = metadata
-  const text = data?.['.dockerconfigjson'] ?? data?.['.dockercfg']
-  try {
-    const found = text ? credentialsOf(JSON.parse(decodeText(Buffer.from(text, 'base64'), name))) : []
-    return found.map((credential) => ({ ...credential, secret: { uid, namespace, name, credentialHash: hashOf(credential.auth) } }))
-  } catch {
-    return []
-  }
+  const found = credentialsInSecret((key) => (data?.[key] === undefined ? undefined : Buffer.from(data[key], 'base64')))
+  return found.map((credential) => ({ ...credential, secret: { uid, namespace, name, credentialHash: hashOf(credential.auth) } }))
 }
 
 function hashOf(value: object): string {
