@@ -1,6 +1,7 @@
 /** Decides what the doctor examines: a cluster with the hosts that it can see, or only hosts if there is no kubeconfig. */
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import type { ContextAccess } from '../../client/kubeconfig/read-kubeconfig.js'
 import { readBundle, writeBundle } from '../../doctor/bundle/format.js'
 import { collectBundle } from '../../doctor/bundle/record.js'
 import { diagnoseBundle } from '../../doctor/bundle/replay.js'
@@ -28,15 +29,11 @@ export interface ExamineFlags extends TargetFlags {
 
 /** Returns the diagnosis, and the display name of the cluster or hosts. */
 export async function examineTarget(context: LocalContext, given: ExamineFlags): Promise<{ name: string; diagnosis: Diagnosis }> {
-  const flags = await withAdminKubeconfig(context, given)
-  if (flags.image !== undefined && !flags.probe)
+  if (given.image !== undefined && !given.probe)
     throw new QuorateError('BadUsage', '--image works only with --probe', { remedy: 'Add --probe, or omit --image.' })
-  const destinations = destinationsOf(flags.ssh ?? [])
+  const destinations = destinationsOf(given.ssh ?? [])
+  const { flags, access } = await findAccess(context, given)
   const options = (): ExamineOptions => ({ nowMs: context.clock.now(), ...(flags.namespace ? { namespace: flags.namespace } : {}) })
-  const access = await accessOf(context, flags).catch((error: unknown) => {
-    if (error instanceof QuorateError && error.code === 'KubeconfigMissing' && canRunWithoutKubeconfig(context, flags)) return undefined
-    throw error
-  })
   return withSshHosts(destinations, async (remote) => {
     if (!access) {
       const machines = withHosts(await reachableHosts(context, flags), remote)
@@ -62,20 +59,23 @@ export async function examineTarget(context: LocalContext, given: ExamineFlags):
   })
 }
 
-/** On a control plane host, a user without a kubeconfig gets the administrator's, if that file is readable. */
-async function withAdminKubeconfig(context: LocalContext, flags: ExamineFlags): Promise<ExamineFlags> {
-  if (flags.cluster ?? flags.kubeconfig ?? flags.context ?? context.kubeconfigVariable) return flags
-  const isMissing = await accessOf(context, flags).then(
-    () => false,
-    (error: unknown) => error instanceof QuorateError && error.code === 'KubeconfigMissing',
-  )
-  if (!isMissing) return flags
-  const withAdmin = { ...flags, kubeconfig: kubeconfigPath('admin') }
-  // The host checks report a file that is damaged.
-  return accessOf(context, withAdmin).then(
-    () => withAdmin,
-    () => flags,
-  )
+/**
+ * Returns the access to the cluster, if there is one, with the flags that select it. On a control plane host, a user without a kubeconfig
+ * gets the administrator's, if that file is readable.
+ */
+async function findAccess(context: LocalContext, flags: ExamineFlags): Promise<{ flags: ExamineFlags; access?: ContextAccess }> {
+  try {
+    return { flags, access: await accessOf(context, flags) }
+  } catch (error) {
+    if (!(error instanceof QuorateError && error.code === 'KubeconfigMissing')) throw error
+    const isSelected = flags.cluster ?? flags.kubeconfig ?? flags.context ?? context.kubeconfigVariable
+    const withAdmin = { ...flags, kubeconfig: kubeconfigPath('admin') }
+    // The host checks report a file that is damaged.
+    const access = isSelected ? undefined : await accessOf(context, withAdmin).catch(() => undefined)
+    if (access) return { flags: withAdmin, access }
+    if (canRunWithoutKubeconfig(context, flags)) return { flags }
+    throw error
+  }
 }
 
 const contentsNote = `Variables, arguments, ConfigMap values, logs and host files are redacted, except for the parts that checks need.
