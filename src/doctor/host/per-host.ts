@@ -17,17 +17,26 @@ export function perHost(inspect: (host: VisibleHost, all: Hosts) => Promise<read
 
 /** Joins the results of independent inspections. Throws PartlyChecked, with the findings of the others, if one could not read a host. */
 export async function allFindings(inspections: readonly Promise<readonly Finding[]>[]): Promise<Finding[]> {
-  const findings: Finding[] = []
-  const reasons = new Set<string>()
-  for (const result of await Promise.allSettled(inspections)) {
-    if (result.status === 'fulfilled') findings.push(...result.value)
-    else if (!isUnreadable(result.reason)) throw result.reason
-    else {
-      reasons.add(result.reason.message)
-      if (result.reason instanceof PartlyChecked) findings.push(...result.reason.findings)
-    }
+  const { values, errors } = await readEach(inspections)
+  const partial = errors.flatMap((error) => (error instanceof PartlyChecked ? error.findings : []))
+  return unlessPartial([...values.flat(), ...partial], errors)
+}
+
+/** Separates the results of independent reads from the errors of unreadable hosts. Throws any other error. */
+export async function readEach<T>(reads: readonly Promise<T>[]): Promise<{ readonly values: T[]; readonly errors: QuorateError[] }> {
+  const values: T[] = []
+  const errors: QuorateError[] = []
+  for (const result of await Promise.allSettled(reads)) {
+    if (result.status === 'fulfilled') values.push(result.value)
+    else if (isUnreadable(result.reason)) errors.push(result.reason)
+    else throw result.reason
   }
-  if (reasons.size > 0) throw new PartlyChecked([...reasons].join('; '), findings)
+  return { values, errors }
+}
+
+/** Returns the findings, or throws PartlyChecked with them if a read has failed. */
+export function unlessPartial(findings: Finding[], errors: readonly Error[]): Finding[] {
+  if (errors.length > 0) throw new PartlyChecked([...new Set(errors.map(({ message }) => message))].join('; '), findings)
   return findings
 }
 

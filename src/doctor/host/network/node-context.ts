@@ -8,7 +8,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
 import type { Hosts } from '../host.js'
-import { perHost } from '../per-host.js'
+import { perHost, type VisibleHost } from '../per-host.js'
 import { type HostView, unreadable } from '../view.js'
 import { type KubeletSetup, kubeletSetup } from '../worker/kubelet-setup.js'
 import { unlessForbidden } from '../../checks/workload/unless-forbidden.js'
@@ -29,14 +29,20 @@ export interface NodeContext {
 
 /** Returns the `run` function of a check for each host that has a kubelet and a network of its own. */
 export function perNode(inspect: (context: NodeContext) => Promise<readonly Finding[]>): (all: Hosts) => Promise<Finding[]> {
-  return perHost(async ({ node: name, view }, { api, nowMs }) => {
-    const kubelet = view.canRun ? await kubeletSetup(view) : undefined
-    if (!kubelet?.kubeconfigPath) return []
-    const nodes = api ? await visible(api, resources.nodes) : []
-    const networks = (api && (await unlessForbidden(addonsOf(api, 'network')))) ?? []
-    const node = nodes.find(({ metadata }) => metadata.name === name)
-    return inspect({ name, view, kubelet, nowMs, api, node, networks, peers: nodes.filter((each) => each !== node && needsAddons(each)) })
+  return perHost(async (host, all) => {
+    const context = await nodeContextOf(host, all)
+    return context ? inspect(context) : []
   })
+}
+
+/** Returns undefined for a host without a kubelet or without a network of its own. */
+export async function nodeContextOf({ node: name, view }: VisibleHost, { api, nowMs }: Hosts): Promise<NodeContext | undefined> {
+  const kubelet = view.canRun ? await kubeletSetup(view) : undefined
+  if (!kubelet?.kubeconfigPath) return undefined
+  const nodes = api ? await visible(api, resources.nodes) : []
+  const networks = (api && (await unlessForbidden(addonsOf(api, 'network')))) ?? []
+  const node = nodes.find(({ metadata }) => metadata.name === name)
+  return { name, view, kubelet, nowMs, api, node, networks, peers: nodes.filter((each) => each !== node && needsAddons(each)) }
 }
 
 export const addressOf = ({ status }: Node): string | undefined =>

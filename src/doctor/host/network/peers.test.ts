@@ -31,3 +31,12 @@ test.each<[string, Settings, Settings, RegExp | undefined]>([
   expect(notChecked).toEqual([])
   expect(causes).toMatchObject(cause ? [{ cause: expect.stringMatching(cause) }] : [])
 })
+
+test('an unreadable host does not hide the findings on the others', async () => {
+  const unreadable = fakeHost('node-3', { files: { '/var/lib/kubelet/config.yaml': null } })
+  const hosts = [host(1, { mtu: 1480 }), host(2, {}), unreadable]
+  expect(await diagnoseHosts([peers], hosts, { api: addonCluster({ nodes: 3 }) })).toMatchObject({
+    causes: [{ cause: expect.stringContaining('MTU 1480') }],
+    notChecked: [{ check: 'host-peers', why: expect.stringContaining('no permission') }],
+  })
+})

@@ -3,7 +3,8 @@ import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import { networkSubject, type Subject } from '../../subject.js'
 import type { Hosts } from '../host.js'
-import { addressOf, jsonOf, type NodeContext, perNode, podAddressOf, routerOf } from './node-context.js'
+import { isVisible, readEach, unlessPartial, type VisibleHost } from '../per-host.js'
+import { addressOf, jsonOf, type NodeContext, nodeContextOf, podAddressOf, routerOf } from './node-context.js'
 
 /** An entry of `ip -json -details address`. */
 interface Link {
@@ -35,32 +36,30 @@ export const peers: Check<Hosts> = {
     commands: ['ip address', 'kubectl get nodes -o wide'],
   },
   async run(hosts) {
-    const all: Peer[] = []
-    const collect = perNode(async (context) => {
-      all.push(...(await peerOf(context)))
-      return []
-    })
-    await collect(hosts)
-    all.sort((a, b) => a.name.localeCompare(b.name))
-    return all.flatMap((peer) => [...sharedAddress(peer, all), ...smallMtu(peer, all)])
+    const { values, errors } = await readEach(hosts.hosts.filter(isVisible).map((host) => peerOf(host, hosts)))
+    const all = values.filter((peer) => peer !== undefined).sort((a, b) => a.name.localeCompare(b.name))
+    const findings = all.flatMap((peer) => [...sharedAddress(peer, all), ...smallMtu(peer, all)])
+    return unlessPartial(findings, errors)
   },
 }
 
 const has = ({ addr_info = [] }: Link, address: string | undefined): boolean => addr_info.some(({ local }) => local && local === address)
 const pathsOf = ({ name }: Peer): readonly Subject[] => [networkSubject('Traffic', name), networkSubject('KubeletPort', name)]
 
-async function peerOf(context: NodeContext): Promise<readonly Peer[]> {
+async function peerOf(host: VisibleHost, hosts: Hosts): Promise<Peer | undefined> {
+  const context = await nodeContextOf(host, hosts)
+  if (!context) return undefined
   const { node, peers: others } = context
-  if (!node || !others[0]) return []
+  if (!node || !others[0]) return undefined
   const links = await jsonOf<readonly Link[]>(context, ['ip', '-json', '-details', 'address'])
   const uplink = links.find((link) => has(link, addressOf(node)))
-  if (!uplink) return []
+  if (!uplink) return undefined
   const podMtus = links
     .filter((link) => link !== uplink && link.link_netnsid !== undefined && !link.addr_info?.some(isIpv4))
     .map(({ mtu }) => mtu)
   const device = (await routerOf(context))(podAddressOf(others[0]))?.dev
   const overhead = links.some(({ ifname, linkinfo }) => ifname === device && linkinfo?.info_kind === 'vxlan') ? tunnelBytes : 0
-  return [{ ...context, links, uplink, packetBytes: podMtus.length > 0 ? Math.min(Math.max(...podMtus) + overhead, uplink.mtu) : 0 }]
+  return { ...context, links, uplink, packetBytes: podMtus.length > 0 ? Math.min(Math.max(...podMtus) + overhead, uplink.mtu) : 0 }
 }
 
 const isIpv4 = ({ local = '' }: { readonly local?: string }): boolean => local.includes('.')
