@@ -5,7 +5,7 @@ import type { Address } from '../client/https/address.js'
 import type { CommandResult } from './exec.js'
 import type { Scratch } from './scratch.js'
 import { type Station, serverPort } from './stations.js'
-import { notFoundCode, PodStartError, runInPod } from './test-pods.js'
+import { dataDirectory, notFoundCode, PodStartError, runInPod } from './test-pods.js'
 import { poll } from './wait.js'
 
 export interface Attempt {
@@ -36,8 +36,44 @@ export function tryPodsOnOneNode(scratch: Scratch, stations: readonly Station[])
 
 /** Connects from every station to the server of every other station, by the pod's IP address. */
 export function tryPodsAcrossNodes(scratch: Scratch, stations: readonly Station[]): Promise<readonly Attempt[]> {
-  const pairs = stations.flatMap((from) => stations.filter((to) => to !== from).map((to) => [from, to] as const))
-  return Promise.all(pairs.map(([from, to]) => request(scratch, from, to, podAddress(to))))
+  return Promise.all(pairsOf(stations).map(([from, to]) => request(scratch, from, to, podAddress(to))))
+}
+
+/**
+ * A virtual network passes a batch of TCP segments as one packet, whatever the MTU. So one file fits in a single packet, after 72 bytes of
+ * IPv6 and TCP headers, and the other fills many.
+ */
+const writeLargeFiles = `cd ${dataDirectory}; mtu=$(cat /sys/class/net/eth0/mtu) || mtu=1500
+printf "%$((mtu - 72))s" x > packet; printf %65536s x > stream`
+
+/** Downloads full-size packets from the server of every other station. It leaves out the pairs between which a small request fails. */
+export async function tryLargeResponses(scratch: Scratch, stations: readonly Station[]): Promise<readonly Attempt[]> {
+  const prepare = async ({ node, server }: Station) => {
+    const { exitCode, output } = await runInPod(scratch, server, 'sh', '-ec', writeLargeFiles)
+    if (exitCode !== 0) throw new Error(`cannot write a file in a test pod on node ${node}: ${output.trim()}`)
+  }
+  await Promise.all(stations.map(prepare))
+  const attempts = pairsOf(stations).map(async ([from, to]) => {
+    const small = await request(scratch, from, to, podAddress(to))
+    if (hasFailed(small)) return []
+    const download = ['wget', '-Y', 'off', '-qO', '/dev/null', `http://${small.target}/packet`, `http://${small.target}/stream`]
+    return [{ ...small, error: await retried(scratch, from, download, hasSucceeded) }]
+  })
+  return (await Promise.all(attempts)).flat()
+}
+
+/** Connects from every station to an address outside the test namespace, and sends no data. `to` names the server. */
+export function tryAddress(
+  scratch: Scratch,
+  stations: readonly Station[],
+  to: string,
+  { host, port }: Address,
+): Promise<readonly Attempt[]> {
+  const attempts = stations.map(async (station) => {
+    const error = await retried(scratch, station, ['nc', host, String(port), '-e', 'true'], hasSucceeded)
+    return { from: station.node, to, target: joinHostPort(host, port), error }
+  })
+  return Promise.all(attempts)
 }
 
 /** Connects from every station to its own Service and to the next station's, by cluster IP. The two take different paths in the kernel. */
@@ -70,6 +106,11 @@ export function attemptText({ from, to, target, error }: Attempt): string {
 export function lookupText({ from, target, nameserver = 'no name server', error }: Lookup): string {
   return `from ${from}, lookup of ${target} at ${nameserver}: ${error}`
 }
+
+const pairsOf = (stations: readonly Station[]) =>
+  stations.flatMap((from) => stations.filter((to) => to !== from).map((to) => [from, to] as const))
+
+const hasSucceeded = ({ exitCode }: CommandResult) => exitCode === 0
 
 const podAddress = ({ server }: Station): Address => ({ host: server.status?.podIP ?? '', port: serverPort })
 

@@ -5,7 +5,6 @@
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import {
-  type Attempt,
   attemptText,
   hasFailed,
   type Lookup,
@@ -17,24 +16,12 @@ import {
 } from '../../test-pods/attempts.js'
 import type { Check, Finding } from '../check.js'
 import { isDnsService } from '../checks/network/dns-services.js'
-import { componentSubject, controllerManagerSubjects, machineSubject, networkSubject, type Subject, subjectOf } from '../subject.js'
-import { clipped } from '../text.js'
+import { componentSubject, controllerManagerSubjects, type Subject, subjectOf } from '../subject.js'
 import { visible } from '../visible.js'
+import { networkSubjects, nodesText, observed, podTraffic, serviceTraffic, suspectsOf, unique } from './observations.js'
 import type { Probing } from './probing.js'
 
-const podTraffic: Subject = { kind: 'Probe', namespace: '', name: 'pods' }
-const serviceTraffic: Subject = { kind: 'Probe', namespace: '', name: 'services' }
 const dnsService: Subject = { kind: 'Service', namespace: 'kube-system', name: 'kube-dns' }
-const evidenceMax = 4
-
-/** Returns the objects whose problems would explain why a node's pods have no working network. */
-export const networkSubjects = (node: string): readonly Subject[] => [
-  { kind: 'Node', namespace: '', name: node },
-  machineSubject(node),
-  networkSubject('Traffic', node),
-  networkSubject('NetworkAgent', node),
-  networkSubject('PodNetwork', node),
-]
 
 export const podNetworkProbe: Check<Probing> = {
   id: 'probe-pod-network',
@@ -49,9 +36,7 @@ export const podNetworkProbe: Check<Probing> = {
     const attempts = (await Promise.all([tryPodsOnOneNode(scratch, stations), tryPodsAcrossNodes(scratch, stations)])).flat()
     const failed = attempts.filter(hasFailed)
     if (failed.length === 0) return []
-    const involved = unique(failed.flatMap(({ from, to }) => [from, to]))
-    const common = involved.filter((node) => failed.every(({ from, to }) => from === node || to === node))
-    const suspects = common.length === 1 ? common : involved
+    const suspects = suspectsOf(failed)
     const isLocal = failed.some(({ from, to }) => from === to)
     return [
       {
@@ -160,12 +145,3 @@ function lookupProblem(
     commands: ['kubectl logs -n kube-system -l k8s-app=kube-dns'],
   }
 }
-
-function observed<T extends Attempt>(attempts: readonly T[], textOf: (attempt: T) => string): Pick<Finding, 'evidence' | 'isClusterWide'> {
-  const failed = attempts.filter(hasFailed)
-  const examples = failed.slice(0, evidenceMax).map((each) => clipped(textOf(each)))
-  return { evidence: [`${failed.length} of ${attempts.length} attempts from test pods failed`, ...examples], isClusterWide: true }
-}
-
-const unique = (names: readonly string[]): readonly string[] => [...new Set(names)].sort()
-const nodesText = (nodes: readonly string[]) => `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')}`

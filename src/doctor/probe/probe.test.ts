@@ -4,14 +4,19 @@ import { resources } from '../../client/resources.js'
 import type { CommandResult, Exec } from '../../test-pods/exec.js'
 import { startTestCluster, type TestCluster } from '../../test-pods/testdata/test-cluster.js'
 import { servicePorts } from '../checks/network/service-ports.js'
-import { type ClusterView, viewCluster } from '../cluster-view.js'
+import { type ClusterView, type TextResponse, viewCluster } from '../cluster-view.js'
 import { type Diagnosis, diagnose, examine } from '../diagnose.js'
 import { listenersOf } from '../socket-table.js'
+import { networkSubject } from '../subject.js'
 import { probeCluster, withoutGuesses } from './probe.js'
 
 /** The behavior of a scripted network. By default, everything works. */
 interface Network {
-  drops?(path: { from?: string; to?: string; isService: boolean }): boolean
+  drops?(path: { from?: string; to?: string; isService: boolean; isLarge: boolean }): boolean
+  /** The node whose pods cannot connect to the kubernetes Service. */
+  readonly withoutApi?: string
+  /** The response to a request for the kubelet of node-2. null is a timeout. */
+  readonly kubelet?: TextResponse | null
   readonly isDnsDown?: true
   /** The ports that a test pod can connect to. */
   readonly openPorts?: readonly number[]
@@ -24,20 +29,22 @@ const tableOf = (sockets: readonly string[]) =>
     '\n',
   )
 
-function scriptedExec({ client }: TestCluster, { drops, isDnsDown, openPorts = [], sockets }: Network): Exec {
+function scriptedExec({ client }: TestCluster, { drops, withoutApi, isDnsDown, openPorts = [], sockets }: Network): Exec {
   const printing = (output: string): CommandResult => ({ exitCode: 0, output })
   const timedOut = { exitCode: 143, output: '' }
   return async ({ metadata: { namespace }, spec }, command) => {
     const last = command.at(-1) ?? ''
     const services = (await client.resource(resources.services).list({ namespace })).items
     if (command.includes('wget')) {
-      const { hostname } = new URL(last)
+      const { hostname, pathname } = new URL(last)
       const service = services.find((each) => each.spec?.clusterIP === hostname)
       const isServer = ({ metadata, status }: Pod) => status?.podIP === hostname || metadata.name === service?.metadata.name
       const server = (await client.resource(resources.pods).list({ namespace })).items.find(isServer)
-      const isDropped = drops?.({ from: spec?.nodeName, to: server?.spec?.nodeName, isService: Boolean(service) })
+      const isLarge = pathname !== '/'
+      const isDropped = drops?.({ from: spec?.nodeName, to: server?.spec?.nodeName, isService: Boolean(service), isLarge })
       return isDropped ? timedOut : printing(`${server?.metadata.name}\n`)
     }
+    if (command.includes('nc')) return spec?.nodeName === withoutApi ? timedOut : printing('')
     if (command.includes('nslookup')) {
       const service = services.find(({ metadata }) => last === `${metadata.name}.${namespace}.svc.corp.example`)
       return isDnsDown ? timedOut : printing(`Name: ${last}\nAddress: ${service?.spec?.clusterIP}\n`)
@@ -54,16 +61,23 @@ function scriptedExec({ client }: TestCluster, { drops, isDnsDown, openPorts = [
 }
 
 /** Presents the simulated nodes as real ones. */
-function realView({ client, clock }: TestCluster): ClusterView {
+function realView({ client, clock }: TestCluster, { kubelet }: Network = {}): ClusterView {
   const view = viewCluster(client, { nowMs: clock.now() })
-  const real = (node: Node) => ({ ...node, status: { ...node.status, nodeInfo: { containerRuntimeVersion: 'containerd://2.1.0' } } })
+  const status = { nodeInfo: { containerRuntimeVersion: 'containerd://2.1.0' }, daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } }
+  const real = (node: Node) => ({ ...node, status: { ...node.status, ...status } })
   const list = async (of: typeof resources.nodes) => (of === resources.nodes ? (await view.list(of)).map(real) : view.list(of))
-  return { ...view, list } as ClusterView
+  const fromKubelet = async (path: string) => {
+    const node = path.split('/')[4] ?? ''
+    return node === 'node-2' && kubelet !== undefined ? (kubelet ?? undefined) : summaryOf(node)
+  }
+  return { ...view, list, fromKubelet } as ClusterView
 }
 
-async function probe(cluster: TestCluster, network: Network): Promise<Diagnosis> {
-  const view = realView(cluster)
-  const readOnly = await examine([servicePorts], view)
+const summaryOf = (nodeName: string): TextResponse => ({ status: 200, body: JSON.stringify({ node: { nodeName } }) })
+
+async function probe(cluster: TestCluster, network: Network, checks = [servicePorts]): Promise<Diagnosis> {
+  const view = realView(cluster, network)
+  const readOnly = await examine(checks, view)
   const probed = await cluster.finish(probeCluster({ ...cluster.access, exec: scriptedExec(cluster, network) }, view))
   expect(await cluster.leftovers()).toEqual([])
   return diagnose([withoutGuesses(readOnly, probed), probed])
@@ -76,11 +90,49 @@ test.each<[string, Network, readonly RegExp[]]>([
   ['DNS', { isDnsDown: true }, [/^cluster DNS at 10.96.0.10 does not resolve Service names under svc.corp.example/]],
   ['kube-proxy', { drops: ({ isService }) => isService, isDnsDown: true }, [/^kube-proxy .* on nodes node-1, node-2, node-3$/]],
   ['bridge netfilter', { drops: ({ from, to, isService }) => isService && from === to }, [/bypass netfilter$/]],
-  ['one node', { drops: ({ from, to }) => from !== to && to === 'node-2', isDnsDown: true }, [/traffic to or from node node-2$/]],
+  [
+    'large packets',
+    { drops: ({ from, isLarge }) => isLarge && from === 'node-2' },
+    [/^full-size packets .* on node node-2 are lost.*MTU$/],
+  ],
+  ['the API server', { withoutApi: 'node-3' }, [/^pods on node node-3 cannot reach the API server .* at 10.96.0.1:443$/]],
+  ['a stale address', { kubelet: summaryOf('node-3') }, [/reaches the kubelet of node-3 at the address of Node node-2/]],
+  ['a silent kubelet', { kubelet: null }, [/to the kubelet fail on Node node-2$/]],
 ])('only the lowest failing layer is a cause: %s', async (_, network, causes) => {
   const diagnosis = await probe(await startTestCluster({ nodes: 3 }), network)
   expect(causesOf(diagnosis)).toEqual(causes.map((cause) => expect.stringMatching(cause)))
   expect(diagnosis).toMatchObject({ trafficTried: true, notChecked: [] })
+})
+
+test('a node without any traffic is one cause, and its full-size packets are not checked', async () => {
+  const network: Network = { drops: ({ from, to }) => from !== to && to === 'node-2', withoutApi: 'node-2', isDnsDown: true }
+  const diagnosis = await probe(await startTestCluster({ nodes: 3 }), network)
+  expect(causesOf(diagnosis)).toEqual([expect.stringMatching(/traffic to or from node node-2$/)])
+  expect(diagnosis.notChecked).toEqual([{ check: 'probe-packet-size', why: 'even small requests fail on 2 of the paths between nodes' }])
+})
+
+test('a read-only finding about a node explains its failed paths', async () => {
+  const about = [networkSubject('Traffic', 'node-2'), networkSubject('KubeletPort', 'node-2')]
+  const known = { ...servicePorts, run: async () => [{ cause: 'known', about, evidence: [], remedy: '' }] }
+  const network: Network = { drops: ({ to, isLarge }) => isLarge && to === 'node-2', withoutApi: 'node-2', kubelet: summaryOf('node-1') }
+  const { causes } = await probe(await startTestCluster({ nodes: 3 }), network, [known])
+  expect(causes).toMatchObject([{ cause: 'known', leadsTo: { length: 3 } }])
+})
+
+test.each<[string, TextResponse, RegExp]>([
+  ['a kubelet without statistics', { status: 500, body: 'failed to get node info' }, /^1 of 2 kubelets/],
+  ['a missing permission', { status: 403, body: '{"kind":"Status","code":403,"message":"cannot get nodes/proxy"}' }, /nodes\/proxy/],
+])('%s is not checked, and is no failure', async (_, kubelet, why) => {
+  expect(await probe(await startTestCluster(), { kubelet })).toMatchObject({
+    verdict: 'healthy',
+    notChecked: [{ check: 'probe-kubelets', why: expect.stringMatching(why) }],
+  })
+})
+
+test('kubelets are checked even if test pods cannot run commands', async () => {
+  const cluster = await startTestCluster()
+  const { found } = await cluster.finish(probeCluster(cluster.access, realView(cluster, { kubelet: summaryOf('node-1') })))
+  expect(found).toMatchObject([{ check: 'probe-kubelets' }])
 })
 
 test('a large cluster gets test pods on five nodes, from its first to its last', async () => {
@@ -134,7 +186,7 @@ test('a NetworkPolicy that rejects the test pod is not a wrong port', async () =
   expect(checksOf(await probe(cluster, { sockets: ['00000000:1F90'] }))).not.toContain('probe-target-ports')
   const unreadable = await probe(cluster, { openPorts: [3000] })
   expect(checksOf(unreadable)).not.toContain('probe-target-ports')
-  expect(unreadable.notChecked).toMatchObject([{ check: 'probe-target-ports' }])
+  expect(unreadable.notChecked).toMatchObject([{ check: 'probe-packet-size' }, { check: 'probe-target-ports' }])
 })
 
 test('the socket table shows listeners, and which IPv4 and IPv6 addresses are loopback', () => {

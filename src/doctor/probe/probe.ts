@@ -1,9 +1,10 @@
 /** `quorate doctor --probe`: the only part of the doctor that changes the cluster. It works in a namespace of its own, and removes it. */
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { untilAborted } from '../../base/until-aborted.js'
 import { resources } from '../../client/resources.js'
 import { createScratch, removeScratch, type Scratch, type TestAccess } from '../../test-pods/scratch.js'
 import { policyObstacle, type Station, type Stations, startStations } from '../../test-pods/stations.js'
-import { testNodesOf } from '../../test-pods/test-nodes.js'
+import { type TestNodes, testNodesOf } from '../../test-pods/test-nodes.js'
 import { PodStartError, runInPod } from '../../test-pods/test-pods.js'
 import type { Check, Found } from '../check.js'
 import { servicePorts } from '../checks/network/service-ports.js'
@@ -11,21 +12,46 @@ import type { ClusterView } from '../cluster-view.js'
 import { type Examination, examine, type NotChecked } from '../diagnose.js'
 import { subjectText } from '../subject.js'
 import { clipped } from '../text.js'
-import { dnsProbe, networkSubjects, podNetworkProbe, serviceProbe } from './paths.js'
+import { apiServerProbe } from './api-server.js'
+import { kubeletProbe } from './kubelets.js'
+import { networkSubjects } from './observations.js'
+import { packetSizeProbe } from './packet-size.js'
+import { dnsProbe, podNetworkProbe, serviceProbe } from './paths.js'
 import type { Probing } from './probing.js'
 import { targetPortProbe } from './target-ports.js'
 
-export const probeChecks: readonly Check<Probing>[] = [podNetworkProbe, serviceProbe, dnsProbe, targetPortProbe]
+const podChecks: readonly Check<Probing>[] = [podNetworkProbe, packetSizeProbe, serviceProbe, apiServerProbe, dnsProbe, targetPortProbe]
+export const probeChecks: readonly Check<Probing>[] = [...podChecks, kubeletProbe]
 
 /** Reports any obstacle under `notChecked`. Throws only if it is interrupted, and only after it has removed the namespace. */
 export async function probeCluster(access: TestAccess, cluster: ClusterView): Promise<Examination> {
+  let nodes: TestNodes
+  let kubelets: Examination
+  try {
+    nodes = testNodesOf(await cluster.list(resources.nodes))
+    // Such a cluster has no traffic that could fail, so the verdict stands.
+    if (nodes.runtime !== 'containers') return { ...notTried('no node runs real containers', probeChecks), isIncomplete: false }
+    // This check needs no test pods, which are useless if the API server cannot reach their kubelets.
+    kubelets = await untilAborted(examine([kubeletProbe], { cluster }), access.signal)
+  } catch (error) {
+    access.signal.throwIfAborted()
+    return notTried(messageOf(error), probeChecks)
+  }
+  const pods = await probeWithPods(access, nodes, cluster)
+  return {
+    ...pods,
+    found: [...kubelets.found, ...pods.found],
+    notChecked: [...kubelets.notChecked, ...pods.notChecked],
+    checked: kubelets.checked + pods.checked,
+    isIncomplete: kubelets.isIncomplete || pods.isIncomplete,
+  }
+}
+
+async function probeWithPods(access: TestAccess, nodes: TestNodes, cluster: ClusterView): Promise<Examination> {
+  if (nodes.nodes.length === 0) return notTried('no node is Ready and accepts test pods')
   let scratch: Scratch | undefined
   let examination: Examination
   try {
-    const nodes = testNodesOf(await cluster.list(resources.nodes))
-    // Such a cluster has no traffic that could fail, so the verdict stands.
-    if (nodes.runtime !== 'containers') return { ...notTried('no node runs real containers'), isIncomplete: false }
-    if (nodes.nodes.length === 0) return notTried('no node is Ready and accepts test pods')
     scratch = await createScratch(access, nodes, 'probe')
     examination = await probeIn(scratch, cluster)
   } catch (error) {
@@ -52,7 +78,7 @@ async function probeIn(scratch: Scratch, cluster: ClusterView): Promise<Examinat
   const [first, ...others] = stations
   if (!first) return { ...notTried(messageOf(unusable[0]?.error)), found }
   const notChecked = unusable.map(({ node, error }) => ({ check: podNetworkProbe.id, why: `node ${node}: ${clipped(messageOf(error))}` }))
-  const paths = await examine(probeChecks, { cluster, scratch, stations: [first, ...others] })
+  const paths = await examine(podChecks, { cluster, scratch, stations: [first, ...others] })
   return { ...paths, found: [...found, ...paths.found], notChecked: [...notChecked, ...paths.notChecked], isTrafficTried: true }
 }
 
@@ -79,8 +105,8 @@ function podsDoNotStart(stuck: Stations['failed']): Found {
   }
 }
 
-function notTried(why: string): Examination {
-  const notChecked: readonly NotChecked[] = probeChecks.map(({ id }) => ({ check: id, why: clipped(why) }))
+function notTried(why: string, checks = podChecks): Examination {
+  const notChecked: readonly NotChecked[] = checks.map(({ id }) => ({ check: id, why: clipped(why) }))
   return { found: [], notChecked, checked: 0, isIncomplete: true }
 }
 

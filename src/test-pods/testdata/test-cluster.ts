@@ -1,4 +1,5 @@
 /** A cluster in this process, with a clock that runs only while a test waits for a result. */
+import { setMaxListeners } from 'node:events'
 import { onTestFinished } from 'vitest'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
@@ -22,10 +23,13 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
   await clock.advance(6_000)
   const { client } = cluster
   const exec = () => Promise.reject(new Error('simulated containers run no commands'))
+  const { signal } = new AbortController()
+  // Every attempt between two test pods waits on this signal. The command lifts the limit too.
+  setMaxListeners(0, signal)
   return {
     ...cluster,
     clock,
-    access: { client, clock, exec, random: seededRandom(1), signal: new AbortController().signal },
+    access: { client, clock, exec, random: seededRandom(1), signal },
     async finish(work) {
       const settled = Promise.allSettled([work]).then(() => true)
       while (!(await Promise.race([settled, clock.advance(250).then(() => false)])));
