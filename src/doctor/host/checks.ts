@@ -3,6 +3,7 @@ import { components, sharedParts } from './components.js'
 import { controlPlaneChecks } from './control-plane/checks.js'
 import type { Hosts } from './host.js'
 import { machines } from './machines.js'
+import { nodeDifferences } from './differences/node-differences.js'
 import { certificates } from './pki/certificates.js'
 import { encryption } from './pki/encryption.js'
 import { networkChecks } from './network/checks.js'
@@ -18,4 +19,5 @@ export const hostChecks: readonly Check<Hosts>[] = [
   encryption,
   ...workerChecks,
   ...networkChecks,
+  nodeDifferences,
 ]

@@ -8,9 +8,14 @@ type Table = Readonly<Record<string, unknown>>
 export type TomlSettings = (key: string, table?: string) => readonly unknown[]
 
 export function tomlSettings(text: string): TomlSettings {
-  const whole = tryParse(text)
-  const documents = whole ? [whole] : validStatements(text)
+  const documents = tomlTables(text)
   return (key, table) => documents.flatMap((document) => valuesIn(table === undefined ? document : document[table], key))
+}
+
+/** Returns the whole file as one table, or a table for each valid statement if the file is invalid. */
+export function tomlTables(text: string): readonly Table[] {
+  const whole = tryParse(text)
+  return whole ? [whole] : validStatements(text)
 }
 
 function valuesIn(table: unknown, key: string): readonly unknown[] {
