@@ -8,7 +8,7 @@ import type { Node, PersistentVolumeClaim, Pod, Service } from '../api/types/cor
 import { resources } from '../client/resources.js'
 import { changedAt, msSince, startMs } from './age.js'
 import { customObjects } from './checks/resources/custom-objects.js'
-import { youngFailureOf } from './checks/resources/health.js'
+import { withoutSuperseded, youngFailureOf } from './checks/resources/health.js'
 import type { ClusterView } from './cluster-view.js'
 import { type Subject, subjectOf } from './subject.js'
 import { isActivePod } from './workloads.js'
@@ -54,8 +54,8 @@ export async function youngObjects(cluster: ClusterView): Promise<readonly Young
 
 async function youngCustomObjects(cluster: ClusterView): Promise<readonly YoungObject[]> {
   try {
-    return (await customObjects(cluster)).objects.flatMap((each) => {
-      const state = youngFailureOf(each, cluster.nowMs)
+    return withoutSuperseded((await customObjects(cluster)).objects, cluster.nowMs).flatMap((each) => {
+      const state = youngFailureOf(each, cluster.nowMs)?.sign
       return state === undefined ? [] : [{ ...each.subject, state }]
     })
   } catch {

@@ -33,6 +33,9 @@ const customKinds = [
   { ...certManager, kind: 'ClusterIssuer', resource: 'clusterissuers', namespaced: false },
   { group: 'source.toolkit.fluxcd.io', version: 'v1', namespaced: true, kind: 'GitRepository', resource: 'gitrepositories' },
   { group: 'kustomize.toolkit.fluxcd.io', version: 'v1', namespaced: true, kind: 'Kustomization', resource: 'kustomizations' },
+  { group: 'source.toolkit.fluxcd.io', version: 'v1', namespaced: true, kind: 'HelmRepository', resource: 'helmrepositories' },
+  { group: 'argoproj.io', version: 'v1alpha1', namespaced: true, kind: 'Application', resource: 'applications' },
+  { group: 'keda.sh', version: 'v1alpha1', namespaced: true, kind: 'ScaledObject', resource: 'scaledobjects' },
 ]
 
 /** CRDs without a schema for the custom kinds that cases can use. */

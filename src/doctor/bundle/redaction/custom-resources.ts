@@ -1,9 +1,10 @@
 /** Reduces a custom resource to the fields that the checks read. Its other fields can hold credentials under any name. */
-import { isRecord } from '../../../base/record.js'
 import { isCustomGroup } from '../../checks/resources/custom-objects.js'
 import { type Fields, fieldsOf, itemsOf } from '../../checks/resources/fields.js'
-import { finishFields, holdFields } from '../../checks/resources/health.js'
-import { foreignField, referenceDepthMax, referenceField } from '../../checks/resources/references.js'
+import { holdFields, isUnanswered } from '../../checks/resources/health.js'
+import { inventoryOf } from '../../checks/resources/products.js'
+import { type Link, labelsOf, linksIn } from '../../checks/resources/references.js'
+import { conditionsIn, errorIn, failedState, finishTimeIn, reportsHold } from '../../checks/resources/status.js'
 
 export function isCustomList(path: string): boolean {
   const [, group] = /^\/apis\/([^/]+)\/[^/]+\/[^/]/.exec(path) ?? []
@@ -15,39 +16,46 @@ export function reducedList({ metadata, items }: Fields): Fields {
 }
 
 function reduced({ metadata, spec, status }: Fields): Fields {
-  const [wanted, actual] = [fieldsOf(spec), fieldsOf(status)]
-  const reports = {
-    ...only(actual, ['phase', 'state', 'reason', 'message', 'observedGeneration', ...finishFields]),
-    conditions: itemsOf(actual.conditions).map((each) => only(each, ['type', 'status', 'reason', 'message', 'lastTransitionTime'])),
-    health: only(actual.health, ['status', 'message']),
-    resources: itemsOf(actual.resources).map(asReference),
+  const wanted = fieldsOf(spec)
+  const settings = {
+    ...only(wanted, Object.keys(holdFields)),
+    target: only(wanted.target, ['name']),
+    destination: only(wanted.destination, ['name']),
   }
+  const links = linksIn(spec).reduce<unknown>((kept, link) => withValue(kept, spec, link.path.slice(1), reducedLink(link)), settings)
+  return { metadata, spec: links, ...(isUnanswered(status) ? {} : { status: reducedStatus(fieldsOf(status)) }) }
+}
+
+/** Moves each report to the most common field for it, because the redactor hides the strings in fields that it does not know. */
+function reducedStatus(status: Fields): Fields {
+  const state = failedState(status)
+  const report = state && { status: state.word, message: state.message }
   return {
-    metadata,
-    spec: {
-      ...fieldsOf(referencesIn(spec, 'spec', 1)),
-      ...only(wanted, [...holdFields, 'secretName']),
-      target: only(wanted.target, ['name']),
-    },
-    ...(Object.keys(actual).length > 0 ? { status: reports } : {}),
+    ...only(status, ['observedGeneration']),
+    conditions: conditionsIn(status).map((each) => only(each, ['type', 'status', 'reason', 'message', 'lastTransitionTime'])),
+    [state?.field === 'health' ? 'health' : 'state']: report,
+    phase: reportsHold(status) ? 'Suspended' : undefined,
+    error: errorIn(status) ? { message: errorIn(status) } : undefined,
+    completionTime: finishTimeIn(status),
+    resources: inventoryOf(status),
   }
+}
+
+function reducedLink({ form, field, value }: Link): unknown {
+  if (form === 'name') return value
+  if (form === 'object') return only(value, ['apiGroup', 'apiVersion', 'group', 'kind', 'name', 'namespace'])
+  const labels = Object.fromEntries(labelsOf(field, fieldsOf(value)))
+  return fieldsOf(value).matchLabels ? { matchLabels: labels } : labels
+}
+
+/** Returns a copy of `kept` with the value at the path. `original` shows which steps of the path are lists. */
+function withValue(kept: unknown, original: unknown, [key, ...rest]: readonly string[], value: unknown): unknown {
+  if (key === undefined) return value
+  if (!Array.isArray(original)) return { ...fieldsOf(kept), [key]: withValue(fieldsOf(kept)[key], fieldsOf(original)[key], rest, value) }
+  const items: readonly unknown[] = Array.isArray(kept) ? kept : original.map(() => ({}))
+  return items.with(Number(key), withValue(items[Number(key)], original[Number(key)], rest, value))
 }
 
 function only(value: unknown, keys: readonly string[]): Fields {
   return Object.fromEntries(Object.entries(fieldsOf(value)).filter(([key, item]) => keys.includes(key) && typeof item !== 'object'))
-}
-
-const asReference = (value: Fields): Fields => only(value, ['apiGroup', 'apiVersion', 'group', 'kind', 'name', 'namespace'])
-
-/** Returns the references in a value at their places, or undefined if it has none. */
-function referencesIn(value: unknown, field: string, depth: number): unknown {
-  if (depth > referenceDepthMax || foreignField.test(field)) return undefined
-  if (Array.isArray(value)) {
-    const items = value.map((item) => referencesIn(item, field, depth + 1))
-    return items.some(Boolean) ? items.map((item) => item ?? {}) : undefined
-  }
-  if (!isRecord(value)) return undefined
-  if (value.name && referenceField.test(field)) return asReference(value)
-  const entries = Object.entries(value).map(([key, item]) => [key, referencesIn(item, key, depth + 1)] as const)
-  return entries.some(([, item]) => item) ? Object.fromEntries(entries.filter(([, item]) => item)) : undefined
 }

@@ -1,66 +1,122 @@
-/** Finds the reference of a failing custom resource that leads nowhere, and the object that was probably meant. */
-import { resources } from '../../../client/resources.js'
-import type { Advice } from '../../check.js'
-import type { ClusterView } from '../../cluster-view.js'
+/** Finds the reference or selector of a failing custom resource that leads nowhere, and the object that was probably meant. */
+import type { Advice, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
 import { type Subject, subjectText } from '../../subject.js'
 import { nearestWord } from '../../typos.js'
-import { unlessForbidden } from '../workload/unless-forbidden.js'
-import { type CustomObject, type CustomObjects, qualifiedSubject } from './custom-objects.js'
-import type { Reference } from './references.js'
+import type { Catalog, Entry, Kind } from './catalog.js'
+import { type CustomObject, qualifiedSubject } from './custom-objects.js'
+import { fieldsOf } from './fields.js'
+import { groupIn, type Link, labelsOf, linksIn, type Reference } from './references.js'
 
-export interface BrokenReference extends Advice {
-  readonly target: Subject
+export interface BrokenReference extends Advice, Pick<Finding, 'confidence'> {
+  /** Absent for a selector. */
+  readonly target?: Subject
   readonly why: string
 }
 
+/** A field can name an object of these kinds that the controller is still to create. */
+const outputKind = /^(?:Secret|ConfigMap|Service)$/
+const workloadKind = /^(?:Deployment|StatefulSet|DaemonSet)$/
+const absence = /not found|n[o']t (?:exist|find)|missing|no such/i
+
 /** `message` is the controller's error. */
 export async function brokenReference(
-  cluster: ClusterView,
-  { objects }: CustomObjects,
+  catalog: Catalog,
   from: CustomObject,
   references: readonly Reference[],
   message: string,
 ): Promise<BrokenReference | undefined> {
-  for (const reference of references) {
-    const { path, of, target } = reference
-    const existing = of
-      ? objects.filter((each) => each.of === of).map(({ subject }) => subject)
-      : await coreObjects(cluster, target, message)
-    if (!existing || existing.some((each) => subjectText(each) === subjectText(target))) continue
-    const why = `${path.join('.')} refers to ${subjectText(target)}, which does not exist`
-    const isNear = ({ namespace }: Subject): boolean => namespace === '' || namespace === target.namespace
-    // Add-ons pair a namespaced kind with a cluster-scoped one, such as Issuer and ClusterIssuer.
-    const isTwin = (kind: string): boolean => kind.replace(/^Cluster/, '') === target.kind.replace(/^Cluster/, '')
-    const twin = objects.find(
-      ({ subject, of: its }) => its.group === of?.group && isTwin(its.kind) && subject.name === target.name && isNear(subject),
-    )
-    if (twin) return { target, why: `${why}, but ${subjectText(twin.subject)} does`, ...correction(from, reference, 'kind', twin.of.kind) }
-    const names = existing.filter(isNear).map(({ name }) => name)
-    const meant = nearestWord(target.name, names)
-    if (meant) return { target, why: `${why}, but ${meant} does`, ...correction(from, reference, 'name', meant) }
-    return { target, why, remedy: `Correct the reference, or create the ${target.kind}.` }
+  const selectors = linksIn(from.object.spec).filter(({ form }) => form === 'selector')
+  const found = await Promise.all([
+    ...references.map((reference) => missingTarget(catalog, from, reference, message)),
+    ...selectors.map((selector) => emptySelection(catalog, from, selector, message)),
+  ])
+  return found.find((each) => each && !each.confidence) ?? found.find(Boolean)
+}
+
+async function missingTarget(
+  catalog: Catalog,
+  from: CustomObject,
+  reference: Reference,
+  message: string,
+): Promise<BrokenReference | undefined> {
+  const { path, form, of, target } = reference
+  // A kind that seems misspelled may be one that the user cannot list.
+  if (!of && catalog.custom.gaps.length > 0) return undefined
+  const entries = of && (await catalog.entriesOf(of))
+  if (of && (!entries || entries.has(subjectText(target)) || (of.namespaced && !target.namespace))) return undefined
+  const existing = [...(entries?.values() ?? [])].map(({ subject }) => subject)
+  const isNamed = message.split(/\.?(?:[^\w.-]+|$)/).includes(target.name)
+  const isReported = isNamed && absence.test(message)
+  // A user with a role in one namespace does not see the objects in another.
+  const isInSight = [from.subject.namespace, ''].includes(target.namespace) || existing.some((each) => each.namespace === target.namespace)
+  if (!isReported && (outputKind.test(target.kind) || !isInSight)) return undefined
+  const why = `${path.join('.')} refers to ${subjectText(target)}, which does not exist`
+  const twin = form === 'object' ? await twinOf(catalog, from, reference) : undefined
+  if (twin) return { target, why: `${why}, but ${subjectText(twin)} does`, ...correction(from, [...path, 'kind'], twin.kind) }
+  if (!of) return undefined
+  const neighbors = existing.filter(({ namespace }) => namespace === target.namespace).map(({ name }) => name)
+  const meant = nearestWord(target.name, neighbors)
+  // A string such as clusterName can also name something outside the cluster.
+  const isCertain = form === 'object' || isNamed
+  if (meant) {
+    const advice = correction(from, form === 'object' ? [...path, 'name'] : path, meant)
+    return { target, why: `${why}, but ${meant} does`, ...advice, ...(isCertain ? {} : { confidence: 'likely' }) }
+  }
+  if (!isCertain) return undefined
+  const remedy = `Correct ${path.join('.')}, or create the ${target.kind}.`
+  const [elsewhere, ...others] = existing.filter(({ name }) => name === target.name)
+  if (!elsewhere || others.length > 0) return { target, why, remedy }
+  const advice = fieldsOf(reference.value).namespace ? correction(from, [...path, 'namespace'], elsewhere.namespace) : { remedy }
+  return { target, why: `${why}, but ${subjectText(elsewhere)} does`, ...advice }
+}
+
+/** Returns the object of the same name whose kind is easy to confuse with the one in the reference, as ClusterIssuer is with Issuer. */
+async function twinOf(catalog: Catalog, from: CustomObject, { of, target, value }: Reference): Promise<Subject | undefined> {
+  const group = of?.group ?? groupIn(fieldsOf(value))
+  const lastWord = (kind: string): string => kind.slice(kind.search(/[A-Z][a-z]*$/))
+  const isAlike = ({ kind }: Kind): boolean =>
+    of
+      ? lastWord(kind) === lastWord(target.kind) || (workloadKind.test(kind) && workloadKind.test(target.kind))
+      : nearestWord(target.kind, [kind]) !== undefined
+  for (const kind of catalog.kinds.filter((each) => each.kind !== target.kind && each.group === (group ?? each.group) && isAlike(each))) {
+    const twin = { kind: kind.kind, namespace: kind.namespaced ? target.namespace || from.subject.namespace : '', name: target.name }
+    if (subjectText(twin) !== subjectText(from.subject) && (await catalog.entriesOf(kind))?.has(subjectText(twin))) return twin
   }
   return undefined
 }
 
-/** A field can also name a Secret that the controller is to create, so only one that the error mentions counts. */
-async function coreObjects(
-  cluster: ClusterView,
-  { kind, namespace, name }: Subject,
-  message: string,
-): Promise<readonly Subject[] | undefined> {
-  const of = kind === 'Secret' ? resources.secrets : kind === 'ConfigMap' ? resources.configMaps : undefined
-  if (!of || !namespace || !message.split(/[^\w.-]+/).includes(name) || !/not found|does not exist/i.test(message)) return undefined
-  const keys = await unlessForbidden(cluster.names(of))
-  const prefix = `${namespace}/`
-  return keys && [...keys].filter((key) => key.startsWith(prefix)).map((key) => ({ kind, namespace, name: key.slice(prefix.length) }))
+/** A selector that matches nothing is often harmless, so it counts only if the error is about matching. */
+async function emptySelection(catalog: Catalog, from: CustomObject, link: Link, message: string): Promise<BrokenReference | undefined> {
+  const { path, field, value } = link
+  if (!/selector|match|label|\bno\b.{1,80}\bfound/i.test(message)) return undefined
+  const candidates = await selectable(catalog, from, field)
+  const wanted = labelsOf(field, fieldsOf(value))
+  const differences = candidates?.map(({ object: { metadata } }) =>
+    wanted.flatMap(([key, text]) => (metadata.labels?.[key] === text ? [] : [{ key, text, actual: metadata.labels?.[key] ?? '' }])),
+  )
+  if (!differences || differences.some(({ length }) => length === 0)) return undefined
+  const why = `${path.join('.')} (${wanted.map((label) => label.join('=')).join(',')}) matches no object`
+  const [typo] = differences.find(([first, ...others]) => first && others.length === 0 && nearestWord(first.text, [first.actual])) ?? []
+  if (!typo) return { why, remedy: 'Correct the selector, or add its labels to the object that it should select.', confidence: 'likely' }
+  const labels = fieldsOf(value).matchLabels ? [...path, 'matchLabels'] : path
+  return { why: `${why}, but ${typo.key}=${typo.actual} does`, ...correction(from, [...labels, typo.key], typo.actual) }
 }
 
-function correction(from: CustomObject, { path }: Reference, field: 'kind' | 'name', value: string): Advice {
-  const pointer = [...path, field].map((key) => `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')
+/** Returns the objects of the kind in the field's name, or else those that selectors usually mean. Returns undefined if some are hidden. */
+async function selectable(catalog: Catalog, from: CustomObject, field: string): Promise<readonly Entry[] | undefined> {
+  const named = catalog.kinds.filter(({ kind }) => `${kind}selector`.toLowerCase() === field.toLowerCase())
+  const usual = catalog.kinds.filter(({ group, kind }) => group === '' && (kind === 'Pod' || kind === 'Service'))
+  const lists = await Promise.all((named.length > 0 ? named : usual).map((kind) => catalog.entriesOf(kind)))
+  if (lists.includes(undefined)) return undefined
+  const custom = named.length > 0 ? [] : catalog.custom.objects
+  return [...lists.flatMap((entries) => [...(entries?.values() ?? [])]), ...custom].filter(({ object }) => object !== from.object)
+}
+
+function correction(from: CustomObject, path: readonly string[], value: string): Advice {
+  const pointer = path.map((key) => `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')
   return {
-    remedy: `Set the ${field} in the reference to ${value}.`,
+    remedy: `Set ${path.join('.')} to ${value}.`,
     commands: [jsonPatch(qualifiedSubject(from), { op: 'add', path: pointer, value })],
   }
 }

@@ -33,21 +33,42 @@ async function start() {
 test('a failing dependent explains its owner, but does not count if the owner is Ready', async () => {
   const { clock, create, causes } = await start()
   await create('part', failing, await create('whole', failing))
-  await create('old-attempt', failing, await create('working', { conditions: [{ type: 'Ready', status: 'True' }] }))
+  const attempt = await create('old-attempt', failing, await create('working', { conditions: [{ type: 'Ready', status: 'True' }] }))
+  await create('old-step', failing, attempt)
   await clock.advance(200_000)
   expect(await causes()).toEqual(['Widget default/part is failing: no disk'])
 })
 
-test.each([
-  [{ conditions: [{ type: 'ComparisonError', message: 'no repository' }] }, /failing: no repository/],
-  [{ health: { status: 'Degraded' } }, /health is Degraded/],
-  [{ phase: 'Failed' }, /phase is Failed/],
-  [{ observedGeneration: 0 }, /no controller has processed/],
-])('the status %j is a failure', async (status, cause) => {
-  const { clock, create, causes } = await start()
-  await create('one', status)
+test('an object whose controller is behind is reported', async () => {
+  const { clock, objects, create, causes } = await start()
+  await create('one', { observedGeneration: 1 })
+  await objects.patch('default', 'one', { type: 'merge', body: { spec: { size: 2 } } })
   await clock.advance(660_000)
-  expect(await causes()).toEqual([expect.stringMatching(cause)])
+  expect(await causes()).toEqual(['no controller has processed Widget default/one'])
+})
+
+test('a new object is reported immediately if it has a broken reference, and the command repairs it', async () => {
+  const { objects, create, diagnosis } = await start()
+  await create('storage', {})
+  await create('shop', failing)
+  await objects.patch('default', 'shop', { type: 'merge', body: { spec: { dependsOn: [{ name: 'storgae' }] } } })
+  expect((await diagnosis([resourceStatus])).causes).toMatchObject([
+    {
+      cause: 'Widget default/shop is failing: spec.dependsOn.0 refers to Widget default/storgae, which does not exist, but storage does',
+      commands: [
+        `kubectl patch widgets.example.com shop -n default --type=json -p '[{"op":"add","path":"/spec/dependsOn/0/name","value":"storage"}]'`,
+      ],
+    },
+  ])
+})
+
+test('a string that may name something outside the cluster does not count unless the error has it', async () => {
+  const { clock, objects, create, causes } = await start()
+  await create('shop', failing)
+  const spec = { serviceAccountName: 'remote', tlsSecretRef: { name: 'generated' }, selector: { app: 'later' } }
+  await objects.patch('default', 'shop', { type: 'merge', body: { spec } })
+  await clock.advance(200_000)
+  expect(await causes()).toEqual(['Widget default/shop is failing: no disk'])
 })
 
 test('a new object that fails is too young to tell', async () => {

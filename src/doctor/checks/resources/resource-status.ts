@@ -1,4 +1,3 @@
-import type { KubeObject } from '../../../api/object.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -8,23 +7,21 @@ import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
 import { grouped } from '../../workloads.js'
-import { stoppedOwner } from '../control-plane/finalizer-owner.js'
 import { type BrokenReference, brokenReference } from './broken-reference.js'
-import { type CustomObject, type CustomObjects, customObjects, qualifiedName, qualifiedSubject } from './custom-objects.js'
-import { fieldsOf, itemsOf, textOf } from './fields.js'
-import { isReportedReady, type Problem, problemOf } from './health.js'
-import { createdSecret, type Reference, referencesOf } from './references.js'
+import { Catalog, type Entry } from './catalog.js'
+import { stoppedController } from './controller.js'
+import { type CustomObject, customObjects, qualifiedName, qualifiedSubject } from './custom-objects.js'
+import { type Problem, problemOf, withoutSuperseded, youngFailureOf } from './health.js'
+import { describedBy, inventoryOf, missingProducts, productFindings } from './products.js'
+import { type Reference, referencesOf } from './references.js'
+import type { Failure } from './status.js'
 
 interface Failing extends CustomObject {
-  readonly problem: Problem
+  readonly failure: Failure
   readonly references: readonly Reference[]
   readonly broken: BrokenReference | undefined
-}
-
-/** An object that another one owns. */
-interface Dependent {
-  readonly subject: Subject
-  readonly object: KubeObject
+  /** The missing objects that its failure explains. */
+  readonly withheld: readonly Subject[]
 }
 
 /** Reads the status of every custom resource, and follows its references and dependents to the object where the trouble starts. */
@@ -39,23 +36,29 @@ export const resourceStatus: Check = {
   },
   async run(cluster) {
     const all = await customObjects(cluster)
-    const ready = new Set(all.objects.filter(isReportedReady).map(({ object }) => object.metadata.uid))
-    const problems = all.objects.flatMap((each) => {
-      const problem = problemOf(each, cluster.nowMs)
-      // An owner that works has replaced its failed attempt, as a Certificate replaces a CertificateRequest.
-      return problem && !ownersOf(each).some((uid) => ready.has(uid)) ? [{ ...each, problem }] : []
-    })
-    const failing = await Promise.all(
-      problems.filter(({ problem }) => problem.state === 'failing').map((each) => traced(cluster, all, each)),
-    )
-    const dependents = failing.length > 0 ? [...failing, ...(await workloads(cluster))] : []
+    const catalog = new Catalog(cluster, all)
+    const current = withoutSuperseded(all.objects, cluster.nowMs)
+    const failing = (await Promise.all(current.map((each) => traced(catalog, each)))).flat()
+    const dependents =
+      failing.length > 0 ? [...failing, ...(await workloads(cluster))].filter(({ object }) => object.metadata.ownerReferences) : []
+    const explained = new Set(failing.flatMap(({ withheld }) => withheld.map(subjectText)))
+    const unexplained = async (creator: CustomObject): Promise<readonly Finding[]> => {
+      const missing = (await missingProducts(catalog, creator)).filter((product) => !explained.has(subjectText(product)))
+      return productFindings(catalog, creator, missing)
+    }
     const waiting = grouped(
-      problems.filter(({ problem }) => problem.state !== 'failing'),
+      current.flatMap((each) => {
+        const problem = problemOf(each, cluster.nowMs)
+        return problem && problem.state !== 'failing' ? [{ ...each, problem }] : []
+      }),
       ({ of, subject, problem }) => `${qualifiedName(of)} ${subject.namespace} ${problem.state}`,
     )
+    const waits = (await Promise.all(waiting.map((group) => controllerFindings(catalog, group)))).flat()
+    for (const { about } of waits) for (const subject of about) explained.add(subjectText(subject))
     const findings = [
       ...failing.map((each) => failureFinding(each, failing, dependents)),
-      ...(await Promise.all(waiting.map((group) => controllerFindings(cluster, group)))).flat(),
+      ...waits,
+      ...(await Promise.all(all.objects.map(unexplained))).flat(),
     ]
     const gap = all.gaps.find(({ isFailure }) => isFailure) ?? all.gaps[0]
     if (!gap) return findings
@@ -63,15 +66,24 @@ export const resourceStatus: Check = {
   },
 }
 
-const ownersOf = ({ object }: Dependent): readonly string[] => (object.metadata.ownerReferences ?? []).map(({ uid }) => uid)
-const owns = (owner: Dependent, dependent: Dependent): boolean => ownersOf(dependent).includes(owner.object.metadata.uid ?? '')
+const owns = ({ object: { metadata } }: Entry, { object }: Entry): boolean =>
+  object.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) ?? false
 
-async function traced(cluster: ClusterView, all: CustomObjects, from: CustomObject & { readonly problem: Problem }): Promise<Failing> {
-  const references = referencesOf(from, all.kinds)
-  return { ...from, references, broken: await brokenReference(cluster, all, from, references, from.problem.message) }
+/** Returns the object if it fails. More time does not repair a reference, so a young object counts if it certainly has a broken one. */
+async function traced(catalog: Catalog, from: CustomObject): Promise<readonly Failing[]> {
+  const { nowMs } = catalog.cluster
+  const problem = problemOf(from, nowMs)
+  const failure = problem?.state === 'failing' ? problem : youngFailureOf(from, nowMs)
+  if (!failure) return []
+  const references = referencesOf(from, catalog.kinds)
+  const broken = await brokenReference(catalog, from, references, failure.message)
+  if (!problem && (!broken || broken.confidence)) return []
+  // A failed health check is the effect of a missing part, not its cause.
+  const missing = /health/i.test(failure.sign) ? [] : await missingProducts(catalog, from)
+  return [{ ...from, failure, references, broken, withheld: missing }]
 }
 
-async function workloads(cluster: ClusterView): Promise<readonly Dependent[]> {
+async function workloads(cluster: ClusterView): Promise<readonly Entry[]> {
   const lists = {
     Deployment: visible(cluster, resources.deployments),
     StatefulSet: visible(cluster, resources.statefulSets),
@@ -83,31 +95,27 @@ async function workloads(cluster: ClusterView): Promise<readonly Dependent[]> {
   return (await Promise.all(dependents)).flat()
 }
 
-function failureFinding(failing: Failing, others: readonly Failing[], dependents: readonly Dependent[]): Finding {
-  const { subject, object, problem, references, broken } = failing
-  const reported = clipped(problem.message ? `${problem.sign}: ${problem.message}` : problem.sign)
-  const secret = createdSecret(failing)
-  // An error that names the Secret is about an input.
-  const about = secret && !problem.message.includes(`"${secret.name}" not found`) ? [subject, secret] : [subject]
+function failureFinding(failing: Failing, others: readonly Failing[], dependents: readonly Entry[]): Finding {
+  const { subject, object, failure, references, broken, withheld } = failing
+  const evidence = [clipped(failure.message ? `${failure.sign}: ${failure.message}` : failure.sign)]
+  // A Secret that exists can be outdated or incomplete.
+  const outputs = [...describedBy(failing).map(({ group: _, ...output }) => output), ...withheld]
+  const about = [subject, ...new Map(outputs.map((output) => [subjectText(output), output])).values()]
   if (broken) {
     const { target, why, ...advice } = broken
     // A controller copies references from an owner to its dependents, so the owner is the place to fix them.
-    const sources = others.filter((other) => owns(other, failing) && other.broken?.target.name === target.name)
-    const because = [target, ...sources.map((source) => source.subject)]
-    return { cause: `${subjectText(subject)} is failing: ${why}`, about, because, evidence: [reported], ...advice }
+    const sources = others.filter((other) => owns(other, failing) && other.broken && other.broken.target?.name === target?.name)
+    const because = [...(target ? [target] : []), ...sources.map((source) => source.subject)]
+    return { cause: `${subjectText(subject)} is failing: ${why}`, about, because, evidence, ...advice }
   }
-  // Argo CD lists the objects of an application instead of owning them.
-  const listed = itemsOf(fieldsOf(object.status).resources).map(({ kind, namespace, name }) => ({
-    kind: textOf(kind),
-    namespace: textOf(namespace),
-    name: textOf(name),
-  }))
   const owned = dependents.filter((each) => owns(failing, each)).map((each) => each.subject)
+  // The parts that exist may fail for lack of the others.
+  const parts = withheld.length > 0 ? [] : inventoryOf(object.status)
   return {
-    cause: `${subjectText(subject)} is failing: ${clipped(problem.message) || problem.sign}`,
+    cause: `${subjectText(subject)} is failing: ${clipped(failure.message) || failure.sign}`,
     about,
-    because: [...references.map(({ target }) => target), ...owned, ...listed],
-    evidence: [reported],
+    because: [...references.map(({ target }) => target), ...owned, ...parts],
+    evidence,
     remedy: 'Fix the error that its controller reports. Its events may have details.',
     commands: [kubectlOn('describe', qualifiedSubject(failing))],
   }
@@ -115,13 +123,14 @@ function failureFinding(failing: Failing, others: readonly Failing[], dependents
 
 /** Many kinds never get a status, so a missing one counts only together with a controller that is down. */
 async function controllerFindings(
-  cluster: ClusterView,
+  catalog: Catalog,
   [first, ...others]: readonly [CustomObject & { readonly problem: Problem }, ...CustomObject[]],
 ): Promise<readonly Finding[]> {
-  const controller = await stoppedOwner(cluster, [first.of.group])
+  const controller = await stoppedController(catalog.cluster, first.of)
   if (!controller && first.problem.state === 'unanswered') return []
   const waits = `no controller has processed ${subjectText(first.subject)}${others.length > 0 ? ` and ${others.length} more` : ''}`
-  const finding = { about: [first, ...others].map(({ subject }) => subject), evidence: [first.problem.sign], confidence: 'likely' as const }
+  const about = await Promise.all([first, ...others].map(async (each) => [each.subject, ...(await missingProducts(catalog, each))]))
+  const finding = { about: about.flat(), evidence: [first.problem.sign], confidence: 'likely' as const }
   if (!controller)
     return [{ ...finding, cause: waits, remedy: `Check that the controller for ${first.of.group} is running, and read its log.` }]
   const { subject, state, commands } = controller

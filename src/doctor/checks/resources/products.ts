@@ -1,0 +1,103 @@
+/** Finds the objects that a custom resource is meant to create, and explains why one is missing. */
+import type { Advice, Finding } from '../../check.js'
+import { jsonPatch, kubectlOn } from '../../kubectl.js'
+import { type Subject, subjectText } from '../../subject.js'
+import { clipped } from '../../text.js'
+import type { Catalog } from './catalog.js'
+import { stoppedController } from './controller.js'
+import { type CustomObject, qualifiedSubject } from './custom-objects.js'
+import { fieldsOf, itemsOf, textOf } from './fields.js'
+import { holdFields, isOnHold, isUnanswered } from './health.js'
+import { kindNamed } from './references.js'
+import { failureIn } from './status.js'
+
+export interface Product extends Subject {
+  readonly group: string
+}
+
+/** Returns the objects that the status lists as applied, in the form of Argo CD or in that of Flux and kstatus. */
+export function inventoryOf(status: unknown): readonly Product[] {
+  const { resources, inventory } = fieldsOf(status)
+  // A hook is deleted after it has run.
+  const listed = itemsOf(resources)
+    .filter(({ hook, requiresPruning }) => !hook && !requiresPruning)
+    .map(({ namespace, name, group, kind }) => [namespace, name, group, kind].map(textOf))
+  const encoded = itemsOf(fieldsOf(inventory).entries).map(({ id }) =>
+    textOf(id)
+      .replaceAll(/(?<=[^_])__(?=[^_]+_[^_]*_)/g, ':')
+      .split('_'),
+  )
+  return [...listed, ...encoded].flatMap(([namespace = '', name, group = '', kind]) =>
+    name && kind ? [{ group, kind, namespace, name }] : [],
+  )
+}
+
+/** Returns the objects that the spec describes, such as the Secret of a Certificate, an ExternalSecret or a database. */
+export function describedBy({ of, subject, object }: CustomObject): readonly Product[] {
+  const spec = fieldsOf(object.spec)
+  const core = (kind: string, name: unknown, namespace?: unknown): readonly Product[] =>
+    textOf(name) ? [{ group: '', kind, namespace: textOf(namespace) || subject.namespace, name: textOf(name) }] : []
+  const [, wrapped] = /^(?!Push).+(Secret|ConfigMap|ServiceAccount)$/.exec(of.kind) ?? []
+  const connection = fieldsOf(spec.writeConnectionSecretToRef)
+  return [
+    ...(wrapped ? core(wrapped, fieldsOf(spec.target).name ?? fieldsOf(spec.destination).name ?? subject.name) : []),
+    // For most other kinds, this field names an input.
+    ...(of.kind.endsWith('Certificate') ? core('Secret', spec.secretName) : []),
+    ...core('Secret', connection.name, connection.namespace),
+  ]
+}
+
+/** Returns the objects that the custom resource should have created, as far as the user can see that they do not exist. */
+export async function missingProducts(catalog: Catalog, creator: CustomObject): Promise<readonly Subject[]> {
+  if (creator.object.metadata.deletionTimestamp) return []
+  const missing: Subject[] = []
+  for (const { group, ...product } of [...describedBy(creator), ...inventoryOf(creator.object.status)]) {
+    const of = kindNamed(product.kind, group, creator.of, catalog.kinds)
+    if (of && (await catalog.entriesOf(of))?.has(subjectText(product)) === false) missing.push(product)
+  }
+  return missing
+}
+
+/** Returns a finding for each missing object. It is reported only in place of another finding's advice to create that object. */
+export async function productFindings(catalog: Catalog, creator: CustomObject, missing: readonly Subject[]): Promise<readonly Finding[]> {
+  if (missing.length === 0) return []
+  const { why, because, remedy, commands } = await delayOf(catalog, creator)
+  return missing.map((product) => ({
+    cause: `${subjectText(product)} does not exist: ${subjectText(creator.subject)} should create it, but ${why}`,
+    about: [product],
+    because,
+    evidence: [],
+    remedy: `Do not create the ${product.kind} by hand. ${remedy}`,
+    commands,
+    isLatent: true,
+  }))
+}
+
+interface Delay extends Advice {
+  readonly why: string
+  readonly because: readonly Subject[]
+}
+
+async function delayOf({ cluster }: Catalog, creator: CustomObject): Promise<Delay> {
+  const { of, object } = creator
+  const describe = [kubectlOn('describe', qualifiedSubject(creator))]
+  if (isOnHold(creator)) {
+    const field = Object.keys(holdFields).find((each) => each !== 'running' && fieldsOf(object.spec)[each] === true)
+    const commands = field ? [jsonPatch(qualifiedSubject(creator), { op: 'add', path: `/spec/${field}`, value: false })] : describe
+    return { why: 'is suspended', because: [], remedy: `Resume the ${of.kind}, which also applies its other pending changes.`, commands }
+  }
+  const controller = await stoppedController(cluster, of)
+  if (controller) {
+    const { subject, state, commands } = controller
+    const why = `${subjectText(subject)}, which seems to be its controller, ${state}`
+    return { why, because: [subject], remedy: 'Start that controller.', commands }
+  }
+  const failure = failureIn(fieldsOf(object.status), cluster.nowMs)
+  const state = isUnanswered(object.status) ? 'no controller has processed it yet' : 'has not done so'
+  return {
+    why: failure ? `is not ready: ${clipped(failure.message) || failure.sign}` : state,
+    because: [],
+    remedy: `If the ${of.kind} is new, wait for its controller. Otherwise, read its status and events, and have it reconciled again.`,
+    commands: describe,
+  }
+}
