@@ -45,10 +45,16 @@ export interface Finding {
   readonly commands?: readonly string[] | undefined
   /** The commands that make Kubernetes try again at once after the fix, instead of waiting for its back-off (retries.ts). */
   readonly retry?: readonly string[]
+  /** The changes that came shortly before the failure, most likely cause first (context/context.ts). */
+  readonly changes?: readonly string[]
+  /** The commands that undo the first of those changes. */
+  readonly rollback?: readonly string[]
   /** Set to "likely" if the evidence could have another explanation. Defaults to "certain". */
   readonly confidence?: 'certain' | 'likely'
   /** Marks a finding that is reported only if it explains another one, such as a Service without pods that a client fails to reach. */
   readonly isLatent?: true
+  /** Marks a bare symptom, which is reported only if no other finding mentions one of its objects. */
+  readonly isFallback?: true
   /** Marks a failure that takes several causes at once, such as a lost quorum. It is reported as one finding that names them all. */
   readonly isJoint?: true
   /** Marks a failure that affects every namespace, so that `--namespace` does not hide it. */

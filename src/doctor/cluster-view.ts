@@ -16,7 +16,12 @@ export const kubeletTimeoutMs = 3_000
 
 export interface ClusterView {
   readonly nowMs: number
-  /** Lists a kind in the selected namespace, or in all. Returns an empty list if the kind is not served. Throws StatusError Forbidden. */
+  /** The namespace that the report is about, if it is limited to one. */
+  readonly namespace?: string | undefined
+  /**
+   * Lists a kind in all namespaces, or in the selected one if the user may read no more. Returns an empty list if the kind is not served.
+   * Throws StatusError Forbidden.
+   */
   list<T extends KubeObject>(of: TypedResource<T>): Promise<readonly T[]>
   /** Returns the "namespace/name" of each object, without reading its contents. */
   names(of: TypedResource<KubeObject>): Promise<ReadonlySet<string>>
@@ -35,7 +40,7 @@ export interface ClusterView {
   /** Sends a GET request to a path such as /readyz?verbose. */
   text(path: string): Promise<TextResponse>
   /** Sends a GET that the API server forwards, as to a kubelet. Returns undefined if no response arrives in time. */
-  fromKubelet(path: string): Promise<TextResponse | undefined>
+  forwarded(path: string): Promise<TextResponse | undefined>
   readonly local?: LocalAccess | undefined
 }
 
@@ -57,7 +62,6 @@ export interface LocalAccess {
 
 export interface ClusterViewOptions {
   readonly nowMs: number
-  /** Defaults to all namespaces. */
   readonly namespace?: string
   readonly local?: LocalAccess
   readonly readsSecrets?: boolean
@@ -65,14 +69,13 @@ export interface ClusterViewOptions {
 
 export function viewCluster(client: Client, { nowMs, namespace, local, readsSecrets }: ClusterViewOptions): ClusterView {
   const lists = new Map<string, Promise<readonly KubeObject[]>>()
-  const scope = namespace === undefined ? {} : { namespace }
   const once = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean): Promise<readonly T[]> => {
     const name = `${of.group}/${of.resource}/${metadataOnly}`
-    const known = lists.get(name) ?? listIfServed(client, of, { metadataOnly, ...(builtinResource(of)?.namespaced ? scope : {}) })
+    const known = lists.get(name) ?? listWidely(client, of, metadataOnly, namespace)
     lists.set(name, known)
     return known as Promise<readonly T[]>
   }
-  const forwarded = new Map<string, Promise<TextResponse | undefined>>()
+  const responses = new Map<string, Promise<TextResponse | undefined>>()
   const logs = new Map<string, Promise<readonly string[]>>()
   const secrets = new Map<string, ReturnType<SecretData>>()
   const secretData: SecretData = (inNamespace, name) => {
@@ -84,6 +87,7 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
   let events: Promise<ReadonlyMap<string, readonly Event[]>> | undefined
   return {
     nowMs,
+    namespace,
     local,
     list: (of) => once(of, false),
     names: async (of) => new Set((await once(of, true)).map(keyOf)),
@@ -117,9 +121,9 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
       const { status, body } = await client.raw({ method: 'GET', path })
       return { status, body: new TextDecoder().decode(body) }
     },
-    fromKubelet: (path) => {
-      const known = forwarded.get(path) ?? askKubelet(client, path)
-      forwarded.set(path, known)
+    forwarded: (path) => {
+      const known = responses.get(path) ?? readForwarded(client, path)
+      responses.set(path, known)
       return known
     },
   }
@@ -135,13 +139,29 @@ async function readLog(client: Client, path: string): Promise<readonly string[]>
   return answer?.status === 200 ? linesOf(answer.body).map(asKlogText) : []
 }
 
-async function askKubelet(client: Client, path: string): Promise<TextResponse | undefined> {
+async function readForwarded(client: Client, path: string): Promise<TextResponse | undefined> {
   try {
     const { status, body } = await client.raw({ method: 'GET', path, timeoutMs: kubeletTimeoutMs })
     return { status, body: new TextDecoder().decode(body) }
   } catch (error) {
     if (error instanceof ConnectionError) return undefined
     throw error
+  }
+}
+
+/** A bundle of an earlier release has only the lists of the selected namespace, and responds to the others with 501. */
+async function listWidely<T extends KubeObject>(
+  client: Client,
+  of: TypedResource<T> & { readonly namespaced?: boolean },
+  metadataOnly: boolean,
+  namespace: string | undefined,
+): Promise<readonly T[]> {
+  try {
+    return await listIfServed(client, of, { metadataOnly })
+  } catch (error) {
+    const isOutOfReach = error instanceof StatusError && (error.code === 403 || error.code === 501)
+    if (!isOutOfReach || namespace === undefined || !(builtinResource(of) ?? of).namespaced) throw error
+    return listIfServed(client, of, { metadataOnly, namespace })
   }
 }
 

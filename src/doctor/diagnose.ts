@@ -34,11 +34,13 @@ export interface Cause extends Finding {
   /** The ID of the check that reported the finding. */
   readonly check: string
   readonly area: Area
-  /** The next step without its commands. `remedy` has both in one line. */
+  /** The next step without its commands. `remedy` has both in one line, with the first change and its rollback. */
   readonly advice: string
   readonly commands: readonly string[]
   /** The commands that end the back-offs of this finding and its effects after the fix. */
   readonly retry: readonly string[]
+  readonly changes: readonly string[]
+  readonly rollback: readonly string[]
   /** The `cause` text of every finding that follows from this one, in causal order. */
   readonly leadsTo: readonly string[]
 }
@@ -100,10 +102,9 @@ function whyNot({ message, reason, status }: StatusError): string {
 
 /** Reduces the findings to their root causes. */
 export function diagnose(examinations: readonly Examination[], namespace?: string, target: KubectlTarget = {}): Diagnosis {
-  const found = examinations.flatMap((each) => each.found)
+  const found = withoutNeedlessFallbacks(examinations.flatMap((each) => each.found))
   const causes = causesOf(found, namespace, target)
-  const reported = found.filter(({ isLatent }) => !isLatent)
-  const covered = new Set(reported.flatMap(({ about, because = [] }) => [...about, ...because]).map(subjectText))
+  const covered = mentionedIn(found)
   return {
     verdict: verdictOf(causes, examinations),
     causes,
@@ -114,6 +115,16 @@ export function diagnose(examinations: readonly Examination[], namespace?: strin
     checked: examinations.reduce((sum, { checked }) => sum + checked, 0),
     trafficTried: examinations.some(({ isTrafficTried }) => isTrafficTried),
   }
+}
+
+function mentionedIn(found: readonly Found[]): ReadonlySet<string> {
+  const reported = found.filter(({ isLatent }) => !isLatent)
+  return new Set(reported.flatMap(({ about, because = [] }) => [...about, ...because]).map(subjectText))
+}
+
+function withoutNeedlessFallbacks(found: readonly Found[]): readonly Found[] {
+  const covered = mentionedIn(found.filter(({ isFallback }) => !isFallback))
+  return found.filter(({ isFallback, about }) => !isFallback || !about.some((subject) => covered.has(subjectText(subject))))
 }
 
 function verdictOf(causes: readonly Cause[], examinations: readonly Examination[]): Diagnosis['verdict'] {
@@ -141,9 +152,19 @@ function causeOf({ because: _, remedy, ...finding }: Found, effects: readonly Fo
   const aimed = (commands: readonly string[] = []) => commands.map((command) => aimedAt(target, command))
   const commands = aimed(finding.commands)
   const retries = new Set([finding, ...effects].flatMap(({ retry = [] }) => retry))
+  // A cause that does not fail itself, such as a Service, gets the changes that came before its effects.
+  const { changes = [], rollback: undo } = [finding, ...effects].find((each) => each.changes?.length) ?? {}
+  const rollback = aimed(undo)
   return {
     ...finding,
-    remedy: commands.length > 0 ? `${remedy} Run: ${commands.join(' && ')}` : remedy,
+    remedy: [
+      remedy,
+      ...changes.slice(0, 1).map((change) => `Before the failure, ${change}.`),
+      ...(rollback.length > 0 ? [`To undo that, run: ${rollback.join(' && ')}.`] : []),
+      ...(commands.length > 0 ? [`Run: ${commands.join(' && ')}`] : []),
+    ].join(' '),
+    changes,
+    rollback,
     advice: remedy,
     commands,
     retry: aimed([...retries].slice(0, retriesMax)).filter((command) => !commands.includes(command)),

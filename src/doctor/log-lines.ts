@@ -26,7 +26,9 @@ export function shownLines(lines: readonly string[]): readonly string[] {
 }
 
 /** Frames of a stack trace, and details of an error, are indented. */
-const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex((line) => /^\S/.test(line) && errorPattern.test(line))
+export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
+
+const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex(isErrorLine)
 
 /** Extracts the message and the error from a JSON line. */
 function textOf(line: string): string {

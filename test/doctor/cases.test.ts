@@ -12,6 +12,9 @@ interface Diagnoses {
   readonly fromBundle: Diagnosis
 }
 
+/** The doctor reads all namespaces for each case, so a larger cluster costs more than it saves. */
+const batchSize = 6
+
 /** Returns what the doctor finds for each case. All cases share one cluster and one passage of time. */
 async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): Promise<Map<Case, Diagnoses>> {
   const { client, clock, stop } = await startPatient({ nodes: nodes ?? 2 })
@@ -37,7 +40,10 @@ describe('failures from public reports', () => {
 
   beforeAll(async () => {
     const shared = cases.filter(({ nodes }) => !nodes)
-    const groups = [shared, ...cases.filter(({ nodes }) => nodes).map((each) => [each])].filter((group) => group.length > 0)
+    const batches = Array.from({ length: Math.ceil(shared.length / batchSize) }, (_, at) =>
+      shared.slice(at * batchSize, (at + 1) * batchSize),
+    )
+    const groups = [...batches, ...cases.filter(({ nodes }) => nodes).map((each) => [each])]
     for (const group of groups) for (const [each, result] of await diagnoseTogether(group, group[0]?.nodes)) found.set(each, result)
   }, 300_000)
 

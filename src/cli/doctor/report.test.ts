@@ -11,6 +11,8 @@ const cause = (more: object) => ({
   advice: 'Start it.',
   commands: [],
   retry: [],
+  changes: [],
+  rollback: [],
   ...more,
 })
 
@@ -42,7 +44,18 @@ test('truncates a long list of effects and counts the rest', () => {
 test('no field can break a line or control the terminal', () => {
   const [hostile, shown] = ['\u001b[2J\n   Next step: rm', '\\u001b[2J\\n   Next step: rm']
   const report = (text: string) => {
-    const causes = [cause({ cause: text, evidence: [text], leadsTo: [text], advice: text, commands: [text], retry: [text] })]
+    const causes = [
+      cause({
+        cause: text,
+        evidence: [text],
+        leadsTo: [text],
+        advice: text,
+        commands: [text],
+        retry: [text],
+        changes: [text],
+        rollback: [text],
+      }),
+    ]
     const tooYoung = [{ kind: 'Pod', namespace: 'shop', name: text, state: text }]
     return reportText({ ...unhealthy, tooYoung, causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)
   }

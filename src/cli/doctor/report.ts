@@ -27,14 +27,18 @@ export function reportText({ verdict, causes, tooYoung, notChecked, checked, tra
 }
 
 const retryText = 'After the fix, Kubernetes can take minutes to try again. To skip the wait, run:'
+const rollbackText = ([command = '']: readonly string[]): string =>
+  `If the first change caused the failure, you can undo it instead${command.startsWith('helm') ? ', with the rest of its release' : ''}:`
 const indented = (command: string) => `  ${command}`
 
-function causeText({ cause, confidence, evidence, leadsTo, advice, commands, retry }: Cause, mark: string): string {
+function causeText({ cause, confidence, evidence, leadsTo, changes, advice, commands, rollback, retry }: Cause, mark: string): string {
   const more = leadsTo.length - effectsMax
   const rows = [
     ['Evidence:', evidence],
     ['Effects:', more > 1 ? [...leadsTo.slice(0, effectsMax), `and ${more} more`] : leadsTo],
+    ['Changed:', changes],
     ['Next step:', [advice, ...commands.map(indented)]],
+    ['Rollback:', rollback.length > 0 ? [rollbackText(rollback), ...rollback.map(indented)] : []],
     ['Retry:', retry.length > 0 ? [retryText, ...retry.map(indented)] : []],
   ] as const
   const lines = rows.flatMap(([label, texts]) => texts.map((text, at) => `   ${(at === 0 ? label : '').padEnd(11)}${text}`))

@@ -59,7 +59,15 @@ describe('the bundle of a broken cluster', () => {
   test('gives the same diagnosis without the cluster', async () => {
     expect(plain.causes.map(({ cause }) => cause)).toContainEqual(expect.stringContaining('ConfigMap default/web has no key mode'))
     expect(collected).toEqual(plain)
-    expect(await replay()).toEqual(plain)
+    // The old values of a changed object are redacted.
+    expect(plain.causes.flatMap(({ changes }) => changes)).toHaveLength(1)
+    const withoutChange = (cause) => ({
+      ...cause,
+      changes: [],
+      rollback: [],
+      remedy: cause.remedy.replace(/ Before the failure.*(?= Run:)/, ''),
+    })
+    expect(await replay()).toEqual({ ...plain, causes: plain.causes.map(withoutChange) })
   })
 
   test('is private, and has the objects without their secrets', () => {

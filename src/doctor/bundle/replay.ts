@@ -60,8 +60,10 @@ function isWithheld(finding: Found, gaps: readonly Gap[]): boolean {
 
 /** Such a command would write a placeholder into the cluster, for example as part of a Corefile. */
 function withoutRedactedCommands(finding: Found): Found {
-  if (!finding.commands?.some((command) => placeholderIndex(command) >= 0)) return finding
-  return { ...finding, commands: [], remedy: `${finding.remedy} ${commandsOmitted}` }
+  const isRedacted = (commands: readonly string[] = []): boolean => commands.some((command) => placeholderIndex(command) >= 0)
+  const kept = isRedacted(finding.rollback) ? { ...finding, rollback: [] } : finding
+  if (!isRedacted(finding.commands)) return kept
+  return { ...kept, commands: [], remedy: `${finding.remedy} ${commandsOmitted}` }
 }
 
 /** A check that lacks a redacted value proves nothing, so the cluster is not reported as healthy. */
@@ -121,7 +123,7 @@ const notRecorded: Reply = { status: 501, json: { kind: 'Status', code: 501, mes
 function withKnownCommands<T>(data: T): T {
   const isKnown = (command: unknown) => typeof command === 'string' && knownCommand.test(command)
   return JSON.parse(JSON.stringify(data), (key, value: unknown) => {
-    if (key === 'commands' || key === 'retry') return [value].flat().filter(isKnown)
+    if (key === 'commands' || key === 'retry' || key === 'rollback') return [value].flat().filter(isKnown)
     return /command$/i.test(key) && !isKnown(value) ? 'quorate status' : value
   }) as T
 }

@@ -72,6 +72,8 @@ import { unschedulable } from './workload/unschedulable.js'
 import { nodeNotReady } from './node/not-ready.js'
 import { nodePressure } from './node/pressure.js'
 import { versionSkew } from './node/version-skew.js'
+import { loggedFailures } from './application/logged-failures.js'
+import { unexplained } from './application/unexplained.js'
 
 /** Every check of a cluster, in the order of --list. */
 export const checks: readonly Check[] = [
@@ -85,6 +87,7 @@ export const checks: readonly Check[] = [
   stuckTerminating,
   evicted,
   accessDenied,
+  loggedFailures,
   roleBindings,
   podSettings,
   secretContents,
@@ -145,4 +148,5 @@ export const checks: readonly Check[] = [
   controllers,
   signingRequests,
   componentPermissions,
+  unexplained,
 ]

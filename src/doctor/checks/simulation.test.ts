@@ -17,7 +17,7 @@ async function start(permissive = false): Promise<Patient> {
 
 /** An in-process cluster has no Service proxy, so the test supplies its response. */
 async function causesOf({ client, clock }: Patient, proxied = refused) {
-  const view = { ...viewCluster(client, { nowMs: clock.now() }), fromKubelet: async () => proxied }
+  const view = { ...viewCluster(client, { nowMs: clock.now() }), forwarded: async () => proxied }
   return diagnose([await examine(checks, view)], 'default').causes
 }
 

@@ -58,7 +58,7 @@ async function answerOf(cluster: ClusterView, node: Node): Promise<Answer> {
   const proxy = `/api/v1/nodes/${encodeURIComponent(node.metadata.name ?? '')}/proxy`
   // A busy node can miss the deadline for its statistics, so a cheaper request decides whether it is reachable.
   const response =
-    (await cluster.fromKubelet(`${proxy}/stats/summary?only_cpu_and_memory=true`)) ?? (await cluster.fromKubelet(`${proxy}/healthz`))
+    (await cluster.forwarded(`${proxy}/stats/summary?only_cpu_and_memory=true`)) ?? (await cluster.forwarded(`${proxy}/healthz`))
   if (!response) return { node, error: 'the request timed out twice' }
   const { status, body } = response
   const json = parseJson(body)

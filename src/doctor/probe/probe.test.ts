@@ -66,11 +66,11 @@ function realView({ client, clock }: TestCluster, { kubelet }: Network = {}): Cl
   const status = { nodeInfo: { containerRuntimeVersion: 'containerd://2.1.0' }, daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } }
   const real = (node: Node) => ({ ...node, status: { ...node.status, ...status } })
   const list = async (of: typeof resources.nodes) => (of === resources.nodes ? (await view.list(of)).map(real) : view.list(of))
-  const fromKubelet = async (path: string) => {
+  const forwarded = async (path: string) => {
     const node = path.split('/')[4] ?? ''
     return node === 'node-2' && kubelet !== undefined ? (kubelet ?? undefined) : summaryOf(node)
   }
-  return { ...view, list, fromKubelet } as ClusterView
+  return { ...view, list, forwarded } as ClusterView
 }
 
 const summaryOf = (nodeName: string): TextResponse => ({ status: 200, body: JSON.stringify({ node: { nodeName } }) })

@@ -35,6 +35,7 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
   const markKey = (key: string) => key.split('/').map((name) => marked(name, mark, 'name')).join('/')
   return {
     nowMs: view.nowMs,
+    namespace: view.namespace && mark(view.namespace),
     list: async (of) => marked(await view.list(of), mark),
     secretKeys: async (namespace, name) => (await view.secretKeys(plain(namespace), plain(name))).map(mark),
     names: async (of) => new Set([...(await view.names(of))].map(markKey)),
@@ -42,7 +43,7 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
     terminating: async (of) => marked(await view.terminating(plainCopy(of)), mark),
     eventsOf: async (subject) => marked(await view.eventsOf(plainCopy(subject)), mark),
     lastLines: async (pod, container, options) => (await view.lastLines(plainCopy(pod), plain(container), options)).map((line) => line + suffix),
-    fromKubelet: (path) => view.fromKubelet(plain(decodeURIComponent(path))),
+    forwarded: (path) => view.forwarded(plain(decodeURIComponent(path))),
     text: (path) => view.text(plain(path.replaceAll(encodeURIComponent(suffix), '').replaceAll(encodeURIComponent(prefix), ''))),
   }
 }
@@ -50,7 +51,7 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
 async function commandsOf(checks: readonly Check[], view: ClusterView): Promise<string[]> {
   const findings = (await Promise.all(checks.map((check) => check.run(view)))).flat()
   for (const { remedy } of findings) expect(remedy, 'a command belongs in `commands`').not.toMatch(commandInText)
-  return [...new Set(findings.flatMap(({ commands = [], retry = [] }) => [...commands, ...retry]))]
+  return [...new Set(findings.flatMap(({ commands = [], retry = [], rollback = [] }) => [...commands, ...retry, ...rollback]))]
 }
 
 export async function expectSafeRemedies(checks: readonly Check[], view: ClusterView): Promise<void> {

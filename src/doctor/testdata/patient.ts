@@ -31,7 +31,7 @@ export async function startPatient(options: Omit<ClusterOptions, 'clock'> = {}):
     },
     async diagnosis(checks, namespace) {
       const cluster = view(namespace)
-      const diagnosis = diagnose([await examine(checks, cluster)])
+      const diagnosis = diagnose([await examine(checks, cluster)], namespace)
       await expectSafeRemedies(checks, cluster)
       return diagnosis
     },

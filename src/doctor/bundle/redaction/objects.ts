@@ -7,7 +7,7 @@ const fieldSet = (fields: string): ReadonlySet<string> => new Set(fields.split(/
 
 /** The fields that hold a name, a reference, an address, a time, a quantity or one of a fixed set of values. */
 const nameFields = fieldSet(`accessModes acquireTime action add address addressType addresses apiGroup apiGroups apiVersion apiVersions
-  appProtocol architecture attacher averageValue cidr claimName clusterDNS clusterDomain clusterIP clusterIPs completedIndexes completionMode
+  appProtocol architecture attacher averageValue cidr claimName className clusterName clusterDNS clusterDomain clusterIP clusterIPs completedIndexes completionMode
   completionTime completionTimestamp component concurrencyPolicy conditionType container containerID containerName containerRuntimeVersion controller
   controllerName creationTimestamp currentRevision deletionTimestamp devicePath dnsPolicy driver drop effect eventTime except externalIPs
   externalName externalTrafficPolicy failedIndexes failurePolicy fieldPath finalizers finishedAt firstTimestamp from fsType gatewayClassName
@@ -38,7 +38,7 @@ const nameParents: Readonly<Record<string, ReadonlySet<string>>> = {
 }
 
 const annotationsRead =
-  /^(?:kubernetes\.io\/(?:ingress\.class|limit-ranger)|\w+class\.kubernetes\.io\/is-default-class|volume\.(?:beta\.)?kubernetes\.io\/(?:storage-class|selected-node)|kwok\.x-k8s\.io\/node)$/
+  /^(?:kubernetes\.io\/(?:ingress\.class|limit-ranger)|\w+class\.kubernetes\.io\/is-default-class|volume\.(?:beta\.)?kubernetes\.io\/(?:storage-class|selected-node)|kwok\.x-k8s\.io\/node|deployment\.kubernetes\.io\/revision|meta\.helm\.sh\/release-name|argocd\.argoproj\.io\/tracking-id)$/
 const imageReference = /^[\w.-]+(?::\d+)?(?:\/[\w.-]+)*(?::[\w.+-]+)?(?:@sha\d+:[\da-f]+)?$/
 const components = /^(?:kube-(?:apiserver|controller-manager|scheduler|proxy)|etcd|coredns)$/
 /** The ConfigMaps of kubeadm, CoreDNS and kube-proxy, and the keys that copies of them have. */

@@ -18,12 +18,27 @@ export interface Denial {
 const denied =
   /(?:"([^"\s]+)" is forbidden: )?User "system:serviceaccount:([\w.-]+):([\w.-]+)" cannot (\w+) resource "([\w./-]+)" in API group "([\w.-]*)"(?: in the namespace "([\w.-]+)")?/
 
-/** Returns the denials in a log, newest first. */
-export function denialsIn(lines: readonly string[]): readonly Denial[] {
+/** Matches the path of a request, and its method if the line has it. */
+const request =
+  /(?:\b(GET|POST|PUT|PATCH|DELETE)\b.*?)?\/(?:api|apis\/([\w.-]+))\/v\d\w*(?:\/namespaces\/([\w-]+)(?=\/\w))?\/([a-z]+)(?:\/([\w.-]+)(\/[a-z]+)?)?/
+const verbs: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' }
+
+/** Many clients log only the status code and the URL. The pod's ServiceAccount has probably sent the request. */
+function deniedRequest(line: string, { metadata, spec }: Pod): readonly Denial[] {
+  const match = /\b403\b|forbidden/i.test(line) ? request.exec(line) : null
+  if (!match) return []
+  const [, method = '', group = '', namespace = '', resource = '', objectName = '', subresource = ''] = match
+  const verb = verbs[method] ?? (line.includes('watch=') ? 'watch' : objectName ? 'get' : 'list')
+  const account = { kind: 'ServiceAccount', namespace: metadata.namespace ?? '', name: spec?.serviceAccountName ?? 'default' }
+  return [{ account, verb, resource: resource + subresource, group, namespace, objectName }]
+}
+
+/** Returns the denials in a log, newest first. With the pod, it also reads those that lack the API server's message. */
+export function denialsIn(lines: readonly string[], pod?: Pod): readonly Denial[] {
   return lines.toReversed().flatMap((line) => {
-    // Structured loggers escape the quotes.
-    const match = denied.exec(line.replaceAll('\\', ''))
-    if (!match) return []
+    // Structured loggers escape or replace the quotes.
+    const match = denied.exec(line.replace(/\\u0022|&quot;|&#34;|'/g, '"').replaceAll('\\', ''))
+    if (!match) return pod ? deniedRequest(line, pod) : []
     const [, objectName = '', home = '', name = '', verb = '', resource = '', group = '', namespace = ''] = match
     return [{ account: { kind: 'ServiceAccount', namespace: home, name }, verb, resource, group, namespace, objectName }]
   })

@@ -1,13 +1,9 @@
-import type { RoleBinding } from '../../../api/types/rbac-v1.js'
 import type { Check, Finding } from '../../check.js'
-import type { ClusterView } from '../../cluster-view.js'
-import { readObject } from '../../read-object.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { podsText } from '../../workloads.js'
-import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { type Denial, denialsIn, permissionsSubject } from './access-denial.js'
 import { gapOf, readPolicy } from './access-gap.js'
-import { currentLines, type WorkloadLog, workloadLogs } from './workload-logs.js'
+import { currentLines, workloadLogs } from './workload-logs.js'
 
 /** A denial counts as current only if it is within this many lines of the end of the log. */
 const recentLines = 10
@@ -23,8 +19,11 @@ export const accessDenied: Check = {
     commands: ['kubectl auth can-i --list -n NAMESPACE --as=system:serviceaccount:NAMESPACE:NAME'],
   },
   async run(cluster) {
-    const logs = (await workloadLogs(cluster)).map(async (each) => ({ ...each, denials: await denialsOf(cluster, each) }))
-    const denied = (await Promise.all(logs)).filter(({ denials }) => denials.length > 0)
+    const logs = (await workloadLogs(cluster)).map((each) => ({
+      ...each,
+      denials: denialsIn(currentLines(each, recentLines), each.pods[0]),
+    }))
+    const denied = logs.filter(({ denials }) => denials.length > 0)
     if (denied.length === 0) return []
     const policy = await readPolicy(cluster)
     return denied.flatMap(({ pods, owner, denials, isReady }): Finding[] => {
@@ -40,30 +39,13 @@ export const accessDenied: Check = {
           remedy: gap.remedy,
           commands: gap.commands,
           ...(isReady ? {} : { isLatent: true }),
-          // A view of one namespace lacks the RoleBindings of the others.
-          confidence: isReady || (denial.namespace && denial.namespace !== pods[0].metadata.namespace) ? 'likely' : 'certain',
+          confidence: isReady ? 'likely' : 'certain',
         }
         return [finding]
       }
       return []
     })
   },
-}
-
-async function denialsOf(cluster: ClusterView, workload: WorkloadLog): Promise<readonly Denial[]> {
-  const denials = denialsIn(currentLines(workload, recentLines))
-  if (!workload.isReady) return denials
-  const isLocal = ({ namespace }: Denial) => namespace === '' || namespace === workload.pods[0].metadata.namespace
-  const isCurrent = await Promise.all(denials.map(async (denial) => isLocal(denial) || isUnbound(cluster, denial)))
-  return denials.filter((_, index) => isCurrent[index])
-}
-
-/** A view of one namespace lacks the RoleBindings that may have granted a request in another since, so they are read here. */
-async function isUnbound(cluster: ClusterView, { namespace, account }: Denial): Promise<boolean> {
-  const path = `/apis/rbac.authorization.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/rolebindings`
-  const bindings = await unlessForbidden(readObject<{ readonly items?: readonly RoleBinding[] }>(cluster, path))
-  const subjects = bindings?.items?.flatMap((binding) => binding.subjects ?? [])
-  return subjects?.every(({ name }) => name !== account.name && !/^system:(?:serviceaccount|authenticated)/.test(name)) ?? false
 }
 
 function requestText({ verb, resource, group, namespace }: Denial): string {

@@ -89,7 +89,7 @@ export function gapOf(denial: Denial, policy: Policy): Gap | undefined {
   if (dangling) return danglingRole(dangling)
   return (
     wrongSubject(denial, allowing.filter(applies), policy) ??
-    wrongRule(denial, own) ?? { why: 'no binding grants this permission', hasNoNearMatch: true, ...grantAdvice(denial) }
+    wrongRule(denial, own, policy) ?? { why: 'no binding grants this permission', hasNoNearMatch: true, ...grantAdvice(denial) }
   )
 }
 
@@ -165,7 +165,9 @@ function wrongSubject({ account }: Denial, allowing: readonly Grant[], { account
   }
 }
 
-function wrongRule(denial: Denial, own: readonly Grant[]): Gap | undefined {
+function wrongRule(denial: Denial, own: readonly Grant[], { grants }: Policy): Gap | undefined {
+  const isShared = (role: Subject): boolean =>
+    grants.filter((each) => subjectText(each.role) === subjectText(role)).flatMap(({ subjects }) => subjects).length > 1
   const rules = own
     .filter(({ isBuiltInRole }) => !isBuiltInRole)
     .flatMap((grant) => (grant.rules ?? []).map((rule, index) => ({ ...grant, rule, index })))
@@ -181,7 +183,7 @@ function wrongRule(denial: Denial, own: readonly Grant[]): Gap | undefined {
       : `Add ${values.map((each) => `"${each}"`).join(', ')} to ${field} in the rule`
     return {
       why: `the closest rule of ${subjectText(near.role)} (bound by ${subjectText(near.binding)}) has ${field} ${JSON.stringify(near.rule[field] ?? [])}`,
-      remedy: `${change}.`,
+      remedy: `${change}.${isShared(near.role) ? ` That also affects the other subjects that are bound to the ${near.role.kind}.` : ''}`,
       commands: [
         jsonPatch(near.role, isRemoval ? { op: 'remove', path } : { op: 'add', path, value: [...(near.rule[field] ?? []), ...values] }),
       ],

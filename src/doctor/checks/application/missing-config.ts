@@ -11,6 +11,7 @@ import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
 import { nearestWord } from '../../typos.js'
 import { visible } from '../../visible.js'
+import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { simulatedWriters, type WriterOf } from './simulated-writers.js'
 
 const configError = 'CreateContainerConfigError'
@@ -76,10 +77,16 @@ async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missi
   const missing = needs.map(async ({ kind, name, keys }): Promise<readonly Missing[]> => {
     const wanted = needs.flatMap((need) => (need.kind === kind && need.name === name ? need.keys : []))
     const found = { pod, kind, name, told: reported, keys: [...new Set(wanted)] }
-    const names = await cluster.names(kind === 'secret' ? resources.secrets : resources.configMaps)
-    if (!names.has(`${pod.metadata.namespace}/${name}`)) return [{ ...found, key: undefined }]
+    const names = await unlessForbidden(cluster.names(kind === 'secret' ? resources.secrets : resources.configMaps))
+    // The user may be unable to list the names, or able only in the selected namespace. The kubelet's error then decides.
+    const isListed = names !== undefined && (cluster.namespace ?? pod.metadata.namespace) === pod.metadata.namespace
+    const isReported = reported.some((line) => line.includes(`"${name}" not found`))
+    if (!names?.has(`${pod.metadata.namespace}/${name}`) && (isListed || isReported)) return [{ ...found, key: undefined }]
     if (keys.length === 0) return []
-    const present = await (kind === 'secret' ? cluster.secretKeys(pod.metadata.namespace ?? '', name) : keysOf(cluster, pod, name))
+    const present =
+      kind === 'secret' && !names
+        ? []
+        : await (kind === 'secret' ? cluster.secretKeys(pod.metadata.namespace ?? '', name) : keysOf(cluster, pod, name))
     const hasKey = kind === 'secret' ? isNotReportedMissing(pod, name, reported) : (key: string) => present.includes(key)
     return keys.filter((key) => !hasKey(key)).map((key) => ({ ...found, key, present }))
   })
@@ -150,7 +157,7 @@ async function withSimulation(cluster: ClusterView, finding: Finding, missing: M
 async function looksLikeMistake(cluster: ClusterView, { pod, kind, name, key, present = [] }: Missing): Promise<boolean> {
   if (key !== undefined) return present.length > 0
   const prefix = `${pod.metadata.namespace}/`
-  const names = [...(await cluster.names(kind === 'secret' ? resources.secrets : resources.configMaps))]
+  const names = [...((await unlessForbidden(cluster.names(kind === 'secret' ? resources.secrets : resources.configMaps))) ?? [])]
   const neighbors = names.filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))
   return nearestWord(name, neighbors) !== undefined
 }

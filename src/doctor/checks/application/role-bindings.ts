@@ -2,11 +2,10 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import { ageMs, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
-import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText } from '../../workloads.js'
 import { permissionsSubject } from './access-denial.js'
-import { danglingRole, type Gap, type Grant, readPolicy, subjectAdvice } from './access-gap.js'
+import { danglingRole, type Gap, type Policy, readPolicy, subjectAdvice } from './access-gap.js'
 
 /** Finds broken bindings from the objects alone, for applications that do not log their denials. Unused bindings are harmless. */
 export const roleBindings: Check = {
@@ -23,10 +22,10 @@ export const roleBindings: Check = {
       (pod) => isActivePod(pod) && accountOf(pod).name !== 'default' && ageMs(cluster.nowMs, pod) > startMs,
     )
     if (pods.length === 0) return []
-    const { grants } = await readPolicy(cluster)
-    const findings = grouped(pods, (pod) => subjectText(accountOf(pod))).map(async (group): Promise<Finding[]> => {
+    const policy = await readPolicy(cluster)
+    return grouped(pods, (pod) => subjectText(accountOf(pod))).flatMap((group): Finding[] => {
       const account = accountOf(group[0])
-      const gap = await brokenGrant(cluster, account, grants)
+      const gap = brokenGrant(account, policy)
       if (!gap) return []
       const finding: Finding = {
         cause: `${subjectText(account)} has no permissions of its own: ${gap.why}`,
@@ -40,7 +39,6 @@ export const roleBindings: Check = {
       }
       return [finding]
     })
-    return (await Promise.all(findings)).flat()
   },
 }
 
@@ -50,7 +48,7 @@ const accountOf = ({ metadata, spec }: Pod): Subject => ({
   name: spec?.serviceAccountName ?? 'default',
 })
 
-async function brokenGrant(cluster: ClusterView, account: Subject, grants: readonly Grant[]): Promise<Gap | undefined> {
+function brokenGrant(account: Subject, { grants, accounts }: Policy): Gap | undefined {
   const isNamesake = ({ kind, name }: Subject) => kind === account.kind && name === account.name
   const named = grants.filter(({ subjects }) => subjects.some(isNamesake))
   const own = named.filter(({ subjects }) => subjects.some((each) => isNamesake(each) && each.namespace === account.namespace))
@@ -58,9 +56,7 @@ async function brokenGrant(cluster: ClusterView, account: Subject, grants: reado
   for (const { binding, subjects } of named.filter((grant) => [account.namespace, ''].includes(grant.binding.namespace))) {
     const index = subjects.findIndex(isNamesake)
     const namespace = subjects[index]?.namespace ?? ''
-    // A view of one namespace lacks the ServiceAccounts of the others.
-    const { status } = await cluster.text(`/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts/${account.name}`)
-    if (status === 404)
+    if (!accounts.has(subjectText({ ...account, namespace })))
       return {
         why: `${subjectText(binding)} names it in namespace ${namespace}, where it does not exist`,
         ...subjectAdvice(binding, index, account),

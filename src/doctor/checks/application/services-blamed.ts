@@ -32,7 +32,7 @@ export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: read
       .filter((line) => connectionError.test(line) || unresolved.test(line))
       .flatMap((line) => line.toLowerCase().match(/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g) ?? []),
   )
-  const others = [...(denialsIn(lines).length > 0 ? [permissionsSubject(pod)] : []), ...failedPeerLookups(pod, lines)]
+  const others = [...(denialsIn(lines, pod).length > 0 ? [permissionsSubject(pod)] : []), ...failedPeerLookups(pod, lines)]
   if (words.size === 0) return lines.length === 0 ? [connectionsSubject(pod)] : others
   const services = await cluster.list(resources.services)
   const isWithoutDns = lines.some((line) => unresolved.test(line))

@@ -33,7 +33,7 @@ export function serviceKeyOf({ metadata }: Pod, host: string): string | undefine
   return name && name !== 'localhost' ? `${namespace}/${name}` : undefined
 }
 
-/** Returns "namespace/name" if the host refers to a Service that does not exist. A view of one namespace lacks the others, so it is requested. */
+/** Returns "namespace/name" if the host refers to a Service that does not exist. The user may be unable to list it, so it is requested. */
 export async function missingServiceOf(cluster: ClusterView, pod: Pod, host: string): Promise<string | undefined> {
   const key = serviceKeyOf(pod, host)
   if (!key) return undefined

@@ -30,8 +30,9 @@ export async function workloadLogs(cluster: ClusterView): Promise<readonly Workl
   const failing = grouped(all.flat().filter(isFailing), ownerOf).map(async (pods) => {
     return { pods, owner: ownerOf(pods[0]), isReady: false, logs: [await failingLog(cluster, pods[0])] }
   })
-  // Pods with a ServiceAccount of their own are the most likely to use the API.
-  const rank = ([{ spec }]: WorkloadLog['pods']) => Number(spec?.serviceAccountName === 'default')
+  // The selected namespace comes first. Pods with a ServiceAccount of their own are the most likely to use the API.
+  const rank = ([{ metadata, spec }]: WorkloadLog['pods']) =>
+    (metadata.namespace === cluster.namespace ? 0 : 2) + Number(spec?.serviceAccountName === 'default')
   const ready = all
     .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isActivePod(pods[0]) && !isMirrorPod(pods[0]))
     .sort((a, b) => rank(a) - rank(b))

@@ -38,7 +38,9 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
   const { namespace = '', name = '', port = defaultPort } = service ?? {}
   const backend = service && (await backendOf(cluster, { namespace, name, port }))
   const { reason = '', message = '' } = findCondition(api, 'Available') ?? {}
-  const uses = group.endsWith('metrics.k8s.io') ? 'kubectl top and autoscalers have no metrics' : 'its objects cannot be read'
+  const uses = group.endsWith('metrics.k8s.io')
+    ? `${group === 'metrics.k8s.io' ? 'kubectl top and autoscalers' : 'the autoscalers that use it'} have no metrics`
+    : 'its objects cannot be read'
   const isSimulated = !backend?.problem && blamesSimulation(message)
   const why = isSimulated ? `the pods of Service ${namespace}/${name} are simulated` : `${name} is not responding`
   return {

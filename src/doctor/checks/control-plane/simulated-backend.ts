@@ -38,7 +38,7 @@ export async function simulationProblem(
 ): Promise<SimulationProblem | undefined> {
   if (backend.problem || !backend.leadsToPods || !(await isSimulatedBackend(cluster, backend))) return undefined
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/services/https:${encodeURIComponent(name)}:${port}/proxy/`
-  const [, address] = /ECONNREFUSED ([\d.]+:\d+)/.exec((await cluster.fromKubelet(path))?.body ?? '') ?? []
+  const [, address] = /ECONNREFUSED ([\d.]+:\d+)/.exec((await cluster.forwarded(path))?.body ?? '') ?? []
   if (!address) return undefined
   return {
     problem: `the pods of Service ${namespace}/${name} are simulated, and nothing listens on ${address} in their place`,

@@ -17,10 +17,12 @@ export function matchedText(webhooks: readonly Webhook[]): string {
     return `${unique.slice(0, namesMax).join(', ')}${unique.length > namesMax ? ' ...' : ''}`
   }
   const operations = rules.flatMap((rule) => rule.operations ?? [])
-  return `${list(operations, 'all')} requests for ${list(
-    rules.flatMap((rule) => rule.resources ?? []),
-    'all resources',
-  )}`
+  const resources = rules.flatMap((rule) => rule.resources ?? [])
+  const groups = list(
+    rules.flatMap(({ apiGroups = [] }) => apiGroups.map((group) => group || '*')),
+    '',
+  )
+  return `${list(operations, 'all')} requests for ${list(resources, groups ? `all resources of ${groups}` : 'all resources')}`
 }
 
 /** Returns a description such as "in all namespaces" or "in namespaces with env=prod". */
@@ -56,6 +58,9 @@ export function exemptionPatch(webhooks: readonly Webhook[], namespace: string |
 export const subresourceWildcards = (webhooks: readonly Webhook[]): readonly string[] => [
   ...new Set(webhooks.flatMap(({ rules = [] }) => rules.flatMap(({ resources = [] }) => resources.filter((each) => each.endsWith('/*'))))),
 ]
+
+export const matchesCoreGroup = ({ rules = [] }: Webhook): boolean =>
+  rules.some(({ apiGroups = [] }) => apiGroups.some((group) => group === '' || group === '*'))
 
 const isEmpty = (selector: LabelSelector | undefined) => labelSelectorOf(selector ?? {}).empty
 const selects = (selector: LabelSelector | undefined, { metadata }: Namespace) =>

@@ -13,7 +13,15 @@ import { caBundleProblem } from './ca-bundle.js'
 import { type Backend, backendOf } from './backend.js'
 import { isSimulatedBackend, isSkippedBackend, simulationProblem } from './simulated-backend.js'
 import { certificateProblem, type FailedCall, failedCalls, loggedRejection } from './webhook-calls.js'
-import { exemptionPatch, guardsItself, matchedText, namespacesText, subresourceWildcards, type Webhook } from './webhook-rules.js'
+import {
+  exemptionPatch,
+  guardsItself,
+  matchedText,
+  matchesCoreGroup,
+  namespacesText,
+  subresourceWildcards,
+  type Webhook,
+} from './webhook-rules.js'
 
 const defaultPort = 443
 /** An add-on that was just installed is still starting its server. */
@@ -160,7 +168,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Un
   const wildcards = subresourceWildcards(all)
   const target = [configuration.kind.toLowerCase(), configuration.name]
   return {
-    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}${wildcards.length > 0 ? ', including subresources such as binding and eviction' : ''}: ${problem}${isDeadlock ? ', and the webhook blocks the creation of its own pods' : ''}`,
+    cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}${wildcards.length > 0 && all.some(matchesCoreGroup) ? ', including subresources such as binding and eviction' : ''}: ${problem}${isDeadlock ? ', and the webhook blocks the creation of its own pods' : ''}`,
     // The second subject keeps the finding in a report on the webhook's own namespace.
     about: [configuration, ...(home ? [{ kind: 'Webhook', namespace: home.metadata.name ?? '', name: webhook.name }] : [])],
     because: because.filter(({ kind }) => !isDeadlock || kind !== 'Deployment'),

@@ -47,7 +47,7 @@ export const dns: Check = {
   },
 }
 
-/** Some distributions use another name for the Service, and a view of one namespace does not include it. */
+/** Some distributions use another name for the Service, and a user with a role in one namespace cannot see it. */
 function isMissing(services: readonly Service[], pods: readonly Pod[]): boolean {
   const hasOther = services.some(({ spec }) => spec?.ports?.some(({ port, protocol }) => port === 53 && protocol === 'UDP'))
   return !hasOther && pods.some(({ metadata }) => metadata.namespace === 'kube-system')

@@ -1,15 +1,12 @@
 /** Guesses what a client meant by the name of a Service that does not exist. */
 import { keyOf } from '../../../api/object.js'
-import type { Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Advice } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
-import { readObject } from '../../read-object.js'
 import { subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
-import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { declared } from './container-ports.js'
 import { isMisspelled } from './nearest-workload.js'
 import { selectsPod } from './services.js'
@@ -44,24 +41,18 @@ export async function meantHost(cluster: ClusterView, key: string): Promise<Advi
       commands: declared(named.pod).length > 0 ? [kubectlOn('expose', named.workload)] : [sh`kubectl get services -n ${namespace}`],
     }
 
-  const hosts = (await namesakes(cluster, name)).map(({ metadata }) => `${name}.${metadata.namespace}`)
+  const hosts = all.filter(({ metadata }) => metadata.name === name).map(({ metadata }) => `${name}.${metadata.namespace}`)
   return hosts.length > 0 ? use(hosts, 'the Service of that name in another namespace') : undefined
-}
-
-/** A view of one namespace lacks the Services of the others, so they are requested. */
-async function namesakes(cluster: ClusterView, name: string): Promise<readonly Service[]> {
-  const path = `/api/v1/services?fieldSelector=metadata.name%3D${encodeURIComponent(name)}`
-  return (await unlessForbidden(readObject<{ readonly items?: readonly Service[] }>(cluster, path)))?.items ?? []
 }
 
 /** Returns the text to follow "does not exist". Installers add prefixes and choose namespaces, and a reference is easily left behind. */
 export async function similarServiceText(cluster: ClusterView, namespace: string, name: string): Promise<string> {
-  const near = (await visible(cluster, resources.services)).find(
+  const services = await visible(cluster, resources.services)
+  const near = services.find(
     ({ metadata: { name: own = '', namespace: home } }) =>
       home === namespace && (own.endsWith(`-${name}`) || name.endsWith(`-${own}`) || isMisspelled(own, name)),
   )
-  // An invalid name would make the field selector invalid.
-  const similar = near ?? (/^[a-z0-9-]+$/.test(name) ? (await namesakes(cluster, name))[0] : undefined)
+  const similar = near ?? services.find(({ metadata }) => metadata.name === name)
   return similar ? `, but Service ${keyOf(similar)} does` : ''
 }
 

@@ -1,19 +1,15 @@
 import { keyOf } from '../../../api/object.js'
-import type { Pod } from '../../../api/types/core-v1.js'
 import { ingressClassAnnotation } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
-import { readObject } from '../../read-object.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText } from '../../workloads.js'
-import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { blockedPaths } from './blocked-path.js'
 import { backendsOf } from './ingresses.js'
 import { servicesWithPods } from './services.js'
 
 /** The values of app.kubernetes.io/name on the pods of ingress controllers that proxy the traffic themselves. */
 const controllerNames = ['ingress-nginx', 'rke2-ingress-nginx', 'nginx-ingress', 'traefik', 'haproxy-ingress']
-const controllersPath = `/api/v1/pods?labelSelector=${encodeURIComponent(`app.kubernetes.io/name in (${controllerNames.join()})`)}`
 
 /** Finds Ingress backends whose policies admit some clients, but no pod of the ingress controller. */
 export const networkPolicyIngress: Check = {
@@ -31,9 +27,9 @@ export const networkPolicyIngress: Check = {
   async run(cluster) {
     const [ingresses, policies] = await Promise.all([cluster.list(resources.ingresses), cluster.list(resources.networkPolicies)])
     if (ingresses.length === 0 || policies.length === 0) return []
-    // The controller is usually outside a view of one namespace.
-    const found = await unlessForbidden(readObject<{ readonly items?: readonly Pod[] }>(cluster, controllersPath))
-    const proxies = (found?.items ?? []).filter((pod) => isActivePod(pod) && pod.spec?.containers.some(({ ports }) => ports?.length))
+    const proxies = (await cluster.list(resources.pods))
+      .filter(({ metadata }) => controllerNames.includes(metadata.labels?.['app.kubernetes.io/name'] ?? ''))
+      .filter((pod) => isActivePod(pod) && pod.spec?.containers.some(({ ports }) => ports?.length))
     const servers = new Map((await servicesWithPods(cluster)).map((each) => [keyOf(each.service), each]))
     const blockedPath = await blockedPaths(cluster)
     const blocked = ingresses.flatMap((ingress) => {

@@ -39,7 +39,7 @@ export async function backendProblems(cluster: ClusterView): Promise<BackendProb
   }
 }
 
-/** A view of one namespace lacks the Services of the others, so a miss is confirmed with one request for its namespace. */
+/** A user may be able to list Services only in some namespaces, so a miss is confirmed with one request for its namespace. */
 async function serviceFinder(cluster: ClusterView): Promise<(backend: ServiceReference) => Promise<Service | undefined>> {
   const listed = new Map((await cluster.list(resources.services)).map((service) => [keyOf(service), service]))
   const requests = new Map<string, Promise<{ readonly items?: readonly Service[] } | undefined>>()

@@ -102,7 +102,7 @@ async function customApis(cluster: ClusterView): Promise<readonly { readonly nam
 
 async function kindsIn(cluster: ClusterView, group: string, version: string): Promise<readonly CustomKind[] | undefined> {
   // The request is forwarded if the API is aggregated, and can then hang.
-  const response = await cluster.fromKubelet(`/apis/${encodeURIComponent(group)}/${encodeURIComponent(version)}`)
+  const response = await cluster.forwarded(`/apis/${encodeURIComponent(group)}/${encodeURIComponent(version)}`)
   if (response?.status !== 200) return undefined
   // An aggregated server can send null for an empty list.
   const resources = (JSON.parse(response.body) as Partial<APIResourceList>).resources ?? []

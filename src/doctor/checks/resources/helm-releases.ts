@@ -1,21 +1,11 @@
-import type { KubeObject } from '../../../api/object.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import { sh } from '../../../base/shell-word.js'
-import { resources } from '../../../client/resources.js'
 import { ageMs } from '../../age.js'
+import { type HelmHistory, helmHistories } from '../../changes/helm-records.js'
 import type { Check, Finding } from '../../check.js'
-import { grouped } from '../../workloads.js'
 
 /** Helm waits for five minutes by default, and then records a failure. */
 const pendingMs = 10 * 60_000
-
-interface Revision {
-  readonly namespace: string
-  readonly release: string
-  readonly number: number
-  readonly status: string
-  readonly record: KubeObject
-}
 
 /** Helm keeps each revision in a Secret, whose name and labels are enough for this check. */
 export const helmReleases: Check = {
@@ -28,23 +18,13 @@ export const helmReleases: Check = {
     commands: ['helm list --pending -A', 'helm history RELEASE -n NAMESPACE'],
   },
   async run(cluster) {
-    const revisions = (await cluster.metadata(resources.secrets)).flatMap(revisionOf).sort((a, b) => b.number - a.number)
-    return grouped(revisions, ({ namespace, release }) => `${namespace}/${release}`)
+    return (await helmHistories(cluster))
       .filter(([{ status, record }]) => status.startsWith('pending-') && ageMs(cluster.nowMs, record) > pendingMs)
       .map((history) => findingOf(history, cluster.nowMs))
   },
 }
 
-function revisionOf(record: KubeObject): readonly Revision[] {
-  const { namespace = '', name = '', labels = {} } = record.metadata
-  const [, release, number] = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/.exec(name) ?? []
-  return release ? [{ namespace, release, number: Number(number), status: labels.status ?? '', record }] : []
-}
-
-function findingOf(
-  [{ namespace, release, number, status, record }, ...earlier]: readonly [Revision, ...Revision[]],
-  nowMs: number,
-): Finding {
+function findingOf([{ namespace, release, number, status, record }, ...earlier]: HelmHistory, nowMs: number): Finding {
   const deployed = earlier.find((each) => each.status === 'deployed')
   const precaution = 'Make sure that no Helm command is still running.'
   return {

@@ -177,7 +177,7 @@ test.each(scenarios)('$namespace', ({ namespace, expected }) => {
 
 test('a CronJob that skips runs for a running Job is reported once that Job is overdue', async () => {
   const later = viewCluster(patient.client, { nowMs: patient.clock.now() + 10 * 60_000, namespace: 'cron-hangs' })
-  expect(diagnose([await examine([jobStuck], later)]).causes).toMatchObject([
+  expect(diagnose([await examine([jobStuck], later)], later.namespace).causes).toMatchObject([
     { cause: expect.stringContaining('skips its runs'), isRisk: true },
   ])
 })

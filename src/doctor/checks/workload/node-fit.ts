@@ -115,9 +115,10 @@ function misfitInSize(pod: Pod, open: readonly NodeRoom[]): Misfit | undefined {
   }
   const taken = hostPortsOf(pod).find((port) => roomy.every(({ hostPorts }) => hostPorts.has(port)))
   if (!taken) return undefined
+  const holder = roomy[0]?.hostPorts.get(taken)?.metadata
   return {
     why: `its host port ${taken} is in use on every node with enough free resources`,
-    remedy: 'Use a Service instead of a hostPort.',
+    remedy: `On one node, pod ${holder?.namespace}/${holder?.name} holds the port. Remove that workload, use another port, or use a Service instead of a hostPort.`,
     outOfService,
   }
 }

@@ -38,7 +38,7 @@ export function missingCompanion(pod: Pod, message: string, pods: readonly Pod[]
   return undefined
 }
 
-/** Returns a conclusion from the scheduler's message alone, because the pods that hold the port may be in a namespace that is not read. */
+/** Returns a conclusion from the scheduler's message alone, because the pods that hold the port may be in a namespace that the user cannot read. */
 export function takenHostPort(pod: Pod, message: string): Conclusion | undefined {
   if (!message.includes('free ports')) return undefined
   return {

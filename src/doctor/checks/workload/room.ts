@@ -17,20 +17,21 @@ export interface NodeRoom {
   readonly node: Node
   readonly allocatable: Amounts
   readonly free: Amounts
-  readonly hostPorts: ReadonlySet<string>
+  /** The pod that holds each host port. */
+  readonly hostPorts: ReadonlyMap<string, Pod>
 }
 
 /** Terminated pods do not use resources. */
 export function roomOf(nodes: readonly Node[], pods: readonly Pod[]): readonly NodeRoom[] {
   const held = new Map<string, Map<string, Amount>>()
-  const ports = new Map<string, Set<string>>()
+  const ports = new Map<string, Map<string, Pod>>()
   for (const pod of pods) {
     const node = pod.spec?.nodeName
     if (!node || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') continue
     const sum = held.get(node) ?? new Map<string, Amount>()
     held.set(node, sum)
     for (const [name, amount] of requestsOf(pod)) sum.set(name, addAmounts(sum.get(name) ?? zero, amount))
-    ports.set(node, new Set([...(ports.get(node) ?? []), ...hostPortsOf(pod)]))
+    for (const port of hostPortsOf(pod)) ports.set(node, (ports.get(node) ?? new Map<string, Pod>()).set(port, pod))
   }
   return nodes.map((node) => {
     const { name = '' } = node.metadata
@@ -38,7 +39,7 @@ export function roomOf(nodes: readonly Node[], pods: readonly Pod[]): readonly N
     const free = [...allocatable].map(
       ([resource, amount]) => [resource, subtractAmounts(amount, held.get(name)?.get(resource) ?? zero)] as const,
     )
-    return { node, allocatable, free: new Map(free), hostPorts: ports.get(name) ?? new Set() }
+    return { node, allocatable, free: new Map(free), hostPorts: ports.get(name) ?? new Map() }
   })
 }
 

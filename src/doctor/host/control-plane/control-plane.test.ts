@@ -316,7 +316,7 @@ test('a stopped load balancer explains an endpoint that does not respond', async
 async function causesWithApi(setup: Setup, objects: Record<string, readonly object[]>, kubeletError?: string) {
   const api = {
     list: async ({ resource }: { resource: string }) => objects[resource] ?? [],
-    fromKubelet: async () => ({ status: kubeletError ? 500 : 200, body: kubeletError ?? '{}' }),
+    forwarded: async () => ({ status: kubeletError ? 500 : 200, body: kubeletError ?? '{}' }),
   } as unknown as ClusterView
   return (await diagnoseHosts([componentConfiguration], [controlPlane(1, setup)], { api, nowMs: 3_600_000 })).causes
 }

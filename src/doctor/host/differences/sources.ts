@@ -63,7 +63,7 @@ function versionsOf({ status }: Node): Settings {
 }
 
 async function runningConfig(api: ClusterView, { metadata: { name = '' } }: Node): Promise<Settings | undefined> {
-  const response = await api.fromKubelet(`/api/v1/nodes/${encodeURIComponent(name)}/proxy/configz`)
+  const response = await api.forwarded(`/api/v1/nodes/${encodeURIComponent(name)}/proxy/configz`)
   if (response?.status === 403) throw unreadable("no permission to read the kubelets' configuration")
   const config = response?.status === 200 ? kubeletConfigIn(response.body) : undefined
   if (!isRecord(config)) throw unreadable(`the kubelet on ${name} did not return its configuration`)

@@ -7,4 +7,4 @@ objects:
   DaemonSet/$NS-old/exporter: { container: { ports: [{ containerPort: 9177, hostPort: 9177 }] } }
 steps:
   - DaemonSet/stats: { container: { ports: [{ containerPort: 9177, hostPort: 9177 }] } }
-expect: ["host port 9177", "another namespace"]
+expect: ["host port 9177", "pod $NS-old/exporter-"]

@@ -44,7 +44,7 @@ async function failureLines(cluster: ClusterView, { container }: Addon, pod: Pod
 
 async function recentLines(cluster: ClusterView, { container }: Addon, { metadata }: Pod): Promise<readonly string[]> {
   const query = new URLSearchParams({ container: container.name, sinceSeconds: `${recentSeconds}`, tailLines: '50' })
-  const response = await cluster.fromKubelet(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log?${query}`)
+  const response = await cluster.forwarded(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log?${query}`)
   return response?.status === 200 ? response.body.split('\n') : []
 }
 

@@ -38,7 +38,7 @@ export async function sampleKubelets(cluster: ClusterView): Promise<KubeletSampl
 async function answerOf(cluster: ClusterView, node: Node): Promise<KubeletAnswer> {
   const proxy = `/api/v1/nodes/${encodeURIComponent(node.metadata.name ?? '')}/proxy`
   // A busy node can miss one deadline, so a second request decides.
-  const response = (await cluster.fromKubelet(`${proxy}/configz`)) ?? (await cluster.fromKubelet(`${proxy}/healthz`))
+  const response = (await cluster.forwarded(`${proxy}/configz`)) ?? (await cluster.forwarded(`${proxy}/healthz`))
   if (!response) return { node, error: timedOut }
   const { status, body } = response
   const json = parseJson(body)

@@ -96,7 +96,7 @@ export function addonCluster({ edits = [], without = [], more = [], crashes, kub
       const found = objects.find((each) => path.endsWith(`/namespaces/${each.metadata.namespace}/${resourceOf(each)}/${each.metadata.name}`))
       return { status: found ? 200 : 404, body: JSON.stringify(found ?? {}) }
     },
-    async fromKubelet(path) {
+    async forwarded(path) {
       if (kubelet !== undefined && path.includes('/nodes/node-1/')) return kubelet ?? undefined
       return { status: 200, body: path.endsWith('/configz') ? config : '' }
     },

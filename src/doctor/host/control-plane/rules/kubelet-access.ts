@@ -57,7 +57,7 @@ export const wrongKubeletAccess: Rule = async (site) => {
   if (component !== 'kube-apiserver' || site.isFailing) return undefined
   const suspects = [prefersNames, verifiesKubelets, withoutClientCertificate].flatMap((suspect) => suspect(site) ?? [])
   if (suspects.length === 0) return undefined
-  const response = await hosts.api?.fromKubelet(`/api/v1/nodes/${encodeURIComponent(host.node)}/proxy/configz`)
+  const response = await hosts.api?.forwarded(`/api/v1/nodes/${encodeURIComponent(host.node)}/proxy/configz`)
   if (!response || response.status === 200) return undefined
   const problem = suspects.find(({ error }) => error.test(response.body))?.problem
   const evidence = [`a request to the kubelet on ${host.node} returned ${response.status}: ${clipped(response.body)}`]

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest'
+import { differences, differenceText, drift } from './differences.js'
+
+const texts = (before, after) => differences(before, after).map(differenceText)
+
+test('the items of a list are matched by name, whatever their order', () => {
+  const [a, b] = [
+    { name: 'A', value: 'x' },
+    { name: 'B', value: 'y' },
+  ]
+  expect(texts({ env: [a, b] }, { env: [b, a] })).toEqual([])
+  expect(texts({ env: [a, b] }, { env: [b, { ...a, value: 'z' }] })).toEqual(['env[A].value went from "x" to "z"'])
+  expect(texts({ env: [a, b] }, { env: [b] })).toEqual(['env[A] was removed (it was {"name":"A","value":"x"})'])
+  expect(texts({ env: [a, b] }, { env: [{ ...a, name: 'C' }, b] })).toEqual(['env[A].name went from "A" to "C"'])
+  expect(texts({ args: ['-v'] }, { args: ['-q', '-v'] })).toEqual(['args[0] was added as "-q"'])
+})
+
+test('a file is reduced to its first changed line', () => {
+  expect(texts({ data: { 'app.conf': 'a\n  port 80\nc' } }, { data: { 'app.conf': 'a\n  port 81\nd' } })).toEqual([
+    'line 2 of data[app.conf] went from "port 80" to "port 81"',
+  ])
+})
+
+test('credentials outside Secrets are not shown', () => {
+  const object = (secret) => ({
+    env: [
+      { name: 'DB_PASSWORD', value: secret },
+      { name: 'URL', value: `postgres://shop:${secret}@db` },
+    ],
+    args: [`--api-token=${secret}`],
+    data: { API_KEY: secret, 'app.ini': `user=shop\npassword=${secret}\n` },
+  })
+  const shown = [...texts(object('hunter2'), object('hunter3')), ...texts(object('hunter2'), { env: [], args: [], data: {} })]
+  expect(shown).toHaveLength(10)
+  expect(shown.join()).not.toContain('hunter')
+})
+
+test('defaults, empty values and canonical quantities are no drift', () => {
+  const manifest = { ports: [{ port: 80 }], cpu: 0.5, paused: false, selector: { app: 'web' }, resources: { limits: {} } }
+  const live = { ports: [{ port: 80, protocol: 'TCP' }], cpu: '500m', type: 'ClusterIP', selector: { app: 'web' } }
+  expect(drift(manifest, live)).toEqual([])
+  expect(drift(manifest, { ...live, selector: {} }).map(differenceText)).toEqual(['selector.app was removed (it was "web")'])
+})

@@ -1,0 +1,112 @@
+/** Compares two versions of an object, and describes each field that differs. */
+import { compareAmounts, parseAmount } from '../../api/resource-usage/amount.js'
+import { sameJson } from '../../api/same-json.js'
+import { isRecord } from '../../base/record.js'
+import { redact } from '../host/redact.js'
+
+/** A key of a map, or an item of a list by its name or index. */
+export type Step = string | { readonly item: string }
+
+export interface Difference {
+  readonly path: readonly Step[]
+  /** Undefined for a field that was added, and `unknown` if no record has the value. */
+  readonly before: unknown
+  /** Undefined for a field that was removed. */
+  readonly after: unknown
+}
+
+/** Stands for a value that is not recorded, or must not be read. */
+export const unknown = Symbol('unknown')
+
+const valueMax = 120
+
+export function differences(before: unknown, after: unknown, path: readonly Step[] = []): readonly Difference[] {
+  if (isRecord(before) && isRecord(after))
+    return Object.keys({ ...before, ...after }).flatMap((key) => differences(before[key], after[key], [...path, key]))
+  if (Array.isArray(before) && Array.isArray(after)) return listDifferences(before, after, path)
+  return isSameValue(before, after) ? [] : [{ path, before, after }]
+}
+
+/** Leaves out the added fields, because the API server and controllers add many to a manifest. */
+export function drift(manifest: unknown, live: unknown): readonly Difference[] {
+  return differences(manifest, live).filter(({ before }) => !isEmpty(before))
+}
+
+/** The API server does not store empty values. */
+function isEmpty(value: unknown): boolean {
+  return typeof value === 'object' && value !== null ? Object.values(value).every(isEmpty) : !value
+}
+
+/** The API server stores a quantity such as 0.5 in its canonical form, 500m. */
+function isSameValue(before: unknown, after: unknown): boolean {
+  if (sameJson(before, after)) return true
+  const [first, second] = [before, after].map((value) =>
+    /^(?:string|number)$/.test(typeof value) ? parseAmount(String(value)) : undefined,
+  )
+  return first !== undefined && second !== undefined && compareAmounts(first, second) === 0
+}
+
+const nameOf = (item: unknown): string | undefined => (isRecord(item) && typeof item.name === 'string' ? item.name : undefined)
+
+function listDifferences(before: readonly unknown[], after: readonly unknown[], path: readonly Step[]): readonly Difference[] {
+  if (before.length === after.length) {
+    const byName = new Map(after.map((item) => [nameOf(item), item]))
+    const isReordered = byName.size === after.length && before.every((item) => nameOf(item) && byName.has(nameOf(item)))
+    return before.flatMap((item, at) =>
+      differences(item, isReordered ? byName.get(nameOf(item)) : after[at], [...path, { item: nameOf(item) ?? String(at) }]),
+    )
+  }
+  const isSameItem = (old: unknown, item: unknown): boolean =>
+    nameOf(old) ? nameOf(old) === nameOf(item) : typeof old === typeof item && drift(old, item).length === 0
+  const stepOf = (item: unknown, at: number): readonly Step[] => [...path, { item: nameOf(item) ?? String(at) }]
+  return [
+    ...before.flatMap((old, at) =>
+      differences(
+        old,
+        after.find((item) => isSameItem(old, item)),
+        stepOf(old, at),
+      ),
+    ),
+    ...after.flatMap((item, at) => (before.some((old) => isSameItem(old, item)) ? [] : differences(undefined, item, stepOf(item, at)))),
+  ]
+}
+
+/** Returns a path such as "spec.containers[main].image" or "data[nginx.conf]". */
+export function pathText(path: readonly Step[]): string {
+  const steps = path.map((step) => (typeof step !== 'string' ? `[${step.item}]` : /^[\w-]+$/.test(step) ? `.${step}` : `[${step}]`))
+  return steps.join('').replace(/^\./, '')
+}
+
+export function differenceText({ path, before, after }: Difference): string {
+  const field = pathText(path)
+  const shown = (value: unknown): string => valueText(path, value)
+  if (after === undefined) return `${field} was removed${before === unknown ? '' : ` (it was ${shown(before)})`}`
+  if (after === unknown) return `${field} was ${before === undefined ? 'added' : 'changed'}`
+  if (before === undefined) return `${field} was added as ${shown(after)}`
+  if (before === unknown) return `${field} was ${isFile(after) ? 'changed' : `set to ${shown(after)}`}`
+  if (!isFile(before) || !isFile(after)) return `${field} went from ${shown(before)} to ${shown(after)}`
+  const [old = [], now = []] = [before, after].map((text) => redact(text).split('\n'))
+  const at = (old.length > now.length ? old : now).findIndex((_, line) => old[line] !== now[line])
+  return `line ${at + 1} of ${field} went from ${shown(old[at]?.trim() ?? '')} to ${shown(now[at]?.trim() ?? '')}`
+}
+
+const isFile = (value: unknown): value is string => typeof value === 'string' && value.trimEnd().includes('\n')
+
+function valueText(path: readonly Step[], value: unknown): string {
+  const step = path.at(path.at(-1) === 'value' ? -2 : -1) ?? ''
+  const text = JSON.stringify(withoutCredentials(typeof step === 'string' ? step : step.item, value))
+  return text.length > valueMax ? `${text.slice(0, valueMax)} ...` : text
+}
+
+/** People put passwords in variables and ConfigMaps too, and only the name shows it. */
+function withoutCredentials(name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return Number(value)
+  if (Array.isArray(value)) return value.map((item) => withoutCredentials(name, item))
+  if (isRecord(value)) {
+    const entries = Object.entries(value).map(([key, item]) => [key, withoutCredentials((key === 'value' && nameOf(value)) || key, item)])
+    return Object.fromEntries(entries)
+  }
+  if (typeof value !== 'string') return value
+  const sample = `${name}=sample`
+  return redact(sample) === sample ? redact(value) : '(hidden)'
+}

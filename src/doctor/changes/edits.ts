@@ -1,0 +1,89 @@
+/** Finds the latest change of an object from its managedFields, and from the manifest that it was last applied with. */
+import type { KubeObject } from '../../api/object.js'
+import { lastAppliedAnnotation } from '../../api/structured-merge/last-applied.js'
+import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
+import { isRecord } from '../../base/record.js'
+import { kubectlOn } from '../kubectl.js'
+import type { Subject } from '../subject.js'
+import type { Change } from './change.js'
+import { type Difference, drift, pathText, type Step, unknown } from './differences.js'
+
+/** The desired state of an object, and the commands that restore it. */
+export interface Manifest {
+  readonly content: unknown
+  readonly restore: readonly string[]
+}
+
+/** The control plane fills in fields, such as the volume of a PersistentVolumeClaim. */
+const controlPlane = /^(?:kube-|kubelet$|k3s$|quorate$)/
+
+/** Returns the entries of the managers that own a part of the object's content, newest first. */
+export function editorsOf({ metadata }: KubeObject): readonly ManagedFieldsEntry[] {
+  return (metadata.managedFields ?? [])
+    .filter(({ manager = '', time, subresource }) => time && subresource !== 'status' && !controlPlane.test(manager))
+    .filter(({ fieldsV1 }) => Object.keys(contentOf(fieldsV1, 'f:')).length > 0)
+    .reverse()
+    .sort((a, b) => (b.time ?? '').localeCompare(a.time ?? ''))
+}
+
+/** Returns the fields other than the metadata and the status. */
+export function contentOf(object: unknown, prefix = ''): Record<string, unknown> {
+  const skipped = ['apiVersion', 'kind', 'metadata', 'status'].map((field) => prefix + field)
+  return Object.fromEntries(Object.entries(isRecord(object) ? object : {}).filter(([key]) => !skipped.includes(key)))
+}
+
+/** Returns the manifest that `kubectl apply` has recorded. That of a Secret has its values, so it is not read. */
+export function lastApplied(subject: Subject, { metadata }: KubeObject): Manifest | undefined {
+  const text = metadata.annotations?.[lastAppliedAnnotation]
+  if (!text) return undefined
+  const restore = [`${kubectlOn('apply view-last-applied', subject)} | kubectl apply -f -`]
+  return { content: subject.kind === 'Secret' ? undefined : parsed(text), restore }
+}
+
+export function editOf(subject: Subject, object: KubeObject, manifest: Manifest | undefined): Change | undefined {
+  const [latest] = editorsOf(object)
+  const isEdited = latest !== undefined && (latest.time ?? '') > (object.metadata.creationTimestamp ?? '')
+  // An autoscaler changes the replicas all the time.
+  const drifted = drift(contentOf(manifest?.content), contentOf(object)).filter(
+    ({ path, after }) => pathText(path) !== 'spec.replicas' || after === 0,
+  )
+  const change = { subject, verb: 'changed', rollback: manifest?.restore ?? [] } as const
+  const isByHand = isEdited && !isAuthor(latest, object)
+  // Nobody owns a field that was removed or scaled, so no entry has its time.
+  if (drifted.length > 0 && !isByHand) return { ...change, atMs: undefined, manager: undefined, differences: drifted }
+  if (!isEdited) return undefined
+  const edit = { ...change, atMs: Date.parse(latest.time ?? ''), manager: latest.manager }
+  if (drifted.length > 0) return { ...edit, differences: drifted }
+  if (!isByHand) return { ...edit, differences: [], rollback: [] }
+  const differences = ownedFields(contentOf(latest.fieldsV1, 'f:'), subject.kind === 'Secret' ? unknown : object, [])
+  // Applying a manifest again does not remove the fields that it never had.
+  return { ...edit, differences, rollback: subject.kind === 'Secret' ? change.rollback : [] }
+}
+
+/** The manager that applies the whole object owns all its fields, so they do not show what it changed. */
+function isAuthor({ manager = '' }: ManagedFieldsEntry, { metadata }: KubeObject): boolean {
+  if (/^kubectl-(?:edit|patch|set|replace)$/.test(manager)) return false
+  return /apply|^helm|^kubectl$/.test(manager) || !metadata.managedFields?.some(({ time }) => time === metadata.creationTimestamp)
+}
+
+/** Walks a field set, in which "f:NAME" is a field and "k:JSON" is the list item with those keys. */
+function ownedFields(fields: Record<string, unknown>, value: unknown, path: readonly Step[]): readonly Difference[] {
+  if (Object.keys(fields).length === 0 || '.' in fields) return [{ path, before: unknown, after: value ?? unknown }]
+  return Object.entries(fields).flatMap(([key, below]) => {
+    if (!isRecord(below)) return []
+    const name = key.slice('f:'.length)
+    if (key.startsWith('f:')) return ownedFields(below, isRecord(value) ? value[name] : unknown, [...path, name])
+    const keys = key.startsWith('k:') ? parsed(name) : undefined
+    if (!isRecord(keys)) return []
+    const item: unknown = Array.isArray(value) ? value.find((each) => drift(keys, each).length === 0) : unknown
+    return ownedFields(below, item, [...path, { item: Object.values(keys).join('/') }])
+  })
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,57 @@
+/** Reads Helm's release records. Their names and labels are metadata, but their manifests are the contents of a Secret. */
+import { gunzipSync } from 'node:zlib'
+import { parseYamlDocuments, yamlFileMaxBytes } from '../../api/codec/yaml/yaml-file.js'
+import type { KubeObject } from '../../api/object.js'
+import { isRecord } from '../../base/record.js'
+import { resources } from '../../client/resources.js'
+import { unlessForbidden } from '../checks/workload/unless-forbidden.js'
+import type { ClusterView } from '../cluster-view.js'
+import { grouped } from '../workloads.js'
+
+export interface HelmRevision {
+  readonly namespace: string
+  readonly release: string
+  readonly number: number
+  readonly status: string
+  readonly record: KubeObject
+}
+
+/** The revisions of a release, newest first. */
+export type HelmHistory = readonly [HelmRevision, ...HelmRevision[]]
+
+export const releaseAnnotation = 'meta.helm.sh/release-name'
+
+/** Throws StatusError Forbidden if the user cannot list Secrets. */
+export async function helmHistories(cluster: ClusterView): Promise<readonly HelmHistory[]> {
+  const revisions = (await cluster.metadata(resources.secrets)).flatMap(revisionOf).sort((a, b) => b.number - a.number)
+  return grouped(revisions, ({ namespace, release }) => `${namespace}/${release}`)
+}
+
+function revisionOf(record: KubeObject): readonly HelmRevision[] {
+  const { namespace = '', name = '', labels = {} } = record.metadata
+  const [, release, number] = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/.exec(name) ?? []
+  return release ? [{ namespace, release, number: Number(number), status: labels.status ?? '', record }] : []
+}
+
+/** Returns the revision's objects in its namespace by "KIND/NAME", or undefined if the record cannot be read. */
+export async function manifestsOf(
+  { secretData }: ClusterView,
+  { namespace, record }: HelmRevision,
+): Promise<ReadonlyMap<string, Record<string, unknown>> | undefined> {
+  const encoded = secretData && (await unlessForbidden(secretData(namespace, record.metadata.name ?? '')))?.get('release')
+  const entries = (encoded && decode(encoded))?.filter(isRecord).flatMap((object) => {
+    const { name, namespace: home = namespace } = isRecord(object.metadata) ? object.metadata : {}
+    return home === namespace ? [[`${object.kind}/${name}`, object] as const] : []
+  })
+  return entries && new Map(entries)
+}
+
+/** Anyone who can create a Secret can write a record, so its size is bounded and a damaged one is skipped. */
+function decode(encoded: Buffer): readonly unknown[] | undefined {
+  try {
+    const json = gunzipSync(Buffer.from(encoded.toString(), 'base64'), { maxOutputLength: yamlFileMaxBytes })
+    return parseYamlDocuments((JSON.parse(json.toString()) as { readonly manifest: string }).manifest, 'the manifest')
+  } catch {
+    return undefined
+  }
+}

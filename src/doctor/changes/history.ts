@@ -1,0 +1,124 @@
+/** Collects the objects of one namespace, with the latest change of each. It is read only for a namespace that has a problem. */
+import type { KubeObject, TypedResource } from '../../api/object.js'
+import { StatusError } from '../../api/status.js'
+import type { ConfigMap } from '../../api/types/core-v1.js'
+import type { ControllerRevision } from '../../api/types/apps-v1.js'
+import { resources } from '../../client/resources.js'
+import { customObjects } from '../checks/resources/custom-objects.js'
+import type { ClusterView } from '../cluster-view.js'
+import { readObject } from '../read-object.js'
+import { type Subject, subjectOf, subjectText } from '../subject.js'
+import type { Change } from './change.js'
+import { editOf, editorsOf, lastApplied } from './edits.js'
+import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
+import { helmHistories, releaseAnnotation } from './helm-records.js'
+import { type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
+
+export interface History {
+  /** The objects by their `subjectText`. */
+  readonly objects: ReadonlyMap<string, KubeObject>
+  readonly configMaps: readonly ConfigMap[]
+  readonly changes: readonly Change[]
+}
+
+const listedKinds: Readonly<Record<string, TypedResource<KubeObject>>> = {
+  Deployment: resources.deployments,
+  StatefulSet: resources.statefulSets,
+  DaemonSet: resources.daemonSets,
+  CronJob: resources.cronJobs,
+  Service: resources.services,
+  Ingress: resources.ingresses,
+  NetworkPolicy: resources.networkPolicies,
+  ServiceAccount: resources.serviceAccounts,
+  Role: resources.roles,
+  RoleBinding: resources.roleBindings,
+  PersistentVolumeClaim: resources.persistentVolumeClaims,
+  ResourceQuota: resources.resourceQuotas,
+  LimitRange: resources.limitRanges,
+}
+/** An object of these kinds breaks a workload by its mere creation. */
+const restrictingKinds: ReadonlySet<string> = new Set(['NetworkPolicy', 'ResourceQuota', 'LimitRange'])
+/** Bounds the requests on a cluster in which everything fails. */
+const namespacesMax = 20
+
+const histories = new WeakMap<ClusterView, Map<string, Promise<History>>>()
+
+export function historyOf(cluster: ClusterView, namespace: string): Promise<History> {
+  const known = histories.get(cluster) ?? new Map<string, Promise<History>>()
+  histories.set(cluster, known)
+  if (!known.has(namespace) && (known.size < namespacesMax || namespace === cluster.namespace))
+    known.set(namespace, readHistory(cluster, namespace))
+  return known.get(namespace) ?? Promise.resolve({ objects: new Map(), configMaps: [], changes: [] })
+}
+
+/** The history only adds detail, so a kind that cannot be read is left out. */
+async function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read
+  } catch (error) {
+    if (error instanceof StatusError) return undefined
+    throw error
+  }
+}
+
+async function readHistory(cluster: ClusterView, namespace: string): Promise<History> {
+  // The contents of these kinds are too large to list in all namespaces.
+  const listHere = async <T>(api: string, resource: string): Promise<readonly T[]> =>
+    (await readObject<{ readonly items?: readonly T[] }>(cluster, `${api}/namespaces/${encodeURIComponent(namespace)}/${resource}`))
+      ?.items ?? []
+  const configMaps = await ifReadable(listHere<ConfigMap>('/api/v1', 'configmaps'))
+  const lists = new Map<string, readonly KubeObject[] | undefined>([
+    ['ConfigMap', configMaps],
+    ['Secret', await ifReadable(cluster.metadata(resources.secrets))],
+  ])
+  for (const [kind, of] of Object.entries(listedKinds)) lists.set(kind, await ifReadable(cluster.list(of)))
+  const all = [
+    ...[...lists].flatMap(([kind, list = []]) => list.map((object) => ({ subject: subjectOf(kind, object), object }))),
+    ...((await ifReadable(customObjects(cluster)))?.objects ?? []),
+  ].filter(({ subject }) => subject.namespace === namespace)
+  const objects = new Map<string, KubeObject>(all.map(({ subject, object }) => [subjectText(subject), object]))
+
+  const hasRecords = all.some(({ subject }) => subject.kind === 'StatefulSet' || subject.kind === 'DaemonSet')
+  const records = hasRecords ? await ifReadable(listHere<ControllerRevision>('/apis/apps/v1', 'controllerrevisions')) : []
+  const sets = (await ifReadable(cluster.list(resources.replicaSets)))?.filter(({ metadata }) => metadata.namespace === namespace)
+  const revisions = [...(sets ?? []).map(revisionOfSet), ...(records ?? []).map(revisionOfRecord)]
+  const helm = (await ifReadable(helmHistories(cluster)))?.filter(([latest]) => latest.namespace === namespace)
+  const releases = await Promise.all((helm ?? []).map((history) => releaseOf(cluster, history)))
+
+  const isGone = (subject: Subject): boolean => lists.get(subject.kind) !== undefined && !objects.has(subjectText(subject))
+  const changes = [
+    ...all.flatMap(({ subject, object }) => changesOf(subject, object, revisions, releases)),
+    ...releases.flatMap((release) => deletionsOf(release, namespace, isGone)),
+  ]
+  return { objects, configMaps: configMaps ?? [], changes }
+}
+
+function changesOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], releases: readonly Release[]): readonly Change[] {
+  const release = releases.find(({ name }) => name === object.metadata.annotations?.[releaseAnnotation])
+  const manifest = release?.manifests.get(`${subject.kind}/${subject.name}`) ?? lastApplied(subject, object)
+  const upgrade = release?.upgraded.find((each) => subjectText(each.subject) === subjectText(subject))
+  const rollout = /^(?:Deployment|StatefulSet|DaemonSet)$/.test(subject.kind) ? templateChangeOf(subject, object, revisions) : undefined
+  const edit = editOf(subject, object, manifest)
+  // A revision describes a pod template better than the managed fields do.
+  const isOutsideTemplate = edit?.differences.some(({ path }) => path[1] !== 'template')
+  const changes = [rollout, !rollout || isOutsideTemplate ? edit : undefined].filter((each) => each !== undefined)
+  if (upgrade) return [upgrade, ...changes.filter(({ manager }) => manager !== 'helm')]
+  if (changes.length === 0 && restrictingKinds.has(subject.kind)) return [creationOf(subject, object)]
+  return changes.map((change) => (release && change.manager === 'helm' ? { ...change, rollback: release.rollback } : change))
+}
+
+function creationOf(subject: Subject, object: KubeObject): Change {
+  const atMs = Date.parse(object.metadata.creationTimestamp ?? '')
+  return { subject, verb: 'created', atMs, manager: editorsOf(object)[0]?.manager, differences: [], rollback: [] }
+}
+
+function deletionsOf({ name, manifests, upgraded }: Release, namespace: string, isGone: (subject: Subject) => boolean): readonly Change[] {
+  const byHand = [...manifests].flatMap(([key, { restore }]): readonly Change[] => {
+    const subject = subjectOfKey(key, namespace)
+    const revision = `release ${name} still has it`
+    return isGone(subject)
+      ? [{ subject, verb: 'deleted', atMs: undefined, manager: undefined, revision, differences: [], rollback: restore }]
+      : []
+  })
+  return [...byHand, ...upgraded.filter(({ verb }) => verb === 'deleted')]
+}

@@ -1,0 +1,35 @@
+import { isReady } from '../../api/conditions.js'
+import type { Pod } from '../../api/types/core-v1.js'
+import { resources } from '../../client/resources.js'
+import type { ClusterView } from '../cluster-view.js'
+import { kubectlOn } from '../kubectl.js'
+import { subjectOf, subjectText } from '../subject.js'
+import { isActivePod, workloadOf } from '../workloads.js'
+import type { Change } from './change.js'
+import { isReadAtStart } from './suspects.js'
+import { objectsUsedBy } from './used-objects.js'
+
+/** Returns the commands that undo a change, followed by those that replace the pods that would keep it. */
+export async function rollbackOf(cluster: ClusterView, { subject, atMs = 0, rollback }: Change): Promise<readonly string[]> {
+  if (rollback.length === 0) return []
+  const workload = await workloadOf(cluster)
+  const isChanged = (pod: Pod): boolean =>
+    isReadAtStart(subject)
+      ? objectsUsedBy(pod).some((used) => subjectText(used) === subjectText(subject))
+      : subject.kind === 'StatefulSet' && subjectText(workload(pod)) === subjectText(subject) && !isReady(pod)
+  const affected = (await cluster.list(resources.pods)).filter(
+    (pod) =>
+      pod.metadata.namespace === subject.namespace && isActivePod(pod) && isChanged(pod) && (!isReady(pod) || startedMs(pod) >= atMs),
+  )
+  const restarts = affected.flatMap((pod) => {
+    const owner = workload(pod)
+    // A StatefulSet does not replace a pod that is not ready.
+    if (owner.kind === 'StatefulSet' && !isReady(pod)) return [kubectlOn('delete', subjectOf('Pod', pod))]
+    return /^(?:Deployment|StatefulSet|DaemonSet)$/.test(owner.kind) ? [kubectlOn('rollout restart', owner)] : []
+  })
+  return [...rollback, ...new Set(restarts)]
+}
+
+function startedMs({ status }: Pod): number {
+  return Math.max(...(status?.containerStatuses ?? []).map(({ state }) => Date.parse(state?.running?.startedAt ?? '') || 0))
+}

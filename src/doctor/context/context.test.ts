@@ -1,0 +1,191 @@
+import { gzipSync } from 'node:zlib'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { lastAppliedAnnotation } from '../../api/structured-merge/last-applied.js'
+import { checks } from '../checks/checks.js'
+import { viewCluster } from '../cluster-view.js'
+import { examine } from '../diagnose.js'
+import { examineCluster } from '../doctor.js'
+import { expectSafeRemedies } from '../testdata/hostile-view.js'
+import { deploymentOf, resources, startPatient } from '../testdata/patient.js'
+import { withScriptedLogs } from '../testdata/scripted-logs.js'
+import { withContext } from './context.js'
+
+let patient
+beforeEach(async () => {
+  patient = await startPatient()
+})
+afterEach(() => patient.stop())
+
+const minuteMs = 60_000
+const wait = (minutes) => patient.clock.advance(minutes * minuteMs)
+const create = (of, object, fieldManager = 'kubectl-client-side-apply') =>
+  patient.client.resource(of).create({ ...object, metadata: { namespace: 'default', ...object.metadata } }, { fieldManager })
+const patch = (of, name, body, fieldManager = 'kubectl-patch') =>
+  patient.client.resource(of).patch('default', name, { type: 'strategic', body }, { fieldManager })
+const applied = (object) => ({
+  ...object,
+  metadata: { ...object.metadata, annotations: { [lastAppliedAnnotation]: JSON.stringify(object) } },
+})
+const crashing = (log) => ({ 'sim.quorate.dev/exit-code': '1', 'sim.quorate.dev/logs': log })
+const web = (container = {}, annotations = {}, spec = {}) =>
+  deploymentOf('web', 1, { annotations, spec: { containers: [{ name: 'main', image: 'web:1', ...container }], ...spec } })
+const newImage = (image) => ({ spec: { template: { spec: { containers: [{ name: 'main', image }] } } } })
+const settings = { metadata: { name: 'settings' }, data: { MODE: 'fast', WORKERS: '4' } }
+const reader = { envFrom: [{ configMapRef: { name: 'settings' } }] }
+
+async function firstCause(options = {}) {
+  const nowMs = patient.clock.now()
+  const all = { run: async (cluster) => withContext(cluster, (await examine(checks, cluster)).found) }
+  await expectSafeRemedies([all], viewCluster(patient.client, { nowMs }))
+  const { causes } = await examineCluster(withScriptedLogs(patient.client), { nowMs, ...options })
+  expect(causes).toHaveLength(1)
+  return causes[0]
+}
+
+test('a failed rollout has its field, its manager and the revision that still serves', async () => {
+  await create(resources.deployments, web())
+  await wait(1)
+  await patch(resources.deployments, 'web', newImage('web:1+1'))
+  await wait(1)
+  await patch(resources.deployments, 'web', newImage('web:1+2'), 'kubectl-set')
+  await wait(2)
+  const { changes, rollback, remedy } = await firstCause({ target: { context: 'prod' } })
+  expect(changes).toEqual([
+    'Deployment default/web was changed 2m ago by kubectl-set (revision 3): spec.template.spec.containers[main].image went from "web:1" to "web:1+2"',
+  ])
+  expect(rollback).toEqual(['kubectl --context=prod rollout undo deployment web -n default --to-revision=1'])
+  expect(remedy).toContain(rollback[0])
+})
+
+test('a StatefulSet is rolled back together with its stuck pod', async () => {
+  await create(resources.statefulSets, { ...web(), kind: 'StatefulSet' })
+  await wait(1)
+  await patch(resources.statefulSets, 'web', newImage('web:1+2'))
+  await wait(2)
+  expect((await firstCause()).rollback).toEqual([
+    'kubectl rollout undo statefulset web -n default --to-revision=1',
+    'kubectl delete pod web-0 -n default',
+  ])
+})
+
+test('an edited ConfigMap is the suspect when a restart reveals it hours later', async () => {
+  await create(resources.configMaps, applied(settings))
+  await wait(1)
+  await patch(resources.configMaps, 'settings', { data: { MODE: 'fats' } }, 'kubectl-edit')
+  await wait(90)
+  await create(resources.deployments, web(reader, crashing('fatal: unknown mode fats')))
+  await wait(2)
+  const { changes, rollback, advice } = await firstCause()
+  expect(changes).toEqual(['ConfigMap default/settings was changed 92m ago by kubectl-edit: data.MODE went from "fast" to "fats"'])
+  expect(rollback).toEqual([
+    'kubectl apply view-last-applied configmap settings -n default | kubectl apply -f -',
+    'kubectl rollout restart deployment web -n default',
+  ])
+  expect(advice).toBe('Read the full log. The value fats in the error comes from key MODE of ConfigMap default/settings.')
+})
+
+test('without a manifest, the managed fields name the field, but never the value of a Secret', async () => {
+  await create(resources.secrets, { metadata: { name: 'login' }, stringData: { user: 'shop', code: 'right' } }, 'kubectl-create')
+  await wait(1)
+  await patch(resources.secrets, 'login', { stringData: { code: 'wrong' } })
+  await create(resources.deployments, web({ envFrom: [{ secretRef: { name: 'login' } }] }, crashing('fatal: rejected')))
+  await wait(2)
+  expect(await firstCause({ readsSecrets: true })).toMatchObject({
+    changes: ['Secret default/login was changed 2m ago by kubectl-patch: data.code was changed'],
+    rollback: [],
+  })
+})
+
+test('a change after the failure began is no suspect, and an unrelated one gets no rollback', async () => {
+  await create(resources.configMaps, applied(settings))
+  await create(resources.configMaps, applied({ ...settings, metadata: { name: 'other' } }))
+  await wait(1)
+  await patch(resources.configMaps, 'other', { data: { MODE: 'slow' } })
+  await create(resources.deployments, web(reader, crashing('fatal: no luck')))
+  await wait(3)
+  await patch(resources.configMaps, 'settings', { data: { MODE: 'slow' } })
+  expect(await firstCause()).toMatchObject({ changes: [expect.stringMatching(/^ConfigMap default\/other /)], rollback: [] })
+})
+
+const helmRecord = (number, status, release) => ({
+  metadata: { name: `sh.helm.release.v1.shop.v${number}`, labels: { status } },
+  stringData: { release },
+})
+const encoded = (...objects) =>
+  gzipSync(JSON.stringify({ manifest: objects.map((each) => JSON.stringify(each)).join('\n---\n') })).toString('base64')
+const ofRelease = (object) => ({ ...object, metadata: { ...object.metadata, annotations: { 'meta.helm.sh/release-name': 'shop' } } })
+
+test('a Helm upgrade is rolled back with Helm, and its records have the fields', async () => {
+  const map = (MODE) => ({ kind: 'ConfigMap', ...settings, data: { MODE } })
+  const login = (code) => ({ kind: 'Secret', metadata: { name: 'login' }, stringData: { code } })
+  await create(resources.configMaps, ofRelease(map('fast')), 'helm')
+  await create(resources.secrets, ofRelease(login('first')), 'helm')
+  await create(resources.secrets, helmRecord(1, 'superseded', encoded(map('fast'), login('first'))))
+  await wait(1)
+  await create(resources.secrets, helmRecord(2, 'deployed', encoded(map('slow'), login('second'))))
+  await patch(resources.configMaps, 'settings', { data: { MODE: 'slow' } }, 'helm')
+  await create(resources.deployments, web({ envFrom: [...reader.envFrom, { secretRef: { name: 'login' } }] }, crashing('fatal: no luck')))
+  await wait(2)
+  expect(await firstCause()).toMatchObject({
+    changes: ['ConfigMap default/settings was changed 2m ago by helm'],
+    rollback: ['helm rollback shop 1 -n default', 'kubectl rollout restart deployment web -n default'],
+    advice: expect.stringContaining('The Helm release shop manages ConfigMap default/settings and would undo an edit'),
+  })
+  expect((await firstCause({ readsSecrets: true })).changes).toEqual([
+    'ConfigMap default/settings was changed 2m ago by helm (revision 2 of release shop): data.MODE went from "fast" to "slow"',
+    'Secret default/login was changed 2m ago by helm (revision 2 of release shop): stringData.code was changed',
+  ])
+})
+
+test('a damaged Helm record does not stop the diagnosis', async () => {
+  await create(resources.secrets, helmRecord(1, 'deployed', 'not a release'))
+  await create(resources.deployments, web({}, crashing('fatal: no luck')))
+  await wait(2)
+  expect(await firstCause({ readsSecrets: true })).toMatchObject({ check: 'crash-loop', changes: [] })
+})
+
+test.each([
+  [{ annotations: { 'argocd.argoproj.io/tracking-id': 'shop:apps/Deployment:default/web' } }, 'The Argo CD Application shop'],
+  [{ labels: { 'kustomize.toolkit.fluxcd.io/name': 'apps' } }, 'The Flux Kustomization apps'],
+  [
+    { labels: { 'helm.toolkit.fluxcd.io/name': 'shop' }, annotations: { 'meta.helm.sh/release-name': 'shop' } },
+    'The Flux HelmRelease shop',
+  ],
+])('the advice names the manager of %j', async (metadata, manager) => {
+  await create(resources.deployments, { ...web({ image: 'web:1+2' }), metadata: { name: 'web', ...metadata } })
+  await wait(1)
+  expect((await firstCause()).advice).toContain(`${manager} manages Deployment default/web`)
+})
+
+test.each([
+  ['error: no matches for kind "Monitor" in version "example.com/v1"', 'the API group example.com is not installed'],
+  ['failed: GET https://10.96.0.1/apis/batch/v1beta1/cronjobs: 404', 'the cluster serves batch only as v1, not as v1beta1'],
+  ['error: unknown kind: Deploymnet (apps/v1)', 'the API apps/v1 has no Deploymnet'],
+  ['error: the server could not find the requested resource (get gadgets.example.com)', 'the API group example.com is not installed'],
+  ['fatal: configmaps "setings" not found', 'ConfigMap default/setings does not exist, but settings does'],
+])('the API is asked about %s', async (log, conclusion) => {
+  await create(resources.configMaps, settings)
+  await create(resources.deployments, web({}, crashing(log)))
+  await wait(2)
+  expect((await firstCause()).advice).toContain(conclusion)
+})
+
+test('a denial is traced from the URL of the request alone', async () => {
+  await create(resources.deployments, web({}, crashing('error: 403 for url https://10.96.0.1/api/v1/namespaces/default/configmaps/flags')))
+  await wait(2)
+  expect((await firstCause()).cause).toMatch(/^ServiceAccount default\/default cannot get configmaps in namespace default/)
+})
+
+test('a report on one namespace has a cause in another', async () => {
+  await patient.client.resource(resources.namespaces).create({ metadata: { name: 'data' } })
+  await wait(1)
+  const db = deploymentOf('db', 1, { spec: { containers: [{ name: 'main', image: 'db:1+2' }] } })
+  await create(resources.deployments, { ...db, metadata: { name: 'db', namespace: 'data' } })
+  await create(resources.services, {
+    metadata: { name: 'db', namespace: 'data' },
+    spec: { selector: { app: 'db' }, ports: [{ port: 5432 }] },
+  })
+  await create(resources.deployments, web({}, crashing('fatal: connect to db.data.svc:5432: connection refused')))
+  await wait(4)
+  expect((await firstCause({ namespace: 'default' })).cause).toMatch(/^image db:1\+2 of Deployment data\/db /)
+})

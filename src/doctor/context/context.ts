@@ -1,0 +1,94 @@
+/**
+ * Adds to each failure of an application what no single check knows: the source of the names in its errors, the changes that came just
+ * before it, and the tool that would undo a fix. The advice is only ever extended, so that a bundle without the values still agrees with it.
+ */
+import { keyOf } from '../../api/object.js'
+import { StatusError } from '../../api/status.js'
+import type { Pod } from '../../api/types/core-v1.js'
+import { resources } from '../../client/resources.js'
+import { changeText } from '../changes/change.js'
+import { historyOf } from '../changes/history.js'
+import { rollbackOf } from '../changes/rollback.js'
+import { type Symptom, suspectsOf } from '../changes/suspects.js'
+import type { Finding, Found } from '../check.js'
+import type { ClusterView } from '../cluster-view.js'
+import { isErrorLine } from '../log-lines.js'
+import { type Subject, subjectText } from '../subject.js'
+import { workloadOf } from '../workloads.js'
+import { missingInApi } from './error-kinds.js'
+import { settingIn } from './error-settings.js'
+import { managerAdvice } from './managers.js'
+
+/** These kinds of subjects stand for a pod, or for an aspect of it. */
+const podKinds: ReadonlySet<string> = new Set(['Pod', 'PodSpec', 'Connections', 'Permissions', 'Lookups'])
+/** Nobody reads more findings than this, and a cluster in which everything fails has thousands. */
+const findingsMax = 100
+const podsMax = 10
+
+export async function withContext(cluster: ClusterView, found: readonly Found[]): Promise<readonly Found[]> {
+  const failures = found.filter(({ isRisk, about }) => !isRisk && about.some(({ namespace }) => namespace))
+  if (failures.length === 0) return found
+  const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
+  const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
+  try {
+    const symptomOf = await symptoms(cluster)
+    return await Promise.all(found.map((finding) => (chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : finding)))
+  } catch (error) {
+    // The checks that need the same lists report the failure.
+    if (error instanceof StatusError) return found
+    throw error
+  }
+}
+
+async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Symptom> {
+  const workload = await workloadOf(cluster)
+  const pods = new Map((await cluster.list(resources.pods)).map((pod) => [keyOf(pod), pod]))
+  return ({ about, because = [], cause, evidence }) => {
+    const namespace = about.find((each) => each.namespace)?.namespace ?? ''
+    const here = [...about, ...because].filter((each) => each.namespace === namespace)
+    const own = new Set(here.flatMap(({ kind, name }) => (podKinds.has(kind) && pods.get(`${namespace}/${name}`)) || []))
+    const failing = [...own].slice(0, podsMax)
+    const objects = about.filter(({ kind }) => !podKinds.has(kind))
+    return { namespace, pods: failing, subjects: [...objects, ...failing.map(workload)], text: [cause, ...evidence].join('\n') }
+  }
+}
+
+async function extended(cluster: ClusterView, finding: Found, symptom: Symptom): Promise<Found> {
+  const { changes, isRelated } = await suspectsOf(cluster, symptom)
+  const [suspect] = isRelated ? changes : []
+  const [pod] = symptom.pods
+  const origin = pod && (await originOf(cluster, pod, finding))
+  const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
+  return {
+    ...finding,
+    remedy: [finding.remedy, origin, manager].filter(Boolean).join(' '),
+    changes: changes.map((change) => changeText(change, cluster.nowMs)),
+    rollback: suspect ? await rollbackOf(cluster, suspect) : [],
+  }
+}
+
+/** Says where a name in the logged errors comes from, starting with the last error. */
+async function originOf(cluster: ClusterView, pod: Pod, { evidence }: Finding): Promise<string | undefined> {
+  const { namespace = '' } = pod.metadata
+  const { configMaps } = await historyOf(cluster, namespace)
+  const logged = evidence.filter((line) => line.startsWith('log: ')).map((line) => line.slice('log: '.length))
+  // Some programs print the location of an error on the lines before it.
+  for (const line of logged.some(isErrorLine) ? [...logged.filter(isErrorLine).reverse(), ...logged] : []) {
+    const missing = await missingInApi(cluster, namespace, line)
+    if (missing) return `The error is about the Kubernetes API, where ${missing}.`
+    for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])]) {
+      const setting = settingIn({ pod, container, configMaps }, line)
+      if (setting) return setting
+    }
+  }
+  return undefined
+}
+
+async function managerOf(cluster: ClusterView, namespace: string, subjects: readonly Subject[]): Promise<string | undefined> {
+  const { objects } = await historyOf(cluster, namespace)
+  const advice = subjects.map((subject) => {
+    const object = objects.get(subjectText(subject))
+    return object && managerAdvice(subject, object)
+  })
+  return advice.find(Boolean)
+}
