@@ -35,9 +35,10 @@ export const cardvault: Drill = task({
     for (const name of ['vault', 'billing', 'banners']) await createRunning(context, { name, replicas: 1 })
   },
   async evaluate(context) {
-    const connects = await readPolicies(context)
+    const policies = await readPolicies(context)
+    const { connects } = policies
     const [vault, billing, banners] = await Promise.all(['vault', 'billing', 'banners'].map((name) => peerOf(context, name)))
-    const excess = await excessOf(context, vault, 'ingress', [
+    const excess = await excessOf(context, policies, vault, 'ingress', [
       { namespace: context.namespace, app: 'billing', server: vault, ports: ['80/TCP'] },
     ])
     return {

@@ -42,11 +42,12 @@ export const chatbot: Drill = task({
     for (const name of ['chatbot', 'faq', 'customers']) await createRunning(context, { name, replicas: 1 })
   },
   async evaluate(context) {
-    const connects = await readPolicies(context)
+    const policies = await readPolicies(context)
+    const { connects } = policies
     const [bot, faq] = await Promise.all(['chatbot', 'faq'].map((name) => peerOf(context, name)))
     const dns = hypotheticalPeer('kube-system', { 'k8s-app': 'kube-dns' })
     const elsewhere = hypotheticalPeer('default', { app: 'faq' })
-    const excess = await excessOf(context, bot, 'egress', [
+    const excess = await excessOf(context, policies, bot, 'egress', [
       { namespace: context.namespace, app: 'faq', server: faq, ports: ['80/TCP'] },
       { namespace: 'kube-system', server: dns, ports: ['53/UDP', '53/TCP'] },
     ])

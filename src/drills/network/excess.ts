@@ -2,10 +2,11 @@
 import type { KubeObject } from '../../api/object.js'
 import type { Selector } from '../../api/selectors/label.js'
 import { resources } from '../../client/resources.js'
-import { type CompiledPorts, compilePolicy, type Direction } from '../../network/policy/compile.js'
+import type { CompiledPorts, Direction } from '../../network/policy/compile.js'
 import type { PolicyPod } from '../../network/policy/pod.js'
-import { type Selection, selects } from '../../network/policy/selection.js'
+import type { Selection } from '../../network/policy/selection.js'
 import type { DrillContext } from '../drill.js'
+import type { Policies } from './connections.js'
 
 /** The connections with one kind of peer that a drill permits. */
 export interface Allowance {
@@ -23,22 +24,17 @@ export type Excess = 'pods' | 'namespaces' | 'ports'
 
 export async function excessOf(
   { client, namespace }: DrillContext,
+  policies: Policies,
   subject: PolicyPod | undefined,
   direction: Direction,
   allowances: readonly Allowance[],
 ): Promise<ReadonlySet<Excess>> {
-  const [policies, namespaces, pods] = await Promise.all([
-    client.resource(resources.networkPolicies).list({ namespace }),
-    client.resource(resources.namespaces).list(),
-    client.resource(resources.pods).list({ namespace }),
-  ])
-  const isolating = policies.items
-    .map(compilePolicy)
-    .filter((policy) => policy[direction] && subject && selects(policy.subject, subject, () => undefined))
+  const pods = await client.resource(resources.pods).list({ namespace })
+  const isolating = subject ? policies.isolating(subject, direction) : []
   if (isolating.length === 0) return new Set(['pods', 'namespaces', 'ports'])
   const isInNamespace = (peers: Selection, wanted: string): boolean =>
     peers.namespace === undefined
-      ? isConfined(peers.namespaces, namespaces.items, ({ metadata }) => metadata.name === wanted)
+      ? isConfined(peers.namespaces, policies.namespaces, ({ metadata }) => metadata.name === wanted)
       : peers.namespace === wanted
   const isOfApp = (peers: Selection, app: string | undefined): boolean =>
     app === undefined || isConfined(peers.pods, pods.items, ({ metadata }) => metadata.labels?.app === app)
