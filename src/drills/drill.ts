@@ -56,6 +56,8 @@ export interface Drill extends Fault {
   readonly upFlags?: string
   /** Marks something to build. Its `complaint` states the requirements, and its solution may have no `find` commands. */
   readonly isTask?: true
+  /** The seed that repeats a generated fault. */
+  readonly seed?: number
   readonly level: Level
   readonly title: string
   /** The symptom, as a colleague or a customer would report it. */

@@ -10,6 +10,7 @@ import { upCommandFor, whyUnfit } from './fit.js'
 import { until } from './checks.js'
 import { createNamespace, removeNamespace } from './namespace.js'
 import { schedulableNodes } from './nodes.js'
+import { randomDrillId, resumedRandomDrill } from './random/random-drill.js'
 import type { DrillRecord, ExamResult, Running } from './record.js'
 
 /** The connection to the cluster in which a drill runs, with that cluster's drill state. */
@@ -60,7 +61,7 @@ async function requireFit(session: DrillSession, drill: Drill): Promise<void> {
   const { cluster } = session
   const unfit = (why: string) =>
     new QuorateError('DrillUnfit', `drill ${drill.id} cannot run on this cluster: ${why}`, {
-      remedy: `Create a cluster that fits with \`${upCommandFor(drill)}\`, then run \`quorate drill start ${drill.id} -c NAME\`.`,
+      remedy: `Create a cluster that fits with \`${upCommandFor(drill)}\`, then run \`quorate drill start ${drill.id === randomDrillId ? '--random' : drill.id} -c NAME\`.`,
     })
   const why = whyUnfit(drill, cluster)
   if (why) throw unfit(why)
@@ -82,7 +83,7 @@ export function runningDrill({ record }: Pick<DrillSession, 'record'>): { readon
   const running = record.running()
   if (!running)
     throw new QuorateError('NoDrill', 'no drill is running in this cluster', { remedy: 'Run `quorate drill start` to start one.' })
-  return { drill: drillNamed(running.id), running }
+  return { drill: running.id === randomDrillId ? resumedRandomDrill(running.notes) : drillNamed(running.id), running }
 }
 
 /** Returns the drill that a cluster's state refers to. */

@@ -6,7 +6,7 @@ import { drills } from '../../drills/drills.js'
 import { whyUnfit } from '../../drills/fit.js'
 import { recordOf } from '../../drills/open-session.js'
 import type { DrillRecord } from '../../drills/record.js'
-import { drillNamed, namespaceOf } from '../../drills/session.js'
+import { namespaceOf, runningDrill } from '../../drills/session.js'
 import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
 import { nameArgument, runCommand } from './child-command.js'
@@ -38,7 +38,7 @@ function stateOf(record: DrillRecord): DrillView {
   const running = record.running()
   const isExam = record.exam() ? true : undefined
   if (!running) return { isExam }
-  const drill = drillNamed(running.id)
+  const { drill } = runningDrill({ record })
   const { id, title, area, level, complaint, hints } = drill
   return {
     isExam,

@@ -1,13 +1,15 @@
 import { type Command, Option } from 'commander'
+import { QuorateError } from '../../base/errors.js'
 import { realRandom, seededRandom } from '../../base/random.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { chooseDrill } from '../../drills/choose.js'
-import { type Area, areas, type Domain, domains, type Level } from '../../drills/drill.js'
+import { type Area, areas, type Domain, domains, type Drill, type Level } from '../../drills/drill.js'
 import { drills } from '../../drills/drills.js'
 import { requireNoExam } from '../../drills/exam/exam.js'
 import { runsOnOf } from '../../drills/fit.js'
 import { recordOf } from '../../drills/open-session.js'
-import { checkDrill, endDrill, nextHint, type DrillSession, startDrill } from '../../drills/session.js'
+import { randomDrill } from '../../drills/random/random-drill.js'
+import { checkDrill, endDrill, nextHint, type DrillSession, runningDrill, startDrill } from '../../drills/session.js'
 import { openCluster } from '../../local/clusters.js'
 import { commandOn } from '../../local/context.js'
 import { checkClusterName } from '../../local/home/cluster-state.js'
@@ -25,6 +27,7 @@ interface ListFlags extends Flags {
 interface StartFlags extends ListFlags {
   readonly area?: Area
   readonly level?: string
+  readonly random?: true
   readonly seed?: number
 }
 
@@ -75,17 +78,23 @@ function addStart(parent: Command): void {
     .addOption(new Option('--area <area>', 'Area to choose the drill from').choices(areas))
     .addOption(domainOption('CKA domain to choose the drill from'))
     .addOption(new Option('--level <level>', 'Difficulty of the drill, from 1 (easy) to 3 (hard)').choices(['1', '2', '3']))
-    .option('--seed <number>', 'Seed that makes the random choice repeatable', wholeNumber)
+    .addOption(
+      new Option('--random', 'Generate a fault by changing one field or object of a working application').conflicts([
+        'area',
+        'domain',
+        'level',
+      ]),
+    )
+    .option('--seed <number>', 'Seed that makes the random choice or the generated fault repeatable', wholeNumber)
     .action(async (id: string | undefined, flags: StartFlags) => {
+      if (flags.random && id !== undefined)
+        throw new QuorateError('BadUsage', `--random generates a fault, so it cannot start the drill ${JSON.stringify(id)}`, {
+          remedy: 'Remove either --random or the ID. To repeat a generated fault, pass its seed with --seed.',
+        })
       await outsideExam(flags, async (session, suffix) => {
-        const { area, domain, level, seed } = flags
-        const random = seed === undefined ? realRandom() : seededRandom(seed)
-        const done = new Set(Object.keys(session.record.done()))
-        const chosen = chooseDrill(
-          { id, area, domain, level: level === undefined ? level : (Number(level) as Level) },
-          { ...session, done, random },
-        )
-        await startDrill(session, chosen)
+        await startDrill(session, drillFor(id, flags, session))
+        // A generated drill has its story only once its fault is injected.
+        const { drill: chosen } = runningDrill(session)
         const { filesDirectory } = session.record
         return flags.output === 'json'
           ? JSON.stringify(assignmentOf(chosen, filesDirectory))
@@ -96,7 +105,19 @@ function addStart(parent: Command): void {
     ['quorate drill start', 'Start a random drill that you have not completed'],
     ['quorate drill start cart', 'Start the drill "cart"'],
     ['quorate drill start --area network --level 2', 'Start a level 2 networking drill'],
+    ['quorate drill start --random', 'Generate a new fault'],
+    ['quorate drill start --random --seed 7', 'Generate the same fault each time'],
   ])
+}
+
+/** A seed that Quorate chooses is short enough to retype. */
+const chosenSeedMax = 1_000_000
+
+function drillFor(id: string | undefined, { area, domain, level, seed, random: isGenerated }: StartFlags, session: DrillSession): Drill {
+  if (isGenerated) return randomDrill(seed ?? Math.floor(realRandom().next() * chosenSeedMax))
+  const random = seed === undefined ? realRandom() : seededRandom(seed)
+  const done = new Set(Object.keys(session.record.done()))
+  return chooseDrill({ id, area, domain, level: level === undefined ? level : (Number(level) as Level) }, { ...session, done, random })
 }
 
 function addHint(parent: Command): void {

@@ -18,6 +18,7 @@ export function assignmentOf(drill: Drill, filesDirectory: string): object {
     complaint: drill.complaint,
     ...(drill.isClusterWide ? {} : { namespace: namespaceOf(drill) }),
     ...(drill.files ? { filesDirectory } : {}),
+    ...(drill.seed === undefined ? {} : { seed: drill.seed }),
   }
 }
 
@@ -39,6 +40,7 @@ export function assignmentLines(drill: Drill, filesDirectory: string): readonly 
     '',
     `${drill.isTask ? 'Where to work:' : 'Where to look:'}   ${where}`,
     ...(drill.files ? [`Files:           ${filesDirectory}`] : []),
+    ...(drill.seed === undefined ? [] : [`Seed:            ${drill.seed}`]),
   ]
 }
 
