@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-runtimes test-versions test-upstream test-install test-stock test-vm test-arm test-interrupted test-distribution docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-mutants test-runtimes test-versions test-upstream test-install test-stock test-vm test-arm test-interrupted test-distribution docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -45,6 +45,11 @@ test-flannel: build packages ## Test labs with Flannel as their pod network, as 
 
 test-faults: build packages ## Inject, diagnose and repair every host fault on --runtime hosts, as root (FAULTS=name of a file in test/faults)
 	@npx --no-install vitest run --config vitest.lab.config.ts test/faults/$(FAULTS)
+
+test-mutants: build packages ## Measure the doctor on generated faults, as root (needs Go; SEED=1, COUNT=200, APPS=names; more in test/mutants/README.md)
+	@node scripts/system-packages.mjs mutants
+	@node scripts/bundle.mjs test/mutants/main.ts node_modules/.cache/quorate/mutants.cjs
+	@node node_modules/.cache/quorate/mutants.cjs
 
 test-stock: package packages ## Follow docs/hosts/deploy.md on stock Debian roots, as root (DEBIAN=12 or 13, default both; KEEP=1 keeps the hosts)
 	@node scripts/bundle.mjs test/stock/main.ts node_modules/.cache/quorate/stock.cjs

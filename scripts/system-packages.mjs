@@ -50,7 +50,13 @@ const vm = [
   ['busybox', 'busybox-static'],
 ].map(([program, name]) => ({ program, package: name, for: 'virtual machines' }))
 
-const wanted = { system, vm }[process.argv[2] ?? 'system']
+const mutants = [
+  ['nginx', 'nginx'],
+  ['redis-server', 'redis-server'],
+  ['redis-cli', 'redis-tools'],
+].map(([program, name]) => ({ program, package: name, for: 'generated faults' }))
+
+const wanted = { system, vm, mutants }[process.argv[2] ?? 'system']
 
 const onPath = (program) =>
   [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/sbin', '/usr/lib/cni', '/opt/cni/bin'].some((dir) => {

@@ -1,0 +1,2 @@
+image: registry.example.com/nginx:1.22
+replicas: 1

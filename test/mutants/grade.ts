@@ -1,0 +1,40 @@
+/** Decides whether a cause names a mutation. */
+import type { Cause } from '../../src/doctor/diagnose.js'
+import type { Mutation } from '../../src/drills/random/mutation.js'
+
+export interface Grade {
+  /** The cause, its evidence or its advice names the object and the field. */
+  readonly isRight: boolean
+  /** The same without the evidence, so that a quoted log line or event is not enough. */
+  readonly isRightWithoutEvidence: boolean
+  readonly namesObject: boolean
+  /** The words that count as naming the field. */
+  readonly fieldWords: readonly string[]
+}
+
+/** These keys occur in too many sentences to identify a field, so the key above them counts instead. */
+const commonKeys = ['name', 'key', 'value', 'kind', 'type', 'spec', 'data', 'from', 'to']
+
+export function gradeOf(mutation: Mutation, first: Pick<Cause, 'cause' | 'evidence' | 'remedy'> | undefined): Grade {
+  const fieldWords = fieldWordsOf(mutation)
+  const own = first ? `${first.cause}\n${first.remedy}` : ''
+  const all = [own, ...(first?.evidence ?? [])].join('\n')
+  const namesObject = (text: string): boolean => hasWord(text, mutation.kind) && hasWord(text, mutation.name)
+  const isRight = (text: string): boolean =>
+    namesObject(text) && (mutation.type === 'delete' || fieldWords.some((word) => hasWord(text, word)))
+  return { isRight: isRight(all), isRightWithoutEvidence: isRight(own), namesObject: namesObject(all), fieldWords }
+}
+
+/** Returns the field's key, the name of its variable or entry, and the wrong value. */
+function fieldWordsOf({ path, field, name, to }: Mutation): string[] {
+  const keys = path.filter((step) => typeof step === 'string')
+  const key = keys.findLast((step) => !commonKeys.includes(step)) ?? keys.at(-1)
+  // The name of a container does not identify one of its fields.
+  const entry = [...field.matchAll(/(?<!ontainers)\[([^\]]*[^\]\d][^\]]*)\]/g)].at(-1)?.[1]
+  const isTelling = (word: string): boolean => word.length > 1 && ![name, 'true', 'false'].includes(word)
+  return [key, entry, to].filter((word) => word !== undefined).filter(isTelling)
+}
+
+function hasWord(text: string, word: string): boolean {
+  return new RegExp(`(?<![\\w-])${word.replace(/[^\w\s]/g, '\\$&')}(?![\\w-])`, 'i').test(text)
+}
