@@ -15,7 +15,7 @@ import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
 import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { customObjects } from '../resources/custom-objects.js'
-import { isReportedReady } from '../resources/health.js'
+import { isOnHold, isWorking, withoutSuperseded } from '../resources/health.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 
 /** The longest time that any other check waits. */
@@ -96,15 +96,15 @@ async function repeatingWarnings(cluster: ClusterView): Promise<readonly Finding
   return (await Promise.all(findings)).flat()
 }
 
-/** Returns a function that finds the object of an event, unless it no longer exists or its operator reports it as ready. */
+/** Returns a function that finds the object of an event, unless it no longer exists or its operator reports that it works or is on hold. */
 function objectFinder(cluster: ClusterView): (event: Event) => Promise<KubeObject | undefined> {
   const indexes = new Map<string, Promise<ReadonlyMap<string, KubeObject>>>()
   const listOf = async (apiVersion: string, kind: string): Promise<readonly KubeObject[] | undefined> => {
     if (kind === 'Pod') return (await cluster.list(resources.pods)).filter(isActivePod)
     const of = builtinKind({ ...parseApiVersion(apiVersion), kind })
     if (of?.verbs.includes('list')) return unlessForbidden(cluster.metadata(of))
-    return (await customObjects(cluster)).objects
-      .filter((each) => each.of.kind === kind && !isReportedReady(each))
+    return withoutSuperseded((await customObjects(cluster)).objects, cluster.nowMs)
+      .filter((each) => each.of.kind === kind && !isWorking(each, cluster.nowMs) && !isOnHold(each))
       .map(({ object }) => object)
   }
   return async ({ involvedObject: { apiVersion = 'v1', kind = '', namespace = '', name = '' } }) => {

@@ -57,7 +57,7 @@ export function withoutSuperseded(objects: readonly CustomObject[], nowMs: numbe
 }
 
 /** Returns whether the object's controller reports that it works. */
-function isWorking({ object }: CustomObject, nowMs: number): boolean {
+export function isWorking({ object }: CustomObject, nowMs: number): boolean {
   const status = fieldsOf(object.status)
   return reportsWorking(status) && !failureIn(status, nowMs)
 }
