@@ -1,6 +1,7 @@
 /** Replaces the pods that use a changed object, as a drain or the next rollout would do sooner or later. */
 import { ignoreNotFound } from '../../src/api/status.js'
 import type { Pod } from '../../src/api/types/core-v1.js'
+import type { ObjectMeta } from '../../src/api/types/meta-v1.js'
 import { resources } from '../../src/client/resources.js'
 import { fieldsOf } from '../../src/drills/random/fields.js'
 import type { Installation } from './installation.js'
@@ -13,6 +14,11 @@ const consumed = [
   ['persistentVolumeClaims', /^claimName$/],
 ] as const
 
+/** The status of a PersistentVolumeClaim changes whenever its pod is replaced, so only its deletion counts. */
+function versionOf(resource: string, { resourceVersion, deletionTimestamp = 'exists' }: ObjectMeta): string | undefined {
+  return resource === 'persistentVolumeClaims' ? deletionTimestamp : resourceVersion
+}
+
 /** Returns a function that deletes the consumers of everything that has changed since its last call. An operator can cause that too. */
 export async function watchConsumed({ lab: { client }, namespace }: Installation): Promise<() => Promise<void>> {
   const pods = client.resource(resources.pods)
@@ -20,7 +26,7 @@ export async function watchConsumed({ lab: { client }, namespace }: Installation
     Promise.all(
       consumed.map(async ([resource]) => {
         const { items } = await client.resource(resources[resource], { metadataOnly: true }).list({ namespace })
-        return new Map(items.map(({ metadata }) => [metadata.name, metadata.resourceVersion]))
+        return new Map(items.map(({ metadata }) => [metadata.name, versionOf(resource, metadata)]))
       }),
     )
   let known = await versions()

@@ -29,10 +29,10 @@ export function gradeOf(mutation: Mutation, first: Pick<Cause, 'cause' | 'eviden
 function fieldWordsOf({ path, field, name, to }: Mutation): string[] {
   const keys = path.filter((step) => typeof step === 'string')
   const key = keys.findLast((step) => !commonKeys.includes(step)) ?? keys.at(-1)
-  // The name of a container does not identify one of its fields.
-  const entry = [...field.matchAll(/(?<!ontainers)\[([^\]]*[^\]\d][^\]]*)\]/g)].at(-1)?.[1]
+  // An entry's name identifies a variable or the entry itself, but not one of the fields of a container or a volume.
+  const [, variable, item] = /env\[([^\]]+)\]|\[(?!\d+\])([^\]]+)\](?:\.name)?$/.exec(field) ?? []
   const isTelling = (word: string): boolean => word.length > 1 && ![name, 'true', 'false'].includes(word)
-  return [key, entry, to].filter((word) => word !== undefined).filter(isTelling)
+  return [key, variable ?? item, to].filter((word) => word !== undefined).filter(isTelling)
 }
 
 function hasWord(text: string, word: string): boolean {
