@@ -1,4 +1,4 @@
-/** `quorate doctor` on 1,000 simulated nodes with 3,000 pods: healthy, with ten more Deployments that are broken, and with 300 CRDs. */
+/** `quorate doctor` on 1,000 simulated nodes with 3,000 pods: healthy, with ten more Deployments that are broken, and with 300 CRDs in use. */
 import { clock, figure, until } from './processes.js'
 import { UpCluster } from './up-cluster.js'
 
@@ -7,6 +7,7 @@ const deployments = 100
 const replicas = 30
 const definitions = 300
 const groups = 30
+const objectsPerKind = 10
 const runs = 3
 const limitMs = 600_000
 const deploymentsPath = '/apis/apps/v1/namespaces/default/deployments'
@@ -30,6 +31,26 @@ async function define(cluster: UpCluster, index: number): Promise<void> {
     metadata: { name: `${plural}.${group}` },
     spec: { group, scope: 'Namespaced', names: { plural, kind }, versions },
   })
+}
+
+/** Each object refers to the first of its kind. In every third kind, the last object fails because it misspells that name. */
+async function populate(cluster: UpCluster, index: number): Promise<void> {
+  const apiVersion = `group${index % groups}.example.com/v1`
+  const path = `/apis/${apiVersion}/namespaces/default/kinds${index}`
+  await until(`kind ${index} is served`, limitMs, () => cluster.request('GET', path).then(Boolean, () => false))
+  const create = async (at: number): Promise<void> => {
+    const isBroken = index % 3 === 0 && at === objectsPerKind - 1
+    const spec = { dependsOn: [{ name: isBroken ? 'ojbect-0' : 'object-0' }], serviceAccountName: 'default' }
+    const created = await cluster.request<object>('POST', path, {
+      apiVersion,
+      kind: `Kind${index}`,
+      metadata: { name: `object-${at}` },
+      spec,
+    })
+    const status = { observedGeneration: 1, conditions: [{ type: 'Ready', status: isBroken ? 'False' : 'True' }] }
+    await cluster.request('PUT', `${path}/object-${at}/status`, { ...created, status })
+  }
+  await Promise.all(Array.from({ length: objectsPerKind }, (_, at) => create(at)))
 }
 
 /** The doctor exits with code 1 if it finds a failure. */
@@ -65,7 +86,13 @@ async function main(): Promise<void> {
     for (let i = 0; i < broken; i++) await deploy(cluster, `broken-${i}`, 'example.com/app:1+2')
     await measure(cluster, `the same with ${broken * replicas} more that fail`, broken)
     for (let i = 0; i < definitions; i++) await define(cluster, i)
-    await measure(cluster, `the same with ${definitions} CRDs`, broken)
+    for (let i = 0; i < definitions; i++) await populate(cluster, i)
+    const failing = definitions / 3
+    await measure(
+      cluster,
+      `the same with ${definitions} CRDs and ${definitions * objectsPerKind} objects, of which ${failing} fail`,
+      broken + failing,
+    )
   } finally {
     await cluster.remove()
   }
