@@ -20,7 +20,7 @@ const badReason = /Fail(?:ed|ure)|Error|Invalid|DeadlineExceeded|Aborted/
 const negated = /^Not?[A-Z](?!eady$)/
 
 const stateField = /^(?!last|previous|desired).*(?:phase|state|status|health)$/i
-const badState = /^(?!No[A-Z])\w*(?:fail(?:ed|ure)?|error(?:ed)?|degraded|invalid|rejected|unhealthy)$|^(?:failed|error|invalid)|^red$/i
+const badState = /(?:fail(?:ed|ure)?|error(?:ed)?|degraded|invalid|rejected|unhealthy)$|^(?:failed|error|invalid)|^red$/i
 const heldState = /^(?:paused|suspended|stopped|hibernated)$/i
 const errorFields = ['error', 'errorMessage', 'failureMessage']
 const finishFields = ['completionTime', 'completionTimestamp', 'completedAt', 'finishedAt', 'endTime', 'failureTime']
@@ -90,7 +90,7 @@ export function failedState(status: Fields): State | undefined {
     const message = textOf(around.message) || errorIn(around) || textOf(around.reason) || (text === word ? '' : text)
     return [{ field, word, message }]
   })
-  return states.find(({ word }) => badState.test(word))
+  return states.find(({ word }) => badState.test(word) && !negated.test(word))
 }
 
 /** The conditions of Argo CD have no status. They exist only while they apply. */
