@@ -26,9 +26,10 @@ export async function diagnosisOf({ lab, namespace }: Installation, when: 'now' 
 
 export async function repair(installation: Installation, cause: Cause | undefined): Promise<Repair> {
   const { env, directory } = installation.lab
-  if (!cause || cause.commands.every((each) => reading.test(each))) return { outcome: 'no command', runs: [] }
+  const { rollback = [], commands = [], retry = [] } = cause ?? {}
+  if (rollback.length === 0 && commands.every((each) => reading.test(each))) return { outcome: 'no command', runs: [] }
   const runs = []
-  for (const each of [...cause.commands, ...cause.retry])
+  for (const each of rollback.length > 0 ? rollback : [...commands, ...retry])
     runs.push({ command: each, ...(await run('bash', ['-c', each], { env: { ...env, KUBE_EDITOR: 'true' }, cwd: directory })) })
   const symptom = await lastingSymptom(installation, { steadyMs: 3_000, patienceMs: 30_000 })
   return { outcome: symptom ? 'not recovered' : 'recovered', runs, symptom }

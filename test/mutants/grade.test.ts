@@ -19,16 +19,18 @@ test.each([
   ['Deployment shop/api-gateway sets DB_HOST', '', false, false],
   ['Service shop/api does not match DB_HOST', '', false, false],
 ])('grades "%s" with the evidence "%s"', (cause, line, isRight, isRightWithoutEvidence) => {
-  expect(gradeOf(mutation, { cause, evidence: [line], remedy: '' })).toMatchObject({ isRight, isRightWithoutEvidence })
+  expect(gradeOf(mutation, { cause, evidence: [line], changes: [], remedy: '' })).toMatchObject({ isRight, isRightWithoutEvidence })
 })
 
 test("the name of a mount does not identify the mount's path", () => {
   const mount = { ...mutation, path: ['volumeMounts', 0, 'mountPath'], field: 'volumeMounts[config].mountPath', to: '/conig' }
-  expect(gradeOf(mount, { cause: 'Deployment shop/api cannot open /config/app.conf', evidence: [], remedy: '' }).isRight).toBe(false)
+  expect(gradeOf(mount, { cause: 'Deployment shop/api cannot open /config/app.conf', evidence: [], changes: [], remedy: '' }).isRight).toBe(
+    false,
+  )
 })
 
 test('a deleted object needs no field, but a cause', () => {
   const deleted: Mutation = { type: 'delete', kind: 'Secret', name: 'login', path: [], field: '' }
-  expect(gradeOf(deleted, { cause: 'Secret shop/login does not exist', evidence: [], remedy: '' }).isRight).toBe(true)
+  expect(gradeOf(deleted, { cause: 'Secret shop/login does not exist', evidence: [], changes: [], remedy: '' }).isRight).toBe(true)
   expect(gradeOf(deleted, undefined).isRight).toBe(false)
 })

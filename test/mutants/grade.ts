@@ -3,9 +3,9 @@ import type { Cause } from '../../src/doctor/diagnose.js'
 import type { Mutation } from '../../src/drills/random/mutation.js'
 
 export interface Grade {
-  /** The cause, its evidence or its advice names the object and the field. */
+  /** The cause, its evidence, its changes or its advice names the object and the field. */
   readonly isRight: boolean
-  /** The same without the evidence, so that a quoted log line or event is not enough. */
+  /** The same for the cause and its `remedy` alone, so that a quoted log line or event is not enough. */
   readonly isRightWithoutEvidence: boolean
   readonly namesObject: boolean
   /** The words that count as naming the field. */
@@ -15,10 +15,10 @@ export interface Grade {
 /** These keys occur in too many sentences to identify a field, so the key above them counts instead. */
 const commonKeys = ['name', 'key', 'value', 'kind', 'type', 'spec', 'data', 'from', 'to']
 
-export function gradeOf(mutation: Mutation, first: Pick<Cause, 'cause' | 'evidence' | 'remedy'> | undefined): Grade {
+export function gradeOf(mutation: Mutation, first: Pick<Cause, 'cause' | 'evidence' | 'changes' | 'remedy'> | undefined): Grade {
   const fieldWords = fieldWordsOf(mutation)
   const own = first ? `${first.cause}\n${first.remedy}` : ''
-  const all = [own, ...(first?.evidence ?? [])].join('\n')
+  const all = [own, ...(first?.evidence ?? []), ...(first?.changes ?? [])].join('\n')
   const namesObject = (text: string): boolean => hasWord(text, mutation.kind) && hasWord(text, mutation.name)
   const isRight = (text: string): boolean =>
     namesObject(text) && (mutation.type === 'delete' || fieldWords.some((word) => hasWord(text, word)))
@@ -32,7 +32,7 @@ function fieldWordsOf({ path, field, name, to }: Mutation): string[] {
   // An entry's name identifies a variable or the entry itself, but not one of the fields of a container or a volume.
   const [, variable, item] = /env\[([^\]]+)\]|\[(?!\d+\])([^\]]+)\](?:\.name)?$/.exec(field) ?? []
   const isTelling = (word: string): boolean => word.length > 1 && ![name, 'true', 'false'].includes(word)
-  return [key, variable ?? item, to].filter((word) => word !== undefined).filter(isTelling)
+  return [key === 'env' && variable ? undefined : key, variable ?? item, to].filter((word) => word !== undefined).filter(isTelling)
 }
 
 function hasWord(text: string, word: string): boolean {

@@ -19,7 +19,7 @@ interface Status {
   readonly conditions?: readonly { type: string; status: string; observedGeneration?: number }[]
 }
 
-const pollMs = 1_500
+const pollMs = 2_000
 const requestTimeoutMs = 5_000
 /** A failure lasts if no pod has appeared or started for this long. It exceeds the first back-off of a crashed container. */
 const lastingMs = 15_000
