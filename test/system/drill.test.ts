@@ -42,6 +42,13 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stderr: expect.stringContaining('no drill is running') })
   })
 
+  it.each(['cart', '--level=1'])('rejects --random with %s', async (argument) => {
+    expect(await cluster.tryQuorate('drill', 'start', '--random', argument)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('--random'),
+    })
+  })
+
   it('runs an exam across commands, without hints, and exits with 1 for a failing score', async () => {
     expect(await cluster.quorate('drill', 'exam', '--tasks=1', '--minutes=5', '--seed=1')).toContain('Task 1 of 1')
     expect(JSON.parse(await cluster.quorate('drill', 'exam', '-o', 'json'))).toMatchObject({ finished: false, number: 1 })
