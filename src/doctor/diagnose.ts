@@ -23,6 +23,8 @@ export interface Diagnosis {
   readonly notChecked: readonly NotChecked[]
   /** The objects that are not healthy yet and that no finding covers. They do not affect the verdict. */
   readonly tooYoung: readonly YoungObject[]
+  /** The changes of the last hour in the selected namespace, if it has no failure. */
+  readonly recentChanges: readonly string[]
   /** The number of checks that ran to completion. */
   readonly checked: number
   /** True if `--probe` has sent traffic between pods. Otherwise, the verdict says nothing about whether traffic flows. */
@@ -59,6 +61,7 @@ export interface Examination {
   /** True if essential checks could not run, so that a lack of findings proves nothing. */
   readonly isIncomplete: boolean
   readonly young?: readonly YoungObject[]
+  readonly changes?: readonly string[]
   readonly isTrafficTried?: boolean
 }
 
@@ -105,12 +108,14 @@ export function diagnose(examinations: readonly Examination[], namespace?: strin
   const found = withoutNeedlessFallbacks(examinations.flatMap((each) => each.found))
   const causes = causesOf(found, namespace, target)
   const covered = mentionedIn(found)
+  const verdict = verdictOf(causes, examinations)
   return {
-    verdict: verdictOf(causes, examinations),
+    verdict,
     causes,
     tooYoung: examinations
       .flatMap(({ young = [] }) => young)
       .filter((object) => (namespace === undefined || object.namespace === namespace) && !covered.has(subjectText(object))),
+    recentChanges: verdict === 'unhealthy' ? [] : examinations.flatMap(({ changes = [] }) => changes),
     notChecked: examinations.flatMap(({ notChecked }) => notChecked),
     checked: examinations.reduce((sum, { checked }) => sum + checked, 0),
     trafficTried: examinations.some(({ isTrafficTried }) => isTrafficTried),

@@ -28,6 +28,13 @@ export function shownLines(lines: readonly string[]): readonly string[] {
 /** Frames of a stack trace, and details of an error, are indented. */
 export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
 
+/** Matches a low log level, a count of zero, a setting such as "timeout=30s", and a successful request in an access log. */
+const harmless =
+  /^[IW]\d{4} |\b(?:INFO|INF|DEBUG|DBG|TRACE|NOTICE|WARN|WARNING|WRN)\b|(?:level|lvl|severity)\W+(?:info|debug|trace|warn)|[[\t](?:info|debug|notice|warn|warning)[\]\t]|(?:errors?|fail\w*)"?[=:] ?(?:0\b|null|<?nil|false|"")|\b0 (?:error|fail)|timeout"?[=:] ?"?\d+[a-z]*(?![\w.])|" [23]\d\d /
+
+/** A pod that works has no failure to explain, so a line of its log must be more clearly an error. */
+export const isFailureLine = (line: string): boolean => isErrorLine(line) && !harmless.test(line)
+
 const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex(isErrorLine)
 
 /** Extracts the message and the error from a JSON line. */

@@ -7,7 +7,10 @@ import { grouped } from '../../doctor/workloads.js'
 const effectsMax = 8
 
 /** `name` is the display name of the cluster. */
-export function reportText({ verdict, causes, tooYoung, notChecked, checked, trafficTried }: Diagnosis, name: string): string {
+export function reportText(
+  { verdict, causes, tooYoung, recentChanges = [], notChecked, checked, trafficTried }: Diagnosis,
+  name: string,
+): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
   const summary = {
@@ -21,6 +24,7 @@ export function reportText({ verdict, causes, tooYoung, notChecked, checked, tra
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
     ...(verdict === 'inconclusive' ? [inconclusiveText] : []),
     ...(tooYoung.length > 0 ? [tooYoungText(tooYoung)] : []),
+    ...(recentChanges.length > 0 ? [['Changed in the last hour:', ...recentChanges.map(indented)].map(escapeLine).join('\n')] : []),
     ...(notChecked.length > 0 ? [notCheckedText(notChecked)] : []),
     ...(trafficTried === false ? [noTrafficText] : []),
   ].join('\n\n')

@@ -49,7 +49,7 @@ export function editOf(subject: Subject, object: KubeObject, manifest: Manifest 
   )
   const change = { subject, verb: 'changed', rollback: manifest?.restore ?? [] } as const
   const isByHand = isEdited && !isAuthor(latest, object)
-  // Nobody owns a field that was removed or scaled, so no entry has its time.
+  // No entry has the time at which a field was removed or a workload was scaled.
   if (drifted.length > 0 && !isByHand) return { ...change, atMs: undefined, manager: undefined, differences: drifted }
   if (!isEdited) return undefined
   const edit = { ...change, atMs: Date.parse(latest.time ?? ''), manager: latest.manager }

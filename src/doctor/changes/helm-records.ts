@@ -21,6 +21,10 @@ export type HelmHistory = readonly [HelmRevision, ...HelmRevision[]]
 
 export const releaseAnnotation = 'meta.helm.sh/release-name'
 
+const recordName = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/
+
+export const isHelmRecord = (name: string): boolean => recordName.test(name)
+
 /** Throws StatusError Forbidden if the user cannot list Secrets. */
 export async function helmHistories(cluster: ClusterView): Promise<readonly HelmHistory[]> {
   const revisions = (await cluster.metadata(resources.secrets)).flatMap(revisionOf).sort((a, b) => b.number - a.number)
@@ -29,7 +33,7 @@ export async function helmHistories(cluster: ClusterView): Promise<readonly Helm
 
 function revisionOf(record: KubeObject): readonly HelmRevision[] {
   const { namespace = '', name = '', labels = {} } = record.metadata
-  const [, release, number] = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/.exec(name) ?? []
+  const [, release, number] = recordName.exec(name) ?? []
   return release ? [{ namespace, release, number: Number(number), status: labels.status ?? '', record }] : []
 }
 

@@ -9,9 +9,10 @@ import type { ClusterView } from '../cluster-view.js'
 import { readObject } from '../read-object.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import type { Change } from './change.js'
+import { type Dependencies, dependenciesOf, type Member } from './dependencies.js'
 import { editOf, editorsOf, lastApplied } from './edits.js'
 import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
-import { helmHistories, releaseAnnotation } from './helm-records.js'
+import { helmHistories, isHelmRecord, releaseAnnotation } from './helm-records.js'
 import { type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
 
 export interface History {
@@ -19,6 +20,7 @@ export interface History {
   readonly objects: ReadonlyMap<string, KubeObject>
   readonly configMaps: readonly ConfigMap[]
   readonly changes: readonly Change[]
+  readonly dependencies: Dependencies
 }
 
 const listedKinds: Readonly<Record<string, TypedResource<KubeObject>>> = {
@@ -48,7 +50,7 @@ export function historyOf(cluster: ClusterView, namespace: string): Promise<Hist
   histories.set(cluster, known)
   if (!known.has(namespace) && (known.size < namespacesMax || namespace === cluster.namespace))
     known.set(namespace, readHistory(cluster, namespace))
-  return known.get(namespace) ?? Promise.resolve({ objects: new Map(), configMaps: [], changes: [] })
+  return known.get(namespace) ?? Promise.resolve({ objects: new Map(), configMaps: [], changes: [], dependencies: new Map() })
 }
 
 /** The history only adds detail, so a kind that cannot be read is left out. */
@@ -72,10 +74,10 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
     ['Secret', await ifReadable(cluster.metadata(resources.secrets))],
   ])
   for (const [kind, of] of Object.entries(listedKinds)) lists.set(kind, await ifReadable(cluster.list(of)))
-  const all = [
+  const all: readonly Member[] = [
     ...[...lists].flatMap(([kind, list = []]) => list.map((object) => ({ subject: subjectOf(kind, object), object }))),
-    ...((await ifReadable(customObjects(cluster)))?.objects ?? []),
-  ].filter(({ subject }) => subject.namespace === namespace)
+    ...((await ifReadable(customObjects(cluster)))?.objects ?? []).map((each) => ({ ...each, isCustom: true })),
+  ].filter(({ subject }) => subject.namespace === namespace && !isHelmRecord(subject.name))
   const objects = new Map<string, KubeObject>(all.map(({ subject, object }) => [subjectText(subject), object]))
 
   const hasRecords = all.some(({ subject }) => subject.kind === 'StatefulSet' || subject.kind === 'DaemonSet')
@@ -90,7 +92,9 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
     ...all.flatMap(({ subject, object }) => changesOf(subject, object, revisions, releases)),
     ...releases.flatMap((release) => deletionsOf(release, namespace, isGone)),
   ]
-  return { objects, configMaps: configMaps ?? [], changes }
+  // Other objects can still refer to one that was deleted.
+  const deleted = changes.flatMap(({ verb, subject }) => (verb === 'deleted' ? [{ subject, object: { metadata: {} } }] : []))
+  return { objects, configMaps: configMaps ?? [], changes, dependencies: dependenciesOf([...all, ...deleted]) }
 }
 
 function changesOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], releases: readonly Release[]): readonly Change[] {

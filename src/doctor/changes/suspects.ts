@@ -2,17 +2,12 @@
 import { findCondition } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { dayMs } from '../../base/duration.js'
-import { resources } from '../../client/resources.js'
-import { noConnection } from '../checks/network/client-targets.js'
-import { selectsPod } from '../checks/network/services.js'
 import type { ClusterView } from '../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
-import { isActivePod, workloadOf } from '../workloads.js'
 import type { Change } from './change.js'
+import { distancesFrom, wordsOf } from './dependencies.js'
 import { historyOf } from './history.js'
-import { objectsUsedBy } from './used-objects.js'
 
-/** What is known about a failure. */
 export interface Symptom {
   readonly namespace: string
   /** The objects that fail, with the workloads of its pods. */
@@ -25,8 +20,8 @@ export interface Symptom {
 export interface Suspects {
   /** The most likely cause comes first. */
   readonly changes: readonly Change[]
-  /** False if only their time and namespace connect the changes with the failure. */
-  readonly isRelated: boolean
+  /** The steps from the failure to the first change. It is infinite if only their time and namespace connect them. */
+  readonly distance: number
 }
 
 const relatedMs = 60 * 60_000
@@ -35,27 +30,35 @@ const unrelatedMs = 15 * 60_000
 const slackMs = 60_000
 /** Objects that are installed together are created within this time. */
 const installMs = 10_000
+/** Changes that are this close in time are ranked by their distance. */
+const periodMs = 5 * 60_000
 const changesMax = 3
 
 /** Pods read these objects when they start, which can be long after the change. */
 export const isReadAtStart = ({ kind }: Subject): boolean => kind === 'ConfigMap' || kind === 'Secret' || kind === 'ServiceAccount'
 
-export async function suspectsOf(cluster: ClusterView, symptom: Symptom): Promise<Suspects> {
-  const { changes, objects } = await historyOf(cluster, symptom.namespace)
-  if (changes.length === 0) return { changes, isRelated: false }
-  const onsetMs = await onsetOf(cluster, symptom.pods)
-  const own = new Set(symptom.subjects.map(subjectText))
-  const installedMs = Math.max(...[...own].map((key) => Date.parse(objects.get(key)?.metadata.creationTimestamp ?? '') || 0))
+export async function suspectsOf(cluster: ClusterView, { namespace, subjects, pods, text }: Symptom): Promise<Suspects> {
+  const { changes, objects, dependencies } = await historyOf(cluster, namespace)
+  const onsetMs = await onsetOf(cluster, pods)
+  const createdMs = subjects.map((subject) => Date.parse(objects.get(subjectText(subject))?.metadata.creationTimestamp ?? '') || 0)
+  const installedMs = Math.max(0, ...createdMs) + installMs
   const isWithin = ({ atMs, verb }: Change, ms: number): boolean =>
-    atMs !== undefined && atMs > onsetMs - ms && atMs < onsetMs + slackMs && (verb !== 'created' || atMs > installedMs + installMs)
-  const isRelated = await relationTo(cluster, symptom)
-  const newestFirst = changes.toSorted((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0))
-  const related = newestFirst
-    .filter(({ subject }) => own.has(subjectText(subject)) || isRelated(subject))
+    atMs !== undefined && atMs > onsetMs - ms && atMs < onsetMs + slackMs && (verb !== 'created' || atMs > installedMs)
+  const distances = distancesFrom([...subjects.map(({ name }) => name), ...wordsOf([text, pods[0]?.spec])], dependencies)
+  const distanceOf = ({ subject }: Change): number => distances.get(subject.name) ?? Number.POSITIVE_INFINITY
+  const periodOf = ({ atMs = 0 }: Change): number => Math.max(0, Math.floor((onsetMs - atMs) / periodMs))
+  const ranked = changes.toSorted(
+    (a, b) => periodOf(a) - periodOf(b) || Number(isByOperator(a)) - Number(isByOperator(b)) || distanceOf(a) - distanceOf(b),
+  )
+  const related = ranked
+    .filter(({ subject }) => distances.has(subject.name))
     .filter((change) => change.atMs === undefined || isWithin(change, isReadAtStart(change.subject) ? dayMs : relatedMs))
-  if (related.length > 0) return { changes: related.slice(0, changesMax), isRelated: true }
-  return { changes: newestFirst.filter((change) => isWithin(change, unrelatedMs)).slice(0, changesMax), isRelated: false }
+  const chosen = related.length > 0 ? related : ranked.filter((change) => isWithin(change, unrelatedMs))
+  return { changes: chosen.slice(0, changesMax), distance: chosen[0] ? distanceOf(chosen[0]) : Number.POSITIVE_INFINITY }
 }
+
+/** An operator's change follows from another one. */
+const isByOperator = ({ manager }: Change): boolean => manager !== undefined && !/^(?:kubectl|helm|kustomize|argocd)/.test(manager)
 
 /** A container without a probe is ready after each restart, so its first back-off can be earlier than its condition. */
 async function onsetOf(cluster: ClusterView, pods: readonly Pod[]): Promise<number> {
@@ -66,25 +69,4 @@ async function onsetOf(cluster: ClusterView, pods: readonly Pod[]): Promise<numb
     return [...unready, ...backOffs.map(({ firstTimestamp }) => firstTimestamp)]
   })
   return (await Promise.all(times)).flat().reduce((first, time) => Math.min(first, Date.parse(time ?? '') || first), cluster.nowMs)
-}
-
-/** The pods depend on the objects that they use or mention, and on the servers behind the Services among them. */
-async function relationTo(cluster: ClusterView, { namespace, subjects, pods, text }: Symptom): Promise<(subject: Subject) => boolean> {
-  const words = new Set(text.split(/[^\w.-]+/).flatMap((word) => [word, word.split('.')[0]]))
-  const services = (await cluster.list(resources.services)).filter(({ metadata }) => metadata.namespace === namespace)
-  const called = services.filter(
-    ({ metadata: { name }, spec }) => words.has(name) || words.has(spec?.clusterIP) || subjects.some((each) => each.name === name),
-  )
-  const servers = (await cluster.list(resources.pods)).filter((pod) => isActivePod(pod) && called.some((each) => selectsPod(each, pod)))
-  const workload = await workloadOf(cluster)
-  const used = [
-    ...[...pods, ...servers].flatMap((pod) => [workload(pod), ...objectsUsedBy(pod)]),
-    ...called.map((service) => subjectOf('Service', service)),
-  ]
-  const keys = new Set(used.map(subjectText))
-  return (subject) =>
-    keys.has(subjectText(subject)) ||
-    words.has(subject.name) ||
-    (subject.kind === 'NetworkPolicy' && noConnection.test(text)) ||
-    (subject.kind.startsWith('Role') && /forbidden|\b403\b/i.test(text))
 }

@@ -189,3 +189,40 @@ test('a report on one namespace has a cause in another', async () => {
   await wait(4)
   expect((await firstCause({ namespace: 'default' })).cause).toMatch(/^image db:1\+2 of Deployment data\/db /)
 })
+
+test('a change is found through the host names in configuration files', async () => {
+  await create(resources.configMaps, { metadata: { name: 'routes' }, data: { 'proxy.conf': 'upstream orders.default.svc' } })
+  await create(resources.configMaps, applied(settings))
+  await create(resources.services, { metadata: { name: 'orders' }, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } })
+  await create(resources.deployments, deploymentOf('api', 1, { spec: { containers: [{ name: 'main', image: 'api:1', ...reader }] } }))
+  await wait(1)
+  await patch(resources.configMaps, 'settings', { data: { MODE: 'slow' } })
+  expect(
+    (await examineCluster(withScriptedLogs(patient.client), { nowMs: patient.clock.now(), namespace: 'default' })).recentChanges,
+  ).toEqual(['ConfigMap default/settings was changed 0s ago by kubectl-patch: data.MODE went from "fast" to "slow"'])
+  await create(resources.deployments, web({}, crashing('fatal: no luck'), { volumes: [{ name: 'config', configMap: { name: 'routes' } }] }))
+  await wait(2)
+  expect((await firstCause()).rollback[0]).toContain('view-last-applied configmap settings')
+})
+
+test('a server that is scaled to zero is the cause if a client fails', async () => {
+  await create(resources.services, { metadata: { name: 'db' }, spec: { selector: { app: 'db' }, ports: [{ port: 5432 }] } })
+  await create(resources.deployments, deploymentOf('db', 0))
+  await create(resources.deployments, web({}, crashing('fatal: connect to db:5432: connection refused')))
+  await wait(2)
+  expect((await firstCause()).commands).toEqual(['kubectl scale --replicas=1 deployment db -n default'])
+})
+
+test('an address in a mounted file is compared with its Service', async () => {
+  await create(resources.configMaps, { metadata: { name: 'routes' }, data: { 'proxy.conf': '# http://old:1\nproxy http://api:8080/;' } })
+  await create(resources.services, { metadata: { name: 'api' }, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } })
+  await create(resources.deployments, deploymentOf('api', 1))
+  await create(
+    resources.deployments,
+    web({}, crashing('fatal: upstream timed out'), { volumes: [{ name: 'config', configMap: { name: 'routes' } }] }),
+  )
+  await wait(2)
+  expect((await firstCause()).cause).toBe(
+    'Deployment default/web cannot reach api:8080 (proxy.conf in ConfigMap routes): Service api exposes only port 80',
+  )
+})

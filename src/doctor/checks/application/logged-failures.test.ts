@@ -5,11 +5,11 @@ import { loggedFailures } from './logged-failures.js'
 
 let patient
 beforeEach(async () => {
-  patient = await startPatient()
+  patient = await startPatient({ nodes: 1 })
   await patient.client.resource(resources.configMaps).create({ metadata: { namespace: 'default', name: 'rates' }, data: { eur: '1' } })
   const container = { name: 'main', image: 'web:1', envFrom: [{ configMapRef: { name: 'rates' } }] }
   await patient.client.resource(resources.deployments).create(deploymentOf('web', 1, { spec: { containers: [container] } }))
-  await patient.clock.advance(10 * 60_000)
+  await patient.clock.advance(150 * 60_000)
 })
 afterEach(() => patient.stop())
 
@@ -33,14 +33,29 @@ async function causesOf(secondsAgo, line = 'error: cannot convert the price') {
   return (await loggedFailures.run(logging)).map(({ cause }) => cause)
 }
 
-test('errors count only if they began with a change and last', async () => {
-  expect(await causesOf([50, 30, 10])).toEqual([])
+const reported = ['container main of Deployment default/web is ready, but keeps logging errors: error: cannot convert the price']
+const hour = 3600
+
+test('errors count while they are new and continue', async () => {
+  expect(await causesOf([50, 30, 10])).toEqual(reported)
+  expect(await causesOf([2 * hour, 50, 30, 10])).toEqual([])
+  expect(await causesOf([500, 490, 480])).toEqual([])
+  expect(await causesOf([1, 1, 1])).toEqual([])
+})
+
+test('errors that were rare count once a change has made them frequent', async () => {
   await changeAMinuteAgo()
-  expect(await causesOf([50, 30, 10])).toEqual([
-    'container main of Deployment default/web is ready, but keeps logging errors: error: cannot convert the price',
-  ])
-  expect(await causesOf([400, 200, 50, 30, 10])).toEqual([])
-  expect(await causesOf([50, 50, 50])).toEqual([])
+  expect(await causesOf([2 * hour, 50, 30, 10])).toEqual(reported)
+  expect(await causesOf([2 * hour, hour, 50, 30, 10])).toEqual([])
+})
+
+test.each([
+  'level=info msg="sync failed, will try later"',
+  'I1229 09:00:00.000000 1 sync.go:10] no such entry',
+  'sync done: errors=0',
+  '10.0.0.1 - - "GET /errors HTTP/1.1" 200 12',
+])('%s is no failure', async (line) => {
+  expect(await causesOf([50, 30, 10], line)).toEqual([])
 })
 
 test('errors about a missing kind need no change', async () => {

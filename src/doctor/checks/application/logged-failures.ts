@@ -5,7 +5,7 @@ import { suspectsOf } from '../../changes/suspects.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { missingInApi } from '../../context/error-kinds.js'
-import { errorLine, isErrorLine } from '../../log-lines.js'
+import { errorLine, isFailureLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { podsText, workloadOf } from '../../workloads.js'
@@ -17,24 +17,27 @@ const recentLines = 10
 const historyLines = 500
 const errorsMin = 3
 /** A client retries for a moment when its server restarts. */
-const lastingMs = 2_000
-/** Errors that are older than this have stopped. */
-const quietMs = 15 * 60_000
-/** An application that logged errors for this long before a change did not get them from the change. */
+const lastingMs = 5_000
+/** A controller that lacks a kind can retry this rarely. */
+const retryMs = 15 * 60_000
+/** An application that has logged errors for longer than this seems to live with them. */
+const newMs = 60 * 60_000
+/** Errors that were logged for this long before a change did not come from the change. */
 const chronicMs = 60_000
 
-/** Many healthy applications log errors, so they count only if they began with a change or name something that does not exist. */
+/** Many healthy applications log errors, so they count only if they are new and continue, or name something that does not exist. */
 export const loggedFailures: Check = {
   id: 'logged-failures',
   area: 'application',
-  title: 'ready pods that keep logging errors since a change, or about a missing kind or object',
+  title: 'ready pods that have begun to log errors, or log errors about a missing kind or object',
   explanation: {
     reads: 'Pods, their logs, and the revisions and managedFields of the objects in their namespace.',
     manually: 'Compare the time of the first error with the times of the latest changes.',
     commands: ['kubectl logs POD -n NAMESPACE --timestamps', 'kubectl rollout history deployment NAME -n NAMESPACE'],
   },
   async run(cluster) {
-    const ready = (await workloadLogs(cluster)).filter(({ isReady }) => isReady)
+    // The add-ons log errors whenever a control plane node restarts, and have checks of their own.
+    const ready = (await workloadLogs(cluster)).filter(({ isReady, pods }) => isReady && pods[0].metadata.namespace !== 'kube-system')
     const findings = ready.flatMap((workload) =>
       workload.logs.map((log, at) => findingsOf(cluster, workload, at, currentLines({ ...workload, logs: [log] }, recentLines))),
     )
@@ -46,41 +49,53 @@ async function findingsOf(cluster: ClusterView, { pods }: WorkloadLog, index: nu
   const [pod] = pods
   const { namespace = '', name } = pod.metadata
   const container = pod.spec?.containers[index]?.name ?? ''
-  const errors = lines.filter(isErrorLine)
+  const errors = lines.filter(isFailureLine)
   const error = errorLine(errors)
   if (!error || errors.length < 2) return []
   const owner = (await workloadOf(cluster))(pod)
-  const missing = await missingInApi(cluster, namespace, lines.slice(-1).find(isErrorLine) ?? '')
-  const [change] = (await suspectsOf(cluster, { namespace, subjects: [owner], pods, text: errors.join('\n') })).changes
-  if (!missing && !change) return []
-  const times = await errorTimes(cluster, pod, container)
-  const isQuiet = cluster.nowMs - (times.at(-1) ?? 0) > quietMs
-  if (isQuiet || (!missing && !beganWith(change?.atMs ?? 0, times, pod))) return []
+  const log = await timedLog(cluster, pod, container)
+  const times = log.flatMap(({ ms, text }) => (isFailureLine(text) ? [ms] : []))
+  const isRecent = cluster.nowMs - (times.at(-1) ?? 0) < retryMs
+  const missing = isRecent ? await missingInApi(cluster, namespace, lines.slice(-1).find(isFailureLine) ?? '') : undefined
+  if (!missing) {
+    const since = times.filter((ms) => ms >= readyMs(pod))
+    if (!isGoingOn(since, cluster.nowMs)) return []
+    const [change] = (await suspectsOf(cluster, { namespace, subjects: [owner], pods, text: errors.join('\n') })).changes
+    const changedMs = change?.atMs
+    const isAfterChange = changedMs !== undefined && spanOf(times.filter((ms) => ms < changedMs)) < chronicMs
+    // If the log is cut off, it shows that the errors are new only if it starts well before them.
+    const quietUntilMs = Math.max(log.length < historyLines ? readyMs(pod) : (log[0]?.ms ?? 0) + chronicMs, cluster.nowMs - newMs)
+    const isNew = (since[0] ?? 0) > quietUntilMs && errors.length * 3 >= lines.length
+    if (!isAfterChange && !isNew) return []
+  }
   const finding: Finding = {
     cause: `container ${container} of ${subjectText(owner)} is ready, but keeps logging errors: ${missing ?? error}`,
     about: pods.map((each) => subjectOf('Pod', each)),
     because: [...(await servicesBlamed(cluster, pod, errors)), specSubject(subjectOf('Pod', pod))],
     evidence: [podsText(pods), ...[...new Set(errors)].slice(-2).map((line) => `log: ${clipped(line)}`)],
-    remedy: missing ? 'Create what is missing, or correct the application.' : 'Check whether the latest change causes the errors.',
+    remedy: missing ? 'Create what is missing, or correct the application.' : 'Find out from the log what has stopped working.',
     commands: [sh`kubectl logs ${name} -n ${namespace} -c ${container} --timestamps`],
     confidence: 'likely',
   }
   return [finding]
 }
 
-function beganWith(changedMs: number, times: readonly number[], pod: Pod): boolean {
-  const readyMs = Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '') || 0
-  const since = times.filter((ms) => ms >= Math.max(changedMs, readyMs))
-  return since.length >= errorsMin && spanOf(since) >= lastingMs && spanOf(times.filter((ms) => ms < changedMs)) < chronicMs
-}
-
+const readyMs = (pod: Pod): number => Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '') || 0
 const spanOf = (times: readonly number[]): number => (times.at(-1) ?? 0) - (times[0] ?? 0)
 
-async function errorTimes(cluster: ClusterView, { metadata }: Pod, container: string): Promise<readonly number[]> {
+/** Errors have stopped if the next one is long overdue. */
+function isGoingOn(times: readonly number[], nowMs: number): boolean {
+  const latest = times.slice(-recentLines)
+  const gapMs = spanOf(latest) / (latest.length - 1)
+  return times.length >= errorsMin && spanOf(times) >= lastingMs && nowMs - (times.at(-1) ?? 0) < Math.min(3 * gapMs + lastingMs, retryMs)
+}
+
+async function timedLog(cluster: ClusterView, { metadata }: Pod, container: string): Promise<readonly { ms: number; text: string }[]> {
   const query = `container=${encodeURIComponent(container)}&tailLines=${historyLines}&timestamps=true`
   const response = await cluster.forwarded(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log?${query}`)
   return (response?.status === 200 ? response.body.split('\n') : []).flatMap((line) => {
     const [time = '', text = ''] = line.split(/ (.*)/s)
-    return (isErrorLine(text) && Date.parse(time)) || []
+    const ms = Date.parse(time)
+    return ms ? [{ ms, text }] : []
   })
 }

@@ -1,6 +1,7 @@
 /** Evaluates the NetworkPolicies between one client and the pods of one Service. */
+import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import type { NetworkPolicy, NetworkPolicyPeer } from '../../../api/types/networking-v1.js'
+import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../api/types/networking-v1.js'
 import { resources } from '../../../client/resources.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -14,6 +15,15 @@ import { labelsText, type ServiceWithPods } from './services.js'
 
 /** Returns a conclusion if policies keep the client from every pod of the Service. Without a port, any port of the Service counts. */
 export type BlockedPath = (client: Pod, server: ServiceWithPods, port?: number) => Conclusion | undefined
+
+/** A rule of a policy, and the parts of a connection that it matches. */
+interface Evaluated {
+  readonly policy: NetworkPolicy
+  readonly peers: readonly NetworkPolicyPeer[]
+  readonly allowed: readonly NetworkPolicyPort[]
+  readonly hasPeer: boolean
+  readonly hasPort: boolean
+}
 
 /** Labels that controllers add to each pod or revision do not identify a workload. */
 const generated = /hash$|pod-name$|pod-index$|generation$|controller-uid$/
@@ -38,12 +48,18 @@ export async function blockedPaths(cluster: ClusterView): Promise<BlockedPath> {
     const ports = (service.spec?.ports ?? []).filter((each) => each.port === (port ?? each.port))
     if (ports.length === 0 || client.spec?.hostNetwork || pods[0].spec?.hostNetwork) return undefined
     const policiesOn = (direction: Direction, pod: Pod) => (direction === 'Egress' ? Egress(client) : Ingress(pod))
+    const evaluate = (policy: NetworkPolicy, direction: Direction, pod: Pod): readonly Evaluated[] =>
+      rulesOf(policy, direction).map(({ peers = [], allowed = [] }) => ({
+        policy,
+        peers,
+        allowed,
+        hasPeer: peers.length === 0 || peers.some((peer) => mayAdmit(peer, policy, direction === 'Egress' ? pod : client)),
+        hasPort: ports.some((each) =>
+          coversPort(allowed, { pod, port: targetPort(pod, each) ?? each.port, protocol: each.protocol ?? 'TCP' }),
+        ),
+      }))
     const allows = (policy: NetworkPolicy, direction: Direction, pod: Pod) =>
-      rulesOf(policy, direction).some(
-        ({ peers = [], allowed }) =>
-          (peers.length === 0 || peers.some((peer) => mayAdmit(peer, policy, direction === 'Egress' ? pod : client))) &&
-          ports.some((each) => coversPort(allowed, { pod, port: targetPort(pod, each) ?? each.port, protocol: each.protocol ?? 'TCP' })),
-      )
+      evaluate(policy, direction, pod).some(({ hasPeer, hasPort }) => hasPeer && hasPort)
     const direction = (['Egress', 'Ingress'] as const).find((each) =>
       pods.every((pod) => policiesOn(each, pod).length > 0 && !policiesOn(each, pod).some((policy) => allows(policy, each, pod))),
     )
@@ -52,13 +68,26 @@ export async function blockedPaths(cluster: ClusterView): Promise<BlockedPath> {
     const subjects = policies.map((policy) => subjectOf('NetworkPolicy', policy))
     const other = direction === 'Egress' ? pods[0] : client
     const targets = ports.map((each) => targetPort(pods[0], each) ?? each.port).join(' or ')
+    const rules = policies.flatMap((policy) => evaluate(policy, direction, pods[0]))
+    const closest = rules.find(({ hasPeer }) => hasPeer) ?? rules.find(({ hasPort }) => hasPort)
     return {
       why: `no ${direction.toLowerCase()} rule of ${policiesText(policies)} allows that traffic`,
-      remedy: `Add an ${direction.toLowerCase()} rule for port ${targets} and the pods with ${identityText(other)} in namespace ${other.metadata.namespace}.`,
-      commands: subjects.slice(0, 1).map((subject) => kubectlOn('edit', subject)),
+      remedy: `Add an ${direction.toLowerCase()} rule for port ${targets} and the pods with ${identityText(other)} in namespace ${other.metadata.namespace}.${closest ? mismatchText(closest) : ''}`,
+      commands: (closest ? [subjectOf('NetworkPolicy', closest.policy)] : subjects.slice(0, 1)).map((subject) =>
+        kubectlOn('edit', subject),
+      ),
       because: [...subjects, ...pods.map(allowedTrafficSubject)],
     }
   }
+}
+
+function mismatchText({ policy, peers, allowed, hasPeer }: Evaluated): string {
+  const ports = allowed.map(({ port = 'any', protocol = 'TCP' }) => `port ${port} with protocol ${protocol}`)
+  const selectors = peers
+    .flatMap(({ podSelector, namespaceSelector }) => Object.entries({ podSelector, namespaceSelector }))
+    .flatMap(([field, selector]) => (selector ? [`${field} ${labelSelectorOf(selector).text || '{}'}`] : []))
+  const own = hasPeer ? `matches those pods, but its ports are ${ports.join(', ')}` : `has the port, but selects ${selectors.join(', ')}`
+  return ` A rule of ${policiesText([policy])} ${own}.`
 }
 
 const rulesOf = ({ spec }: NetworkPolicy, direction: Direction) =>

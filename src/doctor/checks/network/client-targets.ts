@@ -1,4 +1,4 @@
-/** Finds the addresses that a pod connects to, in its variables and in its log. */
+/** Finds the addresses that a pod connects to, in its configuration and in its log. */
 import type { ConfigMap, Pod } from '../../../api/types/core-v1.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { readObject } from '../../read-object.js'
@@ -48,8 +48,7 @@ export async function targetsInConfigMaps(cluster: ClusterView, pod: Pod): Promi
   const found = allContainers(pod).flatMap(({ env = [], envFrom = [] }) => {
     const references = [...envFrom.map((each) => each.configMapRef), ...env.map((each) => each.valueFrom?.configMapKeyRef)]
     return [...new Set(references.flatMap((each) => each?.name ?? []))].map(async (map) => {
-      const path = `/api/v1/namespaces/${pod.metadata.namespace}/configmaps/${encodeURIComponent(map)}`
-      const data = (await unlessForbidden(readObject<ConfigMap>(cluster, path)))?.data ?? {}
+      const data = await dataOf(cluster, pod, map)
       const imported = envFrom.some(({ configMapRef }) => configMapRef?.name === map) ? data : {}
       // An entry in env overrides the same name in envFrom.
       const own = env.map(({ name, valueFrom: { configMapKeyRef: from } = {} }) => [name, from?.name === map ? data[from.key] : undefined])
@@ -57,6 +56,35 @@ export async function targetsInConfigMaps(cluster: ClusterView, pod: Pod): Promi
     })
   })
   return (await Promise.all(found)).flat()
+}
+
+/** Matches a URL, or a host name with a port. */
+const writtenAddress = /\b([a-z]+):\/\/(?:[^\s@/]*@)?([a-z][a-z0-9.-]*)(?::(\d+))?|(?<![\w./:@-])([a-z][a-z0-9.-]*):(\d{2,5})(?![\w.:-])/g
+
+function targetsInText(text: string, setting: string): readonly Target[] {
+  return [...text.replace(/^\s*#.*/gm, '').matchAll(writtenAddress)].map(([, scheme, host, port, bareHost = '', barePort]) => ({
+    host: host ?? bareHost,
+    port: Number(port ?? barePort) || (scheme === 'http' ? 80 : undefined),
+    setting,
+  }))
+}
+
+/** Returns the addresses in the pod's commands, and in the files that it mounts from ConfigMaps. */
+export async function targetsInFiles(cluster: ClusterView, pod: Pod): Promise<readonly Target[]> {
+  const inCommands = allContainers(pod).flatMap(({ name, command = [], args = [] }) => [
+    ...targetsInText(command.join(' '), `the command of container ${name}`),
+    ...targetsInText(args.join(' '), `the args of container ${name}`),
+  ])
+  const inFiles = (pod.spec?.volumes ?? []).map(async ({ configMap: { name } = {} }) => {
+    const files = name ? Object.entries(await dataOf(cluster, pod, name)) : []
+    return files.flatMap(([key, text]) => targetsInText(text, `${key} in ConfigMap ${name}`))
+  })
+  return [...inCommands, ...(await Promise.all(inFiles)).flat()]
+}
+
+async function dataOf(cluster: ClusterView, { metadata }: Pod, name: string): Promise<Readonly<Record<string, string>>> {
+  const path = `/api/v1/namespaces/${metadata.namespace}/configmaps/${encodeURIComponent(name)}`
+  return (await unlessForbidden(readObject<ConfigMap>(cluster, path)))?.data ?? {}
 }
 
 /** Matches "db:5432", and the forms of libpq, curl and Python, such as `"db" (10.96.0.9), port 5432` and `host='db', port=5432`. */

@@ -7,7 +7,7 @@ import { ageMs, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { jsonPatch } from '../../kubectl.js'
-import { errorLine } from '../../log-lines.js'
+import { errorLine, isFailureLine } from '../../log-lines.js'
 import { lookupsSubject, subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { specSubject } from '../application/pod-spec.js'
@@ -15,13 +15,24 @@ import { missingServiceOf, serviceKeyOf, unresolvedHosts } from '../application/
 import { currentLines, type WorkloadLog, workloadLogs } from '../application/workload-logs.js'
 import type { Conclusion } from '../workload/conclusion.js'
 import { type BlockedPath, blockedPaths } from './blocked-path.js'
-import { connectionsSubject, noConnection, type Target, targetsInConfigMaps, targetsInEnv, targetsInLog } from './client-targets.js'
+import {
+  connectionsSubject,
+  noConnection,
+  type Target,
+  targetsInConfigMaps,
+  targetsInEnv,
+  targetsInFiles,
+  targetsInLog,
+} from './client-targets.js'
 import { containersOf, declared } from './container-ports.js'
 import { meantHost } from './meant-host.js'
 import { type ServiceWithPods, selectsPod, servicesWithPods } from './services.js'
 
 /** A ready pod has recovered from an error that more lines have followed. */
 const recentLines = 3
+/** A young pod that has failed this often and for this long does not merely wait for its Service. */
+const repeatedErrors = 3
+const retriesMs = 15_000
 
 interface Scene {
   readonly cluster: ClusterView
@@ -58,7 +69,9 @@ export const serviceClients: Check = {
       servers: new Map(servers.map((each) => [keyOf(each.service), each])),
     }
     // A client is often created shortly before its Service.
-    const settled = workloads.filter(({ pods: [pod], isReady }) => !isMirrorPod(pod) && (!isReady || ageMs(cluster.nowMs, pod) > startMs))
+    const isSettled = ({ pods: [pod], isReady, logs }: WorkloadLog): boolean =>
+      !isReady || ageMs(cluster.nowMs, pod) > (logs.flat().filter(isFailureLine).length >= repeatedErrors ? retriesMs : startMs)
+    const settled = workloads.filter((workload) => !isMirrorPod(workload.pods[0]) && isSettled(workload))
     return (await Promise.all(settled.map((workload) => findingsOf(workload, scene)))).flat()
   },
 }
@@ -70,7 +83,11 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
   const unresolved = unresolvedHosts(lines)
   const hasError = lines.some((line) => noConnection.test(line))
   const hasSymptom = !isReady || hasError || unresolved.length > 0
-  const configured = [...targetsInEnv(pod), ...(hasSymptom ? await targetsInConfigMaps(scene.cluster, pod) : [])]
+  const configured = [
+    ...targetsInEnv(pod),
+    ...(hasSymptom ? await targetsInConfigMaps(scene.cluster, pod) : []),
+    ...(hasError || unresolved.length > 0 ? await targetsInFiles(scene.cluster, pod) : []),
+  ]
   const logged = [...targetsInLog(lines), ...unresolved.map((host) => ({ host }))]
   const isLogged = ({ host }: Target) => logged.some((each) => each.host === host)
   // An error that names its address says nothing about the other addresses.

@@ -7,15 +7,18 @@ import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { type Near, nearestWorkload } from './nearest-workload.js'
 import { serviceUsers } from './service-users.js'
 import { ageMs } from '../../age.js'
-import { labelsText, podsByService, selectsPods } from './services.js'
+import { labelsText, podsByService, selectsPod, selectsPods } from './services.js'
 import { type Template, templatesOf } from './templates.js'
+import type { ClusterView } from '../../cluster-view.js'
+import { kubectlOn } from '../../kubectl.js'
+import { isActivePod } from '../../workloads.js'
 
 /** An application's Services are often created some time before its pods. */
 const youngMs = 60_000
 
 /**
  * Finds Services whose selector matches no pod. A leftover Service is harmless unless a client uses it, and a workload that is scaled to
- * zero is not a problem.
+ * zero is a problem only if a client fails.
  */
 export const serviceSelector: Check = {
   id: 'service-selector',
@@ -31,15 +34,41 @@ export const serviceSelector: Check = {
     const templates = await templatesOf(cluster)
     const selected = podsByService([...pods, ...templates.map(({ pod }) => pod)])
     const empty = services.filter((service) => selectsPods(service) && selected(service).length === 0)
-    if (empty.length === 0) return []
+    const stopped = await scaledToZero(cluster, services)
+    if (empty.length === 0) return stopped
     const users = await serviceUsers(cluster)
-    return empty.flatMap((service) => {
+    const findings = empty.flatMap((service) => {
       const used = users.get(keyOf(service)) ?? []
       const near = nearestWorkload(service, templates, pods)
       if (near) return [mismatch(service, near, used)]
       return ageMs(cluster.nowMs, service) > youngMs ? [withoutPods(service, used[0], templates)] : []
     })
+    return [...findings, ...stopped]
   },
+}
+
+async function scaledToZero(cluster: ClusterView, services: readonly Service[]): Promise<readonly Finding[]> {
+  const lists = { Deployment: await cluster.list(resources.deployments), StatefulSet: await cluster.list(resources.statefulSets) }
+  const stopped = Object.entries(lists).flatMap(([kind, list]) =>
+    list.filter(({ spec }) => spec?.replicas === 0).map((object) => ({ kind, object })),
+  )
+  if (stopped.length === 0) return []
+  const podsOf = podsByService((await cluster.list(resources.pods)).filter(isActivePod))
+  const idle = services.filter((service) => selectsPods(service) && podsOf(service).length === 0)
+  return stopped.flatMap(({ kind, object }) => {
+    const workload = subjectOf(kind, object)
+    const pod = { metadata: { ...object.spec?.template.metadata, namespace: workload.namespace } }
+    return idle
+      .filter((service) => selectsPod(service, pod))
+      .map((service) => ({
+        cause: `Service ${keyOf(service)} has no pods, because ${subjectText(workload)} has 0 replicas`,
+        about: [subjectOf('Service', service), workload],
+        evidence: [],
+        remedy: 'Scale it up, or stop its clients.',
+        commands: [kubectlOn('scale --replicas=1', workload)],
+        isLatent: true,
+      }))
+  })
 }
 
 function mismatch(service: Service, { template, asked, instead }: Near, used: readonly Subject[]): Finding {

@@ -1,7 +1,7 @@
 /** Decides whether a custom resource has a problem, by the conventions that kstatus, Flux and Argo CD share. */
 import { changedAt, msSince, startMs } from '../../age.js'
 import type { CustomObject } from './custom-objects.js'
-import { fieldsOf } from './fields.js'
+import { fieldsOf, itemsOf } from './fields.js'
 import { type Failure, failureIn, finishTimeIn, progressMs, reportsHold, reportsWorking } from './status.js'
 
 export interface Problem extends Failure {
@@ -27,7 +27,7 @@ export function problemOf(custom: CustomObject, nowMs: number): Problem | undefi
   if (!of.hasStatus || unchangedMs <= progressMs) return undefined
   if (isUnanswered(status)) return { state: 'unanswered', sign: 'it has no status', message: '' }
   const { generation = 0 } = object.metadata
-  const { observedGeneration } = status
+  const { observedGeneration = itemsOf(status.conditions).find(({ type }) => type === 'Ready')?.observedGeneration } = status
   if (typeof observedGeneration === 'number' && observedGeneration > 0 && observedGeneration < generation)
     return { state: 'outdated', sign: `generation is ${generation}, but observedGeneration is ${observedGeneration}`, message: '' }
   return undefined

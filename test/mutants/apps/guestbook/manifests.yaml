@@ -177,3 +177,24 @@ spec:
           securityContext: { readOnlyRootFilesystem: false }
           volumeMounts: [{ name: config, mountPath: /etc/nginx }]
       volumes: [{ name: config, configMap: { name: web-config } }]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: monitor }
+spec:
+  selector: { matchLabels: { app: monitor } }
+  template:
+    metadata: { labels: { app: monitor } }
+    spec:
+      terminationGracePeriodSeconds: 0
+      containers:
+        - name: monitor
+          image: registry.example.com/nginx:1.22
+          command:
+            - sh
+            - -c
+            - |
+              while sleep 2; do
+                timeout 3 wget -q -O - http://web/ | grep -q Guestbook || echo "check failed: http://web/"
+                timeout 3 wget -q -O - http://web/api/visits | grep -q visits || echo "check failed: http://web/api/visits"
+              done
