@@ -106,7 +106,7 @@ async function examineByApi(
     }
     if (options.namespace !== undefined) await assertNamespace(client, options.namespace)
     const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
-    const found = await withContext(cluster, examination.found)
+    const found = await withContext(cluster, examination.found, young)
     const changes = options.namespace === undefined ? [] : await recentChanges(cluster, options.namespace)
     return { ...examination, found, young, changes, isIncomplete: examination.isIncomplete || failures.length > 0, api: cluster }
   } catch (error) {

@@ -22,6 +22,8 @@ export interface Suspects {
   readonly changes: readonly Change[]
   /** The steps from the failure to the first change. It is infinite if only their time and namespace connect them. */
   readonly distance: number
+  /** The number of objects that the failure depends on. A server has fewer than its clients. */
+  readonly reach: number
 }
 
 const relatedMs = 60 * 60_000
@@ -41,7 +43,7 @@ export async function suspectsOf(cluster: ClusterView, { namespace, subjects, po
   const { changes, objects, dependencies } = await historyOf(cluster, namespace)
   const onsetMs = await onsetOf(cluster, pods)
   const createdMs = subjects.map((subject) => Date.parse(objects.get(subjectText(subject))?.metadata.creationTimestamp ?? '') || 0)
-  const installedMs = Math.max(0, ...createdMs) + installMs
+  const installedMs = (Math.max(0, ...createdMs) || cluster.nowMs) + installMs
   const isWithin = ({ atMs, verb }: Change, ms: number): boolean =>
     atMs !== undefined && atMs > onsetMs - ms && atMs < onsetMs + slackMs && (verb !== 'created' || atMs > installedMs)
   const distances = distancesFrom([...subjects.map(({ name }) => name), ...wordsOf([text, pods[0]?.spec])], dependencies)
@@ -54,7 +56,11 @@ export async function suspectsOf(cluster: ClusterView, { namespace, subjects, po
     .filter(({ subject }) => distances.has(subject.name))
     .filter((change) => change.atMs === undefined || isWithin(change, isReadAtStart(change.subject) ? dayMs : relatedMs))
   const chosen = related.length > 0 ? related : ranked.filter((change) => isWithin(change, unrelatedMs))
-  return { changes: chosen.slice(0, changesMax), distance: chosen[0] ? distanceOf(chosen[0]) : Number.POSITIVE_INFINITY }
+  return {
+    changes: chosen.slice(0, changesMax),
+    distance: chosen[0] ? distanceOf(chosen[0]) : Number.POSITIVE_INFINITY,
+    reach: [...distances.keys()].filter((name) => dependencies.has(name)).length,
+  }
 }
 
 /** An operator's change follows from another one. */

@@ -35,7 +35,7 @@ const reader = { envFrom: [{ configMapRef: { name: 'settings' } }] }
 
 async function firstCause(options = {}) {
   const nowMs = patient.clock.now()
-  const all = { run: async (cluster) => withContext(cluster, (await examine(checks, cluster)).found) }
+  const all = { run: async (cluster) => withContext(cluster, (await examine(checks, cluster)).found, []) }
   await expectSafeRemedies([all], viewCluster(patient.client, { nowMs }))
   const { causes } = await examineCluster(withScriptedLogs(patient.client), { nowMs, ...options })
   expect(causes).toHaveLength(1)

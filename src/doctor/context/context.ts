@@ -11,13 +11,13 @@ import { historyOf } from '../changes/history.js'
 import { rollbackOf } from '../changes/rollback.js'
 import { type Symptom, suspectsOf } from '../changes/suspects.js'
 import type { Finding, Found } from '../check.js'
-import { loggedFailures } from '../checks/application/logged-failures.js'
 import type { ClusterView } from '../cluster-view.js'
 import { isErrorLine } from '../log-lines.js'
 import { type Subject, subjectText } from '../subject.js'
 import { workloadOf } from '../workloads.js'
 import { missingInApi } from './error-kinds.js'
 import { settingIn } from './error-settings.js'
+import { linked, type Ranked } from './incidents.js'
 import { managerAdvice } from './managers.js'
 
 /** These kinds of subjects stand for a pod, or for an aspect of it. */
@@ -28,45 +28,23 @@ const podsMax = 10
 const recentMs = 60 * 60_000
 const recentMax = 5
 
-interface Extended {
-  readonly finding: Found
-  /** The steps from the finding to its first change. */
-  readonly distance: number
-}
-
-export async function withContext(cluster: ClusterView, found: readonly Found[]): Promise<readonly Found[]> {
+/** `young` has the objects that are still starting. */
+export async function withContext(cluster: ClusterView, found: readonly Found[], young: readonly Subject[]): Promise<readonly Found[]> {
   const failures = found.filter(({ isRisk, about }) => !isRisk && about.some(({ namespace }) => namespace))
   if (failures.length === 0) return found
   const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
   const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
   try {
     const symptomOf = await symptoms(cluster)
-    return linked(
-      await Promise.all(
-        found.map((finding) => (chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : { finding, distance: 0 })),
-      ),
+    const ranked = found.map((finding) =>
+      chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : { finding, distance: 0, reach: 0 },
     )
+    return linked(await Promise.all(ranked), young)
   } catch (error) {
     // The checks that need the same lists report the failure.
     if (error instanceof StatusError) return found
     throw error
   }
-}
-
-/** One failure makes every client above it log errors. Those become the effects of the finding that is closest to their change. */
-function linked(all: readonly Extended[]): readonly Found[] {
-  const isLogged = ({ check }: Found): boolean => check === loggedFailures.id
-  const leaders = all
-    .filter(({ finding }) => !finding.isRisk && !finding.isLatent)
-    .sort((a, b) => Number(isLogged(a.finding)) - Number(isLogged(b.finding)) || a.distance - b.distance)
-    .map(({ finding }) => finding)
-  return all.map(({ finding }) => {
-    if (!isLogged(finding)) return finding
-    const leader = leaders.find(
-      ({ about, changes }) => about[0]?.namespace === finding.about[0]?.namespace && changes?.[0] === finding.changes?.[0],
-    )
-    return leader && leader !== finding ? { ...finding, because: [...(finding.because ?? []), ...leader.about] } : finding
-  })
 }
 
 /** A failure that only clients outside the cluster see leaves no other trace, so a healthy namespace is reported with its changes. */
@@ -91,8 +69,8 @@ async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Sym
   }
 }
 
-async function extended(cluster: ClusterView, finding: Found, symptom: Symptom): Promise<Extended> {
-  const { changes, distance } = await suspectsOf(cluster, symptom)
+async function extended(cluster: ClusterView, finding: Found, symptom: Symptom): Promise<Ranked> {
+  const { changes, distance, reach } = await suspectsOf(cluster, symptom)
   const [suspect] = Number.isFinite(distance) ? changes : []
   const [pod] = symptom.pods
   const origin = pod && (await originOf(cluster, pod, finding))
@@ -102,7 +80,7 @@ async function extended(cluster: ClusterView, finding: Found, symptom: Symptom):
     changes: changes.map((change) => changeText(change, cluster.nowMs)),
     rollback: suspect ? await rollbackOf(cluster, suspect) : [],
   }
-  return { finding: { ...finding, ...context }, distance }
+  return { finding: { ...finding, ...context }, distance, reach }
 }
 
 /** Says where a name in the logged errors comes from, starting with the last error. */

@@ -28,7 +28,7 @@ test.each([
   ['cannot open /var/lib/shop/db', 'No volume provides /var/lib/shop/db, but volume data has the mountPath /var/lib/shpo.'],
   ['cannot open /opt/settings/app.conf', 'but volume config has the mountPath /etc/app.'],
   ['API_TOKEN is too short', 'The variable API_TOKEN in the error comes from key token of Secret login.'],
-  ['please set QUEUE_NAME', 'The container has no variable QUEUE_NAME, but it has QUEUE_NAEM from env[QUEUE_NAEM] of container main.'],
+  ['please set QUEUE_NAME', 'The pod sets no variable QUEUE_NAME, but it sets QUEUE_NAEM in env[QUEUE_NAEM] of container main.'],
   ['please set PAGE_SIZE', 'does not use key PAGE_SIZE of ConfigMap shop/unused.'],
   ['no answer from cache:6380', 'The value cache:6380 in the error comes from env[CACHE_URL] of container main.'],
   ['no such region: eu-wst', 'The value eu-wst in the error comes from the args of container main.'],

@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import type { ConfigMap, Container, Pod, Volume } from '../../api/types/core-v1.js'
 import { subjectOf, subjectText } from '../subject.js'
-import { nearestWord } from '../typos.js'
+import { editDistance, nearestWord } from '../typos.js'
 
 /** A container, with the ConfigMaps of its namespace. */
 export interface Scene {
@@ -117,14 +117,11 @@ function variableIn(scene: Scene, line: string): string | undefined {
   for (const name of line.match(/\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b/g) ?? []) {
     const setting = settings.find((each) => each.name === name)
     if (setting) return `The variable ${name} in the error comes from ${setting.source}.`
-    const nearest = nearestWord(
-      name,
-      settings.map((each) => each.name),
-    )
-    const similar = settings.find((each) => each.name === nearest)
     const holder = scene.configMaps.find(({ data = {} }) => name in data)
-    if (holder) return `The container has no variable ${name}, and does not use ${keyText(name, holder)}.`
-    if (similar) return `The container has no variable ${name}, but it has ${similar.name} from ${similar.source}.`
+    if (holder) return `The pod sets no variable ${name}, and does not use ${keyText(name, holder)}.`
+    // DB_HOST and DB_PORT differ in only two letters, so a near match must be closer than that.
+    const similar = settings.find((each) => editDistance(each.name.toUpperCase().replace(/[.-]/g, '_'), name) <= 1)
+    if (similar) return `The pod sets no variable ${name}, but it sets ${similar.name} in ${similar.source}. Rename that variable.`
   }
   return undefined
 }

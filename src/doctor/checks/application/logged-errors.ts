@@ -1,7 +1,6 @@
 /** Traces errors in a container's log to the field of its pod that causes them. Each rule needs both the error and the field. */
 import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import { editDistance } from '../../typos.js'
 import type { Conclusion } from '../workload/conclusion.js'
 
 /** A container that fails, with the Services of its namespace. */
@@ -9,8 +8,6 @@ export interface Failure {
   readonly pod: Pod
   readonly container: Container
   readonly services: readonly Service[]
-  /** The names of the variables that envFrom takes from ConfigMaps. */
-  readonly importedVariables?: readonly string[]
 }
 
 /** A rule returns a conclusion whose `why` continues "container main of Deployment shop/web fails: ". */
@@ -110,23 +107,6 @@ function notExecutable(failure: Failure, line: string): Conclusion | undefined {
   }
 }
 
-/** How Python, shells and most other programs report a variable that is not set. */
-const unsetVariable = [
-  /KeyError: '([A-Z][A-Z\d]*_[A-Z\d_]+)'/,
-  /\b([A-Z][A-Z\d]*_[A-Z\d_]+)\W*(?:environment variable )?(?:is not set|not set|is required|must be set|unbound variable|parameter not set)/,
-  /[Mm]issing (?:required )?env(?:ironment)? var(?:iable)?\W+([A-Z][A-Z\d]*_[A-Z\d_]+)/,
-]
-
-function misnamedVariable({ container, importedVariables = [] }: Failure, line: string): Conclusion | undefined {
-  const name = unsetVariable.map((pattern) => pattern.exec(line)?.[1]).find(Boolean)
-  const defined = [...(container.env ?? []).map((each) => each.name), ...importedVariables]
-  if (name === undefined || /warn/i.test(line) || defined.includes(name)) return undefined
-  // DB_HOST and DB_PORT differ in only two letters, so a near match must be closer than that.
-  const similar = defined.find((each) => editDistance(each.toUpperCase().replace(/[.-]/g, '_'), name) <= 1)
-  if (similar === undefined) return undefined
-  return { why: `it needs the variable ${name}, but its environment has ${similar} instead`, remedy: `Rename ${similar} to ${name}.` }
-}
-
 function readOnlyPath(failure: Failure, line: string): Conclusion | undefined {
   if (!/read-only file ?system/i.test(line)) return undefined
   const { path = 'a file', mount, volume } = pathIn(failure, line)
@@ -185,7 +165,6 @@ export const specRules: readonly Rule[] = [
   flagAsProgram,
   unsplitCommand,
   notExecutable,
-  misnamedVariable,
   volumeRoot,
   serviceLink,
   unexpandedVariable,

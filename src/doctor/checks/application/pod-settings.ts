@@ -6,8 +6,6 @@ import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { grouped, podsText, workloadOf } from '../../workloads.js'
-import { readConfigMap } from '../network/addons/cluster-settings.js'
-import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { failingLog, isFailing } from './containers.js'
 import { addressRules } from './logged-addresses.js'
 import { specRules } from './logged-errors.js'
@@ -48,15 +46,6 @@ function runtimeErrors({ status }: Pod, container: Container): readonly string[]
   return message?.includes('unable to start container process') ? [message] : []
 }
 
-async function importedBy(cluster: ClusterView, { metadata }: Pod, { envFrom = [] }: Container): Promise<readonly string[]> {
-  const names = envFrom.map(async ({ configMapRef, prefix = '' }) => {
-    if (!configMapRef?.name) return []
-    const source = await unlessForbidden(readConfigMap(cluster, { namespace: metadata.namespace ?? '', name: configMapRef.name }))
-    return Object.keys(source?.data ?? {}).map((key) => prefix + key)
-  })
-  return (await Promise.all(names)).flat()
-}
-
 async function findingsOf(
   cluster: ClusterView,
   pods: readonly [Pod, ...Pod[]],
@@ -67,11 +56,8 @@ async function findingsOf(
   const containers: readonly Container[] = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])]
   for (const container of containers) {
     const lines = [...(await failingLog(cluster, pod, container.name)), ...runtimeErrors(pod, container)]
-    const importedVariables = lines.length > 0 ? await importedBy(cluster, pod, container) : []
     for (const line of lines.slice(-linesMax).reverse()) {
-      const [conclusion] = [...specRules, ...addressRules].flatMap(
-        (rule) => rule({ pod, container, services, importedVariables }, line) ?? [],
-      )
+      const [conclusion] = [...specRules, ...addressRules].flatMap((rule) => rule({ pod, container, services }, line) ?? [])
       if (!conclusion) continue
       const finding: Finding = {
         cause: `container ${container.name} of ${owner} fails: ${conclusion.why}`,

@@ -60,7 +60,7 @@ function isRepeating(nowMs: number, events: readonly Event[]): boolean {
   const count = events.reduce((sum, event) => sum + countOf(event), 0)
   const silenceMs = Math.min(...events.map((event) => msSince(nowMs, seenAt(event))))
   const spanMs = Math.max(...events.map((event) => msSince(nowMs, firstSeenAt(event)))) - silenceMs
-  const isOften = count >= 10 || (count >= 4 && spanMs >= startMs)
+  const isOften = count >= 4 && spanMs >= (count >= 10 ? 60_000 : startMs)
   return isOften && silenceMs <= Math.min(Math.max(spanMs, silenceMinMs), silenceMaxMs)
 }
 
@@ -80,7 +80,7 @@ async function repeatingWarnings(cluster: ClusterView): Promise<readonly Finding
     const [event] = events
     const subject = subjectOfEvent(event)
     const object = await objectOf(event)
-    if (!object || (await isOver(cluster, subject, object, event))) return []
+    if (!object || (await isExcused(cluster, subject, object, event))) return []
     const owner = object.metadata.ownerReferences?.find(({ controller }) => controller)
     const top = subject.kind === 'Pod' ? workload(object) : owner && { ...subject, kind: owner.kind, name: owner.name }
     const count = events.reduce((sum, each) => sum + countOf(each), 0)
@@ -114,12 +114,13 @@ function objectFinder(cluster: ClusterView): (event: Event) => Promise<KubeObjec
   }
 }
 
-/** Returns whether the object has been changed, or has made progress, since the warning. */
-async function isOver(cluster: ClusterView, subject: Subject, object: KubeObject, warning: Event): Promise<boolean> {
+/** Returns whether the object has been changed or has made progress since the warning, or may only need time. */
+async function isExcused(cluster: ClusterView, subject: Subject, object: KubeObject, warning: Event): Promise<boolean> {
   const last = seenAt(warning)
   if (object.metadata.deletionTimestamp || (changedAt(object) ?? '') > last) return true
   // A probe fails while its container starts.
-  if (subject.kind === 'Pod') return isReady(object as Pod) && msSince(Date.parse(last), readyAt(object)) < startMs
+  if (subject.kind === 'Pod')
+    return isReady(object as Pod) ? msSince(Date.parse(last), readyAt(object)) < startMs : msSince(cluster.nowMs, readyAt(object)) < stuckMs
   return (await cluster.eventsOf(subject)).some((event) => event.type === 'Normal' && seenAt(event) > last)
 }
 

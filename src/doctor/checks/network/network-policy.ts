@@ -6,6 +6,7 @@ import { subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { allowedTrafficSubject, coversPort, type PoliciesOf, policiesFor, policiesText } from './policies.js'
 import { type ServiceWithPods, servicesWithPods } from './services.js'
+import { labelSelectorOf } from '../../../api/selectors/label.js'
 
 /** Finds Services whose pods are blocked by NetworkPolicies on every port of the Service. */
 export const networkPolicy: Check = {
@@ -62,6 +63,7 @@ function findingOf(group: readonly [Closed, ...Closed[]]): Finding {
     because: group.flatMap(({ pods }) => pods.map(allowedTrafficSubject)),
     evidence: [
       hasRules ? `no ingress rule allows port ${targets} of the pods` : 'no policy that selects the pods has an ingress rule',
+      `the podSelector of ${policy?.metadata.name} is ${labelSelectorOf(policy?.spec?.podSelector ?? {}).text || 'empty, which selects every pod'}`,
       ...(names.length > 1 ? [`Services: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' ...' : ''}`] : []),
     ],
     remedy: `Add an ingress rule for the Service's clients${targets && ` and port ${targets}`}, either in a new NetworkPolicy or in this one.`,

@@ -6,4 +6,4 @@ objects:
   Deployment/api:
     container: { envFrom: [{ configMapRef: { name: settings } }] }
     sim: { exit-code: "1", logs: "KeyError: 'DATABASE_URL'" }
-expect: ["Rename DATABASE_URI to DATABASE_URL"]
+expect: ["no variable DATABASE_URL, but it sets DATABASE_URI"]
