@@ -17,6 +17,7 @@ test.each([
   ['deployment/api fails', 'lookup postgers: no such host', true, false],
   ['container server of Deployment shop/api has a wrong value', '', false, false],
   ['Deployment shop/api-gateway sets DB_HOST', '', false, false],
+  ['Deployment shop/web cannot reach Service shop/api in DB_HOST', '', false, false],
   ['Service shop/api does not match DB_HOST', '', false, false],
 ])('grades "%s" with the evidence "%s"', (cause, line, isRight, isRightWithoutEvidence) => {
   expect(gradeOf(mutation, { cause, evidence: [line], changes: [], remedy: '' })).toMatchObject({ isRight, isRightWithoutEvidence })

@@ -19,7 +19,7 @@ export function gradeOf(mutation: Mutation, first: Pick<Cause, 'cause' | 'eviden
   const fieldWords = fieldWordsOf(mutation)
   const own = first ? `${first.cause}\n${first.remedy}` : ''
   const all = [own, ...(first?.evidence ?? []), ...(first?.changes ?? [])].join('\n')
-  const namesObject = (text: string): boolean => hasWord(text, mutation.kind) && hasWord(text, mutation.name)
+  const namesObject = (text: string): boolean => hasObject(text, mutation)
   const isRight = (text: string): boolean =>
     namesObject(text) && (mutation.type === 'delete' || fieldWords.some((word) => hasWord(text, word)))
   return { isRight: isRight(all), isRightWithoutEvidence: isRight(own), namesObject: namesObject(all), fieldWords }
@@ -35,6 +35,11 @@ function fieldWordsOf({ path, field, name, to }: Mutation): string[] {
   return [key === 'env' && variable ? undefined : key, variable ?? item, to].filter((word) => word !== undefined).filter(isTelling)
 }
 
-function hasWord(text: string, word: string): boolean {
-  return new RegExp(`(?<![\\w-])${word.replace(/[^\w\s]/g, '\\$&')}(?![\\w-])`, 'i').test(text)
+const escaped = (word: string): string => word.replace(/[^\w\s]/g, '\\$&')
+const hasPattern = (text: string, pattern: string): boolean => new RegExp(`(?<![\\w-])${pattern}(?![\\w-])`, 'i').test(text)
+const hasWord = (text: string, word: string): boolean => hasPattern(text, escaped(word))
+
+/** Objects of several kinds share a name, so the name must follow the kind: "Service shop/web", "service/web", or in a list. */
+function hasObject(text: string, { kind, name }: Mutation): boolean {
+  return hasPattern(text, `${kind.replace(/y$/, '(?:y|ies)')}[ /](?:\\S+, )*(?:[\\w-]+/)?${escaped(name)}`)
 }
