@@ -28,12 +28,21 @@ export function shownLines(lines: readonly string[]): readonly string[] {
 /** Frames of a stack trace, and details of an error, are indented. */
 export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
 
-/** Matches a low log level, a count of zero, a setting such as "timeout=30s", and a successful request in an access log. */
-const harmless =
-  /^[IW]\d{4} |\b(?:INFO|INF|DEBUG|DBG|TRACE|NOTICE|WARN|WARNING|WRN)\b|(?:level|lvl|severity)\W+(?:info|debug|trace|warn)|[[\t](?:info|debug|notice|warn|warning)[\]\t]|(?:errors?|fail\w*)"?[=:] ?(?:0\b|null|<?nil|false|"")|\b0 (?:error|fail)|timeout"?[=:] ?"?\d+[a-z]*(?![\w.])|" [23]\d\d /
+const levelPattern = (levels: string, klog: string): RegExp =>
+  new RegExp(String.raw`^${klog}\d{4} |\b(?:${levels.toUpperCase()})\b|(?:(?:level|lvl|severity)\W+|[[\t])(?:${levels})\b`)
+const lowLevel = levelPattern('info|inf|debug|dbg|trace|notice', 'I')
+const warningLevel = levelPattern('warning|warn|wrn', 'W')
+/** Matches a count of zero, a setting such as "timeout=30s", and a successful request in an access log. */
+const harmless = /(?:errors?|fail\w*)"?[=:] ?(?:0\b|null|<?nil|false|"")|\b0 (?:error|fail)|timeout"?[=:] ?"?\d+[a-z]*(?![\w.])|" [23]\d\d /
+const serverError = /(?:" |status\W+|code\W+|HTTP\S* )5\d\d\b/
 
 /** A pod that works has no failure to explain, so a line of its log must be more clearly an error. */
-export const isFailureLine = (line: string): boolean => isErrorLine(line) && !harmless.test(line)
+export const isFailureLine = (line: string): boolean => isTroubleLine(line) && !warningLevel.test(line)
+
+/** Also accepts warnings. */
+export function isTroubleLine(line: string): boolean {
+  return serverError.test(line) || (isErrorLine(line) && !lowLevel.test(line) && !harmless.test(line))
+}
 
 const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex(isErrorLine)
 

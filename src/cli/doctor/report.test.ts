@@ -16,7 +16,7 @@ const cause = (more: object) => ({
   ...more,
 })
 
-const unhealthy = { verdict: 'unhealthy', tooYoung: [] } as const
+const unhealthy = { verdict: 'unhealthy', tooYoung: [], recentChanges: [] } as const
 
 test('lists risks after failures and counts them separately', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
@@ -57,20 +57,20 @@ test('no field can break a line or control the terminal', () => {
       }),
     ]
     const tooYoung = [{ kind: 'Pod', namespace: 'shop', name: text, state: text }]
-    return reportText({ ...unhealthy, tooYoung, causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)
+    return reportText({ ...unhealthy, tooYoung, recentChanges: [text], causes, notChecked: [{ check: 'x', why: text }], checked: 1 }, text)
   }
   expect(report(hostile)).toBe(report('FIELD').replaceAll('FIELD', shown))
 })
 
 test('an inconclusive result is not an all-clear', () => {
   const notChecked = [{ check: 'crash-loop', why: 'no permission to read pods' }]
-  const text = reportText({ verdict: 'inconclusive', causes: [], tooYoung: [], notChecked, checked: 2 }, 'prod')
+  const text = reportText({ verdict: 'inconclusive', causes: [], tooYoung: [], recentChanges: [], notChecked, checked: 2 }, 'prod')
   expect(text).toMatch(/^prod: inconclusive \(2 checks\)\n\nEssential checks could not run.*crash-loop: no permission to read pods$/s)
 })
 
 test('young objects are counted below an unchanged first line', () => {
   const tooYoung = Array.from({ length: 7 }, (_, index) => ({ kind: 'Pod', namespace: 'shop', name: `web-${index}`, state: 'not ready' }))
-  const lines = reportText({ verdict: 'healthy', causes: [], tooYoung, notChecked: [], checked: 9 }, 'prod').split('\n')
+  const lines = reportText({ verdict: 'healthy', causes: [], tooYoung, recentChanges: [], notChecked: [], checked: 9 }, 'prod').split('\n')
   expect(lines.slice(0, 4)).toEqual([
     'prod: no failures found (9 checks)',
     '',

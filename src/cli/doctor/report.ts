@@ -8,7 +8,7 @@ const effectsMax = 8
 
 /** `name` is the display name of the cluster. */
 export function reportText(
-  { verdict, causes, tooYoung, recentChanges = [], notChecked, checked, trafficTried }: Diagnosis,
+  { verdict, causes, tooYoung, recentChanges, notChecked, checked, trafficTried }: Diagnosis,
   name: string,
 ): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)

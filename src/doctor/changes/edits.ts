@@ -17,11 +17,11 @@ export interface Manifest {
 /** The control plane fills in fields, such as the volume of a PersistentVolumeClaim. */
 const controlPlane = /^(?:kube-|kubelet$|k3s$|quorate$)/
 
-/** Returns the entries of the managers that own a part of the object's content, newest first. */
+/** Returns the entries of the managers that apply the object or own a part of its content, newest first. */
 export function editorsOf({ metadata }: KubeObject): readonly ManagedFieldsEntry[] {
   return (metadata.managedFields ?? [])
     .filter(({ manager = '', time, subresource }) => time && subresource !== 'status' && !controlPlane.test(manager))
-    .filter(({ fieldsV1 }) => Object.keys(contentOf(fieldsV1, 'f:')).length > 0)
+    .filter(({ manager, fieldsV1 }) => manager === 'kubectl-client-side-apply' || Object.keys(contentOf(fieldsV1, 'f:')).length > 0)
     .reverse()
     .sort((a, b) => (b.time ?? '').localeCompare(a.time ?? ''))
 }

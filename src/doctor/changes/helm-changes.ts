@@ -5,7 +5,7 @@ import type { Subject } from '../subject.js'
 import type { Change } from './change.js'
 import { type Difference, differences, unknown } from './differences.js'
 import { contentOf, type Manifest } from './edits.js'
-import { type HelmHistory, type HelmRevision, manifestsOf } from './helm-records.js'
+import { type HelmHistory, manifestsOf } from './helm-records.js'
 
 export interface Release {
   readonly name: string
@@ -16,23 +16,20 @@ export interface Release {
   readonly upgraded: readonly Change[]
 }
 
-const rollbackTo = ({ release, number, namespace }: HelmRevision): readonly string[] => [
-  sh`helm rollback ${release} ${String(number)} -n ${namespace}`,
-]
-
 export async function releaseOf(cluster: ClusterView, [latest, ...earlier]: HelmHistory): Promise<Release> {
+  const { release, namespace } = latest
   const previous = earlier.find(({ status }) => status === 'deployed' || status === 'superseded')
   const [now, before] = await Promise.all([manifestsOf(cluster, latest), previous && manifestsOf(cluster, previous)])
-  const rollback = previous ? rollbackTo(previous) : []
+  const rollback = previous ? [sh`helm rollback ${release} ${String(previous.number)} -n ${namespace}`] : []
   const upgrade = {
     atMs: Date.parse(latest.record.metadata.creationTimestamp ?? ''),
     manager: 'helm',
-    revision: `revision ${latest.number} of release ${latest.release}`,
+    revision: `revision ${latest.number} of release ${release}`,
     rollback,
   }
   const keys = now && before ? [...new Set([...now.keys(), ...before.keys()])] : []
   const upgraded = keys.flatMap((key): readonly Change[] => {
-    const subject = subjectOfKey(key, latest.namespace)
+    const subject = subjectOfKey(key, namespace)
     const [old, object] = [before?.get(key), now?.get(key)]
     if (!old || !object) return [{ ...upgrade, subject, verb: old ? 'deleted' : 'created', differences: [] }]
     const found = differences(contentOf(old), contentOf(object))
@@ -40,12 +37,14 @@ export async function releaseOf(cluster: ClusterView, [latest, ...earlier]: Helm
       ? [{ ...upgrade, subject, verb: 'changed', differences: key.startsWith('Secret/') ? found.map(hidden) : found }]
       : []
   })
-  // A rollback to the current revision applies its manifests again.
-  const restore = rollbackTo(latest)
+  // A rollback to the current revision would not do, because Helm 3 overlooks the edits of custom resources.
+  const restore = [
+    sh`helm get manifest ${release} -n ${namespace} | kubectl apply -n ${namespace} --server-side --force-conflicts --field-manager=helm -f -`,
+  ]
   const manifests = [...(now ?? [])].map(
     ([key, content]) => [key, { content: key.startsWith('Secret/') ? undefined : content, restore }] as const,
   )
-  return { name: latest.release, rollback, upgraded, manifests: new Map(manifests) }
+  return { name: release, rollback, upgraded, manifests: new Map(manifests) }
 }
 
 export function subjectOfKey(key: string, namespace: string): Subject {

@@ -36,7 +36,7 @@ export async function withContext(cluster: ClusterView, found: readonly Found[],
   const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
   try {
     const symptomOf = await symptoms(cluster)
-    const ranked = found.map((finding) =>
+    const ranked = found.map(async (finding) =>
       chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : { finding, distance: 0, reach: 0 },
     )
     return linked(await Promise.all(ranked), young)

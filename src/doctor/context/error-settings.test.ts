@@ -9,6 +9,7 @@ const container = {
     { name: 'LOG_LEVEL', value: 'error' },
     { name: 'API_TOKEN', valueFrom: { secretKeyRef: { name: 'login', key: 'token' } } },
     { name: 'QUEUE_NAEM', value: 'orders' },
+    { name: 'db-user', value: 'shop' },
   ],
   volumeMounts: [
     { name: 'config', mountPath: '/etc/app' },
@@ -29,6 +30,7 @@ test.each([
   ['cannot open /opt/settings/app.conf', 'but volume config has the mountPath /etc/app.'],
   ['API_TOKEN is too short', 'The variable API_TOKEN in the error comes from key token of Secret login.'],
   ['please set QUEUE_NAME', 'The pod sets no variable QUEUE_NAME, but it sets QUEUE_NAEM in env[QUEUE_NAEM] of container main.'],
+  ['fatal: DB_USER is not set', 'but it sets db-user'],
   ['please set PAGE_SIZE', 'does not use key PAGE_SIZE of ConfigMap shop/unused.'],
   ['no answer from cache:6380', 'The value cache:6380 in the error comes from env[CACHE_URL] of container main.'],
   ['no such region: eu-wst', 'The value eu-wst in the error comes from the args of container main.'],

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { diagnose } from '../diagnose.js'
 import { linked } from './incidents.js'
 
-function ranked(name, { check = 'logged-failures', changes = [], distance = Number.POSITIVE_INFINITY, reach = 0 }) {
+function ranked(name, { check = 'logged-failures', changes = [], rollback = [], distance = Number.POSITIVE_INFINITY, reach = 0 }) {
   const about = [{ kind: 'Pod', namespace: 'shop', name }]
-  return { finding: { check, area: 'application', cause: name, about, evidence: [], remedy: '', changes }, distance, reach }
+  return { finding: { check, area: 'application', cause: name, about, evidence: [], remedy: '', changes, rollback }, distance, reach }
 }
 
 function causes(all, young = []) {
@@ -20,8 +20,8 @@ test('logged errors follow from a failure, from the pod closest to the change, o
   expect(causes([ranked('client', { changes }), ranked('server', { check: 'crash-loop' })])).toEqual([['client'], ['server']])
 })
 
-test('errors without a change are no failure while their namespace is starting', () => {
+test('errors without a rollback are no failure while their namespace is starting', () => {
   const young = [{ kind: 'Pod', namespace: 'shop', name: 'server' }]
   expect(causes([ranked('client', {})], young)).toEqual([])
-  expect(causes([ranked('client', { changes: ['a change'] })], young)).toEqual([['client']])
+  expect(causes([ranked('client', { changes: ['a change'], rollback: ['undo'] })], young)).toEqual([['client']])
 })

@@ -19,8 +19,8 @@ export function linked(all: readonly Ranked[], young: readonly Subject[]): reado
   return all.flatMap(({ finding }) => {
     if (!isLogged(finding)) return [finding]
     const leader = leaders.find((each) => namespaceOf(each) === namespaceOf(finding) && each.changes?.[0] === finding.changes?.[0])
-    // Clients are expected to fail while a new application starts.
-    if (leader && isLogged(leader) && !finding.changes?.length && starting.has(namespaceOf(finding) ?? '')) return []
+    // Clients are expected to fail while a server starts. Its own check will say more, unless a change can be undone now.
+    if (leader && isLogged(leader) && !finding.rollback?.length && starting.has(namespaceOf(finding) ?? '')) return []
     return [leader && leader !== finding ? { ...finding, because: [...(finding.because ?? []), ...leader.about] } : finding]
   })
 }

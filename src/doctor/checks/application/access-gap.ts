@@ -87,9 +87,14 @@ export function gapOf(denial: Denial, policy: Policy): Gap | undefined {
       ...grantAdvice(denial),
     }
   if (dangling) return danglingRole(dangling)
+  const ownRole = own[0]?.role
   return (
     wrongSubject(denial, allowing.filter(applies), policy) ??
-    wrongRule(denial, own, policy) ?? { why: 'no binding grants this permission', hasNoNearMatch: true, ...grantAdvice(denial) }
+    wrongRule(denial, own, policy) ?? {
+      why: `no binding grants this permission${ownRole ? `, and the rules of its ${subjectText(ownRole)} do not come close` : ''}`,
+      hasNoNearMatch: true,
+      ...grantAdvice(denial),
+    }
   )
 }
 

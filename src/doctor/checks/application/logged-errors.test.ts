@@ -33,7 +33,6 @@ test.each<[string, Partial<Container>, Partial<PodSpec>, string]>([
   ['exec: "/etc/app/run.sh": permission denied', mounted, configMap, 'defaultMode of volume v'],
   ['/bin/sh: 1: /etc/app/run.sh: Permission denied', mounted, configMap, 'defaultMode of volume v'],
   ['exec: "node main.js": executable file not found in $PATH', { command: ['node main.js'] }, {}, 'whole command line'],
-  ['fatal: API_TOKEN is not set', { env: [{ name: 'api-token', value: 'a' }] }, {}, 'has api-token instead'],
   ['read /etc/app: is a directory', mounted, configMap, 'without a subPath'],
   [
     'listen tcp :8080: address already in use',

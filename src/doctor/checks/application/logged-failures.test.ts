@@ -63,3 +63,17 @@ test('errors about a missing kind need no change', async () => {
   expect(await causesOf([20, 10], line)).toEqual([expect.stringContaining('the API group example.com is not installed')])
   expect(await causesOf([2000, 1900], line)).toEqual([])
 })
+
+test('warnings count only after a change', async () => {
+  expect(await causesOf([50, 30, 10], 'WARN cannot convert the price')).toEqual([])
+  await changeAMinuteAgo()
+  expect(await causesOf([50, 30, 10], 'WARN cannot convert the price')).toHaveLength(1)
+})
+
+test('errors from before a server became ready are over', async () => {
+  const service = { metadata: { namespace: 'default', name: 'db' }, spec: { selector: { app: 'db' }, ports: [{ port: 80 }] } }
+  await patient.client.resource(resources.services).create(service)
+  await patient.client.resource(resources.deployments).create(deploymentOf('db', 1))
+  await patient.clock.advance(3000)
+  expect(await causesOf([50, 30, 10])).toEqual([])
+})

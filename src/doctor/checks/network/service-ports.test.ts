@@ -25,7 +25,7 @@ test('a named target port that no container has is certain', async () => {
   expect(finding?.cause).toBe(
     'port 80 of Service default/named targets port "http" (TCP), which none of its pods declares (they have web/TCP)',
   )
-  expect(finding?.evidence).toEqual(['pod default/named: declared ports: web 8080/TCP'])
+  expect(finding?.evidence).toEqual(['pod default/named, selected by app=named: declared ports: web 8080/TCP'])
   expect(finding?.confidence).toBeUndefined()
 })
 

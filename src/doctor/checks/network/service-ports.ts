@@ -7,7 +7,7 @@ import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
-import { type ServiceWithPods, servicesWithPods } from './services.js'
+import { labelsText, type ServiceWithPods, servicesWithPods } from './services.js'
 
 /**
  * Finds target ports that no pod has. A named port must be declared, or it has no endpoints. A number is reported only if the pod does not
@@ -67,13 +67,16 @@ const isSpare =
 const mayListen = (pod: Pod, port: number): boolean =>
   containersOf(pod).some((container) => !container.ports?.length || mentions(container, port))
 
+const selectedText = ({ service, pods }: ServiceWithPods): string =>
+  `${podsText(pods)}, selected by ${labelsText(service.spec?.selector ?? {})}: ${portsText(declared(pods[0]))}`
+
 function wrongProtocol({ service, pods }: ServiceWithPods, port: ServicePort, protocol: string): Finding {
   const { namespace, name } = service.metadata
   const patch = [{ op: 'replace', path: `/spec/ports/${service.spec?.ports?.indexOf(port)}/protocol`, value: protocol }]
   return {
     cause: `port ${port.port} of Service ${namespace}/${name} forwards ${port.protocol ?? 'TCP'}, but its pods declare port ${numberOf(port)} as ${protocol}`,
     about: [subjectOf('Service', service)],
-    evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
+    evidence: [selectedText({ service, pods })],
     remedy: 'Correct the protocol.',
     commands: [sh`kubectl patch service ${name} -n ${namespace} --type=json -p ${JSON.stringify(patch)}`],
   }
@@ -86,8 +89,8 @@ function unknownName({ service, pods }: ServiceWithPods, port: ServicePort): Fin
   return {
     cause: `port ${port.port} of Service ${namespace}/${name} targets port "${port.targetPort}" (${protocol}), which none of its pods declares${names.length > 0 ? ` (they have ${names.join(', ')})` : ''}`,
     about: [subjectOf('Service', service)],
-    evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
-    remedy: 'Declare a container port with that name, or correct targetPort.',
+    evidence: [selectedText({ service, pods })],
+    remedy: 'Declare a container port with that name, or correct targetPort. If these are the wrong pods, correct the selector.',
     commands: [targetPortCommand(service, port, declared(pods[0]))],
   }
 }
@@ -97,7 +100,7 @@ function doubtfulNumber({ service, pods }: ServiceWithPods, port: ServicePort, s
   return {
     cause: `port ${port.port} of Service ${namespace}/${name} targets port ${numberOf(port)}, but its pods declare ${spare.map(({ containerPort }) => containerPort).join(', ')}`,
     about: [subjectOf('Service', service)],
-    evidence: [`${podsText(pods)}: ${portsText(declared(pods[0]))}`],
+    evidence: [selectedText({ service, pods })],
     remedy: `If nothing listens on port ${numberOf(port)}, correct targetPort.`,
     commands: [targetPortCommand(service, port, spare)],
     confidence: 'likely',

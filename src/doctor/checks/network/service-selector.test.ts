@@ -25,7 +25,7 @@ test('a healthy cluster has no findings', async () => {
   await create.deployment('asleep', 0)
   await create.service(serviceOf('asleep'))
   await patient.clock.advance(120_000)
-  expect(await patient.findings(serviceSelector)).toEqual([])
+  expect((await patient.diagnosis([serviceSelector])).causes).toEqual([])
 })
 
 test('a selector that misses a workload names the label that differs', async () => {

@@ -59,7 +59,7 @@ scenario('scope', /needs a ClusterRoleBinding/, () => denied({ scope: 'at the cl
 scenario('verb', /has verbs \["get"\] \| Add "list" to verbs/, () => denied({ rule: { verbs: ['get'] } }))
 scenario('group', /has apiGroups \[""\] \| Add "apps"/, () => denied({ rule: { apiGroups: [''] } }))
 scenario('resource', /has resources \["replicaset"\]/, () => denied({ rule: { resources: ['replicaset'] } }))
-scenario('unrelated', /no binding grants this permission .* --resource=replicasets.apps/, () =>
+scenario('unrelated', /no binding grants this permission, and the rules of its Role unrelated\/reader .* --resource=replicasets.apps/, () =>
   denied({ rule: { apiGroups: [''], resources: ['pods'] } }),
 )
 scenario('granted', /^container main .* fails with exit code 1/, () => denied({}))
