@@ -54,6 +54,8 @@ const mutants = [
   ['nginx', 'nginx'],
   ['redis-server', 'redis-server'],
   ['redis-cli', 'redis-tools'],
+  ['memcached', 'memcached'],
+  ['php', 'php-cli'],
 ].map(([program, name]) => ({ program, package: name, for: 'generated faults' }))
 
 const wanted = { system, vm, mutants }[process.argv[2] ?? 'system']
