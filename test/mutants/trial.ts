@@ -21,9 +21,9 @@ export interface Mutant {
 export interface Kept {
   readonly description: string
   readonly symptom: string
-  /** The doctor found no failure until its clock was set forward. */
+  /** The doctor found no failure at the first attempt. */
   readonly isLate: boolean
-  /** The doctor reported "no failures found" at both times. */
+  /** The doctor reported "no failures found" at every attempt. */
   readonly isAllClear: boolean
   readonly grade: Grade
   readonly repair: Repair
@@ -33,6 +33,7 @@ export interface Kept {
 export type Outcome = Kept | 'rejected' | 'harmless'
 
 const steadyMs = 4_000
+const loggingMs = 30_000
 
 /** Throws if the application does not work. */
 export async function installHealthy(installation: Installation): Promise<void> {
@@ -42,6 +43,14 @@ export async function installHealthy(installation: Installation): Promise<void> 
     throw new Error(`${installation.application.name} does not work in ${installation.namespace} without a mutation: ${problem}`)
   // The API records times in seconds, and the change must not look like a part of the installation.
   await clock.sleep(2_000)
+}
+
+/** A clock that is set forward makes logs look old instead of longer, so the last attempt lets real time pass. */
+async function lateDiagnosisOf(installation: Installation): Promise<Diagnosis> {
+  const diagnosis = await diagnosisOf(installation, 'later')
+  if (diagnosis.verdict === 'unhealthy') return diagnosis
+  await clock.sleep(loggingMs)
+  return diagnosisOf(installation, 'now')
 }
 
 /** The installation must be healthy, or not installed yet if the delivery is "install". */
@@ -54,7 +63,7 @@ export async function tryMutant(installation: Installation, { delivery, ...mutan
   if (!symptom) return 'harmless'
   const early = await diagnosisOf(installation, 'now')
   const isEarly = early.verdict === 'unhealthy'
-  const diagnosis = isEarly ? early : await diagnosisOf(installation, 'later')
+  const diagnosis = isEarly ? early : await lateDiagnosisOf(installation)
   // An application that was only slow on a busy machine has recovered by now.
   if (!(await symptomOf(installation)) && !(await lastingSymptom(installation, { steadyMs }))) return 'harmless'
   const [first] = diagnosis.causes
