@@ -11,7 +11,7 @@ import type { Check, Found } from './check.js'
 import { checks } from './checks/checks.js'
 import { type ClusterView, type LocalAccess, viewCluster } from './cluster-view.js'
 import { connection, isFromApiServer, notAnApiServer } from './connection.js'
-import { recentChanges, withContext } from './context/context.js'
+import { withContext } from './context/context.js'
 import { type Diagnosis, diagnose, type Examination, examine } from './diagnose.js'
 import { hostChecks } from './host/checks.js'
 import type { Hosts } from './host/host.js'
@@ -106,9 +106,8 @@ async function examineByApi(
     }
     if (options.namespace !== undefined) await assertNamespace(client, options.namespace)
     const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
-    const found = await withContext(cluster, examination.found, young)
-    const changes = options.namespace === undefined ? [] : await recentChanges(cluster, options.namespace)
-    return { ...examination, found, young, changes, isIncomplete: examination.isIncomplete || failures.length > 0, api: cluster }
+    const isIncomplete = examination.isIncomplete || failures.length > 0
+    return { ...(await withContext(cluster, { ...examination, young, isIncomplete })), api: cluster }
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
     return await examineAccess(() => examine([connection], { ...access, nowMs: options.nowMs, behind, local: hosts }))

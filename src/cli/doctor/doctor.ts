@@ -30,7 +30,7 @@ export function addDoctor(program: Command): void {
     .addOption(
       new Option(
         '--read-secrets',
-        'Also check the contents of the Secrets of failing pods and Ingresses. No value is printed or saved',
+        'Also check the contents of the Secrets of failing pods, Ingresses and Helm releases. No secret value is printed or saved',
       ).conflicts(['bundle', 'fromBundle']),
     )
     .addOption(new Option('--bundle <file>', 'File in which to save the redacted data of this run').conflicts('probe'))

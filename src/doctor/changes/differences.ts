@@ -80,6 +80,7 @@ export function pathText(path: readonly Step[]): string {
 export function differenceText({ path, before, after }: Difference): string {
   const field = pathText(path)
   const shown = (value: unknown): string => valueText(path, value)
+  if (path[0] === 'binaryData') return `${field} was ${after === undefined ? 'removed' : 'changed'}`
   if (after === undefined) return `${field} was removed${before === unknown ? '' : ` (it was ${shown(before)})`}`
   if (after === unknown) return `${field} was ${before === undefined ? 'added' : 'changed'}`
   if (before === undefined) return `${field} was added as ${shown(after)}`

@@ -9,6 +9,7 @@ import { expectSafeRemedies } from '../testdata/hostile-view.js'
 import { deploymentOf, resources, startPatient } from '../testdata/patient.js'
 import { withScriptedLogs } from '../testdata/scripted-logs.js'
 import { withContext } from './context.js'
+import { restClient } from '../../client/rest-client.js'
 
 let patient
 beforeEach(async () => {
@@ -35,7 +36,7 @@ const reader = { envFrom: [{ configMapRef: { name: 'settings' } }] }
 
 async function firstCause(options = {}) {
   const nowMs = patient.clock.now()
-  const all = { run: async (cluster) => withContext(cluster, (await examine(checks, cluster)).found, []) }
+  const all = { run: async (cluster) => (await withContext(cluster, await examine(checks, cluster))).found }
   await expectSafeRemedies([all], viewCluster(patient.client, { nowMs }))
   const { causes } = await examineCluster(withScriptedLogs(patient.client), { nowMs, ...options })
   expect(causes).toHaveLength(1)
@@ -225,4 +226,26 @@ test('an address in a mounted file is compared with its Service', async () => {
   expect((await firstCause()).cause).toBe(
     'Deployment default/web cannot reach api:8080 (proxy.conf in ConfigMap routes): Service api exposes only port 80',
   )
+})
+
+test('a manifest that cannot be evaluated costs only the changes', async () => {
+  const deep = `{"data":{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}}`
+  await create(resources.configMaps, { metadata: { name: 'settings', annotations: { [lastAppliedAnnotation]: deep } }, data: { b: 'c' } })
+  await create(resources.deployments, web({ image: 'web:1+2' }))
+  await wait(1)
+  const { causes, notChecked } = await examineCluster(withScriptedLogs(patient.client), { nowMs: patient.clock.now() })
+  expect(causes).toMatchObject([{ check: 'image-pull' }])
+  expect(notChecked).toEqual([{ check: 'changes', why: expect.stringContaining('cannot evaluate the changes') }])
+})
+
+test.each([403, 501])('the selected namespace is read alone if wider lists fail with %i', async (code) => {
+  await create(resources.deployments, web())
+  await wait(1)
+  await patch(resources.deployments, 'web', newImage('web:1+2'))
+  await wait(1)
+  const denial = { status: code, headers: {}, body: Buffer.from(JSON.stringify({ kind: 'Status', code, message: 'no' })) }
+  const isWide = (path) => /^\/(?:api\/v1|apis\/[^/]+\/[^/]+)\/(?!namespaces\/default)/.test(path)
+  const client = restClient({ request: async (request) => (isWide(request.path) ? denial : patient.client.raw(request)) })
+  const { causes } = await examineCluster(withScriptedLogs(client), { nowMs: patient.clock.now(), namespace: 'default' })
+  expect(causes).toMatchObject([{ check: 'image-pull', rollback: [expect.stringContaining('--to-revision=1')] }])
 })

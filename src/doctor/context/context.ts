@@ -5,6 +5,8 @@
 import { keyOf } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
+import { messageOf } from '../../base/errors.js'
+import { ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { changeText } from '../changes/change.js'
 import { historyOf } from '../changes/history.js'
@@ -12,8 +14,10 @@ import { rollbackOf } from '../changes/rollback.js'
 import { type Symptom, suspectsOf } from '../changes/suspects.js'
 import type { Finding, Found } from '../check.js'
 import type { ClusterView } from '../cluster-view.js'
+import type { Examination } from '../diagnose.js'
 import { isErrorLine } from '../log-lines.js'
 import { type Subject, subjectText } from '../subject.js'
+import { clipped } from '../text.js'
 import { workloadOf } from '../workloads.js'
 import { missingInApi } from './error-kinds.js'
 import { settingIn } from './error-settings.js'
@@ -28,28 +32,36 @@ const podsMax = 10
 const recentMs = 60 * 60_000
 const recentMax = 5
 
-/** `young` has the objects that are still starting. */
-export async function withContext(cluster: ClusterView, found: readonly Found[], young: readonly Subject[]): Promise<readonly Found[]> {
+/** The findings stand without their context, so an object that cannot be evaluated must not stop the diagnosis. */
+export async function withContext(cluster: ClusterView, examination: Examination): Promise<Examination> {
+  try {
+    const found = await extendAll(cluster, examination.found, examination.young ?? [])
+    return { ...examination, found, changes: await recentChanges(cluster) }
+  } catch (error) {
+    if (error instanceof ConnectionError) throw error
+    // The checks that need the same lists report their failure.
+    if (error instanceof StatusError) return examination
+    const why = clipped(`cannot evaluate the changes before the failures: ${messageOf(error)}`)
+    return { ...examination, notChecked: [...examination.notChecked, { check: 'changes', why }] }
+  }
+}
+
+async function extendAll(cluster: ClusterView, found: readonly Found[], young: readonly Subject[]): Promise<readonly Found[]> {
   const failures = found.filter(({ isRisk, about }) => !isRisk && about.some(({ namespace }) => namespace))
   if (failures.length === 0) return found
   const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
   const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
-  try {
-    const symptomOf = await symptoms(cluster)
-    const ranked = found.map(async (finding) =>
-      chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : { finding, distance: 0, reach: 0 },
-    )
-    return linked(await Promise.all(ranked), young)
-  } catch (error) {
-    // The checks that need the same lists report the failure.
-    if (error instanceof StatusError) return found
-    throw error
-  }
+  const symptomOf = await symptoms(cluster)
+  const ranked = found.map(async (finding) =>
+    chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : { finding, distance: 0, reach: 0 },
+  )
+  return linked(await Promise.all(ranked), young)
 }
 
 /** A failure that only clients outside the cluster see leaves no other trace, so a healthy namespace is reported with its changes. */
-export async function recentChanges(cluster: ClusterView, namespace: string): Promise<readonly string[]> {
-  return (await historyOf(cluster, namespace)).changes
+async function recentChanges(cluster: ClusterView): Promise<readonly string[]> {
+  if (cluster.namespace === undefined) return []
+  return (await historyOf(cluster, cluster.namespace)).changes
     .filter(({ verb, atMs = 0 }) => verb !== 'created' && cluster.nowMs - atMs < recentMs)
     .sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0))
     .slice(0, recentMax)
