@@ -10,7 +10,7 @@ const targetPercent = 90
 
 export class Report {
   readonly kept: Kept[] = []
-  readonly #skipped = { rejected: 0, harmless: 0 }
+  readonly #skipped = { rejected: 0, harmless: 0, 'other content': 0 }
   readonly #startMs = Date.now()
   #falseAlarms = 0
   #errors = 0
@@ -57,7 +57,7 @@ export class Report {
     const repairs = ['recovered', 'no command', 'not recovered'].map((name) => `${count(({ repair }) => repair.outcome === name)} ${name}`)
     console.log(`
 Seed ${settings.seed}, applications ${settings.apps.join(', ')}, delivery ${settings.deliveries.join(', ')}, ${this.#seconds()} s
-Mutants:               ${kept.length} kept, ${this.#skipped.harmless} harmless, ${this.#skipped.rejected} rejected or without effect, ${this.#errors} errors
+Mutants:               ${kept.length} kept, ${this.#skipped.harmless} harmless, ${this.#skipped['other content']} with only other content, ${this.#skipped.rejected} rejected or without effect, ${this.#errors} errors
 First cause is right:  ${share(right)}, ${count(({ grade, isLate }) => grade.isRight && isLate)} of them late
 Without the evidence:  ${share(count(({ grade }) => grade.isRightWithoutEvidence))}
 No failures found:     ${allClear}

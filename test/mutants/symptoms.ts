@@ -36,8 +36,14 @@ export async function symptomOf(installation: Installation): Promise<string | un
     return live && !isReady(live) ? `${object.kind} ${object.metadata.name} is not ready` : undefined
   })
   const responses = application.requests.map((request) => failureOf(installation, request))
-  return (await Promise.all([...states, ...responses])).find(Boolean)
+  const symptoms = (await Promise.all([...states, ...responses])).filter((each) => each !== undefined)
+  return symptoms.find((each) => !isOtherContent(each)) ?? symptoms[0]
 }
+
+const otherContent = 'succeeds with other content'
+
+/** An application that serves a mistyped word as it was told to has not failed. */
+export const isOtherContent = (symptom: string): boolean => symptom.endsWith(otherContent)
 
 function hasReadiness({ apiVersion = '', kind }: UnknownObject): boolean {
   return apiVersion === 'apps/v1' || kind === 'Job' || /\..*(?<!k8s\.io)\//.test(apiVersion)
@@ -60,7 +66,7 @@ async function failureOf({ lab, namespace }: Installation, { service, path, expe
   try {
     const { status, body } = await lab.client.raw({ method: 'GET', path: proxied, timeoutMs: requestTimeoutMs })
     if (status !== 200) return `GET ${service}${path} returns ${status}`
-    return new RegExp(expect).test(Buffer.from(body).toString()) ? undefined : `GET ${service}${path} returns the wrong content`
+    return new RegExp(expect).test(Buffer.from(body).toString()) ? undefined : `GET ${service}${path} ${otherContent}`
   } catch (error) {
     if (error instanceof ConnectionError) return `GET ${service}${path} gets no response`
     throw error

@@ -7,7 +7,7 @@ import { diagnosisOf, type Repair, repair } from './doctor.js'
 import { type Grade, gradeOf } from './grade.js'
 import type { Delivery, Installation } from './installation.js'
 import { clock } from './lab.js'
-import { lastingSymptom, symptomOf } from './symptoms.js'
+import { isOtherContent, lastingSymptom, symptomOf } from './symptoms.js'
 
 export interface Mutant {
   /** The position in the application's list of mutations for the seed, from 1. */
@@ -30,7 +30,7 @@ export interface Kept {
   readonly diagnosis: Diagnosis
 }
 
-export type Outcome = Kept | 'rejected' | 'harmless'
+export type Outcome = Kept | 'rejected' | 'harmless' | 'other content'
 
 const steadyMs = 4_000
 const loggingMs = 30_000
@@ -61,6 +61,7 @@ export async function tryMutant(installation: Installation, { delivery, ...mutan
   if (code !== 0) return 'rejected'
   const symptom = await lastingSymptom(installation, { steadyMs, prepare })
   if (!symptom) return 'harmless'
+  if (isOtherContent(symptom)) return 'other content'
   const early = await diagnosisOf(installation, 'now')
   const isEarly = early.verdict === 'unhealthy'
   const diagnosis = isEarly ? early : await lateDiagnosisOf(installation)
