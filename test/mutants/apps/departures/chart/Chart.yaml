@@ -1,0 +1,3 @@
+apiVersion: v2
+name: departures
+version: 0.4.0

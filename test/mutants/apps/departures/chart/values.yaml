@@ -1,0 +1,3 @@
+registry: registry.example.com/harbor-ops
+terminal: North Pier
+kvPassword: example-tide-table
