@@ -165,7 +165,7 @@ function causeOf({ because: _, remedy, ...finding }: Found, effects: readonly Fo
     remedy: [
       remedy,
       ...changes.slice(0, 1).map((change) => `Before the failure, ${change}.`),
-      ...(rollback.length > 0 ? [`To undo that, run: ${rollback.join(' && ')}.`] : []),
+      ...(rollback.length > 0 ? [`To undo that, run \`${rollback.join(' && ')}\`.`] : []),
       ...(commands.length > 0 ? [`Run: ${commands.join(' && ')}`] : []),
     ].join(' '),
     changes,

@@ -1,9 +1,10 @@
 /** Finds the latest change of an object from its managedFields, and from the manifest that it was last applied with. */
 import type { KubeObject } from '../../api/object.js'
 import { lastAppliedAnnotation } from '../../api/structured-merge/last-applied.js'
+import type { Service } from '../../api/types/core-v1.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { isRecord } from '../../base/record.js'
-import { kubectlOn } from '../kubectl.js'
+import { jsonPatch, kubectlOn } from '../kubectl.js'
 import type { Subject } from '../subject.js'
 import type { Change } from './change.js'
 import { type Difference, drift, pathText, type Step, unknown } from './differences.js'
@@ -47,7 +48,7 @@ export function editOf(subject: Subject, object: KubeObject, manifest: Manifest 
   const drifted = drift(contentOf(manifest?.content), contentOf(object)).filter(
     ({ path, after }) => pathText(path) !== 'spec.replicas' || after === 0,
   )
-  const change = { subject, verb: 'changed', rollback: manifest?.restore ?? [] } as const
+  const change = { subject, verb: 'changed', rollback: restoreOf(subject, manifest, drifted) } as const
   const isByHand = isEdited && !isAuthor(latest, object)
   // No entry has the time at which a field was removed or a workload was scaled.
   if (drifted.length > 0 && !isByHand) return { ...change, atMs: undefined, manager: undefined, differences: drifted }
@@ -58,6 +59,13 @@ export function editOf(subject: Subject, object: KubeObject, manifest: Manifest 
   const differences = ownedFields(contentOf(latest.fieldsV1, 'f:'), subject.kind === 'Secret' ? unknown : object, [])
   // Applying a manifest again does not remove the fields that it never had.
   return { ...edit, differences, rollback: subject.kind === 'Secret' ? change.rollback : [] }
+}
+
+/** The ports of a Service are merged by their number, so applying the old one would keep the new one too. */
+function restoreOf(subject: Subject, manifest: Manifest | undefined, drifted: readonly Difference[]): readonly string[] {
+  const hasOtherPorts = subject.kind === 'Service' && drifted.some(({ path }) => path[1] === 'ports')
+  const value = (manifest?.content as Service | undefined)?.spec?.ports
+  return [...(hasOtherPorts ? [jsonPatch(subject, { op: 'add', path: '/spec/ports', value })] : []), ...(manifest?.restore ?? [])]
 }
 
 /** The manager that applies the whole object owns all its fields, so they do not show what it changed. */

@@ -249,3 +249,17 @@ test.each([403, 501])('the selected namespace is read alone if wider lists fail 
   const { causes } = await examineCluster(withScriptedLogs(client), { nowMs: patient.clock.now(), namespace: 'default' })
   expect(causes).toMatchObject([{ check: 'image-pull', rollback: [expect.stringContaining('--to-revision=1')] }])
 })
+
+test('the ports of a Service are replaced before its manifest is applied again', async () => {
+  await create(resources.services, applied({ metadata: { name: 'api' }, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } }))
+  await create(resources.deployments, deploymentOf('api', 1))
+  await wait(1)
+  const body = [{ op: 'replace', path: '/spec/ports/0/port', value: 81 }]
+  await patient.client.resource(resources.services).patch('default', 'api', { type: 'json', body }, { fieldManager: 'kubectl-edit' })
+  await create(resources.deployments, web({}, crashing('fatal: connect to api:80: connection refused')))
+  await wait(2)
+  expect((await firstCause()).rollback).toEqual([
+    `kubectl patch service api -n default --type=json -p '[{"op":"add","path":"/spec/ports","value":[{"port":80}]}]'`,
+    'kubectl apply view-last-applied service api -n default | kubectl apply -f -',
+  ])
+})
