@@ -42,7 +42,7 @@ export async function symptomOf(installation: Installation): Promise<string | un
 
 const otherContent = 'succeeds with other content'
 
-/** An application that serves a mistyped word as it was told to has not failed. */
+/** An application that serves a mistyped word from its configuration has not failed. */
 export const isOtherContent = (symptom: string): boolean => symptom.endsWith(otherContent)
 
 function hasReadiness({ apiVersion = '', kind }: UnknownObject): boolean {
