@@ -1,9 +1,10 @@
 /** Converts the lines of --logging-format=json to the text format, which is the only one that the checks match. */
 import { isRecord } from '../base/record.js'
+import { jsonIn } from './json-text.js'
 
 /** Returns any other line unchanged. That includes the JSON of etcd and of most applications, which has a `level`. */
 export function asKlogText(line: string): string {
-  const entry = line.startsWith('{"ts":') ? parsed(line) : undefined
+  const entry = line.startsWith('{"ts":') ? jsonIn(line) : undefined
   if (!isRecord(entry) || 'level' in entry) return line
   const { ts, caller, msg, v, err, ...fields } = entry
   const time = new Date(typeof ts === 'number' ? ts : Number.NaN)
@@ -15,12 +16,4 @@ export function asKlogText(line: string): string {
     value === undefined ? [] : ` ${key}=${JSON.stringify(value)}`,
   )
   return `${severity}${stamp}000 1 ${caller}] ${JSON.stringify(msg)}${pairs.join('')}`
-}
-
-function parsed(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
 }

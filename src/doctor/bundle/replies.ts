@@ -2,6 +2,7 @@
 import type { Client, TransportRequest, TransportResponse } from '../../client/client.js'
 import { restClient } from '../../client/rest-client.js'
 import { callKey, isRecord, type Reply } from './format.js'
+import { jsonIn } from '../json-text.js'
 
 /** A list of metadata and a list of whole objects have the same path. */
 export function requestKey({ method, path, headers }: TransportRequest): string {
@@ -11,17 +12,9 @@ export function requestKey({ method, path, headers }: TransportRequest): string 
 /** A log is text even if it consists of one line of JSON. */
 export function replyOf({ path }: TransportRequest, { status, headers, body }: TransportResponse): Reply {
   const text = new TextDecoder().decode(body)
-  const json = status === 200 && /\/log(?:\?|$)/.test(path) ? undefined : parsed(text)
+  const json = status === 200 && /\/log(?:\?|$)/.test(path) ? undefined : jsonIn(text)
   const { location } = headers
   return isRecord(json) ? { status, json } : { status, text, ...(location ? { location } : {}) }
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 export function clientOver(replyTo: (request: TransportRequest) => Promise<Reply>): Client {

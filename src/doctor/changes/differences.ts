@@ -49,16 +49,14 @@ function isSameValue(before: unknown, after: unknown): boolean {
 const nameOf = (item: unknown): string | undefined => (isRecord(item) && typeof item.name === 'string' ? item.name : undefined)
 
 function listDifferences(before: readonly unknown[], after: readonly unknown[], path: readonly Step[]): readonly Difference[] {
+  const stepOf = (item: unknown, at: number): readonly Step[] => [...path, { item: nameOf(item) ?? String(at) }]
   if (before.length === after.length) {
     const byName = new Map(after.map((item) => [nameOf(item), item]))
     const isReordered = byName.size === after.length && before.every((item) => nameOf(item) && byName.has(nameOf(item)))
-    return before.flatMap((item, at) =>
-      differences(item, isReordered ? byName.get(nameOf(item)) : after[at], [...path, { item: nameOf(item) ?? String(at) }]),
-    )
+    return before.flatMap((item, at) => differences(item, isReordered ? byName.get(nameOf(item)) : after[at], stepOf(item, at)))
   }
   const isSameItem = (old: unknown, item: unknown): boolean =>
     nameOf(old) ? nameOf(old) === nameOf(item) : typeof old === typeof item && drift(old, item).length === 0
-  const stepOf = (item: unknown, at: number): readonly Step[] => [...path, { item: nameOf(item) ?? String(at) }]
   return [
     ...before.flatMap((old, at) =>
       differences(

@@ -8,6 +8,7 @@ import { jsonPatch, kubectlOn } from '../kubectl.js'
 import type { Subject } from '../subject.js'
 import type { Change } from './change.js'
 import { type Difference, drift, pathText, type Step, unknown } from './differences.js'
+import { jsonIn } from '../json-text.js'
 
 /** The desired state of an object, and the commands that restore it. */
 export interface Manifest {
@@ -38,7 +39,7 @@ export function lastApplied(subject: Subject, { metadata }: KubeObject): Manifes
   const text = metadata.annotations?.[lastAppliedAnnotation]
   if (!text) return undefined
   const restore = [`${kubectlOn('apply view-last-applied', subject)} | kubectl apply -f -`]
-  return { content: subject.kind === 'Secret' ? undefined : parsed(text), restore }
+  return { content: subject.kind === 'Secret' ? undefined : jsonIn(text), restore }
 }
 
 export function editOf(subject: Subject, object: KubeObject, manifest: Manifest | undefined): Change | undefined {
@@ -81,17 +82,9 @@ function ownedFields(fields: Record<string, unknown>, value: unknown, path: read
     if (!isRecord(below)) return []
     const name = key.slice('f:'.length)
     if (key.startsWith('f:')) return ownedFields(below, isRecord(value) ? value[name] : unknown, [...path, name])
-    const keys = key.startsWith('k:') ? parsed(name) : undefined
+    const keys = key.startsWith('k:') ? jsonIn(name) : undefined
     if (!isRecord(keys)) return []
     const item: unknown = Array.isArray(value) ? value.find((each) => drift(keys, each).length === 0) : unknown
     return ownedFields(below, item, [...path, { item: Object.values(keys).join('/') }])
   })
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

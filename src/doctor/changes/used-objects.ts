@@ -1,7 +1,7 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Subject } from '../subject.js'
 
-/** Returns the ConfigMaps, Secrets, PersistentVolumeClaims and ServiceAccount that a pod refers to, including optional ones. */
+/** Returns the ConfigMaps, Secrets and ServiceAccount that a pod refers to, including optional ones. */
 export function objectsUsedBy({ metadata: { namespace = '' }, spec }: Pod): readonly Subject[] {
   const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
   const variables = containers.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom))
@@ -21,7 +21,6 @@ export function objectsUsedBy({ metadata: { namespace = '' }, spec }: Pod): read
       ...projections.map(({ secret }) => secret?.name),
       ...(spec?.imagePullSecrets ?? []).map(({ name }) => name),
     ],
-    PersistentVolumeClaim: volumes.map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName),
     ServiceAccount: [spec?.serviceAccountName],
   }
   return Object.entries(names).flatMap(([kind, list]) => list.flatMap((name) => (name ? [{ kind, namespace, name }] : [])))

@@ -17,6 +17,7 @@ import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { customObjects } from '../resources/custom-objects.js'
 import { isOnHold, isWorking, withoutSuperseded } from '../resources/health.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
+import { controllerOf } from '../../../api/owner.js'
 
 /** The longest time that any other check waits. */
 const stuckMs = 10 * 60_000
@@ -81,7 +82,7 @@ async function repeatingWarnings(cluster: ClusterView): Promise<readonly Finding
     const subject = subjectOfEvent(event)
     const object = await objectOf(event)
     if (!object || (await isExcused(cluster, subject, object, event))) return []
-    const owner = object.metadata.ownerReferences?.find(({ controller }) => controller)
+    const owner = controllerOf(object)
     const top = subject.kind === 'Pod' ? workload(object) : owner && { ...subject, kind: owner.kind, name: owner.name }
     const count = events.reduce((sum, each) => sum + countOf(each), 0)
     const finding = findingOf(

@@ -1,9 +1,9 @@
 /** Finds the addresses that a pod connects to, in its configuration and in its log. */
-import type { ConfigMap, Pod } from '../../../api/types/core-v1.js'
+import type { Pod } from '../../../api/types/core-v1.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { readObject } from '../../read-object.js'
 import type { Subject } from '../../subject.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
+import { readConfigMap } from './addons/cluster-settings.js'
 
 /** An address that a pod connects to. */
 export interface Target {
@@ -83,8 +83,7 @@ export async function targetsInFiles(cluster: ClusterView, pod: Pod): Promise<re
 }
 
 async function dataOf(cluster: ClusterView, { metadata }: Pod, name: string): Promise<Readonly<Record<string, string>>> {
-  const path = `/api/v1/namespaces/${metadata.namespace}/configmaps/${encodeURIComponent(name)}`
-  return (await unlessForbidden(readObject<ConfigMap>(cluster, path)))?.data ?? {}
+  return (await unlessForbidden(readConfigMap(cluster, { namespace: metadata.namespace ?? '', name })))?.data ?? {}
 }
 
 /** Matches "db:5432", and the forms of libpq, curl and Python, such as `"db" (10.96.0.9), port 5432` and `host='db', port=5432`. */

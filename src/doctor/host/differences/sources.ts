@@ -10,6 +10,8 @@ import { type HostView, unreadable } from '../view.js'
 import { containerdConfig } from '../worker/containerd.js'
 import { kubeletSetup } from '../worker/kubelet-setup.js'
 import { flattened, type Settings } from './compare.js'
+import { jsonIn } from '../../json-text.js'
+import { fieldsOf } from '../../checks/resources/fields.js'
 
 export interface Source {
   /** The words before the key of a setting, such as "the kubelet's". */
@@ -65,17 +67,9 @@ function versionsOf({ status }: Node): Settings {
 async function runningConfig(api: ClusterView, { metadata: { name = '' } }: Node): Promise<Settings | undefined> {
   const response = await api.forwarded(`/api/v1/nodes/${encodeURIComponent(name)}/proxy/configz`)
   if (response?.status === 403) throw unreadable("no permission to read the kubelets' configuration")
-  const config = response?.status === 200 ? kubeletConfigIn(response.body) : undefined
+  const config = response?.status === 200 ? fieldsOf(jsonIn(response.body)).kubeletconfig : undefined
   if (!isRecord(config)) throw unreadable(`the kubelet on ${name} did not return its configuration`)
   return new Map(flattened(config))
-}
-
-function kubeletConfigIn(body: string): unknown {
-  try {
-    return JSON.parse(body).kubeletconfig
-  } catch {
-    return undefined
-  }
 }
 
 async function configFiles(view: HostView): Promise<Settings | undefined> {

@@ -3,6 +3,7 @@ import { findCondition, isReady } from '../../../api/conditions.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../../api/well-known.js'
 import { grouped, isActivePod } from '../../workloads.js'
+import { controllerOf } from '../../../api/owner.js'
 
 export interface Suspect {
   readonly node: Node
@@ -36,8 +37,6 @@ export function suspectsOf(nodes: readonly Node[], pods: readonly Pod[]): readon
   ]
   return suspects.map((suspect) => ({ ...suspect, peers: bySimilarity(suspect.node, suspect.peers) }))
 }
-
-const controllerOf = ({ metadata }: Pod) => metadata.ownerReferences?.find(({ controller }) => controller)
 
 const isReplica = (pod: Pod) => Boolean(controllerOf(pod) && pod.spec?.nodeName) && isActivePod(pod)
 
