@@ -58,7 +58,13 @@ const mutants = [
   ['php', 'php-cli'],
 ].map(([program, name]) => ({ program, package: name, for: 'generated faults' }))
 
-const wanted = { system, vm, mutants }[process.argv[2] ?? 'system']
+const upstream = [
+  ['dnsmasq', 'dnsmasq-base'],
+  ['socat', 'socat'],
+  ['mkfs.ext4', 'e2fsprogs'],
+].map(([program, name]) => ({ program, package: name, for: "Kubernetes' end-to-end suite" }))
+
+const wanted = { system, vm, mutants, upstream }[process.argv[2] ?? 'system']
 
 const onPath = (program) =>
   [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/sbin', '/usr/lib/cni', '/opt/cni/bin'].some((dir) => {

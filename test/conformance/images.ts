@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { ImageConfig } from '../../src/local/linux/container-host/image-archive.js'
 import type { ImageFile } from '../../src/local/linux/container-host/tar.js'
 import { busyboxImage, group, passwd, pauseImage } from '../hosts/images.js'
 import { binaryPath, sourceDirectory } from '../upstream/binaries.js'
@@ -17,57 +18,79 @@ export interface TestImage {
   readonly archive: Uint8Array
 }
 
-const tests = 'registry.k8s.io/e2e-test-images'
+export const tests = 'registry.k8s.io/e2e-test-images'
 /** Images that tests pull although the nodes have them. */
 export const pulledImages = [`${tests}/kitten:1.8`, `${tests}/agnhost:2.66.1`]
 
+const ofAgnhost = { entrypoint: ['/agnhost'], command: ['pause'] }
+
+/** Returns an image with BusyBox and the given files. */
+export function make(names: TestImage['names'], files: readonly ImageFile[], config: ImageConfig = {}): TestImage {
+  // Programs share libraries, which the archive needs only once.
+  const distinct = new Map(files.map((file) => [file.path, file]))
+  return { names, archive: busyboxImage(names[0], { files: [...distinct.values()], ...config }) }
+}
+
+export async function agnhostImage(more: readonly ImageFile[] = []): Promise<TestImage> {
+  return make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], [...agnhostFiles(await imageSources()), ...more], ofAgnhost)
+}
+
 export async function testImages(): Promise<TestImage[]> {
-  const bash = programFiles('bash', 'usr/bin/bash')
-  const tools = [
-    ...bash,
-    // BusyBox's shell would prefer its own applets to the image's binaries.
-    { path: 'bin/sh', target: '/usr/bin/bash' },
-    ...['curl', 'dig', 'getent', 'wget'].flatMap((name) => programFiles(name, `usr/bin/${name}`)),
-    ...programFiles('nc.openbsd', 'usr/bin/nc'),
-    { path: 'etc/nsswitch.conf', content: 'hosts: files dns\n' },
-  ]
-  const sources = join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
-  const sourceFile = (path: string, name: string): ImageFile => ({ path: name, content: readFileSync(join(sources, path)) })
-  const agnhost = [
-    ...tools,
-    ...programFiles(binaryPath('agnhost'), 'agnhost'),
-    { path: 'agnhost-2', target: 'agnhost' },
-    { path: 'uploads/' },
-    ...['localhost.crt', 'localhost.key'].map((name) => sourceFile(`agnhost/porter/${name}`, name)),
-    { path: 'etc/passwd', content: `${passwd}user-defined-in-image:x:1000:1000::/home:/bin/sh\n` },
-    { path: 'etc/group', content: `${group}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n` },
-  ]
+  const sources = await imageSources()
   // The binary is setuid root, which no_new_privs must neutralize.
   const nnp = { path: 'usr/local/bin/nnp', content: readFileSync(binaryPath('nnp')), mode: 0o6755 }
   const page = { path: 'www/index.html', content: '<title>Welcome to nginx!</title>\n' }
-  const make = (names: TestImage['names'], files: readonly ImageFile[], command: Parameters<typeof busyboxImage>[1] = {}): TestImage => ({
-    names,
-    archive: busyboxImage(names[0], { files, ...command }),
-  })
   // The image volume test recognizes the image by this file.
   const base = { path: 'etc/os-release', content: 'NAME="Alpine Linux"\n' }
-  const ofAgnhost = { entrypoint: ['/agnhost'], command: ['pause'] }
   const pause = 'registry.k8s.io/pause:3.10.2'
   return [
-    make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], agnhost, ofAgnhost),
+    await agnhostImage(),
     ...['kitten', 'nautilus'].map((name) => {
-      const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(`${name}/html/${file}`, file))
-      return make([`${tests}/${name}:1.8`], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
+      const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(sources, `${name}/html`, file))
+      return make([`${tests}/${name}:1.8`], [...agnhostFiles(sources), ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
     }),
     // The `sh` on the PATH is bash, because this BusyBox's shell drops environment variables with unusual names.
-    make([`${tests}/busybox:1.37.0-2`, `${tests}/busybox:1.36.1-1`], [...bash, { path: 'usr/bin/sh', target: 'bash' }]),
+    make(
+      [`${tests}/busybox:1.37.0-2`, `${tests}/busybox:1.36.1-1`],
+      [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }],
+    ),
     make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
-    make([`${tests}/glibc-dns-testing:2.1.1`], tools),
+    make([`${tests}/glibc-dns-testing:2.1.1`], toolFiles()),
     make([`${tests}/nginx:1.27.0-2`, `${tests}/nginx:1.28.0-2`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
     make([`${tests}/sample-apiserver:1.29.2`], programFiles(binaryPath('sample-apiserver'), 'sample-apiserver'), {
       entrypoint: ['/sample-apiserver'],
     }),
     make(['registry.k8s.io/etcd:3.7.0-0'], programFiles(binaryPath('etcd'), 'usr/local/bin/etcd')),
     { names: [pause], archive: pauseImage(pause) },
+  ]
+}
+
+async function imageSources(): Promise<string> {
+  return join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
+}
+
+function sourceFile(sources: string, directory: string, name: string): ImageFile {
+  return { path: name, content: readFileSync(join(sources, directory, name)) }
+}
+
+function toolFiles(): ImageFile[] {
+  return [
+    // BusyBox's shell would prefer its own applets to the image's binaries.
+    { path: 'bin/sh', target: '/usr/bin/bash' },
+    ...['bash', 'curl', 'dig', 'getent', 'wget'].flatMap((name) => programFiles(name, `usr/bin/${name}`)),
+    ...programFiles('nc.openbsd', 'usr/bin/nc'),
+    { path: 'etc/nsswitch.conf', content: 'hosts: files dns\n' },
+  ]
+}
+
+function agnhostFiles(sources: string): ImageFile[] {
+  return [
+    ...toolFiles(),
+    ...programFiles(binaryPath('agnhost'), 'agnhost'),
+    { path: 'agnhost-2', target: 'agnhost' },
+    { path: 'uploads/' },
+    ...['localhost.crt', 'localhost.key'].map((name) => sourceFile(sources, 'agnhost/porter', name)),
+    { path: 'etc/passwd', content: `${passwd}user-defined-in-image:x:1000:1000::/home:/bin/sh\n` },
+    { path: 'etc/group', content: `${group}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n` },
   ]
 }

@@ -25,6 +25,7 @@ const packages = {
   kubelet: 'k8s.io/kubernetes/cmd/kubelet',
   kwok: 'sigs.k8s.io/kwok/cmd/kwok',
   nnp: 'k8s.io/kubernetes/test/images/nonewprivs',
+  'regression-issue-74839': 'k8s.io/kubernetes/test/images/regression-issue-74839',
   'sample-apiserver': 'k8s.io/sample-apiserver',
 } as const
 

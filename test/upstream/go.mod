@@ -14,6 +14,7 @@ tool (
 	k8s.io/kubernetes/cmd/kubelet
 	k8s.io/kubernetes/test/images/agnhost
 	k8s.io/kubernetes/test/images/nonewprivs
+	k8s.io/kubernetes/test/images/regression-issue-74839
 	k8s.io/sample-apiserver
 	sigs.k8s.io/kwok/cmd/kwok
 )
