@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NAME ?= default
 
-.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-mutants test-runtimes test-versions test-upstream test-install test-stock test-vm test-arm test-interrupted test-distribution docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
+.PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-mutants test-runtimes test-versions test-upstream differential test-install test-stock test-vm test-arm test-interrupted test-distribution docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
 help: ## Show the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -84,6 +84,11 @@ conformance: build packages ## Run the Kubernetes conformance tests as root (FOC
 	@node scripts/bundle.mjs test/conformance/main.ts .conformance/main.cjs
 	@node .conformance/main.cjs
 
+test-upstream: build packages ## Run or resume the end-to-end tests that Kubernetes runs on kind, as root (needs Go; SIGS=names, FOCUS=regex, PROCS=parallel tests, FRESH=1)
+	@node scripts/system-packages.mjs upstream
+	@node scripts/bundle.mjs test/upstream-e2e/main.ts .upstream/e2e.cjs
+	@node .upstream/e2e.cjs
+
 test-runtimes: build packages ## Test --runtime cri with containerd 1.6, 1.7 and 2.x, as root on Debian (downloads packages)
 	@node scripts/bundle.mjs test/runtimes/main.ts node_modules/.cache/quorate/runtimes.cjs
 	@node node_modules/.cache/quorate/runtimes.cjs
@@ -92,7 +97,7 @@ test-versions: build ## Test with kubectl and client-go 1.36 to 1.38, and etcd 3
 	@node scripts/bundle.mjs test/versions/main.ts node_modules/.cache/quorate/versions.cjs
 	@node node_modules/.cache/quorate/versions.cjs
 
-test-upstream: build ## Compare Quorate with the real kube-apiserver (needs Go; SEEDS=number of sequences, default 10; QUORATE=another bin/quorate.js)
+differential: build ## Compare Quorate with the real kube-apiserver (needs Go; SEEDS=number of sequences, default 10; QUORATE=another bin/quorate.js)
 	@node scripts/bundle.mjs test/differential/build.ts .upstream/build.cjs
 	@node .upstream/build.cjs
 	@npx --no-install vitest run --config vitest.upstream.config.ts

@@ -1,11 +1,14 @@
 /** Creates the cluster under test with init and join: one control plane node and two workers, each with the suite's images. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { messageOf } from '../../src/base/errors.js'
 import { makeCluster } from '../hosts/adm-cluster.js'
 import { packageDir, quorate } from '../hosts/control-plane.js'
+import type { Host } from '../hosts/host.js'
 import { openFabric } from '../hosts/hosts.js'
 import { endGroup } from '../hosts/shell.js'
+import { binaryPath } from '../upstream/binaries.js'
 import { pulledImages, type TestImage } from './images.js'
 import { registryOf } from './registry.js'
 
@@ -20,10 +23,14 @@ export interface ConformanceCluster {
   readonly kubeconfig: string
   /** Starts a program outside the hosts, with access to the API and the nodes. It stops with the cluster. */
   spawn(argv: readonly string[]): ChildProcessWithoutNullStreams
+  /** Creates the objects in a YAML text. */
+  apply(manifests: string): Promise<void>
+  /** Copies the logs of the kubelets and of the pods that still exist into a directory, which it empties first. */
+  saveLogs(directory: string): void
   close(): Promise<void>
 }
 
-/** Aborting the signal closes the cluster, even while it is being created. */
+/** Aborting the signal while the cluster is being created closes it. */
 export async function openCluster(images: readonly TestImage[], signal: AbortSignal): Promise<ConformanceCluster> {
   const fabric = await openFabric({ binds: [packageDir] })
   const ends = new Set<() => void>()
@@ -32,7 +39,8 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
     for (const end of ends) end()
     return (closed ??= fabric.close())
   }
-  signal.addEventListener('abort', () => void close())
+  const abort = () => void close()
+  signal.addEventListener('abort', abort)
   const spawn = (argv: readonly string[]) => {
     const child = fabric.spawn(argv)
     const end = () => endGroup(child.pid)
@@ -65,9 +73,28 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
     }
     const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers })
     ends.add(stop)
-    return { kubeconfig, spawn, close }
+    const apply = async (stdin: string) => {
+      await fabric.must([binaryPath('kubectl'), `--kubeconfig=${kubeconfig}`, 'apply', '-f', '-'], { stdin })
+    }
+    return { kubeconfig, spawn, apply, saveLogs: (directory) => saveLogs(fabric.hosts, directory), close }
   } catch (error) {
     await close()
     throw error
+  } finally {
+    signal.removeEventListener('abort', abort)
+  }
+}
+
+function saveLogs(hosts: readonly Host[], directory: string): void {
+  rmSync(directory, { recursive: true, force: true })
+  for (const host of hosts) {
+    for (const name of ['kubelet.log', 'pods']) {
+      try {
+        cpSync(host.path(`/var/log/${name}`), join(directory, host.name, name), { recursive: true })
+      } catch (error) {
+        // The kubelet removes the logs of deleted pods at any time.
+        console.error(`Some logs of ${host.name} were not saved: ${messageOf(error)}`)
+      }
+    }
   }
 }

@@ -16,7 +16,7 @@ it('counts the tests by group, and lists each failure with its reason', () => {
   ])
   expect(summary(results)).toBe(`FAILED [sig-apps] Pods roll
     no pod came
-FAILED [sig-node] Pods need a GPU
+SKIPPED [sig-node] Pods need a GPU
     no GPU
 sig-apps: 0 passed, 1 failed
 sig-node: 1 passed, 1 failed
@@ -35,5 +35,5 @@ it('counts suite setup only if it fails', () => {
     },
     { SpecReports: null },
   ])
-  expect(results).toEqual([{ name: 'SynchronizedBeforeSuite', passed: false, message: 'no node is ready' }])
+  expect(results).toEqual([{ name: 'SynchronizedBeforeSuite', outcome: 'failed', message: 'no node is ready' }])
 })

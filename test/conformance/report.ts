@@ -14,36 +14,47 @@ interface GinkgoSpec {
 
 export interface TestResult {
   readonly name: string
-  readonly passed: boolean
+  readonly outcome: 'passed' | 'failed' | 'skipped' | 'interrupted'
   /** The reason why the test did not pass. */
   readonly message: string
 }
 
-/**
- * Returns the results of the selected tests. A test that skips itself has not passed. A failed suite setup or teardown counts as a test.
- */
+/** Returns the results of the selected tests, including those that skipped themselves. A failed suite setup or teardown counts as a test. */
 export function resultsOf(suites: readonly GinkgoSuite[]): TestResult[] {
   return suites
     .flatMap((suite) => suite.SpecReports ?? [])
     .filter(({ State, LeafNodeType, Failure }) => Failure ?? (LeafNodeType === 'It' && State === 'passed'))
     .map((spec) => ({
       name: [...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText || spec.LeafNodeType].join(' '),
-      passed: spec.State === 'passed',
-      message: spec.Failure?.Message ?? spec.State,
+      outcome: (['passed', 'skipped', 'interrupted'] as const).find((outcome) => outcome === spec.State) ?? 'failed',
+      message: spec.Failure?.Message ?? '',
     }))
 }
 
-/** A line for each group, then each failure with the beginning of its reason. */
+export function hasPassed({ outcome }: TestResult): boolean {
+  return outcome === 'passed'
+}
+
+/** Returns the group that owns a test, such as `sig-node`. */
+export function groupOf(name: string): string {
+  return /^\[([\w-]+)\]/.exec(name)?.[1] ?? 'suite'
+}
+
+export function describeFailure({ name, outcome, message }: TestResult): string {
+  return `${outcome.toUpperCase()} ${name}\n    ${message.trim().slice(0, 300)}`
+}
+
+/** Lists each test that has not passed with the beginning of its reason, and then counts each group. */
 export function summary(results: readonly TestResult[]): string {
   const groups = new Map<string, TestResult[]>()
   for (const result of results) {
-    const group = /^\[([\w-]+)\]/.exec(result.name)?.[1] ?? 'suite'
+    const group = groupOf(result.name)
     groups.set(group, [...(groups.get(group) ?? []), result])
   }
-  const passedOf = (some: readonly TestResult[]) => some.filter(({ passed }) => passed).length
+  const passedOf = (some: readonly TestResult[]) => some.filter(hasPassed).length
   const count = (some: readonly TestResult[]) => `${passedOf(some)} passed, ${some.length - passedOf(some)} failed`
   return [
-    ...results.filter(({ passed }) => !passed).map(({ name, message }) => `FAILED ${name}\n    ${message.trim().slice(0, 300)}`),
+    ...results.filter((result) => !hasPassed(result)).map(describeFailure),
     ...[...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([group, some]) => `${group}: ${count(some)}`),
     count(results),
   ].join('\n')

@@ -1,0 +1,55 @@
+/**
+ * `make test-upstream`: runs the end-to-end tests that Kubernetes runs on kind for each pull request. It keeps the results, so the next
+ * run continues with the tests that have no result or have failed. docs/internals/test-suites.md describes the variables.
+ */
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { openCluster } from '../conformance/cluster.js'
+import { buildExtraImages, programsOfExtraImages } from '../conformance/extra-images.js'
+import { testImages } from '../conformance/images.js'
+import { describeFailure, type TestResult } from '../conformance/report.js'
+import { buildSuite, listTests, runMain, runSuite } from '../conformance/suite.js'
+import { packageDir, quorate } from '../hosts/control-plane.js'
+import { mustRun } from '../hosts/shell.js'
+import { ledger } from './ledger.js'
+import { readResults, saveResults } from './results.js'
+import { patternOf, selectTests } from './selection.js'
+import { isSettled, summary } from './standing.js'
+
+/** The filter of the job pull-kubernetes-e2e-kind, in config/jobs/kubernetes/sig-testing/ of kubernetes/test-infra. */
+const labels = 'Feature: isEmpty && !Slow && !Serial && !Disruptive && !Flaky'
+const directory = join(packageDir, '.upstream', 'e2e')
+const resultsFile = join(directory, 'results.json')
+
+async function runTests(names: readonly string[], signal: AbortSignal): Promise<TestResult[]> {
+  const images = [...(await testImages()), ...(await buildExtraImages())]
+  const lastOfEachName = new Map(images.map((image) => [image.names[0], image]))
+  console.log('Starting three hosts')
+  const cluster = await openCluster([...lastOfEachName.values()], signal)
+  try {
+    // Like kind, the cluster has a default StorageClass. Without one, some tests skip themselves.
+    await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests')))
+    const procs = Number(process.env['PROCS'] || 8)
+    return await runSuite(cluster, { directory, labels, focus: names.map(patternOf), procs, signal })
+  } finally {
+    await cluster.close()
+  }
+}
+
+runMain(async (signal) => {
+  buildSuite(programsOfExtraImages)
+  const selected = selectTests(await listTests(directory, labels), { sigs: process.env['SIGS'], focus: process.env['FOCUS'] })
+  if (process.env['FRESH'] === '1') rmSync(resultsFile, { force: true })
+  const results = readResults(resultsFile)
+  const open = () => selected.filter((name) => !isSettled(name, results, ledger))
+  console.log(`${open().length} of the ${selected.length} selected tests have yet to pass.`)
+  if (open().length > 0) {
+    const finished = (await runTests(open(), signal)).filter(({ outcome }) => outcome !== 'interrupted')
+    for (const result of finished) results.set(result.name, result)
+    saveResults(resultsFile, results)
+    const setup = finished.find(({ name }) => !selected.includes(name))
+    if (setup) throw new Error(describeFailure(setup))
+  }
+  console.log(summary(selected, results, ledger))
+  return open().length === 0
+})
