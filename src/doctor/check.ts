@@ -55,6 +55,8 @@ export interface Finding {
   readonly isLatent?: true
   /** Marks a bare symptom, which is reported only if no other finding mentions one of its objects. */
   readonly isFallback?: true
+  /** Marks errors that a ready pod logs, which often follow from another failure (context/incidents.ts). The output omits it. */
+  readonly isLogged?: true
   /** Marks a failure that takes several causes at once, such as a lost quorum. It is reported as one finding that names them all. */
   readonly isJoint?: true
   /** Marks a failure that affects every namespace, so that `--namespace` does not hide it. */

@@ -153,7 +153,7 @@ function causesOf(found: readonly Found[], namespace: string | undefined, target
 
 const retriesMax = 3
 
-function causeOf({ because: _, remedy, ...finding }: Found, effects: readonly Found[], target: KubectlTarget): Cause {
+function causeOf({ because: _, isLogged: _isLogged, remedy, ...finding }: Found, effects: readonly Found[], target: KubectlTarget): Cause {
   const aimed = (commands: readonly string[] = []) => commands.map((command) => aimedAt(target, command))
   const commands = aimed(finding.commands)
   const retries = new Set([finding, ...effects].flatMap(({ retry = [] }) => retry))

@@ -1,15 +1,23 @@
 /** Groups pods by workload, because a mistake in a template affects all its pods and has a single fix. */
 import type { KubeObject } from '../api/object.js'
 import { isMirrorPod } from '../api/pods/pod-state.js'
-import type { Container, ContainerStatus, Pod } from '../api/types/core-v1.js'
+import type { Container, ContainerStatus, Pod, PodSpec } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import type { ClusterView } from './cluster-view.js'
 import { type Subject, subjectOf } from './subject.js'
 
 export type WorkloadOf = (pod: Pod) => Subject
 
+const finders = new WeakMap<ClusterView, Promise<WorkloadOf>>()
+
 /** Returns a function that finds a pod's topmost known owner, such as a Deployment or CronJob, or else the pod itself. */
-export async function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
+export function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
+  const known = finders.get(cluster) ?? indexOwners(cluster)
+  finders.set(cluster, known)
+  return known
+}
+
+async function indexOwners(cluster: ClusterView): Promise<WorkloadOf> {
   const between = await Promise.all([
     cluster.list(resources.replicaSets).then((sets) => sets.map((set) => ['ReplicaSet', set] as const)),
     cluster.list(resources.jobs).then((jobs) => jobs.map((job) => ['Job', job] as const)),
@@ -29,6 +37,11 @@ export async function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
 const keyOfOwner = (kind: string, { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string }) =>
   `${kind}/${namespace}/${name}`
 
+/** Returns the init containers and then the regular ones. Ephemeral containers are no part of a workload. */
+export function initAndAppContainers(spec: PodSpec | undefined): readonly Container[] {
+  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+}
+
 /** A container of an active pod, with its status. */
 export interface PodContainer {
   readonly pod: Pod
@@ -42,7 +55,7 @@ export async function activeContainers(cluster: ClusterView): Promise<readonly P
   return pods.filter(isActivePod).flatMap((pod) => {
     const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
     const statuses = [...initContainerStatuses, ...containerStatuses]
-    return [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map((container) => ({
+    return initAndAppContainers(pod.spec).map((container) => ({
       pod,
       container,
       status: statuses.find(({ name }) => name === container.name),

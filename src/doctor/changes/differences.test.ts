@@ -36,8 +36,18 @@ test('credentials outside Secrets are not shown', () => {
 })
 
 test('defaults, empty values and canonical quantities are no drift', () => {
-  const manifest = { ports: [{ port: 80 }], cpu: 0.5, paused: false, selector: { app: 'web' }, resources: { limits: {} } }
-  const live = { ports: [{ port: 80, protocol: 'TCP' }], cpu: '500m', type: 'ClusterIP', selector: { app: 'web' } }
+  const manifest = { ports: [{ port: 80 }], hard: { cpu: 0.5 }, paused: false, selector: { app: 'web' }, resources: { limits: {} } }
+  const live = { ports: [{ port: 80, protocol: 'TCP' }], hard: { cpu: '500m' }, type: 'ClusterIP', selector: { app: 'web' } }
   expect(drift(manifest, live)).toEqual([])
   expect(drift(manifest, { ...live, selector: {} }).map(differenceText)).toEqual(['selector.app was removed (it was "web")'])
+})
+
+test('only quantity fields are compared as quantities', () => {
+  const object = (value) => ({
+    env: [{ name: 'VERSION', value }],
+    data: { sizeLimit: value },
+    resources: { requests: { cpu: value } },
+    volumes: [{ name: 'tmp', emptyDir: { sizeLimit: value } }],
+  })
+  expect(texts(object('1.0'), object('1'))).toEqual(['env[VERSION].value went from "1.0" to "1"', 'data.sizeLimit went from "1.0" to "1"'])
 })

@@ -24,12 +24,12 @@ export function differences(before: unknown, after: unknown, path: readonly Step
   if (isRecord(before) && isRecord(after))
     return Object.keys({ ...before, ...after }).flatMap((key) => differences(before[key], after[key], [...path, key]))
   if (Array.isArray(before) && Array.isArray(after)) return listDifferences(before, after, path)
-  return isSameValue(before, after) ? [] : [{ path, before, after }]
+  return isSameValue(before, after, path) ? [] : [{ path, before, after }]
 }
 
 /** Leaves out the added fields, because the API server and controllers add many to a manifest. */
-export function drift(manifest: unknown, live: unknown): readonly Difference[] {
-  return differences(manifest, live).filter(({ before }) => !isEmpty(before))
+export function drift(manifest: unknown, live: unknown, path: readonly Step[] = []): readonly Difference[] {
+  return differences(manifest, live, path).filter(({ before }) => !isEmpty(before))
 }
 
 /** The API server does not store empty values. */
@@ -37,9 +37,19 @@ function isEmpty(value: unknown): boolean {
   return typeof value === 'object' && value !== null ? Object.values(value).every(isEmpty) : !value
 }
 
+/** The maps from resource names to quantities. Custom resources use the same names. */
+const quantityMaps = /^(?:requests|limits|overhead|hard|capacity|min|max|default|defaultRequest|maxLimitRequestRatio)$/
+const quantityFields = /^(?:emptyDir\.sizeLimit|resourceFieldRef\.divisor|target\.(?:value|averageValue))$/
+
+function isQuantityField(path: readonly Step[]): boolean {
+  const [parent, field] = [path.at(-2), path.at(-1)]
+  return typeof parent === 'string' && typeof field === 'string' && (quantityMaps.test(parent) || quantityFields.test(`${parent}.${field}`))
+}
+
 /** The API server stores a quantity such as 0.5 in its canonical form, 500m. */
-function isSameValue(before: unknown, after: unknown): boolean {
+function isSameValue(before: unknown, after: unknown, path: readonly Step[]): boolean {
   if (sameJson(before, after)) return true
+  if (!isQuantityField(path)) return false
   const [first, second] = [before, after].map((value) =>
     /^(?:string|number)$/.test(typeof value) ? parseAmount(String(value)) : undefined,
   )
@@ -56,7 +66,7 @@ function listDifferences(before: readonly unknown[], after: readonly unknown[], 
     return before.flatMap((item, at) => differences(item, isReordered ? byName.get(nameOf(item)) : after[at], stepOf(item, at)))
   }
   const isSameItem = (old: unknown, item: unknown): boolean =>
-    nameOf(old) ? nameOf(old) === nameOf(item) : typeof old === typeof item && drift(old, item).length === 0
+    nameOf(old) ? nameOf(old) === nameOf(item) : typeof old === typeof item && drift(old, item, stepOf(old, 0)).length === 0
   return [
     ...before.flatMap((old, at) =>
       differences(

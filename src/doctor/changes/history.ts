@@ -14,6 +14,7 @@ import { editOf, editorsOf, lastApplied } from './edits.js'
 import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
 import { helmHistories, isHelmRecord, releaseAnnotation } from './helm-records.js'
 import { type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
+import { configMapsIn } from '../config-maps.js'
 
 export interface History {
   /** The objects by their `subjectText`. */
@@ -64,11 +65,7 @@ async function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
 }
 
 async function readHistory(cluster: ClusterView, namespace: string): Promise<History> {
-  // The contents of these kinds are too large to list in all namespaces.
-  const listHere = async <T>(api: string, resource: string): Promise<readonly T[]> =>
-    (await readObject<{ readonly items?: readonly T[] }>(cluster, `${api}/namespaces/${encodeURIComponent(namespace)}/${resource}`))
-      ?.items ?? []
-  const configMaps = await ifReadable(listHere<ConfigMap>('/api/v1', 'configmaps'))
+  const configMaps = await configMapsIn(cluster, namespace)
   const lists = new Map<string, readonly KubeObject[] | undefined>([
     ['ConfigMap', configMaps],
     ['Secret', await ifReadable(cluster.metadata(resources.secrets))],
@@ -81,7 +78,7 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
   const objects = new Map<string, KubeObject>(all.map(({ subject, object }) => [subjectText(subject), object]))
 
   const hasRecords = all.some(({ subject }) => subject.kind === 'StatefulSet' || subject.kind === 'DaemonSet')
-  const records = hasRecords ? await ifReadable(listHere<ControllerRevision>('/apis/apps/v1', 'controllerrevisions')) : []
+  const records = hasRecords ? await ifReadable(controllerRevisionsIn(cluster, namespace)) : []
   const sets = (await ifReadable(cluster.list(resources.replicaSets)))?.filter(({ metadata }) => metadata.namespace === namespace)
   const revisions = [...(sets ?? []).map(revisionOfSet), ...(records ?? []).map(revisionOfRecord)]
   const helm = (await ifReadable(helmHistories(cluster)))?.filter(([latest]) => latest.namespace === namespace)
@@ -95,6 +92,12 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
   // Other objects can still refer to one that was deleted.
   const deleted = changes.flatMap(({ verb, subject }) => (verb === 'deleted' ? [{ subject, object: { metadata: {} } }] : []))
   return { objects, configMaps: configMaps ?? [], changes, dependencies: dependenciesOf([...all, ...deleted]) }
+}
+
+/** They are too large to list in all namespaces. */
+async function controllerRevisionsIn(cluster: ClusterView, namespace: string): Promise<readonly ControllerRevision[]> {
+  const path = `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/controllerrevisions`
+  return (await readObject<{ readonly items?: readonly ControllerRevision[] }>(cluster, path))?.items ?? []
 }
 
 function changesOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], releases: readonly Release[]): readonly Change[] {

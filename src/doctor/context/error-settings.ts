@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import type { ConfigMap, Container, Pod, Volume } from '../../api/types/core-v1.js'
 import { subjectOf, subjectText } from '../subject.js'
 import { editDistance, nearestWord } from '../typos.js'
+import { initAndAppContainers } from '../workloads.js'
 
 /** A container, with the ConfigMaps of its namespace. */
 export interface Scene {
@@ -107,7 +108,7 @@ function pathIn(scene: Scene, line: string): string | undefined {
 }
 
 function isMounted({ spec }: Pod, volume: string): boolean {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].some(({ volumeMounts = [], volumeDevices = [] }) =>
+  return initAndAppContainers(spec).some(({ volumeMounts = [], volumeDevices = [] }) =>
     [...volumeMounts, ...volumeDevices].some(({ name }) => name === volume),
   )
 }

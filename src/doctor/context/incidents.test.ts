@@ -4,7 +4,12 @@ import { linked } from './incidents.js'
 
 function ranked(name, { check = 'logged-failures', changes = [], rollback = [], distance = Number.POSITIVE_INFINITY, reach = 0 }) {
   const about = [{ kind: 'Pod', namespace: 'shop', name }]
-  return { finding: { check, area: 'application', cause: name, about, evidence: [], remedy: '', changes, rollback }, distance, reach }
+  const flags = check === 'logged-failures' ? { isLogged: true } : {}
+  return {
+    finding: { check, area: 'application', cause: name, about, evidence: [], remedy: '', changes, rollback, ...flags },
+    distance,
+    reach,
+  }
 }
 
 function causes(all, young = []) {
@@ -24,4 +29,10 @@ test('errors without a rollback are no failure while their namespace is starting
   const young = [{ kind: 'Pod', namespace: 'shop', name: 'server' }]
   expect(causes([ranked('client', {})], young)).toEqual([])
   expect(causes([ranked('client', { changes: ['a change'], rollback: ['undo'] })], young)).toEqual([['client']])
+})
+
+test('the output does not have the flag of logged errors', () => {
+  const [cause] = diagnose([{ found: [ranked('client', {}).finding], notChecked: [], checked: 1, isIncomplete: false }]).causes
+  expect(cause).toHaveProperty('cause', 'client')
+  expect(cause).not.toHaveProperty('isLogged')
 })

@@ -1,12 +1,11 @@
 /** One failure makes every client above it log errors. This file keeps those errors from hiding the failure. */
 import type { Suspects } from '../changes/suspects.js'
 import type { Found } from '../check.js'
-import { loggedFailures } from '../checks/application/logged-failures.js'
 import type { Subject } from '../subject.js'
 
 export type Ranked = Pick<Suspects, 'distance' | 'reach'> & { readonly finding: Found }
 
-const isLogged = ({ check }: Found): boolean => check === loggedFailures.id
+const isLogged = (finding: Found): boolean => finding.isLogged === true
 const namespaceOf = ({ about }: Found): string | undefined => about[0]?.namespace
 
 /** Makes logged errors the effects of the finding that is closest to their change, or else deepest in the application. */

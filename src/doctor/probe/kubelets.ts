@@ -13,6 +13,7 @@ import { componentSubject, machineSubject, networkSubject, type Subject } from '
 import { clipped } from '../text.js'
 import { evidenceMax } from './observations.js'
 import type { Probing } from './probing.js'
+import { jsonIn } from '../json-text.js'
 
 /** With neither `responder` nor `error`, a kubelet has responded without its name. */
 interface Answer {
@@ -61,20 +62,12 @@ async function answerOf(cluster: ClusterView, node: Node): Promise<Answer> {
     (await cluster.forwarded(`${proxy}/stats/summary?only_cpu_and_memory=true`)) ?? (await cluster.forwarded(`${proxy}/healthz`))
   if (!response) return { node, error: 'the request timed out twice' }
   const { status, body } = response
-  const json = parseJson(body)
+  const json = jsonIn(body) as (Status & { readonly node?: { readonly nodeName?: string } }) | undefined
   if (status === 200) return { node, responder: json?.node?.nodeName }
   // A kubelet responds with errors in plain text. A Status comes from the API server.
   if (json?.kind !== 'Status') return status === 401 || status === 403 ? { node, error: `HTTP ${status}: ${body.trim()}` } : { node }
   if (status === 403) throw new StatusError(json)
   return status >= 500 ? { node, error: json.message ?? `HTTP ${status}` } : { node }
-}
-
-function parseJson(body: string): (Status & { readonly node?: { readonly nodeName?: string } }) | undefined {
-  try {
-    return JSON.parse(body)
-  } catch {
-    return undefined
-  }
 }
 
 function reasonsFor({ metadata: { name = '' } }: Node): readonly Subject[] {

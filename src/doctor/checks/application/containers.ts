@@ -6,6 +6,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { PodContainer } from '../../workloads.js'
+import { initAndAppContainers } from '../../workloads.js'
 
 /** Returns whether the container is an init container and not a sidecar. */
 export function isInit({ pod, container }: PodContainer): boolean {
@@ -76,7 +77,7 @@ export const isLikeSidecar = ({ name, image, ports = [], command = [], args = []
 export function portHint({ pod: { spec }, container }: PodContainer, { httpGet, tcpSocket, grpc }: Probe): string | undefined {
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   const { ports = [] } = container
-  const all = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap((each) => each.ports ?? [])
+  const all = initAndAppContainers(spec).flatMap((each) => each.ports ?? [])
   if (port === undefined || (typeof port === 'number' && all.length === 0)) return undefined
   if ((typeof port === 'string' ? ports : all).some(({ name, containerPort }) => port === name || port === containerPort)) return undefined
   const declared = ports.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort)).join(', ')

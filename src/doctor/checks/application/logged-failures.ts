@@ -75,6 +75,7 @@ async function findingsOf(cluster: ClusterView, { pods }: WorkloadLog, index: nu
     remedy: missing ? 'Create what is missing, or correct the application.' : 'Find out from the log what has stopped working.',
     commands: [sh`kubectl logs ${name} -n ${namespace} -c ${container} --timestamps`],
     confidence: 'likely',
+    isLogged: true,
   }
   return [finding]
 }

@@ -4,6 +4,8 @@ import type { ClusterView } from '../../cluster-view.js'
 import type { Subject } from '../../subject.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { readConfigMap } from './addons/cluster-settings.js'
+import { initAndAppContainers } from '../../workloads.js'
+import { configMapsIn } from '../../config-maps.js'
 
 /** An address that a pod connects to. */
 export interface Target {
@@ -37,15 +39,13 @@ export function targetsOf(variables: Readonly<Record<string, string | undefined>
   })
 }
 
-const allContainers = ({ spec }: Pod) => [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
-
 /** Returns the addresses in the literal values of the pod's variables. */
 export const targetsInEnv = (pod: Pod): readonly Target[] =>
-  allContainers(pod).flatMap(({ env = [] }) => targetsOf(Object.fromEntries(env.map(({ name, value }) => [name, value]))))
+  initAndAppContainers(pod.spec).flatMap(({ env = [] }) => targetsOf(Object.fromEntries(env.map(({ name, value }) => [name, value]))))
 
-/** Returns the addresses that the pod's variables take from ConfigMaps. It sends one request for each ConfigMap. */
+/** Returns the addresses that the pod's variables take from ConfigMaps. */
 export async function targetsInConfigMaps(cluster: ClusterView, pod: Pod): Promise<readonly Target[]> {
-  const found = allContainers(pod).flatMap(({ env = [], envFrom = [] }) => {
+  const found = initAndAppContainers(pod.spec).flatMap(({ env = [], envFrom = [] }) => {
     const references = [...envFrom.map((each) => each.configMapRef), ...env.map((each) => each.valueFrom?.configMapKeyRef)]
     return [...new Set(references.flatMap((each) => each?.name ?? []))].map(async (map) => {
       const data = await dataOf(cluster, pod, map)
@@ -71,7 +71,7 @@ function targetsInText(text: string, setting: string): readonly Target[] {
 
 /** Returns the addresses in the pod's commands, and in the files that it mounts from ConfigMaps. */
 export async function targetsInFiles(cluster: ClusterView, pod: Pod): Promise<readonly Target[]> {
-  const inCommands = allContainers(pod).flatMap(({ name, command = [], args = [] }) => [
+  const inCommands = initAndAppContainers(pod.spec).flatMap(({ name, command = [], args = [] }) => [
     ...targetsInText(command.join(' '), `the command of container ${name}`),
     ...targetsInText(args.join(' '), `the args of container ${name}`),
   ])
@@ -83,7 +83,12 @@ export async function targetsInFiles(cluster: ClusterView, pod: Pod): Promise<re
 }
 
 async function dataOf(cluster: ClusterView, { metadata }: Pod, name: string): Promise<Readonly<Record<string, string>>> {
-  return (await unlessForbidden(readConfigMap(cluster, { namespace: metadata.namespace ?? '', name })))?.data ?? {}
+  const { namespace = '' } = metadata
+  const listed = await configMapsIn(cluster, namespace)
+  const map = listed
+    ? listed.find((each) => each.metadata.name === name)
+    : await unlessForbidden(readConfigMap(cluster, { namespace, name }))
+  return map?.data ?? {}
 }
 
 /** Matches "db:5432", and the forms of libpq, curl and Python, such as `"db" (10.96.0.9), port 5432` and `host='db', port=5432`. */

@@ -6,6 +6,7 @@ import type { Status } from '../../../../api/types/meta-v1.js'
 import { resources } from '../../../../client/resources.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { needsAddons } from './addons.js'
+import { jsonIn } from '../../../json-text.js'
 
 const sampleSize = 30
 
@@ -41,19 +42,11 @@ async function answerOf(cluster: ClusterView, node: Node): Promise<KubeletAnswer
   const response = (await cluster.forwarded(`${proxy}/configz`)) ?? (await cluster.forwarded(`${proxy}/healthz`))
   if (!response) return { node, error: timedOut }
   const { status, body } = response
-  const json = parseJson(body)
+  const json = jsonIn(body) as (Status & { readonly kubeletconfig?: KubeletAnswer['config'] }) | undefined
   if (status === 200) return { node, config: json?.kubeletconfig }
   // A kubelet without debugging handlers responds with 404 or 405, and 429 comes from a busy API server.
   if ([404, 405, 429].includes(status)) return { node }
   // A kubelet rejects a request in plain text. A Status is the API server's response to the user.
   if (status === 403 && json?.kind === 'Status') throw new StatusError(json)
   return { node, error: json?.message ?? `HTTP ${status}: ${body.trim()}` }
-}
-
-function parseJson(body: string): (Status & { readonly kubeletconfig?: KubeletAnswer['config'] }) | undefined {
-  try {
-    return JSON.parse(body)
-  } catch {
-    return undefined
-  }
 }
