@@ -3,7 +3,7 @@ import { sameJson } from '../api/same-json.js'
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
 import { keyOf } from '../api/object.js'
 import type { Namespace, Node, Pod } from '../api/types/core-v1.js'
-import type { Informer } from '../client/informer.js'
+import type { Informer, InformerHandler } from '../client/informer.js'
 import type { InformerFactory } from '../client/informers/informers.js'
 import { resources } from '../client/resources.js'
 import type { Cache } from './cache/cache.js'
@@ -12,6 +12,7 @@ import { PodInfo } from './cache/pod-info.js'
 import type { NodeUpdate, WatchedKind } from './framework/events.js'
 import type { Nominator } from './queue/nominator.js'
 import type { SchedulingQueue } from './queue/queue.js'
+import type { HeldUpdates } from './held-updates.js'
 
 /** As upstream, finished pods are not watched, because they use no resources. */
 export const livePods = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' } as const
@@ -20,6 +21,7 @@ export interface Sink {
   readonly cache: Cache
   readonly queue: SchedulingQueue
   readonly nominator: Nominator
+  readonly updates: HeldUpdates
   /** Returns whether the pod's schedulerName matches one of this scheduler's profiles. */
   isOurs(pod: PodInfo): boolean
 }
@@ -46,8 +48,16 @@ export function addAllEventHandlers(informers: InformerFactory, sink: Sink): voi
   for (const kind of Object.keys(watched) as WatchedKind[]) listenToObjects(kind, informers.informer<KubeObject>(watched[kind]), sink)
 }
 
-function listenToObjects(kind: WatchedKind, informer: Informer<KubeObject>, { queue }: Sink): void {
+function listen<T extends KubeObject>(informer: Informer<T>, updates: HeldUpdates, handler: InformerHandler<T>): void {
   informer.addHandler({
+    onAdd: (object, initial) => updates.apply(() => handler.onAdd?.(object, initial)),
+    onUpdate: (object, old) => updates.apply(() => handler.onUpdate?.(object, old)),
+    onDelete: (object) => updates.apply(() => handler.onDelete?.(object)),
+  })
+}
+
+function listenToObjects(kind: WatchedKind, informer: Informer<KubeObject>, { queue, updates }: Sink): void {
+  listen(informer, updates, {
     onAdd: (object) => queue.event({ kind: `${kind}Add`, object }),
     onUpdate: (object, before) => queue.event({ kind: `${kind}Update`, object, before }),
     onDelete: (object) => queue.event({ kind: `${kind}Delete`, object }),
@@ -55,7 +65,7 @@ function listenToObjects(kind: WatchedKind, informer: Informer<KubeObject>, { qu
 }
 
 function listenToPods(informer: Informer<Pod>, sink: Sink): void {
-  informer.addHandler({
+  listen(informer, sink.updates, {
     onAdd: (pod) => (pod.spec?.nodeName ? onAssignedPod(pod, undefined, sink) : onPendingPod(pod, undefined, sink)),
     onUpdate: (pod, old) => {
       if (pod.spec?.nodeName) onAssignedPod(pod, old.spec?.nodeName ? old : undefined, sink)
@@ -108,8 +118,8 @@ function onPodDeleted(pod: Pod, { cache, queue, nominator }: Sink): void {
   else if (info.nominatedNodeName) onNominationCleared(info, queue)
 }
 
-function listenToNodes(informer: Informer<Node>, { cache, queue }: Sink): void {
-  informer.addHandler({
+function listenToNodes(informer: Informer<Node>, { cache, queue, updates }: Sink): void {
+  listen(informer, updates, {
     onAdd: (node) => {
       cache.setNode(node)
       queue.event({ kind: 'NodeAdd', node })
@@ -136,9 +146,9 @@ function changesOf(node: Node, old: Node): NodeUpdate[] {
 }
 
 /** As upstream, a change of namespace labels requeues no pods. It takes effect at their next attempt. */
-function listenToNamespaces(informer: Informer<Namespace>, { cache }: Sink): void {
+function listenToNamespaces(informer: Informer<Namespace>, { cache, updates }: Sink): void {
   const changed = () => cache.index.namespaceChanged()
-  informer.addHandler({
+  listen(informer, updates, {
     onAdd: changed,
     onUpdate: (namespace, old) => {
       if (JSON.stringify(namespace.metadata.labels) !== JSON.stringify(old.metadata.labels)) changed()

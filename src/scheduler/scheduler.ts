@@ -1,6 +1,7 @@
 /**
  * The scheduler's main loop. It pops pods from the queue, runs a scheduling cycle for each, and binds them asynchronously. Everything from
- * the pop to the start of the binding is synchronous, so a rejected pod cannot miss an event before it returns to the queue.
+ * the pop to the start of the binding is synchronous, so a rejected pod cannot miss an event before it returns to the queue. A cycle
+ * that waits for an extender gets the same guarantee from held-updates.ts.
  */
 import type { Binding, Namespace, Pod } from '../api/types/core-v1.js'
 import { hasReason } from '../api/status.js'
@@ -18,13 +19,16 @@ import { Cache } from './cache/cache.js'
 import type { PodInfo } from './cache/pod-info.js'
 import type { PodDisruptionBudget } from '../api/types/policy-v1.js'
 import { addAllEventHandlers, livePods } from './cluster-events.js'
-import { Cycle, type Failure } from './framework/cycle.js'
+import type { Extender } from './extenders/extender.js'
+import { Extenders } from './extenders/extenders.js'
+import { Cycle, type CycleResult, type Failure } from './framework/cycle.js'
 import { fitMessage } from './framework/fit-error.js'
 import type { Snapshot } from './framework/plugin.js'
 import type { Profile } from './framework/profile.js'
 import type { NodeStatus } from './framework/status.js'
+import { HeldUpdates } from './held-updates.js'
 import { type SchedulerMetrics, schedulerMetrics } from './metrics.js'
-import { findPreemption } from './plugins/default-preemption/find.js'
+import { findPreemption, type Preemption, reviewedPreemption } from './plugins/default-preemption/find.js'
 import { evict } from './plugins/default-preemption/preemptor.js'
 import { PodStatusWriter } from './pod-status-writer.js'
 import { Nominator } from './queue/nominator.js'
@@ -49,6 +53,8 @@ export interface SchedulerOptions extends ComponentDeps {
   readonly informers?: InformerFactory
   readonly events: ActionRecorder
   readonly config: SchedulerConfig
+  /** The clients of the extenders in `config`. */
+  readonly extenders?: readonly Extender[]
   readonly metrics?: Metrics
   /** Aborting it stops the scheduler. */
   readonly signal: AbortSignal
@@ -59,6 +65,13 @@ export interface RunningScheduler {
   readonly synced: Promise<void>
   /** Resolves once the last binding under way has ended after `signal` was aborted. */
   readonly stopped: Promise<void>
+}
+
+/** The result of PostFilter for a pod that fits no node. */
+interface PostFiltered {
+  /** The additions to the pod's failure message. */
+  readonly notes: readonly string[]
+  readonly preemption?: Preemption
 }
 
 export function runScheduler(options: SchedulerOptions): RunningScheduler {
@@ -90,6 +103,8 @@ class Scheduler {
   readonly #queue: SchedulingQueue
   readonly #nominator = new Nominator()
   readonly #cycle: Cycle
+  readonly #extenders: Extenders
+  readonly #updates = new HeldUpdates()
   readonly #profiles: ReadonlyMap<string, Profile>
   readonly #metrics: SchedulerMetrics
   readonly #pods: Lister<Pod>
@@ -123,6 +138,7 @@ class Scheduler {
     this.#pods = pods.lister
     this.#budgets = this.#informers.informer<PodDisruptionBudget>(resources.podDisruptionBudgets).lister
     this.#cycle = new Cycle(this.#snapshot, this.#nominator, random)
+    this.#extenders = new Extenders(options.extenders ?? [], { nodes: this.#cache.nodes, cycle: this.#cycle, logger })
     this.#statuses = new PodStatusWriter({ client, clock, logger, signal })
     if (options.informers) return
     // Detect a restore that lost a binding before the watch reported it. No cached object changes in that case.
@@ -145,12 +161,13 @@ class Scheduler {
   }
 
   async start(): Promise<void> {
-    const { signal, clock, logger } = this.#options
+    const { signal, logger } = this.#options
     if (signal.aborted) return this.#stop()
     addAllEventHandlers(this.#informers, {
       cache: this.#cache,
       queue: this.#queue,
       nominator: this.#nominator,
+      updates: this.#updates,
       isOurs: ({ schedulerName }) => this.#profiles.has(schedulerName),
     })
     this.#informers.start()
@@ -158,12 +175,15 @@ class Scheduler {
     logger.info('Caches are synced', { nodes: this.#cache.nodes.order.length, pods: this.#cache.podCount })
     if (signal.aborted) return
     this.#running = true
-    this.#cancelFlush = this.#every(flushEveryMs, () => {
-      this.#queue.flushUnschedulablePods()
-      for (const { key } of this.#cache.expire(clock.monotonic()))
-        logger.warn('Removed an assumed pod from the cache because the watch never confirmed its binding', { pod: key })
-    })
+    this.#cancelFlush = this.#every(flushEveryMs, () => this.#updates.apply(() => this.#flush()))
     this.#wake()
+  }
+
+  #flush(): void {
+    const { clock, logger } = this.#options
+    this.#queue.flushUnschedulablePods()
+    for (const { key } of this.#cache.expire(clock.monotonic()))
+      logger.warn('Removed an assumed pod from the cache because the watch never confirmed its binding', { pod: key })
   }
 
   #stop(): void {
@@ -211,7 +231,7 @@ class Scheduler {
     this.#isPumpDue = false
     const { clock } = this.#options
     const until = clock.monotonic() + sliceMs
-    while (this.#running && this.#bindings < bindingsMax) {
+    while (this.#running && !this.#updates.isHolding && this.#bindings < bindingsMax) {
       const pod = this.#queue.pop()
       if (!pod) return this.#waitForTime()
       this.#scheduleOne(pod)
@@ -235,10 +255,31 @@ class Scheduler {
     const profile = this.#profiles.get(info.schedulerName) as Profile
     const startedMs = clock.monotonic()
     if (info.isTerminating) return this.#queue.delete(info.key)
+    if (this.#extenders.takePartIn(info))
+      return void this.#updates.during(() => this.#scheduleWithExtenders(queued, profile, startedMs)).then(() => this.#wake())
     const result = this.#cycle.schedulePod(info, profile)
     this.#metrics.algorithmSeconds.observe([], (clock.monotonic() - startedMs) / 1_000)
+    if (result.kind !== 'none') return this.#conclude(queued, profile, result, startedMs)
+    this.#handleUnschedulable(queued, profile, result.failure, this.#postFilter(info, profile, result.failure), startedMs)
+  }
+
+  /** As upstream, no other pod is scheduled in the meantime. */
+  async #scheduleWithExtenders(queued: QueuedPod, profile: Profile, startedMs: number): Promise<void> {
+    const { clock } = this.#options
+    const { info } = queued
+    const result = await this.#extenders.schedulePod(info, profile)
+    if (!this.#running) return
+    this.#metrics.algorithmSeconds.observe([], (clock.monotonic() - startedMs) / 1_000)
+    if (result.kind !== 'none') return this.#conclude(queued, profile, result, startedMs)
+    let found = this.#postFilter(info, profile, result.failure)
+    if (found.preemption?.kind === 'preempt')
+      found = { ...found, preemption: await reviewedPreemption(this.#extenders.preempt(info, found.preemption.candidates), clock.now()) }
+    if (this.#running) this.#handleUnschedulable(queued, profile, result.failure, found, startedMs)
+  }
+
+  #conclude(queued: QueuedPod, profile: Profile, result: Exclude<CycleResult, { kind: 'none' }>, startedMs: number): void {
+    const { info } = queued
     if (result.kind === 'error') return this.#failed(queued, profile, result.message, startedMs)
-    if (result.kind === 'none') return this.#handleUnschedulable(queued, profile, result.failure, startedMs)
     const rejection = profile.reserve(info, result.slot, this.#snapshot)
     if (rejection) return this.#reserveFailed(queued, profile, rejection, startedMs)
     const node = this.#cache.nodes.names[result.slot] as string
@@ -248,36 +289,38 @@ class Scheduler {
     void this.#bindingCycle(queued, profile, node, startedMs)
   }
 
-  #handleUnschedulable(queued: QueuedPod, profile: Profile, failure: Failure, startedMs: number): void {
+  #handleUnschedulable(queued: QueuedPod, profile: Profile, failure: Failure, found: PostFiltered, startedMs: number): void {
     const { info } = queued
-    const { message, nominatedNode } = this.#preempt(queued, profile, failure)
+    const { message, nominatedNode } = this.#preempt(info, found)
     const statuses = failure.statuses.filter((status) => status !== undefined)
     const diagnosis = { nodeCount: failure.nodeCount, statuses, ...(failure.preFilter ? { preFilter: failure.preFilter } : {}) }
     this.#queue.unschedulable(queued, failure.rejectedBy)
-    this.#reject(info, 'Unschedulable', fitMessage(diagnosis, message), nominatedNode)
+    this.#reject(info, 'Unschedulable', fitMessage(diagnosis, message), failure.nodeCount === 0 ? '' : nominatedNode)
     this.#observe(profile, 'unschedulable', startedMs)
   }
 
-  /**
-   * Runs PostFilter and preemption. Returns text for the failure message and the nominated node: '' to clear it, or undefined to keep it.
-   */
-  #preempt(queued: QueuedPod, profile: Profile, failure: Failure): { message: string; nominatedNode: string | undefined } {
+  /** Runs the PostFilter plugins, and looks for pods to preempt. */
+  #postFilter(info: PodInfo, profile: Profile, failure: Failure): PostFiltered {
     const { clock, random } = this.#options
-    const { info } = queued
     const { preemption, postFilter } = profile.options
-    if (failure.nodeCount === 0) return { message: '', nominatedNode: '' }
     const notes: string[] = []
+    if (failure.nodeCount === 0) return { notes }
     for (const plugin of postFilter) {
       const note = plugin.postFilter?.(info, failure)
-      if (note?.isLast) return { message: note.message, nominatedNode: undefined }
+      if (note?.isLast) return { notes: [note.message] }
       if (note) notes.push(note.message)
     }
-    if (!preemption) return { message: notes.join(', '), nominatedNode: undefined }
+    if (!preemption) return { notes }
     this.#metrics.preemptionAttempts.inc()
     const nominated = this.#nominator.nodeOf(info.key) ?? info.nominatedNodeName
     const budgets = this.#budgets.list()
     const run = { cycle: this.#cycle, snapshot: this.#snapshot, pod: info, failure, budgets, nowMs: clock.now() }
-    const found = findPreemption(run, preemption, random, nominated)
+    return { notes, preemption: findPreemption(run, preemption, random, nominated) }
+  }
+
+  /** Starts the evictions. Returns text for the failure message and the nominated node: '' to clear it, or undefined to keep it. */
+  #preempt(info: PodInfo, { notes, preemption: found }: PostFiltered): { message: string; nominatedNode: string | undefined } {
+    if (!found) return { message: notes.join(', '), nominatedNode: undefined }
     if (found.kind === 'not eligible') return { message: [...notes, found.message].join(', '), nominatedNode: undefined }
     if (found.kind === 'useless') return { message: [...notes, found.message].join(', '), nominatedNode: '' }
     const { slot, victims } = found.candidate
@@ -340,10 +383,12 @@ class Scheduler {
         metadata: { name, namespace, uid },
         target: { kind: 'Node', name: node },
       }
-      await client.resource<Pod>(resources.pods).createSubresource(namespace, name, 'binding', binding)
+      const binder = this.#extenders.binderOf(info)
+      const isBound = binder && (await this.#extenders.bind(binder, info, node))
+      if (!isBound) await client.resource<Pod>(resources.pods).createSubresource(namespace, name, 'binding', binding)
       this.#bound(queued, profile, node, startedMs)
     } catch (error) {
-      if (!signal.aborted) this.#bindFailed(queued, profile, node, error, startedMs)
+      if (!signal.aborted) this.#updates.apply(() => this.#bindFailed(queued, profile, node, error, startedMs))
     } finally {
       this.#bindings--
       if (signal.aborted && this.#bindings === 0) this.#onStopped()

@@ -40,7 +40,7 @@ const configuration: Record<string, string[]> = {
     'See [Securing the API server](../hosts/securing-the-api-server.md) for how to use these files.',
   ],
   'kube-scheduler': [
-    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Leader election flags override the file. `extenders` is an error. Unknown fields get a warning, and so do `parallelism`, rate limits, profiling, `filterTimeout`, and changes to the sorting and binding plugins.',
+    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Leader election flags override the file. [`extenders`](../guides/scheduling.md#adding-an-extender) are supported. Unknown fields get a warning, and so do `parallelism`, rate limits, profiling, `filterTimeout`, and changes to the sorting and binding plugins.',
   ],
   kubelet: [
     '`--config` names a KubeletConfiguration (`kubelet.config.k8s.io/v1beta1`). The `*.conf` files under `--config-dir` override it in name order, and flags override both. An unknown field is an error.',

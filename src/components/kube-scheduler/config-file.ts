@@ -11,6 +11,7 @@ import {
 import { type ProfileConfig, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
 import { checkPluginNames } from '../../scheduler/config/profiles.js'
 import { schedulerConfigShape } from '../../scheduler/config/shape.js'
+import { ignoredByScheduler, usesTls } from '../../scheduler/config/extenders.js'
 
 export interface SchedulerFile {
   readonly config: SchedulerConfig
@@ -59,6 +60,7 @@ export function schedulerFileOf(document: unknown): SchedulerFile {
   const ignored = [
     ...ignoredFields(document, rules),
     ...config.profiles.flatMap((profile, index) => ignoredInProfile(profile, `profiles[${index}]`)),
+    ...ignoredByExtenders(config),
   ]
   return { config, ignored }
 }
@@ -79,4 +81,22 @@ function ignoredInProfile({ plugins, pluginConfig }: ProfileConfig, path: string
       .map((key) => ({ setting: `${path}.pluginConfig[${index}].args.${key}`, reason: `Quorate's ${name} plugin does not read it` })),
   )
   return [...points, ...args]
+}
+
+function ignoredByExtenders({ extenders, profiles }: SchedulerConfig): IgnoredSetting[] {
+  const tls = extenders.flatMap((extender, index) =>
+    (['enableHTTPS', 'tlsConfig'] as const)
+      .filter((field) => extender[field] && !usesTls(extender))
+      .map((field) => ({ setting: `extenders[${index}].${field}`, reason: 'urlPrefix does not start with https://' })),
+  )
+  if (ignoredByScheduler(extenders).length === 0) return tls
+  const reason = 'the resources with ignoredByScheduler in extenders replace it'
+  const replaced = profiles.flatMap(({ pluginConfig }, index) =>
+    (pluginConfig ?? []).flatMap(({ name, args }, at) =>
+      name === 'NodeResourcesFit' && args?.['ignoredResources']
+        ? { setting: `profiles[${index}].pluginConfig[${at}].args.ignoredResources`, reason }
+        : [],
+    ),
+  )
+  return [...tls, ...replaced]
 }

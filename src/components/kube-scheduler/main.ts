@@ -6,6 +6,8 @@ import { Health } from '../../apiserver/health.js'
 import { actionRecorder, eventRecorder } from '../../client/event-recorder/recorder.js'
 import { electLeader, type LeaderElection } from '../../client/leader-election/leader-election.js'
 import { defaultConfig, defaultSchedulerName, type SchedulerConfig } from '../../scheduler/config/config.js'
+import { hasVerb } from '../../scheduler/config/extenders.js'
+import { Extender } from '../../scheduler/extenders/extender.js'
 import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
@@ -27,6 +29,7 @@ import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
 import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 import { tlsLimits } from '../tls-limits.js'
 import { checkSchedulerFile, schedulerFileOf } from './config-file.js'
+import { extenderTransport } from './extender-transport.js'
 
 const name = 'kube-scheduler'
 
@@ -90,6 +93,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
     throw new QuorateError('FlagMissing', 'a kubeconfig file is required', {
       remedy: 'Pass --kubeconfig, or set clientConnection.kubeconfig in the --config file.',
     })
+  const extenders = config.extenders.filter(hasVerb).map((each) => new Extender(each, extenderTransport(each, deps, ending.signal)))
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
   logIgnored(logger, ignoredFlags(flags, { component: name }))
@@ -113,7 +117,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
   const server = serving.port === 0 ? undefined : await serve({ ...serving, component: name, deps, health, metrics })
 
   const work = (signal: AbortSignal) => {
-    scheduler = runScheduler({ client, clock, random, logger, events, config, metrics, signal })
+    scheduler = runScheduler({ client, clock, random, logger, events, config, extenders, metrics, signal })
   }
   const stop = async (how?: { crash?: boolean }) => {
     ending.abort()

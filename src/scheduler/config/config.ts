@@ -1,5 +1,6 @@
 /** Upstream's KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with its defaults. */
 import { QuorateError } from '../../base/errors.js'
+import { type ExtenderConfig, extenderErrors } from './extenders.js'
 
 export interface PluginSet {
   readonly enabled?: readonly { readonly name: string; readonly weight?: number }[]
@@ -44,6 +45,7 @@ export interface SchedulerConfig {
   readonly podMaxBackoffSeconds: number
   readonly unschedulableMsMax: number
   readonly profiles: readonly ProfileConfig[]
+  readonly extenders: readonly ExtenderConfig[]
   readonly kubeconfig: string
   readonly leaderElection: Readonly<Partial<LeaderElectionConfig>>
 }
@@ -56,6 +58,7 @@ export const defaultConfig: SchedulerConfig = {
   podMaxBackoffSeconds: 10,
   unschedulableMsMax: 5 * 60_000,
   profiles: [{ schedulerName: defaultSchedulerName }],
+  extenders: [],
   kubeconfig: '',
   leaderElection: {},
 }
@@ -75,8 +78,6 @@ export function schedulerConfigOf(document: unknown): SchedulerConfig {
     throw new ConfigError(
       `no kind "${String(document['kind'])}" is registered for version "${String(document['apiVersion'])}" (want KubeSchedulerConfiguration of ${apiVersion})`,
     )
-  if (Array.isArray(document['extenders']) && document['extenders'].length > 0)
-    throw new ConfigError('extenders: not implemented by Quorate')
   const given = document as Partial<Omit<SchedulerConfig, 'kubeconfig'>> & { readonly clientConnection?: { readonly kubeconfig?: string } }
   const profiles = given.profiles?.length ? given.profiles : defaultConfig.profiles
   const config: SchedulerConfig = {
@@ -85,6 +86,7 @@ export function schedulerConfigOf(document: unknown): SchedulerConfig {
     podMaxBackoffSeconds: given.podMaxBackoffSeconds ?? defaultConfig.podMaxBackoffSeconds,
     unschedulableMsMax: defaultConfig.unschedulableMsMax,
     profiles: profiles.map((profile) => ({ schedulerName: defaultSchedulerName, ...profile })),
+    extenders: (given.extenders ?? []).map((extender) => ({ ...extender })),
     kubeconfig: given.clientConnection?.kubeconfig ?? '',
     leaderElection: given.leaderElection ?? {},
   }
@@ -104,6 +106,8 @@ function validate(config: SchedulerConfig): void {
   if (!(config.podInitialBackoffSeconds > 0)) throw new ConfigError('podInitialBackoffSeconds: Invalid value: must be greater than 0')
   if (!(config.podMaxBackoffSeconds >= config.podInitialBackoffSeconds))
     throw new ConfigError('podMaxBackoffSeconds: Invalid value: must be greater than or equal to PodInitialBackoffSeconds')
+  const errors = extenderErrors(config.extenders)
+  if (errors.length > 0) throw new ConfigError(errors.join('; '))
 }
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

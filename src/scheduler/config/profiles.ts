@@ -24,6 +24,7 @@ import type { PluginDeps } from './plugin-deps.js'
 import { schedulingGates } from '../plugins/scheduling-gates/scheduling-gates.js'
 import { taintToleration } from '../plugins/taint-toleration/taint-toleration.js'
 import { ConfigError, defaultSchedulerName, type ExtensionPoint, type ProfileConfig, type SchedulerConfig } from './config.js'
+import { ignoredByScheduler } from './extenders.js'
 
 type Args = Readonly<Record<string, unknown>>
 /** The dependencies shared by all plugins of all profiles. */
@@ -75,17 +76,15 @@ const defaults: readonly { readonly name: string; readonly weight: number; reado
 
 export function profilesOf(config: SchedulerConfig, deps: PluginDeps): ReadonlyMap<string, Profile> {
   const shared = { ...deps, devices: devicesOf(deps) }
-  return new Map(
-    config.profiles.map((profile) => [
-      profile.schedulerName ?? defaultSchedulerName,
-      profileOf(profile, config.percentageOfNodesToScore, shared),
-    ]),
-  )
+  return new Map(config.profiles.map((profile) => [profile.schedulerName ?? defaultSchedulerName, profileOf(profile, config, shared)]))
 }
 
-function profileOf(config: ProfileConfig, percentage: number, deps: SharedDeps): Profile {
+function profileOf(config: ProfileConfig, scheduler: SchedulerConfig, deps: SharedDeps): Profile {
   checkPluginNames(config)
   const args = new Map(config.pluginConfig?.map((each) => [each.name, each.args ?? {}]))
+  // As upstream, the extenders' resources replace those that the profile lists.
+  const ignoredResources = ignoredByScheduler(scheduler.extenders)
+  if (ignoredResources.length > 0) args.set('NodeResourcesFit', { ...args.get('NodeResourcesFit'), ignoredResources })
   const plugins = new Map(defaults.map(({ name, make }) => [name, make(args.get(name) ?? {}, deps)]))
   const at = (...points: ExtensionPoint[]) =>
     enabledAt(config, points).flatMap(({ name, weight }) => {
@@ -111,7 +110,7 @@ function profileOf(config: ProfileConfig, percentage: number, deps: SharedDeps):
           minCandidateNodesAbsolute: numberOr(preemptionArgs['minCandidateNodesAbsolute'], 100),
         }
       : undefined,
-    percentageOfNodesToScore: config.percentageOfNodesToScore ?? percentage,
+    percentageOfNodesToScore: config.percentageOfNodesToScore ?? scheduler.percentageOfNodesToScore,
   })
 }
 

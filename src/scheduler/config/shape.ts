@@ -61,6 +61,34 @@ const profile: Shape = {
   },
 }
 
+const extender: Shape = {
+  fields: {
+    urlPrefix: 'string',
+    filterVerb: 'string',
+    prioritizeVerb: 'string',
+    preemptVerb: 'string',
+    bindVerb: 'string',
+    weight: 'integer',
+    enableHTTPS: 'boolean',
+    tlsConfig: {
+      fields: {
+        insecure: 'boolean',
+        serverName: 'string',
+        certFile: 'string',
+        keyFile: 'string',
+        caFile: 'string',
+        certData: 'string',
+        keyData: 'string',
+        caData: 'string',
+      },
+    },
+    httpTimeout: 'duration',
+    nodeCacheCapable: 'boolean',
+    managedResources: { list: { fields: { name: 'string', ignoredByScheduler: 'boolean' } } },
+    ignorable: 'boolean',
+  },
+}
+
 export const schedulerConfigShape: Shape = {
   fields: {
     apiVersion: 'string',
@@ -86,7 +114,7 @@ export const schedulerConfigShape: Shape = {
     podInitialBackoffSeconds: 'integer',
     podMaxBackoffSeconds: 'integer',
     profiles: { list: profile },
-    extenders: { list: 'any' },
+    extenders: { list: extender },
     delayCacheUntilActive: 'boolean',
   },
 }

@@ -10,10 +10,21 @@ import type { Filter, Snapshot } from './plugin.js'
 import type { OnlyNodes, Profile } from './profile.js'
 import { type NodeStatus, unresolvable } from './status.js'
 
-export type CycleResult =
-  | { readonly kind: 'fits'; readonly slot: number; readonly evaluated: number; readonly feasible: number }
-  | { readonly kind: 'none'; readonly failure: Failure }
-  | { readonly kind: 'error'; readonly message: string }
+export type CycleResult = { readonly kind: 'fits'; readonly slot: number; readonly evaluated: number; readonly feasible: number } | Unplaced
+
+export type Unplaced = { readonly kind: 'none'; readonly failure: Failure } | { readonly kind: 'error'; readonly message: string }
+
+/** The nodes that have passed the filters. It is valid only until the next cycle. */
+export interface Feasible {
+  readonly kind: 'feasible'
+  readonly slots: Int32Array
+  readonly evaluated: number
+  /** True if only the pod's nominated node was evaluated. */
+  readonly isNominated: boolean
+  /** The rejections by slot, to which extenders add theirs. */
+  readonly statuses: (NodeStatus | undefined)[]
+  readonly filters: readonly Filter[]
+}
 
 export interface Failure {
   readonly nodeCount: number
@@ -47,6 +58,13 @@ export class Cycle {
   }
 
   schedulePod(pod: PodInfo, profile: Profile): CycleResult {
+    const found = this.findFeasible(pod, profile)
+    if (found.kind !== 'feasible') return found
+    const { slots, evaluated } = found
+    return { kind: 'fits', slot: this.selectHost(pod, profile, slots), evaluated, feasible: slots.length }
+  }
+
+  findFeasible(pod: PodInfo, profile: Profile, { triesNominated = true } = {}): Feasible | Unplaced {
     const { order } = this.#snapshot.nodes
     const prepared = profile.prepare(pod, this.#snapshot)
     if ('rejected' in prepared) return this.#rejected(prepared.rejected)
@@ -54,14 +72,18 @@ export class Cycle {
     this.#clear(order.length)
     const { statuses } = this.#found
     const set = this.#found
-    const evaluated = this.#evaluateNominatedNode(pod, filters, set)
-      ? 1
-      : this.#findNodesThatPassFilters({ pod, profile, filters, only, set })
+    const isNominated = triesNominated && this.#evaluateNominatedNode(pod, filters, set)
+    const evaluated = isNominated ? 1 : this.#findNodesThatPassFilters({ pod, profile, filters, only, set })
     const error = set.error ?? this.#part.error
     if (error) return { kind: 'error', message: `running "${error.plugin}" filter plugin: ${error.reasons.join(', ')}` }
-    if (set.count === 0) return { kind: 'none', failure: { nodeCount: order.length, statuses, filters, rejectedBy: pluginsOf(statuses) } }
-    const slots = set.list.subarray(0, set.count)
-    return { kind: 'fits', slot: this.#selectHost(pod, profile, slots), evaluated, feasible: set.count }
+    if (set.count === 0) return { kind: 'none', failure: this.failureOf(filters) }
+    return { kind: 'feasible', slots: set.list.subarray(0, set.count), evaluated, isNominated, statuses, filters }
+  }
+
+  /** Describes the rejections of the current cycle. */
+  failureOf(filters: readonly Filter[]): Failure {
+    const { statuses } = this.#found
+    return { nodeCount: this.#snapshot.nodes.order.length, statuses, filters, rejectedBy: pluginsOf(statuses) }
   }
 
   #clear(nodeCount: number): void {
@@ -76,7 +98,7 @@ export class Cycle {
     this.#found.error = this.#part.error = undefined
   }
 
-  #rejected(status: NodeStatus): CycleResult {
+  #rejected(status: NodeStatus): Unplaced {
     const { order } = this.#snapshot.nodes
     const statuses: NodeStatus[] = []
     for (const slot of order) statuses[slot] = status
@@ -161,8 +183,8 @@ export class Cycle {
     for (const filter of filters) filter.removePod?.(pod, slot)
   }
 
-  /** Returns the node with the highest score, and breaks ties at random. */
-  #selectHost(pod: PodInfo, profile: Profile, slots: Int32Array): number {
+  /** Returns the node with the highest score, and breaks ties at random. `extra` has additional scores by node name. */
+  selectHost(pod: PodInfo, profile: Profile, slots: Int32Array, extra?: ReadonlyMap<string, number>): number {
     if (slots.length === 1) return slots[0] as number
     if (this.#total.length < slots.length) {
       this.#total = new Float64Array(slots.length)
@@ -170,6 +192,8 @@ export class Cycle {
     }
     const total = this.#total
     profile.score(pod, slots, this.#snapshot, { total, scratch: this.#scratch })
+    const { names } = this.#snapshot.nodes
+    if (extra) for (const [i, slot] of slots.entries()) total[i] = (total[i] as number) + (extra.get(names[slot] as string) ?? 0)
     let best = 0
     let equals = 1
     for (let i = 1; i < slots.length; i++) {

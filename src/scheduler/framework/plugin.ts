@@ -4,7 +4,7 @@
  * `preFilter` or `score`, and does no work for each node.
  *
  * A scheduling cycle is synchronous: the extension points from `preEnqueue` to `reserve` never wait. Only `preBind` and the binding are
- * asynchronous.
+ * asynchronous. If an extender is called between filtering and scoring, the snapshot stays unchanged until the cycle ends.
  */
 import type { Cache } from '../cache/cache.js'
 import type { NodeTable } from '../cache/node-table.js'

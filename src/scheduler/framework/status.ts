@@ -6,6 +6,9 @@ export interface NodeStatus {
   readonly reasons: readonly string[]
 }
 
+/** Stands for the plugin in a rejection by an extender. */
+export const byExtender = 'Extender'
+
 export function unschedulable(plugin: string, ...reasons: string[]): NodeStatus {
   return { plugin, code: 'unschedulable', reasons }
 }

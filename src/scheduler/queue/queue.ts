@@ -6,10 +6,11 @@
  * If no pod is active, the pod whose backoff expires next is tried early (KEP-5142). Backoff after an error is never cut short, to protect
  * the API server.
  */
+import { sameJson } from '../../api/same-json.js'
 import { Heap } from '../../base/heap.js'
 import type { PodInfo } from '../cache/pod-info.js'
 import type { ClusterEvent, EventKind, Hint } from '../framework/events.js'
-import type { NodeStatus } from '../framework/status.js'
+import { byExtender, type NodeStatus } from '../framework/status.js'
 import { QueuedPod } from './queued-pod.js'
 
 export interface QueueOptions {
@@ -75,7 +76,7 @@ export class SchedulingQueue {
     // A pod in a heap needs no reordering, because its priority is immutable.
     if (pod.place !== 'unschedulable') return
     const event: ClusterEvent = { kind: 'PodUpdate', pod: info, old }
-    if (this.#isWokenBy(pod, event)) this.#wakeUp(pod, event.kind)
+    if (this.#isWokenBy(pod, event) || (pod.rejectedBy.has(byExtender) && isEdited(info, old))) this.#wakeUp(pod, event.kind)
   }
 
   delete(key: string): void {
@@ -129,7 +130,8 @@ export class SchedulingQueue {
     for (const [plugin, pods] of this.#rejected) {
       for (const pod of pods) {
         if (woken.has(pod) || !concerns(pod.info)) continue
-        if (plugin === '') woken.add(pod)
+        // Extenders have no queueing hints, so any event may change their decision.
+        if (plugin === '' || plugin === byExtender) woken.add(pod)
         else if (this.#options.hintsOf(pod.info).get(plugin)?.get(event.kind)?.(pod.info, event)) woken.add(pod)
       }
     }
@@ -260,6 +262,11 @@ export class SchedulingQueue {
 /** If there were no nodes, no plugin rejected the pod. It then uses the key '', which matches any event. */
 function keysOf(rejectedBy: ReadonlySet<string>): readonly string[] {
   return rejectedBy.size === 0 ? [''] : [...rejectedBy]
+}
+
+/** Leaves out the status, which the scheduler itself writes after each attempt. */
+function isEdited({ pod }: PodInfo, { pod: old }: PodInfo): boolean {
+  return !sameJson([pod.spec, pod.metadata.labels, pod.metadata.annotations], [old.spec, old.metadata.labels, old.metadata.annotations])
 }
 
 function byPriority(a: Entry, b: Entry): number {

@@ -9,6 +9,7 @@ import { resources } from '../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 import { defaultConfig, type SchedulerConfig } from '../config/config.js'
 import { runScheduler } from '../scheduler.js'
+import { Extender, type Post } from '../extenders/extender.js'
 
 export interface TestScheduler {
   readonly api: TestApiServer
@@ -19,7 +20,11 @@ export interface TestScheduler {
   stop(): Promise<void>
 }
 
-export async function testScheduler(config: Partial<SchedulerConfig> = {}, before?: (client: Client) => Promise<void>): Promise<TestScheduler> {
+export async function testScheduler(
+  config: Partial<SchedulerConfig> = {},
+  before?: (client: Client) => Promise<void>,
+  post?: Post,
+): Promise<TestScheduler> {
   const api = await testApiServer()
   const ending = new AbortController()
   const metrics = new Metrics()
@@ -32,6 +37,7 @@ export async function testScheduler(config: Partial<SchedulerConfig> = {}, befor
     logger: silentLogger,
     events: { event: (about, _, reason, message) => events.push(`${reason} ${about.metadata.name}: ${message}`) },
     config: { ...defaultConfig, ...config },
+    extenders: post ? (config.extenders ?? []).map((each) => new Extender(each, post)) : [],
     metrics,
     signal: ending.signal,
   })

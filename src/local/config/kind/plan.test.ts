@@ -177,8 +177,8 @@ describe('mounts', () => {
       writeFileSync(join(dir, 's.yaml'), `{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, ${fields}}`)
     write('parallelism: 4')
     expect(await ignoredIn(text)).toEqual(['parallelism in /mnt/a/s.yaml'])
-    write('extenders: [{urlPrefix: "http://localhost"}]')
-    await expect(plan(text)).rejects.toThrow('extenders: not implemented')
+    write('extenders: [{urlPrefix: "http://localhost", prioritizeVerb: score}]')
+    await expect(plan(text)).rejects.toThrow('extenders[0].weight: Invalid value')
   })
 })
 

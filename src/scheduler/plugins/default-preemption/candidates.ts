@@ -70,13 +70,14 @@ export function selectVictimsOnNode({ cycle, snapshot, pod, failure: { filters }
   // Restore the pod order, because it breaks ties between victims.
   present.splice(0, present.length, ...order)
   if (!fitsAtAll) return set.statuses[slot] as NodeStatus
-  return { slot, victims, violations }
+  // The pod fits without evictions on a node that only an extender has rejected.
+  return victims.length === 0 ? noVictims : { slot, victims, violations }
 }
 
 /**
  * Sorts pods by descending priority, then by start time. Among pods that have not started, the last one comes first, as in upstream's sort.
  */
-function byImportance(pods: readonly PodInfo[]): PodInfo[] {
+export function byImportance(pods: readonly PodInfo[]): PodInfo[] {
   const sorted: PodInfo[] = []
   for (const each of pods) {
     let at = sorted.length

@@ -6,9 +6,11 @@ import type { PreemptionOptions } from '../../framework/profile.js'
 import { isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
 import type { Random } from '../../../base/random.js'
 import { type Candidate, type DryRun, selectVictimsOnNode, pickOneNodeForPreemption } from './candidates.js'
+import { messageOf } from '../../../base/errors.js'
 
 export type Preemption =
-  | { readonly kind: 'preempt'; readonly candidate: Candidate }
+  /** `candidate` is the best of `candidates`. */
+  | { readonly kind: 'preempt'; readonly candidate: Candidate; readonly candidates: readonly Candidate[] }
   /** The pod may not preempt now. It keeps its nomination. */
   | { readonly kind: 'not eligible'; readonly message: string }
   /** Preemption would not help. The pod's nomination is cleared. */
@@ -23,9 +25,21 @@ export function findPreemption(run: DryRun, options: PreemptionOptions, random: 
   const potential = failure.preFilter ? [] : [...snapshot.nodes.order].filter((slot) => failure.statuses[slot]?.code === 'unschedulable')
   const { candidates, statuses } = dryRunPreemption(run, potential, options, random)
   const candidate = pickOneNodeForPreemption(candidates, nowMs)
-  if (candidate) return { kind: 'preempt', candidate }
+  if (candidate) return { kind: 'preempt', candidate, candidates }
   const all = [...snapshot.nodes.order].map((slot) => statuses.get(slot) ?? notHelpful)
   return { kind: 'useless', message: `preemption: ${fitMessage({ nodeCount: all.length, statuses: all })}` }
+}
+
+/** Chooses again among the candidates that `review` returns. If none is left, the pod keeps its nomination, as upstream. */
+export async function reviewedPreemption(review: Promise<readonly Candidate[]>, nowMs: number): Promise<Preemption> {
+  try {
+    const candidates = await review
+    const candidate = pickOneNodeForPreemption(candidates, nowMs)
+    if (candidate) return { kind: 'preempt', candidate, candidates }
+    return { kind: 'not eligible', message: 'preemption: no candidate node for preemption' }
+  } catch (error) {
+    return { kind: 'not eligible', message: `preemption: ${messageOf(error)}` }
+  }
 }
 
 /** Like upstream, searches from a random offset until it has enough candidates, including one that violates no PDB. */

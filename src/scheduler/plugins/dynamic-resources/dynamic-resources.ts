@@ -38,6 +38,8 @@ export interface DynamicResourcesArgs {
 
 /** A node's allocations for the pod's unallocated claims. The one for the extended resource claim comes last. */
 interface NodeAllocation {
+  /** The UIDs of those claims. */
+  readonly open: readonly string[]
   readonly allocations: readonly AllocationResult[]
   readonly extended: ExtendedClaim | undefined
 }
@@ -112,6 +114,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       })
       const lost = own.some((claim) => claim.status?.allocation && hasBindingFailed(claim, clock.now(), timeoutMs))
       const open = own.filter(({ status }) => !status?.allocation)
+      const openUids = uidsOf(open)
       const snapshot = devices.snapshot()
       return {
         filter: (set) =>
@@ -122,7 +125,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
             const wanted = extended ? [...open, extended.claim] : open
             const allocations = wanted.length > 0 ? tryAllocate(wanted, node, snapshot) : []
             if (isStatus(allocations)) return allocations
-            found.set(slot, { allocations, extended })
+            found.set(slot, { open: openUids, allocations, extended })
             return lost || !places.every((matches) => matches(node)) ? notHere : undefined
           }),
       }
@@ -158,6 +161,8 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       if (isStatus(own)) return own
       const { allocations, extended } = offer
       const open = own.filter(({ status }) => !status?.allocation)
+      // The claims can change while the cycle waits for an extender.
+      if (!sameJson(uidsOf(open), offer.open)) return unresolvable(name, 'a ResourceClaim changed while the pod was being scheduled')
       binder.reserve(pod, [
         ...own.map((claim) => ({ claim, allocation: allocations[open.indexOf(claim)] })),
         ...(extended ? [{ claim: extended.claim, allocation: allocations[open.length], extended }] : []),
@@ -168,6 +173,8 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
     preBind: (pod, node, signal) => binder.bind(pod, node, signal),
   }
 }
+
+const uidsOf = (claims: readonly ResourceClaim[]): readonly string[] => claims.map(({ metadata }) => metadata.uid ?? '')
 
 function tryAllocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): AllocationResult[] | NodeStatus {
   try {
