@@ -102,7 +102,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     writes,
     pods,
     finalStatus: 'always' as const,
-    references: new References(client, clock, options.simulation),
+    references: new References(client, options.simulation),
     recorder,
     ...(prober ? { probes: prober } : {}),
     ...(options.admissionCheck ? { admissionCheck: options.admissionCheck } : {}),

@@ -379,3 +379,23 @@ test('a change to a fake Node during its first status write does not cause a sec
   await turns(clock)
   expect(writes.filter((write) => write.endsWith('/status'))).toEqual(['PATCH /api/v1/nodes/fake/status'])
 })
+
+test("each of kwok's annotations and labels that has no effect gets one Warning event", async () => {
+  const { clock, client } = await start([])
+  const [nodes, pods] = [client.resource<Node>(resources.nodes), client.resource<Pod>(resources.pods)]
+  const labels = { 'kwok.x-k8s.io/kwokctl-scale': 'node', type: 'kwok' }
+  await nodes.create({ metadata: { name: 'good', labels, annotations: { 'kwok.x-k8s.io/node': 'fake' } } })
+  await nodes.create({ metadata: { name: 'typo', annotations: { 'kwok.x-k8s.io/node': 'true' } } })
+  await pods.create(podOn('good', 'web', { annotations: { 'pod-ready.stage.kwok.x-k8s.io/delay': '5s', 'notkwok.x-k8s.io/a': '' } }))
+  await turns(clock)
+  const body = { metadata: { labels: { 'pod-container-running-failed.stage.kwok.x-k8s.io': 'true' } } }
+  await pods.patch('default', 'web', { type: 'merge', body })
+  await clock.advance(1_000)
+  await turns(clock)
+  const { items } = await client.resource<Event>(resources.events).list({ fieldSelector: 'reason=KwokSettingIgnored' })
+  expect(items.map(({ involvedObject, count, message }) => `${involvedObject.name} ${count} ${message}`).sort()).toEqual([
+    expect.stringMatching(/^typo 1 .*annotation kwok.x-k8s.io\/node\. Only a Node/),
+    expect.stringMatching(/^web 1 .*annotation pod-ready.*sim.quorate.dev\/ready-after/),
+    expect.stringMatching(/^web 1 .*label pod-container-running-failed.*exit-code/),
+  ])
+})

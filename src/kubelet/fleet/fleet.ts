@@ -4,9 +4,11 @@ import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { kwokNodeAnnotation } from '../../api/well-known.js'
 import type { Client } from '../../client/client.js'
+import type { EventRecorder } from '../../client/event-recorder.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
 import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
+import { TokenBucket } from '../../client/token-bucket.js'
 import { NodeStatusManager } from '../nodes/node-status-manager.js'
 import { NodeRecord } from '../nodes/node-record.js'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
@@ -14,6 +16,7 @@ import { References } from '../volumes/references.js'
 import { PodWorkers } from '../worker/pod-workers.js'
 import { endWrites, WriteQueue } from '../write-queue.js'
 import { describeFake, describeNode, type FleetIdentity, type FleetNode } from './fleet-node.js'
+import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
 
 /**
  * Simulates thousands of kubelets in one process, with shared watches and timers. It runs the configured nodes and, like kwok, every Node
@@ -67,6 +70,8 @@ class RunningFleet implements Fleet {
   readonly #ending = new AbortController()
   readonly #writes: WriteQueue
   readonly #leaseWrites: WriteQueue
+  readonly #recorder: EventRecorder
+  readonly #kwokWarnings: TokenBucket
   readonly #nodes
   readonly #pods
   /** The nodes of the configuration, as last set. */
@@ -87,6 +92,8 @@ class RunningFleet implements Fleet {
     const { signal } = this.#ending
     const informers = informerFactory({ client, clock, logger, random, signal, transform: dropManagedFields })
     const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet' })
+    this.#recorder = recorder
+    this.#kwokWarnings = new TokenBucket(eventAllowance, clock.now())
     this.workers = new PodWorkers({
       clock,
       logger,
@@ -95,7 +102,7 @@ class RunningFleet implements Fleet {
       finalStatus: 'when-kept' as const,
       pods: client.resource<Pod>(resources.pods),
       eventAllowance,
-      references: new References(client, clock, { permissive: options.permissive }),
+      references: new References(client, { permissive: options.permissive }),
       recorder,
       onForget: ({ uid, pod }) => {
         const restored = this.#pods.lister.get(keyOf(pod))
@@ -123,13 +130,13 @@ class RunningFleet implements Fleet {
   async #begin(informers: { start(): void; synced(): Promise<void> }): Promise<void> {
     this.#nodes.addHandler({
       onAdd: (node) => this.#nodeSeen(node),
-      onUpdate: (node) => this.#nodeSeen(node),
+      onUpdate: (node, old) => this.#nodeSeen(node, old),
       onDelete: (node) => this.#nodeGone(node),
       onRelist: (relist) => this.keeper.relisted(this.#nodes.lister, relist),
     })
     this.#pods.addHandler({
       onAdd: (pod) => this.#podSeen(pod),
-      onUpdate: (pod) => this.#podSeen(pod),
+      onUpdate: (pod, old) => this.#podSeen(pod, old),
       onDelete: (pod) => this.workers.deleted(pod.metadata.uid ?? ''),
       onRelist: () => this.workers.relisted(this.#pods.lister),
     })
@@ -167,7 +174,7 @@ class RunningFleet implements Fleet {
       networkDueMs: registers ? clock.now() + podCidrWaitMs : 0,
     })
     this.keeper.add(record, this.#nodes.lister.get(name))
-    for (const pod of this.#pods.lister.by('node', name)) this.workers.observed(pod, record)
+    for (const pod of this.#pods.lister.by('node', name)) this.#podSeen(pod)
     if (registers && podCidrWaitMs > 0)
       this.#networkWaits.set(
         name,
@@ -181,7 +188,8 @@ class RunningFleet implements Fleet {
     if (this.keeper.remove(name)) void this.workers.dropHost(name)
   }
 
-  #nodeSeen(node: Node): void {
+  #nodeSeen(node: Node, old?: Node): void {
+    this.#warnOfKwok('Node', node, old)
     const name = node.metadata.name ?? ''
     const record = this.keeper.get(name)
     const fake = isFake(node) && !this.#wanted.has(name)
@@ -201,9 +209,17 @@ class RunningFleet implements Fleet {
     else this.#drop(name)
   }
 
-  #podSeen(pod: Pod): void {
+  #podSeen(pod: Pod, old?: Pod): void {
     const record = this.keeper.get(pod.spec?.nodeName ?? '')
-    if (record) this.workers.observed(pod, record)
+    if (!record) return
+    this.#warnOfKwok('Pod', pod, old)
+    this.workers.observed(pod, record)
+  }
+
+  #warnOfKwok(kind: 'Node' | 'Pod', object: KubeObject, old: KubeObject | undefined): void {
+    for (const message of ignoredKwokSettings(kind, object, old))
+      if (this.#kwokWarnings.allow(this.#options.clock.now()))
+        this.#recorder.event({ apiVersion: 'v1', kind, metadata: object.metadata }, 'Warning', ignoredKwokReason, message)
   }
 
   #wakePods(record: NodeRecord): void {

@@ -54,3 +54,8 @@ export function restartSources({ spec }: Pod, runtime: RuntimePod | undefined): 
 export function isTerminalPhase(phase: string | undefined): boolean {
   return phase === 'Succeeded' || phase === 'Failed'
 }
+
+/** Returns the number of a probe's or hook's port, or undefined if the container has no port with that name. */
+export function findPort({ ports }: Pick<Container, 'ports'>, port: number | string): number | undefined {
+  return typeof port === 'number' ? port : ports?.find(({ name }) => name === port)?.containerPort
+}

@@ -1,13 +1,12 @@
 import type { ConfigMap, Container, EnvVar, Pod, Secret, Volume } from '../../api/types/core-v1.js'
 import { ignoreNotFound } from '../../api/status.js'
-import type { Clock } from '../../base/clock.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { ignoredText, kindNames, MissingReference } from './missing-reference.js'
 
 /**
  * Checks that a simulated pod's ConfigMaps and Secrets exist. Volumes are checked before the pod starts, and environment sources before
- * each container starts. Results are cached for a minute, as upstream does, so that many pods share one request.
+ * each container starts. Nothing is cached, so a deleted object is noticed immediately. Pods that start together share requests.
  */
 type Kind = keyof typeof kindNames
 
@@ -29,20 +28,17 @@ export interface ReferencesOptions {
   readonly isSimulated?: (pod: Pod) => boolean
 }
 
-const rememberMs = 60_000
-const rememberedMax = 10_000
+/** The keys of an object, or undefined if it does not exist. */
+type Keys = Promise<readonly string[] | undefined>
 
 export class References {
-  readonly #clock: Clock
   readonly #client: Client
   readonly #options: ReferencesOptions
-  /** The keys of existing objects, by "KIND/NAMESPACE/NAME". */
-  readonly #known = new Map<string, { readonly keys: readonly string[]; readonly untilMs: number }>()
-  readonly #requests = new Map<string, Promise<readonly string[] | undefined>>()
+  /** The requests in progress by "KIND/NAMESPACE/NAME", each with the request that follows it. */
+  readonly #requests = new Map<string, { readonly current: Keys; next?: Keys }>()
 
-  constructor(client: Client, clock: Clock, options: ReferencesOptions = {}) {
+  constructor(client: Client, options: ReferencesOptions = {}) {
     this.#client = client
-    this.#clock = clock
     this.#options = options
   }
 
@@ -81,28 +77,27 @@ export class References {
     return missing === undefined ? undefined : keyText(missing)
   }
 
-  #keysOf({ kind, name, keys }: Need, { metadata: { namespace = '' } }: Pod): Promise<readonly string[] | undefined> {
-    const key = `${kind}/${namespace}/${name}`
-    const known = this.#known.get(key)
-    // A key that was missing may have been added since.
-    if (known && known.untilMs > this.#clock.now() && keys.every((each) => known.keys.includes(each))) return Promise.resolve(known.keys)
-    let request = this.#requests.get(key)
-    if (!request) {
-      request = this.#fetchKeys(kind, namespace, name, key).finally(() => this.#requests.delete(key))
-      this.#requests.set(key, request)
-    }
-    return request
+  #keysOf(need: Need, pod: Pod): Keys {
+    const { namespace = '' } = pod.metadata
+    const key = `${need.kind}/${namespace}/${need.name}`
+    const request = this.#requests.get(key)
+    if (!request) return this.#request(key, need, namespace)
+    // The response in progress can be older than this pod, so the pod waits for the next one.
+    const follow = (): Keys => this.#requests.get(key)?.current ?? this.#request(key, need, namespace)
+    request.next ??= request.current.then(follow, follow)
+    return request.next
   }
 
-  async #fetchKeys(kind: Kind, namespace: string, name: string, key: string): Promise<readonly string[] | undefined> {
+  #request(key: string, need: Need, namespace: string): Keys {
+    const current = this.#fetchKeys(need, namespace).finally(() => this.#requests.delete(key))
+    this.#requests.set(key, { current })
+    return current
+  }
+
+  async #fetchKeys({ kind, name }: Need, namespace: string): Keys {
     const of = kind === 'secret' ? resources.secrets : resources.configMaps
     const object = await ignoreNotFound(this.#client.resource<ConfigMap & Pick<Secret, 'data'>>(of).get(namespace, name))
-    if (!object) return undefined
-    const { data, binaryData } = object
-    const keys = [...Object.keys(data ?? {}), ...Object.keys(binaryData ?? {})]
-    if (this.#known.size >= rememberedMax) this.#known.clear()
-    this.#known.set(key, { keys, untilMs: this.#clock.now() + rememberMs })
-    return keys
+    return object && Object.keys({ ...object.data, ...object.binaryData })
   }
 }
 

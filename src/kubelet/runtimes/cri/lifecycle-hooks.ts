@@ -6,6 +6,7 @@ import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { HTTPGetAction, LifecycleHandler } from '../../../api/types/core-v1.js'
 import { kubernetesMinor } from '../../../api/version.js'
+import { findPort } from '../../pods/containers.js'
 
 export interface HookTarget {
   /** The pod's name for error messages. */
@@ -51,7 +52,8 @@ function runHttpHook(
   { container, podIp }: HookTarget,
   timeoutMs: number,
 ): Promise<void> {
-  const number = typeof port === 'number' ? port : (container.ports?.find(({ name }) => name === port)?.containerPort ?? Number(port))
+  const number = findPort(container, port)
+  if (number === undefined) return Promise.reject(new Error(`port "${port}" not found`))
   const headers = Object.fromEntries(httpHeaders.map(({ name, value }) => [name, value]))
   const send = scheme === 'HTTPS' ? httpsRequest : httpRequest
   return new Promise((resolve, reject) => {

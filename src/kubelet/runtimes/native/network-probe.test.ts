@@ -69,3 +69,10 @@ describe('probes over the network', () => {
     await expect(probe.probe(target('Readiness', 1, 10))).rejects.toThrow('context deadline exceeded')
   })
 })
+
+it.each(['httpGet', 'tcpSocket'])('a %s probe resolves a named port, and has no result for an unknown name', async (type) => {
+  const container = { name: 'main', ports: [{ name: 'web', containerPort: await serverAnswering(200) }] }
+  const probe = (port: string) => prober().probe({ ...target('Liveness', 0), container, probe: { [type]: { port } } })
+  await probe('web')
+  await expect(probe('admin')).rejects.toMatchObject({ name: 'ProbeUnavailableError', message: 'port "admin" not found' })
+})

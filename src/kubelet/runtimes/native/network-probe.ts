@@ -8,7 +8,8 @@ import { connect } from 'node:net'
 import { joinHostPort } from '../../../base/host-port.js'
 import { dialText } from '../../../base/node/dial-text.js'
 import type { Container, HTTPGetAction } from '../../../api/types/core-v1.js'
-import type { ProbeTarget } from '../../probes/prober.js'
+import { findPort } from '../../pods/containers.js'
+import { type ProbeTarget, ProbeUnavailableError } from '../../probes/prober.js'
 import { kubernetesMinor } from '../../../api/version.js'
 
 export interface NetworkProbe {
@@ -54,9 +55,11 @@ export function networkProbe({ route = (host) => host, hosted }: NetworkProbeOpt
   }
 }
 
+/** As upstream, an unknown name leaves the probe's result unchanged, so it neither restarts the container nor makes it ready. */
 function portOf(port: number | string, container: Container): number {
-  if (typeof port === 'number') return port
-  return container.ports?.find(({ name }) => name === port)?.containerPort ?? Number(port)
+  const number = findPort(container, port)
+  if (number === undefined) throw new ProbeUnavailableError(`port "${port}" not found`)
+  return number
 }
 
 function headersOf({ httpHeaders = [] }: HTTPGetAction): Record<string, string> {
