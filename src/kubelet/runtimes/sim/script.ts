@@ -4,13 +4,14 @@ import { allContainers } from '../../../api/pods/containers.js'
 import { isQuantity, quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { simulationPrefix } from '../../../api/well-known.js'
 import { isSidecar } from '../../pods/containers.js'
+import { type HookScript, hookOf } from './hooks.js'
 
 /**
  * The behavior of a simulated container, from its pod's annotations (docs/guides/simulation.md). `sim.quorate.dev/KEY` applies to all containers,
  * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value is ignored, and `scriptProblems` reports it.
  */
 export interface ContainerScript {
-  /** The time from creation until the container is running. */
+  /** The time from creation until the postStart hook begins, or else until the container is running. */
   readonly startDelayMs: number
   /** The time from running until ready. */
   readonly readyAfterMs: number
@@ -20,8 +21,10 @@ export interface ContainerScript {
   readonly oom: boolean
   /** The number of attempts that fail before one succeeds. If undefined, all exit with `exitCode`. */
   readonly failures: number | undefined
-  /** The time that the container takes to stop, limited by the grace period. */
+  /** The time that the container takes to stop after its preStop hook, limited by the grace period. */
   readonly stopAfterMs: number
+  readonly postStart: HookScript | undefined
+  readonly preStop: HookScript | undefined
   readonly imagePullError: string | undefined
   readonly logs: string | undefined
   readonly execReply: string | undefined
@@ -50,14 +53,18 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
   const runsToEnd = init ? !isSidecar(container) : !isEphemeral && runsToCompletion(pod)
   const exitAfterMs = timeOf(ownText('exit-after')) ?? (runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? 1_000 : undefined)
   const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
+  const hook = (key: string, handler: LifecycleHandler | undefined) =>
+    handler && hookOf(container, handler, { durationMs: timeOf(text(`${key}-delay`)), error: ownText(`${key}-error`) })
   return {
-    startDelayMs: timeOf(text('start-delay')) ?? defaults.startDelayMs + sleepMs(container.lifecycle?.postStart),
+    startDelayMs: timeOf(text('start-delay')) ?? defaults.startDelayMs,
     readyAfterMs: timeOf(ownText('ready-after')) ?? 0,
     exitAfterMs,
     exitCode: oom ? 137 : (code ?? (failures === undefined ? 0 : 1)),
     oom,
     failures,
-    stopAfterMs: timeOf(text('stop-after')) ?? sleepMs(container.lifecycle?.preStop),
+    stopAfterMs: timeOf(text('stop-after')) ?? 0,
+    postStart: hook('post-start', container.lifecycle?.postStart),
+    preStop: hook('pre-stop', container.lifecycle?.preStop),
     imagePullError: ownText('image-pull-error'),
     logs: text('logs'),
     execReply: text('exec-reply'),
@@ -70,6 +77,8 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
 
 interface ValueRule {
   readonly expected: string
+  /** The lifecycle hook without which the key has no effect. */
+  readonly hook?: 'postStart' | 'preStop'
   isValid(text: string): boolean
 }
 
@@ -77,11 +86,15 @@ const duration: ValueRule = { expected: 'a duration such as 500ms or 10s', isVal
 const count: ValueRule = { expected: 'a non-negative integer', isValid: (text) => integerOf(text) !== undefined }
 const quantity: ValueRule = { expected: 'a quantity such as 250m or 64Mi', isValid: (text) => quantityOf(text) !== undefined }
 const anyText: ValueRule = { expected: 'text', isValid: () => true }
-const rules: ReadonlyMap<string, ValueRule> = new Map([
+const rules: ReadonlyMap<string, ValueRule> = new Map<string, ValueRule>([
   ['start-delay', duration],
   ['ready-after', duration],
   ['exit-after', duration],
   ['stop-after', duration],
+  ['post-start-delay', { ...duration, hook: 'postStart' }],
+  ['post-start-error', { ...anyText, hook: 'postStart' }],
+  ['pre-stop-delay', { ...duration, hook: 'preStop' }],
+  ['pre-stop-error', { ...anyText, hook: 'preStop' }],
   ['exit-code', count],
   ['exec-code', count],
   ['failures', count],
@@ -110,6 +123,9 @@ function problemOf(pod: Pod, name: string, value: string): string | undefined {
   if (!rule) return `the key is unknown. Use one of ${[...rules.keys()].join(', ')}`
   const containers = allContainers(pod.spec).map((container) => container.name)
   if (dot >= 0 && !containers.includes(name.slice(0, dot))) return `the pod has no such container. Use one of ${containers.join(', ')}`
+  const { hook } = rule
+  const scripted = allContainers(pod.spec).filter((container) => dot < 0 || container.name === name.slice(0, dot))
+  if (hook && !scripted.some(({ lifecycle }) => lifecycle?.[hook])) return `it applies to no container with a ${hook} hook`
   return rule.isValid(value) ? undefined : `its value must be ${rule.expected}`
 }
 
@@ -154,11 +170,6 @@ function integerOf(text: string | undefined): number | undefined {
 function quantityOf(text: string | undefined): string | undefined {
   const trimmed = text?.trim() ?? ''
   return isQuantity(trimmed) && !trimmed.startsWith('-') ? trimmed : undefined
-}
-
-/** A `sleep` hook is the only kind that needs no code. */
-function sleepMs(hook: LifecycleHandler | undefined): number {
-  return (hook?.sleep?.seconds ?? 0) * 1_000
 }
 
 function isTrue(text: string | undefined): boolean {

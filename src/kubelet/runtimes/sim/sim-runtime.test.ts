@@ -98,3 +98,32 @@ test('image names in full, as containerd shows them', () => {
   expect(fullImageName('localhost:5000/a')).toBe('localhost:5000/a:latest')
   expect(imageIdOf('docker.io/library/nginx:latest')).toMatch(/^docker\.io\/library\/nginx@sha256:[0-9a-f]{64}$/)
 })
+
+test.each([
+  ['runs before the signal', { 'pre-stop-delay': '4s', 'stop-after': '3s' }, [10], [7, 143], []],
+  ['fails without blocking the stop', { 'pre-stop-delay': '4s', 'pre-stop-error': '' }, [10], [4, 143], ['FailedPreStopHook']],
+  ['ends with the grace period', { 'pre-stop-delay': '1m', 'pre-stop-error': '' }, [10], [10, 143], []],
+  ['leaves the container two more seconds', { 'pre-stop-delay': '1m', 'stop-after': '1m' }, [10], [12, 137], []],
+  ['is cut short by a shorter grace period', { 'pre-stop-delay': '8s' }, [10, 2], [3, 143], []],
+  ['runs only once', { 'pre-stop-delay': '4s' }, [10, 10], [4, 143], []],
+  ['is skipped without a grace period', { 'pre-stop-delay': '4s', 'pre-stop-error': '' }, [0], [0, 143], []],
+])('a preStop hook %s', async (_, keys, graceSeconds, [seconds, exitCode], reasons) => {
+  const clock = new VirtualClock()
+  const runtime = new SimRuntime({ clock, version: '0', startDelayMs: 0 })
+  const container = { name: 'main', image: 'nginx', lifecycle: { preStop: { exec: { command: ['drain'] } } } }
+  const annotations = Object.fromEntries(Object.entries(keys).map(([key, value]) => [`sim.quorate.dev/${key}`, value]))
+  const pod = { ...podOf('p', annotations), spec: { containers: [container] } }
+  const noticed: string[] = []
+  runtime.notices((_uid, { reason }) => noticed.push(reason))
+  await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'a' })
+  await runtime.startContainer(pod, container, 0)
+  const stoppedMs = clock.now()
+  for (const grace of graceSeconds) {
+    runtime.stopContainer('uid-p', 'main', grace * 1_000)
+    await clock.advance(1_000)
+  }
+  await clock.advance(60_000)
+  expect(runtime.pod('uid-p')?.containers[0]).toMatchObject({ finishedAtMs: stoppedMs + seconds * 1_000, exitCode })
+  expect(noticed).toEqual(reasons)
+  runtime.stop()
+})

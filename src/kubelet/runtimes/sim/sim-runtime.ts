@@ -20,6 +20,7 @@ import {
 } from '../../runtime.js'
 import { imageNameError } from '../cri/image-name.js'
 import { PodAddresses } from './addresses.js'
+import { leastGraceMs } from './hooks.js'
 import { simLogs, simulationNotice } from './logs.js'
 import { digest, fullImageName, imageIdOf } from './names.js'
 import {
@@ -54,7 +55,14 @@ interface SimContainer extends Mutable<RuntimeContainer> {
   readonly exit: { readonly afterMs: number; readonly code: number } | undefined
   readonly exitCodeAtDetach: number | undefined
   readonly stdinOnce: boolean
-  readonly startsAtMs: number
+  /** The time at which the postStart hook has finished too. It is infinite once that hook has failed. */
+  startsAtMs: number
+  /** The grace period of a stop that follows a failed postStart hook. */
+  readonly graceMs: number
+  /** The time at which a requested stop is past the preStop hook. */
+  signaledAtMs?: number
+  /** The time at which the running preStop hook fails. */
+  preStopFailsAtMs?: number | undefined
   /** The time at which a requested stop completes. */
   killedAtMs?: number
   killCode?: number
@@ -68,6 +76,7 @@ interface SimPod extends RuntimePod {
 
 const done = Promise.resolve()
 const encoder = new TextEncoder()
+const defaultGraceSeconds = 30
 const imageSizeBytes = 50_000_000
 /** The exit codes for an unhandled SIGTERM and for SIGKILL. */
 const terminated = 143
@@ -197,7 +206,7 @@ export class SimRuntime implements Runtime {
     // Only one attempt before this one is kept.
     for (const old of before.slice(0, -1)) owner.containers.splice(owner.containers.indexOf(old), 1)
     owner.containers.push(made)
-    if (made.startsAtMs <= this.#clock.now()) this.#begin(made, this.#clock.now())
+    if (made.startsAtMs <= this.#clock.now() && made.script.postStart?.error === undefined) this.#begin(made, this.#clock.now())
     this.#schedule(made)
     return done
   }
@@ -215,7 +224,8 @@ export class SimRuntime implements Runtime {
       exit: exitOf(script, attempt, init ? !isSidecar(container) : runsToCompletion(pod)),
       exitCodeAtDetach: exitCodeAtDetach(pod),
       stdinOnce: container.stdinOnce ?? false,
-      startsAtMs: this.#clock.now() + script.startDelayMs,
+      startsAtMs: this.#clock.now() + script.startDelayMs + (script.postStart?.durationMs ?? 0),
+      graceMs: (pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds) * 1_000,
       id: `sim://${digest(`${owner.uid}/${container.name}/${attempt}`)}`,
       imageId: imageIdOf(image),
       state: 'created',
@@ -234,13 +244,9 @@ export class SimRuntime implements Runtime {
     const container = this.#current(uid, name)
     if (!container || container.state === 'exited') return
     const nowMs = this.#clock.now()
-    const takesMs = Math.min(container.script.stopAfterMs, Math.max(graceMs, 0))
-    const atMs = nowMs + takesMs
-    if (container.killedAtMs !== undefined && container.killedAtMs <= atMs) return
-    container.killedAtMs = atMs
-    container.killCode = container.script.stopAfterMs > takesMs ? killed : terminated
-    if (atMs > nowMs) return this.#schedule(container)
-    this.#endNow(container, container.killCode)
+    planStop(container, nowMs, Math.max(graceMs, 0))
+    if ((nextOf(container) ?? nowMs) > nowMs) this.#schedule(container)
+    else this.#due(container)
   }
 
   #endNow(container: SimContainer, exitCode: number): void {
@@ -274,13 +280,36 @@ export class SimRuntime implements Runtime {
   #due(container: SimContainer): void {
     const nowMs = this.#clock.now()
     for (let atMs = nextOf(container); atMs !== undefined && atMs <= nowMs; atMs = nextOf(container)) {
-      if (container.killedAtMs !== undefined && container.killedAtMs <= atMs) this.#end(container, nowMs, container.killCode ?? killed)
+      if (container.preStopFailsAtMs === atMs) this.#failPreStop(container)
+      else if (container.killedAtMs !== undefined && container.killedAtMs <= atMs) this.#end(container, nowMs, container.killCode ?? killed)
+      else if (container.state === 'created' && container.script.postStart?.error !== undefined) this.#failPostStart(container, nowMs)
       else if (container.state === 'created') this.#begin(container, nowMs)
       else if (container.exit && exitTime(container, container.exit) <= atMs) this.#end(container, nowMs, container.exit.code)
       else container.ready = true
     }
     this.#schedule(container)
     this.#handler(container.pod.uid)
+  }
+
+  /** The container is stopped without ever becoming ready. As upstream, the events leave out the hook's error. */
+  #failPostStart(container: SimContainer, nowMs: number): void {
+    const { pod, name, script, graceMs } = container
+    this.#notice(pod.uid, { container: name, reason: 'FailedPostStartHook', message: 'PostStartHook failed', warning: true })
+    this.#notice(pod.uid, { container: name, reason: 'Killing', message: 'FailedPostStartHook', warning: false })
+    container.startsAtMs = Number.POSITIVE_INFINITY
+    container.startedAtMs = nowMs
+    container.message = `PostStartHook failed - error: ${script.postStart?.error}`
+    planStop(container, nowMs, graceMs)
+  }
+
+  #failPreStop(container: SimContainer): void {
+    container.preStopFailsAtMs = undefined
+    this.#notice(container.pod.uid, {
+      container: container.name,
+      reason: 'FailedPreStopHook',
+      message: 'PreStopHook failed',
+      warning: true,
+    })
   }
 
   #begin(container: SimContainer, nowMs: number): void {
@@ -394,6 +423,24 @@ function printNotice(streams: Streams, text: string): void {
   else streams.stderr(encoder.encode(`${text}\n`))
 }
 
+/** Sets the times of the preStop hook, the signal and the exit. A repeated request can only make them earlier. */
+function planStop(container: SimContainer, nowMs: number, graceMs: number): void {
+  const { preStop, stopAfterMs } = container.script
+  const hook = container.startedAtMs !== undefined && graceMs > 0 ? preStop : undefined
+  const deadlineMs = nowMs + graceMs
+  const hookEndMs = container.signaledAtMs ?? nowMs + (hook?.durationMs ?? 0)
+  if (container.signaledAtMs === undefined && hook?.error !== undefined) container.preStopFailsAtMs = hookEndMs
+  // A hook that is cut short reports no failure.
+  if (hookEndMs > deadlineMs) container.preStopFailsAtMs = undefined
+  const signaledAtMs = Math.min(hookEndMs, deadlineMs)
+  const exitsAtMs = signaledAtMs + stopAfterMs
+  const atMs = Math.min(exitsAtMs, hook ? Math.max(deadlineMs, signaledAtMs + leastGraceMs) : deadlineMs)
+  container.signaledAtMs = signaledAtMs
+  if (container.killedAtMs !== undefined && container.killedAtMs <= atMs) return
+  container.killedAtMs = atMs
+  container.killCode = exitsAtMs > atMs ? killed : terminated
+}
+
 /** Returns the time of the container's next transition, if any. */
 function nextOf(container: SimContainer): number | undefined {
   if (container.state === 'exited') return undefined
@@ -403,6 +450,7 @@ function nextOf(container: SimContainer): number | undefined {
     if (!container.ready) atMs = Math.min(atMs, (container.startedAtMs ?? 0) + container.script.readyAfterMs)
   }
   if (container.killedAtMs !== undefined) atMs = Math.min(atMs, container.killedAtMs)
+  if (container.preStopFailsAtMs !== undefined) atMs = Math.min(atMs, container.preStopFailsAtMs)
   return Number.isFinite(atMs) ? atMs : undefined
 }
 

@@ -52,3 +52,22 @@ test('sleep hooks delay the start and the deletion of a pod', async () => {
   await node.turns(11_000)
   await expect(node.get('web')).rejects.toMatchObject({ reason: 'NotFound' })
 })
+
+const command = { exec: { command: ['true'] } }
+
+test.each([
+  ['is scripted to fail', command, { 'post-start-error': 'no database' }, 'no database'],
+  ['names an unknown port', { httpGet: { port: 'admin' } }, {}, 'port "admin" not found'],
+])('a container whose postStart hook %s is killed and restarted', async (_, postStart, script, error) => {
+  await node.run('web', { containers: [{ ...main, lifecycle: { postStart } }] }, scripted(script))
+  for (let turn = 0; turn < 2; turn++) await node.turns(1_000)
+  const [status] = (await node.get('web')).status?.containerStatuses ?? []
+  expect(status).toMatchObject({ ready: false, lastState: { terminated: { exitCode: 143, message: expect.stringContaining(error) } } })
+  expect(status?.restartCount).toBeGreaterThan(0)
+  expect(await warningsOf('web')).toContain('PostStartHook failed')
+})
+
+test('a hook key for a container without that hook gets a Warning event', async () => {
+  await node.run('web', { containers: [{ ...main, lifecycle: { postStart: command } }] }, scripted({ 'pre-stop-delay': '1s' }))
+  expect(await warningsOf('web')).toEqual([expect.stringContaining('no container with a preStop hook')])
+})
