@@ -1,8 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { RunningComponent } from '../../base/component.js'
@@ -47,6 +49,7 @@ describe('quorate kube-scheduler', () => {
     const flags = ['--etcd-servers=unix:///s.sock', `--secure-port=${port}`, '--bind-address=127.0.0.1', '--token-auth-file=/tokens.csv']
     await run(kubeApiserver.start([...flags, '--authorization-mode=Node,RBAC', '--allow-privileged=true'], deps))
     client = connectKubeconfig('/scheduler.conf', deps, { userAgent: 'test' })
+    await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
   })
   afterAll(async () => {
     await client.close()
@@ -70,7 +73,6 @@ describe('quorate kube-scheduler', () => {
     await client.resource<Node>(resources.nodes).create(node('b'))
     await client.resource<Node>(resources.nodes).patch('', 'a', { type: 'merge', body: { spec: { taints: null } } })
     await client.resource<Node>(resources.nodes).patch('', 'b', { type: 'merge', body: { spec: { taints: null } } })
-    await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
     const pods = client.resource<Pod>(resources.pods)
     for (const name of ['p', 'q', 'r']) await pods.create(packed(name))
     await vi.waitFor(
@@ -89,6 +91,25 @@ describe('quorate kube-scheduler', () => {
     expect(released.spec?.holderIdentity ?? '').toBe('')
     for (const name of ['p', 'q', 'r']) await pods.delete('default', name, { gracePeriodSeconds: 0 })
     for (const name of ['a', 'b']) await client.resource<Node>(resources.nodes).delete('', name)
+  })
+
+  it('calls the extenders of --config', async () => {
+    const extender = createServer((_, response) => response.end('{"FailedNodes":{"a":"no seat"}}'))
+    await new Promise<void>((resolve) => extender.listen(0, '127.0.0.1', resolve))
+    onTestFinished(() => void extender.close())
+    const urlPrefix = `http://127.0.0.1:${(extender.address() as AddressInfo).port}`
+    writeFileSync(join(dir, 'extended.yaml'), `${config}extenders: [{ urlPrefix: '${urlPrefix}', filterVerb: filter }]\n`)
+    const running = scheduler('--config=/extended.yaml', '--leader-elect=false')
+    await running.ready
+    const [nodes, pods] = [client.resource<Node>(resources.nodes), client.resource<Pod>(resources.pods)]
+    await nodes.create(node('a'))
+    await nodes.patch('', 'a', { type: 'merge', body: { spec: { taints: null } } })
+    await pods.create(packed('p'))
+    const message = async () => (await pods.get('default', 'p')).status?.conditions?.[0]?.message
+    await vi.waitFor(async () => expect(await message()).toContain('1 no seat'), { timeout: 10_000, interval: 20 })
+    await running.stop()
+    await pods.delete('default', 'p')
+    await nodes.delete('', 'a')
   })
 
   it.skipIf(missing !== '' || !existsSync(join(exam, 'schedule.py')))(

@@ -93,6 +93,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
     throw new QuorateError('FlagMissing', 'a kubeconfig file is required', {
       remedy: 'Pass --kubeconfig, or set clientConnection.kubeconfig in the --config file.',
     })
+  const ending = new AbortController()
   const extenders = config.extenders.filter(hasVerb).map((each) => new Extender(each, extenderTransport(each, deps, ending.signal)))
   const metrics = componentMetrics()
   featuresOf(flags, { component: name, logger }).measure(metrics)
@@ -103,7 +104,6 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
     observe: requestMetrics(metrics, clock),
     sharedEvents: deps.sharedEvents,
   })
-  const ending = new AbortController()
   // As upstream, the source of events is the schedulerName, not the name of the binary.
   const component = config.profiles[0]?.schedulerName ?? defaultSchedulerName
   const reporting = { client, clock, random, logger, component, signal: ending.signal }
