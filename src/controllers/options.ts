@@ -1,4 +1,5 @@
 import type { Cidr } from '../api/ip.js'
+import type { VolumeMetrics } from './volume-metrics/volume-metrics.js'
 
 /**
  * The kube-controller-manager flags that configure controllers. Files are passed as their PEM content. The runner handles
@@ -13,6 +14,8 @@ export interface ControllerOptions {
   readonly serviceClusterIpRanges: readonly string[]
   /** --load-balancer-cidr. Without it, Services of type LoadBalancer get no address. */
   readonly loadBalancerRange?: Cidr | undefined
+  /** It is set only if the component serves metrics. */
+  readonly volumeMetrics?: VolumeMetrics
 
   readonly nodeMonitorPeriodMs: number
   readonly nodeMonitorGracePeriodMs: number

@@ -117,13 +117,14 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'pod-garbage-collector-controller': ({ terminatedPodGcThreshold }) => podGarbageCollectorController(terminatedPodGcThreshold),
   'persistentvolume-binder-controller': (options) => [
     persistentVolumeBinder({
+      metrics: options.volumeMetrics,
       syncPeriodMs: options.persistentVolumeSyncPeriodMs,
       provisions: options.enableDynamicProvisioning,
       provisionsHostPaths: options.enableHostPathProvisioner,
     }),
     ...(options.enableHostPathProvisioner ? [hostPathProvisioner(developmentVolumes)] : []),
   ],
-  'persistentvolume-attach-detach-controller': () => attachDetachController(),
+  'persistentvolume-attach-detach-controller': (options) => attachDetachController(options.volumeMetrics),
   'persistentvolume-protection-controller': () => persistentVolumeProtectionController(),
   'persistentvolumeclaim-protection-controller': () => persistentVolumeClaimProtectionController(),
   'volumeattributesclass-protection-controller': () => volumeAttributesClassProtectionController(),

@@ -6,6 +6,7 @@ import { serviceAccountClients } from '../../controllers/manager/service-account
 import { controllerNames, selectControllers } from '../../controllers/names.js'
 import { queueNameOf } from '../../controllers/queue-names.js'
 import { controllerMakers, makeControllers } from '../../controllers/registry.js'
+import { VolumeMetrics } from '../../controllers/volume-metrics/volume-metrics.js'
 import definitionsJson from '../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
 import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../component-base/features/feature-gates.js'
@@ -119,7 +120,7 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   const observeQueue = queueMetrics(metrics, clock)
   const observe = requestMetrics(metrics, clock)
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
-  const options = controllerOptions(flags, deps)
+  const options = { ...controllerOptions(flags, deps), volumeMetrics: new VolumeMetrics(metrics) }
   const kubeconfig = flags.string('kubeconfig')
   const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe, sharedEvents: deps.sharedEvents })
   const accounts = flags.bool('use-service-account-credentials') ? accountClients(kubeconfig, client, deps) : undefined

@@ -7,12 +7,13 @@ import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
 import { hasReason, ignoreNotFound } from '../../api/status.js'
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
+import type { CSIPersistentVolumeSource, Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import type { CSIDriver, VolumeAttachment } from '../../api/types/storage-v1.js'
 import { resources } from '../../client/resources.js'
 import { claimNamesOf, indexPodsByClaim, podsOfClaim } from '../common/claims-of-pods.js'
 import { isPodStopped } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
+import type { VolumeMetrics } from '../volume-metrics/volume-metrics.js'
 import { attachmentName, uniqueVolumeName } from './names.js'
 
 const byNode = 'node'
@@ -24,7 +25,7 @@ const recheckMs = 10_000
 const managedAnnotation = 'volumes.kubernetes.io/controller-managed-attach-detach'
 const isManaged = (node: Node | undefined) => node?.metadata.annotations?.[managedAnnotation] !== undefined
 
-export function attachDetachController(): Controller {
+export function attachDetachController(metrics?: VolumeMetrics): Controller {
   /** The time at which each VolumeAttachment became unneeded, by name. */
   const unneeded = new Map<string, number>()
   return {
@@ -55,6 +56,7 @@ export function attachDetachController(): Controller {
       const attachments = view.informer<VolumeAttachment>(resources.volumeAttachments)
       attachments.addIndex(byNode, ({ spec }) => [spec?.nodeName ?? ''])
       attachments.addIndex(byVolume, ({ spec }) => [spec?.source.persistentVolumeName ?? ''])
+      metrics?.observeAttacher(view, () => desiredDrivers(view))
     },
     reconcile: (nodeName, view) => reconcile(nodeName, view, unneeded),
   }
@@ -118,6 +120,22 @@ interface DesiredVolume {
 /** Returns the volumes that the node's pods need attached, by VolumeAttachment name. */
 async function desiredVolumes(nodeName: string, view: View): Promise<Map<string, DesiredVolume>> {
   const found = new Map<string, DesiredVolume>()
+  for (const { pod, volume, csi } of attachableUses(nodeName, view)) {
+    const name = await attachmentName(csi.volumeHandle, csi.driver, nodeName)
+    found.set(name, { volume, pods: [...(found.get(name)?.pods ?? []), pod] })
+  }
+  return found
+}
+
+/** Returns the CSI driver of each attachment that the pods of a managed node need. */
+function* desiredDrivers(view: View): Iterable<string> {
+  for (const node of view.lister<Node>(resources.nodes).list().filter(isManaged)) {
+    const uses = [...attachableUses(node.metadata.name ?? '', view)]
+    yield* new Map(uses.map(({ csi }) => [uniqueVolumeName(csi.driver, csi.volumeHandle), csi.driver])).values()
+  }
+}
+
+function* attachableUses(nodeName: string, view: View): Iterable<{ pod: Pod; volume: PersistentVolume; csi: CSIPersistentVolumeSource }> {
   for (const pod of view.lister<Pod>(resources.pods).by(byNode, nodeName)) {
     if (isPodStopped(pod)) continue
     for (const claimName of claimNamesOf(pod)) {
@@ -125,12 +143,9 @@ async function desiredVolumes(nodeName: string, view: View): Promise<Map<string,
       const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(claim?.spec?.volumeName ?? '')
       const csi = volume?.spec?.csi
       if (!volume || !csi || volume.spec?.claimRef?.uid !== claim?.metadata.uid) continue
-      if (view.lister<CSIDriver>(resources.csiDrivers).get(csi.driver)?.spec?.attachRequired === false) continue
-      const name = await attachmentName(csi.volumeHandle, csi.driver, nodeName)
-      found.set(name, { volume, pods: [...(found.get(name)?.pods ?? []), pod] })
+      if (view.lister<CSIDriver>(resources.csiDrivers).get(csi.driver)?.spec?.attachRequired !== false) yield { pod, volume, csi }
     }
   }
-  return found
 }
 
 /** Requests the attachment if necessary. Returns true if the cache shows the volume as attached. */

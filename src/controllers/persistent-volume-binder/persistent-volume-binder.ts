@@ -6,6 +6,7 @@ import { keyOf, splitKey } from '../../api/object.js'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { Controller, View } from '../controller.js'
+import type { VolumeMetrics } from '../volume-metrics/volume-metrics.js'
 import { classOf } from './binding.js'
 import { type Caches, claimKey, indexes, makeCaches, volumeKey } from './caches.js'
 import { ClaimSync } from './claim-sync.js'
@@ -19,6 +20,7 @@ export interface BinderOptions {
   readonly provisions?: boolean
   /** --enable-hostpath-provisioner */
   readonly provisionsHostPaths?: boolean
+  readonly metrics?: VolumeMetrics | undefined
 }
 
 /**
@@ -64,6 +66,7 @@ export function persistentVolumeBinder(options: BinderOptions = {}): Controller 
     ],
     start(view) {
       caches = makeCaches(view, { provisions, provisionsHostPaths })
+      options.metrics?.observeBinder(view)
       view.enqueue(resyncKey, syncPeriodMs)
     },
     async reconcile(key, view) {
