@@ -40,6 +40,7 @@ export function storageVersionMigratorController(): Controller {
   }
 }
 
+const running = (message: string): Condition => ({ type: 'Running', status: 'True', reason: 'MigrationRunning', message })
 const failed = (message: string): Condition => ({ type: 'Failed', status: 'True', reason: 'StorageVersionMigrationFailed', message })
 
 function report(migration: StorageVersionMigration, view: View, changes: readonly Condition[]): Promise<StorageVersionMigration> {
@@ -54,10 +55,16 @@ async function migrate(requested: StorageVersionMigration, target: GroupVersionR
   if (!migration.status?.resourceVersion) {
     await startCrdMigration(view, target, migration.metadata.name ?? '')
     const { resourceVersion } = await view.client.resource(target, { metadataOnly: true }).list({ limit: 1 })
-    const running = { type: 'Running', status: 'True', reason: 'MigrationRunning', message: 'The migration is running' }
-    migration = await report({ ...migration, status: { ...migration.status, resourceVersion } }, view, [running])
+    migration = await report({ ...migration, status: { ...migration.status, resourceVersion } }, view, [
+      running('The migration is running'),
+    ])
   }
-  const outcome = await rewriteObjects(target, BigInt(migration.status?.resourceVersion ?? 0), view).then(
+  const onProgress = async (left: number, total: number): Promise<void> => {
+    // Progress is informative, so a failed report must not fail the migration.
+    const message = `The migration is running, ${left}/${total} objects not yet migrated`
+    migration = await report(migration, view, [running(message)]).catch(() => migration)
+  }
+  const outcome = await rewriteObjects(target, BigInt(migration.status?.resourceVersion ?? 0), view, onProgress).then(
     (count): Condition => ({
       type: 'Succeeded',
       status: 'True',
@@ -77,10 +84,16 @@ async function migrate(requested: StorageVersionMigration, target: GroupVersionR
   ])
 }
 
-/** Returns the number of objects that had not been written since revision `since`. */
-async function rewriteObjects(target: GroupVersionResource, since: bigint, { client, signal }: View): Promise<number> {
+/** Returns the number of objects that had not been written since revision `since`. Reports progress between pages. */
+async function rewriteObjects(
+  target: GroupVersionResource,
+  since: bigint,
+  { client, signal }: View,
+  onProgress: (left: number, total: number) => Promise<void>,
+): Promise<number> {
   const objects = client.resource<KubeObject>(target, { metadataOnly: true })
   let count = 0
+  let listed = 0
   let next: string | undefined
   do {
     const page = await objects.list({ limit: pageSize, continue: next, signal })
@@ -94,6 +107,8 @@ async function rewriteObjects(target: GroupVersionResource, since: bigint, { cli
       }
     })
     count += stale.length
+    listed += page.items.length
+    if (page.remainingItemCount) await onProgress(page.remainingItemCount, listed + page.remainingItemCount)
     next = page.continue
   } while (next)
   return count
