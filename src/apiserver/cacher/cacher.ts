@@ -143,6 +143,10 @@ export class Cacher {
     return this.#cells.size
   }
 
+  get bytes(): number {
+    return this.#cells.bytes
+  }
+
   get watcherCount(): number {
     return this.#watchers.count
   }

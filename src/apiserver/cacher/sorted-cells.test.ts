@@ -3,7 +3,7 @@ import { seededRandom } from '../../base/random.js'
 import type { Cell } from './cell.js'
 import { SortedCells } from './sorted-cells.js'
 
-const cellOf = (key: string, revision: number): Cell => ({ key, revision, bytes: new Uint8Array(0), labels: {}, fields: [] })
+const cellOf = (key: string, revision: number): Cell => ({ key, revision, bytes: new Uint8Array(revision % 7), labels: {}, fields: [] })
 const textOf = (cells: Iterable<Cell>): string => [...cells].map(({ key, revision }) => `${key}@${revision}`).join()
 
 it('agrees with a sorted array while it grows over many blocks and shrinks to nothing', () => {
@@ -16,6 +16,7 @@ it('agrees with a sorted array while it grows over many blocks and shrinks to no
   const check = (): void => {
     const all = sorted()
     expect(cells.size).toBe(all.length)
+    expect(cells.bytes).toBe(all.reduce((sum, { bytes }) => sum + bytes.length, 0))
     for (const prefix of ['', 'a/', 'ns0/', 'ns1/', 'ns3/', 'z/']) {
       const inside = all.filter(({ key }) => key.startsWith(prefix))
       expect(cells.last(prefix)).toBe(inside.at(-1))

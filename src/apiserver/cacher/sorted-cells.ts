@@ -11,6 +11,12 @@ export class SortedCells {
   readonly #byKey = new Map<string, Cell>()
   /** No block is empty. */
   #blocks: Cell[][] = []
+  #bytes = 0
+
+  /** The total size of the cells' JSON. */
+  get bytes(): number {
+    return this.#bytes
+  }
 
   get size(): number {
     return this.#byKey.size
@@ -24,6 +30,7 @@ export class SortedCells {
   set(cell: Cell): Cell | undefined {
     const old = this.#byKey.get(cell.key)
     this.#byKey.set(cell.key, cell)
+    this.#bytes += cell.bytes.length - (old?.bytes.length ?? 0)
     const [index, at] = this.#position(cell.key)
     const block = this.#blocks[index]
     if (!block) this.#blocks.push([cell])
@@ -39,6 +46,7 @@ export class SortedCells {
     const old = this.#byKey.get(key)
     if (!old) return undefined
     this.#byKey.delete(key)
+    this.#bytes -= old.bytes.length
     const [index, at] = this.#position(key)
     const block = this.#blocks[index] as Cell[]
     if (block.length === 1) this.#blocks.splice(index, 1)
@@ -67,6 +75,7 @@ export class SortedCells {
   replace(cells: readonly Cell[]): void {
     this.#byKey.clear()
     for (const cell of cells) this.#byKey.set(cell.key, cell)
+    this.#bytes = cells.reduce((sum, { bytes }) => sum + bytes.length, 0)
     this.#blocks = []
     for (let at = 0; at < cells.length; at += blockSizeMax) this.#blocks.push(cells.slice(at, at + blockSizeMax))
   }

@@ -40,7 +40,7 @@ describe('priority and fairness', () => {
   const arrive = (
     user: string,
     path: string,
-    { method = 'GET', groups = ['system:authenticated'], stored = { size: 1, watcherCount: 0 } } = {},
+    { method = 'GET', groups = ['system:authenticated'], stored = { size: 1, bytes: 100, watcherCount: 0 } } = {},
   ) => {
     const query = new URLSearchParams()
     const request = { method, path, query, signal: new AbortController().signal } as ApiRequest
@@ -114,9 +114,9 @@ describe('priority and fairness', () => {
 
   it('gives more seats to large lists, and final seats to writes with many watchers', () => {
     control = new PriorityAndFairness({ clock, metrics: new Metrics(), seats: 600, waitMsMax: 15_000, mandatory: flowControlObjects })
-    expect(arrive('jane', '/api/v1/pods', { stored: { size: 450, watcherCount: 0 } }).work.seats).toBe(5)
-    expect(arrive('jane', '/api/v1/pods', { stored: { size: 50_000, watcherCount: 0 } }).work.seats).toBe(7)
-    const write = arrive('jane', pods, { method: 'DELETE', stored: { size: 1, watcherCount: 200 } })
+    expect(arrive('jane', '/api/v1/pods', { stored: { size: 3, bytes: 450_000, watcherCount: 0 } }).work.seats).toBe(5)
+    expect(arrive('jane', '/api/v1/pods', { stored: { size: 50_000, bytes: 50_000_000, watcherCount: 0 } }).work.seats).toBe(7)
+    const write = arrive('jane', pods, { method: 'DELETE', stored: { size: 1, bytes: 100, watcherCount: 200 } })
     expect(write.work).toMatchObject({ seats: 1, finalSeats: 7 })
   })
 })

@@ -15,7 +15,7 @@ import { type LevelShares, type SeatLimits, currentSeats, seatLimits, smoothed }
 import { FlowMetrics, type FlowMeasures } from './flow-metrics.js'
 import { type LevelOptions, type Occupant, PriorityLevel, type RejectReason } from './priority-level.js'
 import { isMutating, Running } from './running.js'
-import { isTrue, type RequestInfo } from '../request-info.js'
+import type { RequestInfo } from '../request-info.js'
 import { type Work, workOf } from './work.js'
 
 export interface PriorityAndFairnessOptions {
@@ -185,7 +185,7 @@ export class FlowRequest implements Classification, Admitted, Occupant {
     const most = Math.max(1, Math.floor(place.state.nominal * shareOfOne))
     const { info, request, stored } = arrival
     this.#isMutating = isMutating(info)
-    this.work = workOf(info, stored, most, info.verb === 'watch' && isTrue(request.query.get('sendInitialEvents')))
+    this.work = workOf(info, request.query, stored, most)
   }
 
   get schema(): string {
