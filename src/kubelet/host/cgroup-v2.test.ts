@@ -73,6 +73,21 @@ it.each([
   expect(page).toContain(`pod_memory_working_set_bytes{namespace="default",pod="web"} ${workingSetBytes} `)
 })
 
+it('serves swap usage as resource metrics', async () => {
+  const input = await statsOf('systemd')
+  const [pod, container] = [...(input.cgroups?.pods.values() ?? [])].flat()
+  // The recorded host had not swapped.
+  Object.assign(input.cgroups?.node ?? {}, { memorySwapBytes: 300 })
+  Object.assign(pod?.usage ?? {}, { memorySwapBytes: 200 })
+  Object.assign(container?.usage ?? {}, { memorySwapBytes: 100, allowedSwapBytes: 400 })
+  expect(resourceMetrics(input).match(/^\w+_swap_.*$/gm)).toEqual([
+    'node_swap_usage_bytes 300 0',
+    'pod_swap_usage_bytes{namespace="default",pod="web"} 200 0',
+    'container_swap_usage_bytes{container="main",namespace="default",pod="web"} 100 0',
+    'container_swap_limit_bytes{container="main",namespace="default",pod="web"} 400 0',
+  ])
+})
+
 it('reports pressure, page faults and swap for the node, a pod and a container', async () => {
   const summary = statsSummary(await statsOf('systemd'))
   const stalled = (total: number, avg10: number) => ({ psi: { some: { total, avg10 } } })

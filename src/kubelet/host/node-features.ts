@@ -21,6 +21,7 @@ import { thresholdsOf } from '../eviction/signals.js'
 import { ImageCollector, type ImageStore } from '../garbage/image-gc.js'
 import type { Kubelet } from '../kubelet.js'
 import { CgroupTree } from '../machine/cgroup-tree.js'
+import { blockDeviceBytes } from '../machine/block-devices.js'
 import { ContainerUsage } from '../machine/container-usage.js'
 import { NodeSampler } from '../machine/node-stats.js'
 import { PluginWatcher } from '../machine/plugin-watcher.js'
@@ -207,6 +208,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     clock,
     volumes: () => volumes.volumes(),
     fileSystem: (path) => machine.fileSystem(path),
+    blockDeviceBytes,
   })
   const usage = new ContainerUsage({
     cgroups: tree,

@@ -1,8 +1,9 @@
-import { readFileSync, readlinkSync, statSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Pod } from '../../api/types/core-v1.js'
 import { bareId, type FileSystemUse, type GroupUsage, type InterfaceUse, type LabelledUsage } from '../metrics/cadvisor/usage.js'
 import type { RuntimePod } from '../runtime.js'
+import { deviceName, numbersOf } from './block-devices.js'
 import type { CgroupTree } from './cgroup-tree.js'
 import { groupUsage } from './group-usage.js'
 import type { LinuxMachine } from './linux.js'
@@ -118,20 +119,6 @@ export class ContainerUsage {
     }
     return [...found.values()]
   }
-}
-
-/** Converts "8:0" to "/dev/sda". Returns undefined if it is not a block device. */
-function deviceName(numbers: string): string | undefined {
-  try {
-    return `/dev/${basename(readlinkSync(`/sys/dev/block/${numbers}`))}`
-  } catch {
-    return undefined
-  }
-}
-
-/** Unpacks a device ID from stat(2) into "MAJOR:MINOR". */
-function numbersOf(device: number): string {
-  return `${(device >>> 8) & 0xfff}:${(device & 0xff) | ((device >>> 12) & 0xfff00)}`
 }
 
 function interfacesOf(process: string): InterfaceUse[] {

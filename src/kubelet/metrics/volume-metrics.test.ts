@@ -18,11 +18,13 @@ test('measures each PVC once, and skips one whose server hangs', async () => {
     { pod, volume: claimed('data'), ready: ready('/data') },
     { pod, volume: claimed('hangs'), ready: ready('/hangs') },
     { pod, volume: { name: 'tmp', emptyDir: {} }, ready: { ...ready('/tmp'), plugin: 'kubernetes.io/empty-dir' } },
+    { pod, volume: claimed('raw'), ready: { plugin: 'kubernetes.io/local-volume', path: '/dev/raw', block: true } },
     { pod, volume: claimed('coming'), ready: undefined },
   ]
   const measured = new VolumeMetrics(metrics, {
     clock,
     volumes: () => volumes,
+    blockDeviceBytes: async () => 512,
     fileSystem(path) {
       asked.push(path)
       return path === '/hangs' ? new Promise(() => undefined) : Promise.resolve(size)
@@ -37,6 +39,7 @@ test('measures each PVC once, and skips one whose server hangs', async () => {
   const text = metrics.text()
   expect(text).toContain('kubelet_volume_stats_used_bytes{namespace="default",persistentvolumeclaim="data"} 40\n')
   expect(text).toContain('kubelet_volume_stats_inodes_used{namespace="default",persistentvolumeclaim="data"} 3\n')
+  expect(text.match(/^.*"raw".*$/gm)).toEqual(['kubelet_volume_stats_capacity_bytes{namespace="default",persistentvolumeclaim="raw"} 512'])
   expect(text).not.toContain('hangs')
   expect(text).toContain('volume_manager_total_volumes{plugin_name="N/A",state="desired_state_of_world"} 1\n')
   expect(text).toContain('volume_manager_total_volumes{plugin_name="kubernetes.io/nfs",state="actual_state_of_world"} 3\n')

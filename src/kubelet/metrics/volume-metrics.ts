@@ -12,13 +12,18 @@ export interface VolumeMetricsOptions {
   readonly clock: Clock
   volumes(): Iterable<PodVolume>
   fileSystem(path: string): Promise<FileSystemStats | undefined>
+  blockDeviceBytes(path: string): Promise<number | undefined>
 }
 
 interface Claim {
   readonly namespace: string
   readonly name: string
   readonly path: string
+  readonly block: boolean
 }
+
+/** A block volume has only a capacity. */
+type Size = Partial<FileSystemStats>
 
 /** This is long enough for a slow disk, and shorter than Prometheus's scrape timeout. */
 const measureTimeoutMs = 2_000
@@ -26,7 +31,7 @@ const measureTimeoutMs = 2_000
 export class VolumeMetrics {
   readonly #options: VolumeMetricsOptions
   readonly #pendingPaths = new Set<string>()
-  #sizes: readonly (readonly [labels: readonly string[], size: FileSystemStats])[] = []
+  #sizes: readonly (readonly [labels: readonly string[], size: Size])[] = []
 
   constructor(metrics: Metrics, options: VolumeMetricsOptions) {
     this.#options = options
@@ -44,25 +49,28 @@ export class VolumeMetrics {
         return [...counts].map(([key, value]) => [key.split(' '), value] as const)
       },
     )
-    const gauge = (name: string, help: string, value: (size: FileSystemStats) => number) =>
+    const gauge = (name: string, help: string, value: (size: Size) => number | undefined) =>
       metrics.gaugeOf(`kubelet_volume_stats_${name}`, help, ['namespace', 'persistentvolumeclaim'], () =>
-        this.#sizes.map(([labels, size]) => [labels, value(size)]),
+        this.#sizes.flatMap(([labels, size]) => {
+          const known = value(size)
+          return known === undefined ? [] : [[labels, known] as const]
+        }),
       )
     gauge('capacity_bytes', 'Capacity of the volume, in bytes.', ({ capacityBytes }) => capacityBytes)
     gauge('available_bytes', 'Bytes available on the volume.', ({ availableBytes }) => availableBytes)
     gauge('used_bytes', 'Bytes used on the volume.', ({ usedBytes }) => usedBytes)
     gauge('inodes', 'Total inodes on the volume.', ({ inodes }) => inodes)
     gauge('inodes_free', 'Free inodes on the volume.', ({ inodesFree }) => inodesFree)
-    gauge('inodes_used', 'Used inodes on the volume.', ({ inodes, inodesFree }) => inodes - inodesFree)
+    gauge('inodes_used', 'Used inodes on the volume.', ({ inodes, inodesFree = 0 }) => inodes && inodes - inodesFree)
   }
 
   /** Updates the usage. Call it before each scrape. */
   async measure(): Promise<void> {
     const { clock } = this.#options
-    const sizes: (readonly [readonly string[], FileSystemStats])[] = []
+    const sizes: (readonly [readonly string[], Size])[] = []
     const all = Promise.all(
-      [...this.#claims()].map(async ({ namespace, name, path }) => {
-        const size = await this.#sizeOf(path)
+      [...this.#claims()].map(async ({ namespace, name, path, block }) => {
+        const size = await this.#sizeOf(path, block)
         if (size) sizes.push([[namespace, name], size])
       }),
     )
@@ -76,24 +84,24 @@ export class VolumeMetrics {
     this.#sizes = [...sizes]
   }
 
-  async #sizeOf(path: string): Promise<FileSystemStats | undefined> {
+  async #sizeOf(path: string, block: boolean): Promise<Size | undefined> {
     if (this.#pendingPaths.has(path)) return undefined
     this.#pendingPaths.add(path)
     try {
-      return await this.#options.fileSystem(path)
+      return block ? { capacityBytes: await this.#options.blockDeviceBytes(path) } : await this.#options.fileSystem(path)
     } finally {
       this.#pendingPaths.delete(path)
     }
   }
 
-  /** Returns each mounted PVC once. Block volumes have no file system to measure. */
+  /** Returns each mounted PVC once. */
   #claims(): Iterable<Claim> {
     const claims = new Map<string, Claim>()
     for (const { pod, volume, ready } of this.#options.volumes()) {
       const claim = claimOf(pod, volume)
-      if (!claim || !ready || ready.block) continue
+      if (!claim || !ready) continue
       const { namespace = '' } = pod.metadata
-      claims.set(`${namespace}/${claim.name}`, { namespace, name: claim.name, path: ready.path })
+      claims.set(`${namespace}/${claim.name}`, { namespace, name: claim.name, path: ready.path, block: ready.block })
     }
     return claims.values()
   }

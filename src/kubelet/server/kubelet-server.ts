@@ -17,7 +17,7 @@ import { acceptChannels, type Channels } from './channel-socket.js'
 import { isTrue, serveContainerLogs } from './container-logs.js'
 import { replyJson, replyText, type ServerReply, type ServerRequest } from './request.js'
 import { acceptSpdyChannels, type StreamType } from './spdy-channels.js'
-import { type NodeStats, resourceMetrics, statsSummary, type VolumeStats } from './stats-summary.js'
+import { type NodeStats, resourceMetrics, type StatsInput, statsSummary, type VolumeStats } from './stats-summary.js'
 import { usesSpdy, type CommandStreams, serveCommand, servePorts, serveSpdyTunnel } from './streams.js'
 import { serveSystemLogs } from './system-logs.js'
 
@@ -113,12 +113,16 @@ export class KubeletServer {
   }
 
   async #summary(request: ServerRequest): Promise<object> {
+    return statsSummary(await this.#statsWithCgroups(request))
+  }
+
+  async #statsWithCgroups(request: ServerRequest): Promise<StatsInput> {
     const { measured, runtime } = this.#options
     const input = this.#statsInput(request)
-    if (!measured) return statsSummary(input)
+    if (!measured) return input
     const [root] = await measured.usage.ofMachine()
     const pods = input.records.map(async ({ uid, pod }) => [uid, await measured.usage.ofPod(pod, runtime.pod(uid))] as const)
-    return statsSummary({ ...input, cgroups: { node: root?.usage, pods: new Map(await Promise.all(pods)) } })
+    return { ...input, cgroups: { node: root?.usage, pods: new Map(await Promise.all(pods)) } }
   }
 
   async #metrics(page: string, request: ServerRequest, reply: ServerReply): Promise<boolean> {
@@ -135,11 +139,7 @@ export class KubeletServer {
   async #resourceMetrics(request: ServerRequest): Promise<string> {
     const { runtime, measured } = this.#options
     await Promise.all([runtime.refreshStats?.(), measured?.refresh()])
-    const input = this.#statsInput(request)
-    if (!measured) return resourceMetrics(input)
-    // The runtime reports the containers, so only each pod's own cgroup is read.
-    const pods = input.records.map(async ({ uid, pod }) => [uid, await measured.usage.ofPod(pod, undefined)] as const)
-    return resourceMetrics({ ...input, cgroups: { pods: new Map(await Promise.all(pods)) } })
+    return resourceMetrics(await this.#statsWithCgroups(request))
   }
 
   async #cadvisor(request: ServerRequest): Promise<string> {

@@ -222,6 +222,32 @@ export function resourceMetrics(input: StatsInput): string {
   family('pod_memory_working_set_bytes', 'gauge', 'Current working set of the pod in bytes', [
     ...podSamples('pod_memory_working_set_bytes', workingSetOf),
   ])
+  const swap = (name: string, help: string, of: readonly (readonly [labels: string, bytes: number | undefined])[]) => {
+    const known = of.flatMap(([labels, bytes]) => (bytes === undefined ? [] : [`${name}${labels} ${bytes} ${at}`]))
+    if (known.length > 0) lines.push(`# HELP ${name} [ALPHA] ${help}`, `# TYPE ${name} gauge`, ...known)
+  }
+  const podGroups = pods.map(({ record: { pod, uid }, containers }) => {
+    const labels = `namespace="${pod.metadata.namespace}",pod="${pod.metadata.name}"`
+    const inside = containers.map(({ name }) => [`{container="${name}",${labels}}`, cgroupOf(input, uid, name)] as const)
+    return { labels: `{${labels}}`, group: cgroupOf(input, uid), inside }
+  })
+  const containerGroups = podGroups.flatMap(({ inside }) => inside)
+  swap('node_swap_usage_bytes', 'Swap usage of the node, in bytes.', [['', input.cgroups?.node?.memorySwapBytes]])
+  swap(
+    'pod_swap_usage_bytes',
+    'Swap usage of the pod, in bytes.',
+    podGroups.map(({ labels, group }) => [labels, group?.memorySwapBytes]),
+  )
+  swap(
+    'container_swap_usage_bytes',
+    'Swap usage of the container, in bytes.',
+    containerGroups.map(([labels, group]) => [labels, group?.memorySwapBytes]),
+  )
+  swap(
+    'container_swap_limit_bytes',
+    'Swap limit of the container, in bytes.',
+    containerGroups.map(([labels, group]) => [labels, group?.allowedSwapBytes]),
+  )
   family('resource_scrape_error', 'gauge', '1 if there was an error while getting container metrics, 0 otherwise', [
     'resource_scrape_error 0',
   ])
