@@ -68,6 +68,13 @@ export function jsonToProtobuf(schema: StructSchema, type: TypeMeta, json: Uint8
   return writer.finish()
 }
 
+/** Encodes an object without an envelope, as the Marshal method of its Go type does. */
+export function encodeBareProtobuf(schema: StructSchema, object: object): Uint8Array {
+  const writer = new ProtoWriter()
+  writeMessage(writer, schema, encoder.encode(stringifyJson(object)))
+  return new ProtoReader(writer.finish()).bytes()
+}
+
 /** Returns a function that encodes one item's JSON for use with `listFrame`. `schema` is the schema of the list. */
 export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uint8Array {
   const items = schema.byName.get('items')
@@ -84,10 +91,7 @@ export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uin
 
 /** Returns the bytes before and after a list's items, which are its last field. `itemBytes` is their total length. */
 export function listFrame(schema: StructSchema, list: Typed, itemBytes: number): { head: Uint8Array; tail: Uint8Array } {
-  const message = new ProtoWriter()
-  writeMessage(message, schema, encoder.encode(stringifyJson(list)))
-  // Strip the length prefix, which does not include the items.
-  const metadata = new ProtoReader(message.finish()).bytes()
+  const metadata = encodeBareProtobuf(schema, list)
   const head = beginEnvelope(list)
   head.varint(metadata.length + itemBytes)
   head.raw(metadata)

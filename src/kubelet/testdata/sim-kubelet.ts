@@ -73,6 +73,10 @@ export class SimKubelet<R extends SimRuntime = SimRuntime> {
     }
   }
 
+  get workers(): Kubelet['workers'] {
+    return this.#kubelet.workers
+  }
+
   get pods() {
     return this.api.client.resource<Pod>(resources.pods)
   }

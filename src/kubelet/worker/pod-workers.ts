@@ -77,6 +77,7 @@ export class PodWorkers {
   readonly #timers: TimerQueue<string>
   readonly #resizes: PodResizes
   readonly #dirty = new Set<string>()
+  readonly #subscribers = new Set<(record: PodRecord) => void>()
   readonly #unsubscribe: () => void
   #scheduled = false
   #stopped = false
@@ -116,6 +117,12 @@ export class PodWorkers {
 
   records(): IterableIterator<PodRecord> {
     return this.#records.values()
+  }
+
+  /** Calls `onSync` after each sync of a pod, including the one that removes its record. Returns a function that unsubscribes. */
+  subscribe(onSync: (record: PodRecord) => void): () => void {
+    this.#subscribers.add(onSync)
+    return () => void this.#subscribers.delete(onSync)
   }
 
   /** Handles an added or updated pod on one of this process's nodes. */
@@ -235,6 +242,7 @@ export class PodWorkers {
       try {
         this.#syncPod(record)
         this.#options.observer?.synced(record, sinceMs)
+        for (const onSync of this.#subscribers) onSync(record)
       } catch (error) {
         this.#options.logger.error('Failed to sync a pod', { pod: podText(record.pod), error: messageOf(error) })
         this.#timers.set(uid, this.#options.clock.now() + sandboxRetryMs)
