@@ -34,6 +34,8 @@ const rules: Readonly<Record<string, FieldRule>> = {
   failCgroupV1: { reason: 'the kubelet also starts on a host with cgroup v1', accepted: [false] },
   makeIPTablesUtilChains: { reason: 'the kubelet creates no iptables chains', accepted: [false] },
   memoryReservationPolicy: { reason: notImplemented, accepted: ['None'] },
+  // Kubernetes throttles memory only if this field is set, even to the former default of 0.9.
+  memoryThrottlingFactor: { reason: notImplemented, accepted: [] },
   'memorySwap.swapBehavior': { reason: 'the kubelet treats an unknown behavior as NoSwap', accepted: ['NoSwap', 'LimitedSwap'] },
   readOnlyPort: { reason: 'the kubelet has no port without authentication', accepted: [0] },
   registryPullQPS: { reason: 'the kubelet does not limit the rate of image pulls', accepted: [0, kubeletFields.registryPullQPS.default] },
