@@ -7,6 +7,9 @@ import { AggregatedDiscovery } from './aggregated-discovery.js'
 import { withDeclaredGroups, withDeclaredVersions } from './aggregation/documents.js'
 import type { RemoteApis } from './aggregation/remote-apis.js'
 import type { OpenIdDocument } from './authn/service-account/discovery.js'
+import { metricsPage } from './diagnostics/metrics-page.js'
+import { respondNegotiated } from './diagnostics/page.js'
+import type { ZPages } from './diagnostics/z-pages.js'
 import { type ApiRequest, jsonHeaders, type Responder } from './handler.js'
 import type { Health } from './health.js'
 import type { OpenApi } from './openapi.js'
@@ -28,15 +31,14 @@ export interface NonResourcesDeps {
   readonly openApi: OpenApi
   /** Plain-text debug pages by path. */
   readonly pages: ReadonlyMap<string, () => string>
+  readonly zPages: ZPages
   /** OpenID documents by path. */
   readonly openId: ReadonlyMap<string, () => Promise<OpenIdDocument>>
 }
 
 const encoder = new TextEncoder()
-const text = (responder: Responder, status: number, body: string, type = 'text/plain; charset=utf-8') =>
-  responder.respond(status, { 'content-type': type, 'cache-control': 'no-cache, private', 'x-content-type-options': 'nosniff' }, [
-    encoder.encode(body),
-  ])
+const text = (responder: Responder, status: number, body: string) =>
+  respondNegotiated(responder, { status, type: 'text/plain; charset=utf-8', body })
 
 export class NonResources {
   readonly #deps: NonResourcesDeps
@@ -54,7 +56,8 @@ export class NonResources {
     if (health) return text(responder, health.status, health.text)
     const { metrics, health: checks } = this.#deps
     const measures = path === '/metrics' ? metrics : path === '/metrics/slis' ? checks.metrics : undefined
-    if (measures) return text(responder, 200, measures.text(), 'text/plain; version=0.0.4; charset=utf-8')
+    const negotiated = measures ? metricsPage(measures, accept) : this.#deps.zPages(path, accept)
+    if (negotiated) return respondNegotiated(responder, negotiated)
     const page = this.#deps.pages.get(path)
     if (page) return text(responder, 200, page())
     if (this.#deps.openApi.serve(request, responder)) return
@@ -147,6 +150,8 @@ export class NonResources {
       '/openapi/v3',
       '/openapi/v3/',
       '/openid/v1/jwks',
+      '/statusz',
+      ...(this.#deps.zPages('/flagz', undefined) ? ['/flagz'] : []),
       '/version',
       '/.well-known/openid-configuration',
     ])

@@ -56,6 +56,7 @@ import type { FlowControl } from './flowcontrol/flow-control.js'
 import type { ApiRequest, Responder } from './handler.js'
 import { Health, sharedCheck } from './health.js'
 import { type Caller, inProcessTransport } from './in-process-transport.js'
+import { zPages } from './diagnostics/z-pages.js'
 import { NonResources } from './non-resources.js'
 import { AdmissionChain } from './registry/admission-chain.js'
 import { type Compression, OpenApi } from './openapi.js'
@@ -111,6 +112,8 @@ export interface ApiServerOptions {
   /** The reported version, such as "v1.36.0+quorate.0.1.0". */
   readonly gitVersion: string
   readonly platform: string
+  /** The flag values for /flagz. A server without a command line does not serve that path. */
+  readonly flags?: Readonly<Record<string, string>>
   /** The metrics registry. Defaults to a new one. */
   readonly metrics?: Metrics
   /** Compresses the cached OpenAPI documents. */
@@ -267,6 +270,13 @@ export class ApiServer {
           ...(options.compression ? { compression: options.compression } : {}),
         }),
         pages: flow.pages,
+        zPages: zPages({
+          component: 'apiserver',
+          clock: options.clock,
+          flags: options.flags,
+          version: options.gitVersion,
+          paths: ['/healthz', '/livez', '/metrics', '/readyz', '/version'],
+        }),
         remotes: aggregation.remotes,
         serverAddress: `${options.self.ip}:${options.self.port}`,
         buildDate: '2026-01-01T00:00:00Z',

@@ -2,15 +2,18 @@
  * Counters, gauges and histograms in the Prometheus text format. Hot paths can bind their labels once, after which an observation is only
  * an addition.
  */
+import { NativeBuckets } from './native-buckets.js'
+
 export type LabelValues = readonly string[]
 
 type Read = () => Iterable<readonly [LabelValues, number]>
 
-interface Family {
+export interface Family {
   readonly name: string
   readonly type: 'counter' | 'gauge' | 'histogram'
   readonly help: string
-  lines(): Iterable<string>
+  readonly labels: readonly string[]
+  series(): Iterable<readonly [LabelValues, number | Distribution]>
 }
 
 /** The default buckets of Prometheus' client libraries, in seconds. */
@@ -34,27 +37,20 @@ export class Metrics {
 
   /** Registers a gauge that calls `read` on each scrape. */
   gaugeOf(name: string, help: string, labels: readonly string[], read: Read): void {
-    this.#addRead('gauge', name, help, labels, read)
+    this.#add({ name, type: 'gauge', help, labels, series: read })
   }
 
   /** Registers a counter that calls `read` on each scrape. */
   counterOf(name: string, help: string, labels: readonly string[], read: Read): void {
-    this.#addRead('counter', name, help, labels, read)
-  }
-
-  #addRead(type: 'gauge' | 'counter', name: string, help: string, labels: readonly string[], read: Read): void {
-    this.#add({
-      name,
-      type,
-      help,
-      *lines() {
-        for (const [values, value] of read()) yield `${name}${labelText(labels, values)} ${value}`
-      },
-    })
+    this.#add({ name, type: 'counter', help, labels, series: read })
   }
 
   histogram(name: string, help: string, labels: readonly string[] = [], buckets: readonly number[] = latencyBuckets): Histogram {
     return this.#add(new Histogram(name, help, labels, buckets))
+  }
+
+  families(): Iterable<Family> {
+    return this.#families.values()
   }
 
   /** The page that /metrics serves (text format 0.0.4). */
@@ -62,7 +58,10 @@ export class Metrics {
     const lines: string[] = []
     for (const family of this.#families.values()) {
       lines.push(`# HELP ${family.name} ${family.help}`, `# TYPE ${family.name} ${family.type}`)
-      for (const line of family.lines()) lines.push(line)
+      for (const [values, value] of family.series()) {
+        if (typeof value === 'number') lines.push(`${family.name}${labelText(family.labels, values)} ${value}`)
+        else lines.push(...histogramLines(family, values, value))
+      }
     }
     return `${lines.join('\n')}\n`
   }
@@ -75,17 +74,14 @@ export class Metrics {
 }
 
 export class Counter implements Family {
-  readonly #labels: readonly string[]
   readonly #cells = new Map<string, { readonly values: LabelValues; value: number }>()
 
   constructor(
     readonly name: string,
     readonly type: 'counter' | 'gauge',
     readonly help: string,
-    labels: readonly string[],
-  ) {
-    this.#labels = labels
-  }
+    readonly labels: readonly string[],
+  ) {}
 
   inc(values: LabelValues = [], by = 1): void {
     this.#cell(values).value += by
@@ -113,8 +109,8 @@ export class Counter implements Family {
     forgetCells(this.#cells, isGone)
   }
 
-  *lines(): Iterable<string> {
-    for (const { values, value } of this.#cells.values()) yield `${this.name}${labelText(this.#labels, values)} ${value}`
+  *series(): Iterable<readonly [LabelValues, number]> {
+    for (const { values, value } of this.#cells.values()) yield [values, value]
   }
 
   #cell(values: LabelValues): { value: number } {
@@ -125,26 +121,27 @@ export class Counter implements Family {
   }
 }
 
-interface Distribution {
+export interface Distribution {
   readonly values: LabelValues
+  /** The upper bounds of the classic buckets. */
+  readonly bounds: readonly number[]
   readonly counts: Float64Array
+  readonly native: NativeBuckets
   sum: number
   count: number
 }
 
 export class Histogram implements Family {
   readonly type = 'histogram'
-  readonly #labels: readonly string[]
   readonly #buckets: readonly number[]
   readonly #cells = new Map<string, Distribution>()
 
   constructor(
     readonly name: string,
     readonly help: string,
-    labels: readonly string[],
+    readonly labels: readonly string[],
     buckets: readonly number[],
   ) {
-    this.#labels = labels
     this.#buckets = buckets
   }
 
@@ -165,13 +162,18 @@ export class Histogram implements Family {
   #cell(values: LabelValues): Distribution {
     const key = values.join('\0')
     let cell = this.#cells.get(key)
-    if (!cell) this.#cells.set(key, (cell = { values, counts: new Float64Array(this.#buckets.length), sum: 0, count: 0 }))
+    if (!cell) {
+      const bounds = this.#buckets
+      cell = { values, bounds, counts: new Float64Array(bounds.length), native: new NativeBuckets(), sum: 0, count: 0 }
+      this.#cells.set(key, cell)
+    }
     return cell
   }
 
   #observe(cell: Distribution, value: number): void {
     cell.sum += value
     cell.count++
+    cell.native.observe(value)
     for (let i = 0; i < this.#buckets.length; i++) {
       if (value > (this.#buckets[i] as number)) continue
       cell.counts[i] = (cell.counts[i] as number) + 1
@@ -179,19 +181,21 @@ export class Histogram implements Family {
     }
   }
 
-  *lines(): Iterable<string> {
-    const names = [...this.#labels, 'le']
-    for (const { values, counts, sum, count } of this.#cells.values()) {
-      let below = 0
-      for (const [i, bucket] of this.#buckets.entries()) {
-        below += counts[i] as number
-        yield `${this.name}_bucket${labelText(names, [...values, String(bucket)])} ${below}`
-      }
-      yield `${this.name}_bucket${labelText(names, [...values, '+Inf'])} ${count}`
-      yield `${this.name}_sum${labelText(this.#labels, values)} ${sum}`
-      yield `${this.name}_count${labelText(this.#labels, values)} ${count}`
-    }
+  *series(): Iterable<readonly [LabelValues, Distribution]> {
+    for (const cell of this.#cells.values()) yield [cell.values, cell]
   }
+}
+
+function* histogramLines({ name, labels }: Family, values: LabelValues, { bounds, counts, sum, count }: Distribution): Iterable<string> {
+  const names = [...labels, 'le']
+  let below = 0
+  for (const [i, bound] of bounds.entries()) {
+    below += counts[i] as number
+    yield `${name}_bucket${labelText(names, [...values, String(bound)])} ${below}`
+  }
+  yield `${name}_bucket${labelText(names, [...values, '+Inf'])} ${count}`
+  yield `${name}_sum${labelText(labels, values)} ${sum}`
+  yield `${name}_count${labelText(labels, values)} ${count}`
 }
 
 function forgetCells(cells: Map<string, { readonly values: LabelValues }>, isGone: (values: LabelValues) => boolean): void {

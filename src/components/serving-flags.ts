@@ -4,6 +4,7 @@ import type { Flags } from '../component-base/flags/flags.js'
 import type { HostedDeps } from '../client/hosted.js'
 import { connectKubeconfig } from '../client/kubeconfig/connect.js'
 import type { ServeOptions } from '../apiserver/component-server/serve.js'
+import { certificateFiles } from '../apiserver/http/certificate-files.js'
 import { requestHeaderOptions } from './request-header-flags.js'
 import { readFlagFile } from '../component-base/flags/flag-files.js'
 import { tlsFlags, tlsLimits } from './tls-limits.js'
@@ -35,7 +36,19 @@ export const servingFlags: readonly string[] = [
 
 export type FlagServing = Pick<
   ServeOptions,
-  'host' | 'port' | 'cert' | 'key' | 'certDir' | 'clientCa' | 'frontProxyCa' | 'maxStreams' | 'tls' | 'auth' | 'lookupAuthorities'
+  | 'host'
+  | 'port'
+  | 'cert'
+  | 'key'
+  | 'certificateFiles'
+  | 'flags'
+  | 'certDir'
+  | 'clientCa'
+  | 'frontProxyCa'
+  | 'maxStreams'
+  | 'tls'
+  | 'auth'
+  | 'lookupAuthorities'
 >
 
 /** Returns the serving options. `close` closes the clients for delegated authentication and authorization. */
@@ -62,6 +75,8 @@ export function servingOf(flags: Flags, deps: HostedDeps, component: string): Fl
     port: flags.int('secure-port'),
     ...(cert ? { cert } : {}),
     ...(key ? { key } : {}),
+    certificateFiles: certificateFiles(flags.string('tls-cert-file'), flags.string('tls-private-key-file'), deps.resolvePath),
+    flags: flags.printed(),
     ...(flags.string('cert-dir') ? { certDir: deps.resolvePath(flags.string('cert-dir')) } : {}),
     ...(clientCa ? { clientCa } : {}),
     ...(frontProxyCa ? { frontProxyCa } : {}),

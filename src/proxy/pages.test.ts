@@ -16,7 +16,7 @@ describe('the HTTP server of kube-proxy', () => {
     expect([ask('/healthz'), ask('/livez'), ask('/other')]).toEqual([200, 200, undefined])
     health.syncNode({ metadata: { name: 'n' }, spec: { taints: [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }] } })
     expect([ask('/healthz'), ask('/livez')]).toEqual([503, 200])
-    expect(JSON.parse(pages('/healthz')?.text ?? '')).toMatchObject({ nodeEligible: false })
+    expect(JSON.parse(String(pages('/healthz')?.body))).toMatchObject({ nodeEligible: false })
     health.syncNode({ metadata: { name: 'n' } })
     health.queued('IPv4')
     await clock.advance(59_999)
@@ -29,9 +29,9 @@ describe('the HTTP server of kube-proxy', () => {
   })
 
   it('serves its mode, configuration and metrics', () => {
-    const pages = metricPages(new Metrics(), configOf({ clusterCIDR: '10.1.0.0/16' }, ''))
-    expect(pages('/proxyMode')).toMatchObject({ status: 200, text: 'nftables' })
-    expect(JSON.parse(pages('/configz')?.text ?? '')).toMatchObject({ 'kubeproxy.config.k8s.io': { clusterCIDR: '10.1.0.0/16' } })
-    expect(pages('/metrics')?.status).toBe(200)
+    const pages = metricPages(configOf({ clusterCIDR: '10.1.0.0/16' }, ''), (path) => ({ status: 200, type: 'text/plain', body: path }))
+    expect(pages('/proxyMode')).toMatchObject({ status: 200, body: 'nftables' })
+    expect(JSON.parse(String(pages('/configz')?.body))).toMatchObject({ 'kubeproxy.config.k8s.io': { clusterCIDR: '10.1.0.0/16' } })
+    expect(pages('/metrics')?.body).toBe('/metrics')
   })
 })

@@ -2,7 +2,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { splitHostPort } from '../base/host-port.js'
-import type { Metrics } from '../base/metrics.js'
 import type { HealthResponse, ProxyHealth } from './health/proxy-health.js'
 import type { ProxyMetrics } from './proxy-metrics.js'
 import type { HostedDeps } from '../client/hosted.js'
@@ -11,17 +10,18 @@ import type { KubeProxyConfig } from './config.js'
 export interface Page {
   readonly status: number
   readonly type: string
-  readonly text: string
+  readonly body: string | Uint8Array
+  readonly headers?: Readonly<Record<string, string>>
 }
 
-export type Pages = (path: string) => Page | undefined
+export type Pages = (path: string, accept?: string) => Page | undefined
 
 const plain = 'text/plain; charset=utf-8'
 /** How long until a port that was taken is tried again. */
 const bindRetryMs = 5_000
 
 export function healthPages(health: ProxyHealth, metrics: ProxyMetrics): Pages {
-  const page = ({ status, text }: HealthResponse): Page => ({ status, type: 'application/json', text })
+  const page = ({ status, text }: HealthResponse): Page => ({ status, type: 'application/json', body: text })
   return (path) => {
     if (path !== '/healthz' && path !== '/livez') return undefined
     const answer = path === '/healthz' ? health.healthz() : health.livez()
@@ -30,13 +30,13 @@ export function healthPages(health: ProxyHealth, metrics: ProxyMetrics): Pages {
   }
 }
 
-export function metricPages(metrics: Metrics, { document }: KubeProxyConfig): Pages {
-  return (path) => {
-    if (path === '/metrics') return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', text: metrics.text() }
-    if (path === '/proxyMode') return { status: 200, type: plain, text: 'nftables' }
-    if (path === '/healthz') return { status: 200, type: plain, text: 'ok' }
-    if (path === '/configz') return { status: 200, type: 'application/json', text: JSON.stringify({ 'kubeproxy.config.k8s.io': document }) }
-    return undefined
+/** `common` serves the paths that all components have: /metrics, /flagz and /statusz. */
+export function metricPages({ document }: KubeProxyConfig, common: Pages): Pages {
+  return (path, accept) => {
+    if (path === '/proxyMode') return { status: 200, type: plain, body: 'nftables' }
+    if (path === '/healthz') return { status: 200, type: plain, body: 'ok' }
+    if (path === '/configz') return { status: 200, type: 'application/json', body: JSON.stringify({ 'kubeproxy.config.k8s.io': document }) }
+    return common(path, accept)
   }
 }
 
@@ -85,7 +85,7 @@ function listen({ address, handle, signal }: ServePlainOptions): Promise<void> {
 
 function answer(handle: Pages, request: IncomingMessage, response: ServerResponse): void {
   const path = request.url?.split('?')[0] ?? ''
-  const { status, type, text } = handle(path) ?? { status: 404, type: plain, text: '404 page not found\n' }
-  response.writeHead(status, { 'content-type': type, 'x-content-type-options': 'nosniff' })
-  response.end(text)
+  const { status, type, body, headers } = handle(path, request.headers.accept) ?? { status: 404, type: plain, body: '404 page not found\n' }
+  response.writeHead(status, { 'content-type': type, 'x-content-type-options': 'nosniff', ...headers })
+  response.end(body)
 }

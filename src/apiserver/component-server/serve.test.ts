@@ -5,6 +5,7 @@ import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { Health } from '../health.js'
 import { httpsTransport, type TlsOptions } from '../../client/https/transport.js'
+import { resources } from '../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { type Serving, serve } from './serve.js'
@@ -46,6 +47,15 @@ describe('the server of a component', () => {
         requestHeader: { ...headers, allowedNames: ['proxy'] },
       },
       deps: { clock, random: seededRandom(1), logger: silentLogger, resolvePath: (path) => path },
+      flags: { v: '2' },
+      attributesOf: ({ path }) =>
+        path === '/pods'
+          ? {
+              verb: 'get',
+              resource: { group: '', version: 'v1', resource: 'nodes', subresource: 'pods', name: 'n', namespace: '' },
+              fallbackSubresource: 'proxy',
+            }
+          : undefined,
       configz: () => ({ 'kubetest.config.k8s.io': { leaderElect: true } }),
     })
   })
@@ -88,6 +98,29 @@ describe('the server of a component', () => {
     const monitor = await leaf(ca, 'monitor', 'system:monitoring')
     expect((await ask('/metrics', monitor)).status).toBe(200)
     expect(JSON.parse((await ask('/configz', admin)).text)).toEqual({ 'kubetest.config.k8s.io': { leaderElect: true } })
+  })
+
+  it('serves /flagz and /statusz only to authorized users', async () => {
+    const monitor = await leaf(ca, 'monitor', 'system:monitoring')
+    expect((await ask('/flagz', monitor)).text).toContain('\nv=2\n')
+    expect((await ask('/statusz', monitor)).text).toContain('Paths: /configz /flagz /healthz /livez /metrics\n')
+    expect((await ask('/flagz')).status).toBe(403)
+  })
+
+  it('also accepts a permission for the fallback subresource', async () => {
+    const metadata = { name: 'proxy' }
+    const apiGroup = 'rbac.authorization.k8s.io'
+    await api.client
+      .resource(resources.clusterRoles)
+      .create({ metadata, rules: [{ apiGroups: [''], resources: ['nodes/proxy'], verbs: ['get'] }] })
+    await api.client.resource(resources.clusterRoleBindings).create({
+      metadata,
+      roleRef: { apiGroup, kind: 'ClusterRole', name: 'proxy' },
+      subjects: [{ apiGroup, kind: 'User', name: 'agent' }],
+    })
+    expect((await ask('/pods', await leaf(ca, 'somebody'))).status).toBe(403)
+    // The request passes authorization, and this server has no handler for it.
+    expect((await ask('/pods', await leaf(ca, 'agent'))).status).toBe(404)
   })
 
   it('rejects a certificate from another CA', async () => {

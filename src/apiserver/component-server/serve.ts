@@ -1,18 +1,23 @@
 /**
  * The HTTPS server of kube-controller-manager, kube-scheduler, the kubelet and metrics-server. It serves health checks, metrics,
- * /configz and the component's own paths, with delegated authentication and authorization.
+ * /configz, /flagz, /statusz and the component's own paths, with delegated authentication and authorization.
  */
 import { createServer } from 'node:net'
 import { hostname } from 'node:os'
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import type { Metrics } from '../../base/metrics.js'
 import { StatusError, unauthorized } from '../../api/status.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { Attributes } from '../authz/authorizer.js'
 import { forbiddenRequest } from '../authz/forbidden.js'
+import { metricsPage } from '../diagnostics/metrics-page.js'
+import { respondNegotiated } from '../diagnostics/page.js'
+import { type ZPages, zPages } from '../diagnostics/z-pages.js'
 import { type ApiRequest, jsonHeaders, type Responder } from '../handler.js'
 import type { Health } from '../health.js'
 import { ClientCertificates } from '../http/certificate.js'
+import { type CertificateFiles, followCertificate } from '../http/certificate-files.js'
 import { listen, type ListenOptions } from '../http/listen.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { followAuthenticationInfo } from './authentication-info.js'
@@ -30,6 +35,8 @@ export interface ServeOptions {
   /** The serving certificate in PEM format. If it is omitted, one is generated. */
   readonly cert?: string
   readonly key?: string
+  /** The files that `cert` and `key` came from. They are reloaded when they change. */
+  readonly certificateFiles?: CertificateFiles | undefined
   /** The host path of --cert-dir, where a generated certificate is saved. */
   readonly certDir?: string
   /** Additional IP SANs for a generated certificate. */
@@ -44,8 +51,13 @@ export interface ServeOptions {
   readonly lookupAuthorities?: boolean
   readonly deps: HostedDeps
   readonly health: Health
-  /** The source of /metrics. */
-  readonly metrics: { text(): string | Promise<string> }
+  readonly metrics: Metrics
+  /** Updates measurements before /metrics is rendered. */
+  beforeScrape?(): Promise<void>
+  /** The flag values for /flagz. Only a component that has them serves /flagz and /statusz. */
+  readonly flags?: Readonly<Record<string, string>> | undefined
+  /** The paths of `handle` that /statusz lists. */
+  readonly listedPaths?: readonly string[]
   /** Called when a request starts. The returned function is called when it ends. */
   observed?(request: ApiRequest): () => void
   /** Returns the component configurations for /configz, by name. */
@@ -53,7 +65,12 @@ export interface ServeOptions {
   /** Serves additional paths, and returns false for an unknown one. A thrown StatusError becomes the response. */
   handle?(request: ApiRequest, responder: Responder, user: UserInfo): boolean | Promise<boolean>
   /** Returns the authorization attributes, which default to the method and path. The kubelet maps its paths to Node subresources. */
-  attributesOf?(request: ApiRequest): Omit<Attributes, 'user'> | undefined
+  attributesOf?(request: ApiRequest): RequestAttributes | undefined
+}
+
+interface RequestAttributes extends Omit<Attributes, 'user'> {
+  /** Another subresource whose permission also grants the request. */
+  readonly fallbackSubresource?: string
 }
 
 export interface Serving {
@@ -70,7 +87,6 @@ const textHeaders = {
   'x-content-type-options': 'nosniff',
   'cache-control': 'no-cache, private',
 }
-const metricsHeaders = { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }
 
 type Place = Pick<ServeOptions, 'component' | 'host' | 'port'>
 
@@ -96,10 +112,11 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   const server = new ComponentServer(options)
   const ending = new AbortController()
   const lookup = options.lookupAuthorities === true && options.auth.authenticationClient !== undefined && clientCa === undefined
+  const pair = await pairOf(options)
   const listening = await listen({
     host: options.host,
     port: options.port,
-    ...(await pairOf(options)),
+    ...pair,
     ...options.tls,
     maxRequestBytes,
     askForCertificates: lookup,
@@ -114,6 +131,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
       listening.setClientCertificates(certificatesOf(info, deps.clock))
       server.trust(info.requestHeader)
     })
+  const stopReloading = followCertificate(options.certificateFiles, pair, listening, deps)
   deps.logger.info('Serving securely', { address: `${options.host}:${listening.port}` })
   const health = (path: string) => server.healthStatus(path)
   const withdrawals = [`127.0.0.1:${listening.port}`, options.component].map((name) => deps.hostedHealth?.add(name, health))
@@ -123,6 +141,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
     async close(how) {
       for (const withdraw of withdrawals) withdraw?.()
       ending.abort()
+      stopReloading()
       await listening.close(how?.crash ? 0 : closeGraceMs)
     },
   }
@@ -157,10 +176,15 @@ async function pairOf({
 
 class ComponentServer {
   readonly #options: ServeOptions
+  readonly #zPages: ZPages | undefined
   #auth: DelegatedAuth
 
   constructor(options: ServeOptions) {
     this.#options = options
+    const { component, flags, health, configz, listedPaths = [], deps } = options
+    const checks = ['/healthz', '/livez', '/readyz'].filter((path) => health.paths().some((each) => each.startsWith(`${path}/`)))
+    const paths = [...checks, '/metrics', ...(configz ? ['/configz'] : []), ...listedPaths]
+    this.#zPages = flags && zPages({ component, flags, paths, clock: deps.clock })
     this.#auth = delegatedAuth({ ...options.auth, clock: options.deps.clock })
   }
 
@@ -190,16 +214,22 @@ class ComponentServer {
     const user = await this.#auth.authenticate(request.credentials)
     if (!user) throw unauthorized()
     const verb = request.method.toLowerCase()
-    const asked = { ...(this.#options.attributesOf?.(request) ?? { verb, path: request.path }), user }
-    if (!(await this.#auth.authorize(asked))) throw forbiddenRequest(asked, '')
-    return user
+    const { fallbackSubresource: subresource, ...attributes } = this.#options.attributesOf?.(request) ?? { verb, path: request.path }
+    const asked: Attributes = { ...attributes, user }
+    if (await this.#auth.authorize(asked)) return user
+    const { resource } = asked
+    if (resource && subresource && (await this.#auth.authorize({ ...asked, resource: { ...resource, subresource } }))) return user
+    throw forbiddenRequest(asked, '')
   }
 
   async #route(request: ApiRequest, responder: Responder, user: UserInfo): Promise<void> {
     const { health, metrics, configz, handle } = this.#options
     const { path } = request
-    if (path === '/metrics') return respondText(responder, 200, await metrics.text(), metricsHeaders)
-    if (path === '/metrics/slis') return respondText(responder, 200, health.metrics.text(), metricsHeaders)
+    const accept = request.credentials.header('accept')
+    if (path === '/metrics') await this.#options.beforeScrape?.()
+    const measures = path === '/metrics' ? metrics : path === '/metrics/slis' ? health.metrics : undefined
+    const page = measures ? metricsPage(measures, accept) : this.#zPages?.(path, accept)
+    if (page) return respondNegotiated(responder, page)
     if (path === '/configz' && configz) return responder.respond(200, jsonHeaders, [Buffer.from(JSON.stringify(configz()))])
     const response = await health.answer(path, request.query)
     if (response) return respondText(responder, response.status, response.text)
@@ -214,6 +244,6 @@ class ComponentServer {
   }
 }
 
-function respondText(responder: Responder, status: number, text: string, headers: Record<string, string> = textHeaders): void {
-  responder.respond(status, headers, [Buffer.from(text)])
+function respondText(responder: Responder, status: number, text: string): void {
+  responder.respond(status, textHeaders, [Buffer.from(text)])
 }

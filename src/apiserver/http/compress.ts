@@ -1,8 +1,10 @@
-/** Compresses large responses with gzip, like upstream's APIResponseCompression. Streams are not compressed, to avoid delaying events. */
+/** Compresses large responses and watches that start with a list, like upstream's APIResponseCompression and WatchListCompression. */
 import { Readable } from 'node:stream'
 import { createGzip } from 'node:zlib'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
+import { isTrue } from '../request-info.js'
 import { coalesced } from './coalesced.js'
+import { gzipWatch } from './compress-watch.js'
 
 /** Below this size, compression costs more than it saves. */
 const bytesMin = 128 * 1024
@@ -17,6 +19,19 @@ export function compressing(responder: Responder, method: string, acceptEncoding
       if (bytes <= bytesMin || headers['content-encoding'] !== undefined) return responder.respond(status, headers, chunks)
       send(chunks, responder.stream(status, { ...headers, 'content-encoding': 'gzip', vary: varyOf(headers) }))
     },
+  }
+}
+
+/** Other streams are not compressed, because they have no large beginning. */
+export function compressingWatch(responder: Responder, query: URLSearchParams, acceptEncoding: string | string[] | undefined): Responder {
+  if (!takesGzip(acceptEncoding) || !['watch', 'sendInitialEvents', 'allowWatchBookmarks'].every((name) => isTrue(query.get(name))))
+    return responder
+  return {
+    ...responder,
+    stream: (status, headers) =>
+      status !== 200 || headers['content-encoding'] !== undefined || headers['content-length'] !== undefined
+        ? responder.stream(status, headers)
+        : gzipWatch(responder.stream(status, { ...headers, 'content-encoding': 'gzip', vary: varyOf(headers) })),
   }
 }
 

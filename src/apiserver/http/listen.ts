@@ -12,7 +12,7 @@ import { DEFAULT_CIPHERS } from 'node:tls'
 import type { Random } from '../../base/random.js'
 import type { ApiRequest, Responder } from '../handler.js'
 import type { ClientCertificates } from './certificate.js'
-import { compressing } from './compress.js'
+import { compressing, compressingWatch } from './compress.js'
 import { Connections } from './connections.js'
 import { indenting } from './indent.js'
 import { contextByName, type NamedCertificate } from './named-certificates.js'
@@ -40,6 +40,8 @@ export interface ListenOptions {
   readonly ciphers?: string
   /** Whether to compress large responses for clients that accept gzip. Defaults to true. */
   readonly compresses?: boolean
+  /** Whether to compress watches that start with a list. Defaults to false. */
+  readonly compressesWatches?: boolean
   /** The probability of sending GOAWAY after an HTTP/2 request, which rebalances clients across servers (--goaway-chance). */
   readonly goawayChance?: { readonly chance: number; readonly random: Random }
   handle(request: ApiRequest, responder: Responder): void
@@ -176,13 +178,19 @@ function onStream(
 
 /** Wraps a responder with the compression and pretty-printing that the client requests. */
 function shaping(
-  { compresses = true }: ListenOptions,
+  { compresses = true, compressesWatches = false }: ListenOptions,
   responder: Responder,
   { method, path, query }: ApiRequest,
   headers: IncomingHttpHeaders,
 ): Responder {
-  const encodings = compresses ? headers['accept-encoding'] : undefined
-  return indenting(compressing(responder, method, encodings), { method, path, query, agent: headers['user-agent'] })
+  const encodings = headers['accept-encoding']
+  const whole = compresses ? compressing(responder, method, encodings) : responder
+  return indenting(compressesWatches ? compressingWatch(whole, query, encodings) : whole, {
+    method,
+    path,
+    query,
+    agent: headers['user-agent'],
+  })
 }
 
 function onRequest(options: ListenOptions, connections: Connections, message: IncomingMessage, response: ServerResponse): void {

@@ -44,7 +44,7 @@ export function negotiate(accept: string | undefined, asked: NegotiationOptions 
   return found
 }
 
-interface Clause {
+export interface Clause {
   readonly type: string
   readonly parameters: ReadonlyMap<string, string>
 }
@@ -69,7 +69,7 @@ export function assertAccepts(accept: string | undefined, type: string): void {
 }
 
 /** Parses an Accept header and sorts its clauses by `q`, with wildcards last (RFC 9110). */
-function clausesOf(accept: string): Clause[] {
+export function clausesOf(accept: string): Clause[] {
   const clauses = accept.split(',').map((text) => {
     const [type = '', ...rest] = text.split(';').map((part) => part.trim())
     const parameters = new Map(rest.map((parameter) => parameter.split('=', 2) as [string, string]))

@@ -1,5 +1,5 @@
 /** Reloads a configuration file when it changes. */
-import { watch } from 'node:fs'
+import { type FSWatcher, watch } from 'node:fs'
 import { dirname } from 'node:path'
 import type { Cancel, Clock } from '../clock.js'
 import { messageOf } from '../errors.js'
@@ -52,12 +52,18 @@ export function watchFile({ path, flag, clock, logger, reloads, readDirectory, a
     })
   }
   // Watch the directory, because files are replaced rather than overwritten.
-  const watcher = watch(readDirectory ? path : dirname(path), { persistent: false }, () => scheduleReload(settleMs))
-  watcher.on('error', () => undefined)
+  let watcher: FSWatcher | undefined
+  try {
+    watcher = watch(readDirectory ? path : dirname(path), { persistent: false }, () => scheduleReload(settleMs))
+    watcher.on('error', () => undefined)
+  } catch (error) {
+    // The host may have reached its inotify limits.
+    logger.warn('Failed to watch a file, so it is checked for changes once a minute', { flag, path, error: messageOf(error) })
+  }
   scheduleReload(pollIntervalMs)
   return () => {
     isEnded = true
     next?.()
-    watcher.close()
+    watcher?.close()
   }
 }

@@ -3,7 +3,7 @@
  * comma-separated. The tables in data/ hold every flag of the Kubernetes components. A flag that Quorate does not implement is accepted
  * only at its default value.
  */
-import { parseDurationMs } from '../../base/duration.js'
+import { goDuration, parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 import { useUpstream } from '../../base/use-upstream.js'
 
@@ -66,6 +66,8 @@ const listTypes = new Set([
   'pattern=N,...',
   '[]v1.Taint',
 ])
+
+const bracketedTypes = new Set(['strings', 'stringArray', 'int32Slice', 'stringToString', 'namedCertKey'])
 
 /** The list types whose values can contain commas. Such a flag is repeated instead of split. */
 const wholeValues = new Set(['stringArray', 'namedCertKey'])
@@ -192,6 +194,21 @@ export class Flags {
     const given = this.#given.get(name)
     if (!given) return listOf(this.#definition(name).default ?? '')
     return wholeValues.has(this.#definition(name).type) ? [...given] : given.flatMap(listOf)
+  }
+
+  /** Returns the value of every flag as pflag prints it, for /flagz. */
+  printed(): Record<string, string> {
+    return Object.fromEntries([...this.#known.keys()].sort().map((name) => [name, this.#print(name)]))
+  }
+
+  #print(name: string): string {
+    const { type } = this.#definition(name)
+    if (type === 'bool') return String(this.bool(name))
+    if (type === 'duration') return goDuration(this.durationMs(name))
+    if (/^(int|float)(32)?$|^Level$/.test(type)) return this.string(name) || '0'
+    if (!listTypes.has(type)) return this.string(name)
+    const items = this.list(name).join(',')
+    return bracketedTypes.has(type) ? `[${items}]` : items
   }
 
   #definition(name: string): FlagDefinition {

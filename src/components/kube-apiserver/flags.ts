@@ -92,5 +92,6 @@ export const switchedGates = [
   'APIServerIdentity',
   'AuthorizePodWebsocketUpgradeCreatePermission',
   'WatchList',
+  'WatchListCompression',
   ...Object.keys(pluginGates),
 ]

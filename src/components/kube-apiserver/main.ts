@@ -5,6 +5,7 @@ import { joinHostPort } from '../../base/host-port.js'
 import { untilAborted } from '../../base/until-aborted.js'
 import { ApiServer, type ApiServerOptions } from '../../apiserver/server.js'
 import { ClientCertificates } from '../../apiserver/http/certificate.js'
+import { certificateFiles, followCertificate } from '../../apiserver/http/certificate-files.js'
 import { allowingOrigins } from '../../apiserver/http/cors.js'
 import { listen } from '../../apiserver/http/listen.js'
 import { type ShutDownOptions, shutDown } from '../../apiserver/lifecycle/shut-down.js'
@@ -137,6 +138,8 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   const options: ApiServerOptions = {
     ...serverOptions(flags, deps, { store, metrics, isEnabled, ends, authorizers, ip, port, clientCa, requestHeaderCa }),
     componentProbes: componentProbes(storeAddress, (name, healthPort) => probeComponent(name, healthPort, deps.hostedHealth)),
+    // Unlike upstream, Quorate allows privileged containers by default.
+    flags: { ...flags.printed(), ...(flags.has('allow-privileged') ? {} : { 'allow-privileged': 'true' }) },
     ...testFeatures.serverOptions(),
   }
   const server = new ApiServer(options)
@@ -152,12 +155,15 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     clientCertificates,
     maxRequestBytes,
     compresses: isEnabled('APIResponseCompression'),
+    compressesWatches: isEnabled('WatchListCompression'),
     ...(flags.int('http2-max-streams-per-connection') > 0 ? { maxStreams: flags.int('http2-max-streams-per-connection') } : {}),
     ...(goawayChance > 0 ? { goawayChance: { chance: goawayChance, random: deps.random } } : {}),
     handle: origins.length > 0 ? allowingOrigins(origins, handle) : handle,
   }).catch((error: unknown) => {
     throw listenFailed({ component: 'kube-apiserver', host: flags.string('bind-address'), port }, error)
   })
+  const files = certificateFiles(flags.string('tls-cert-file'), flags.string('tls-private-key-file'), resolvePath)
+  ends.push(followCertificate(files, serving, listening, deps))
   logger.info('Serving securely', { address: `${flags.string('bind-address')}:${listening.port}` })
   const gone = new AbortController()
   ends.push(async (how) => {

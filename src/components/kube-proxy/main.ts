@@ -10,11 +10,13 @@ import { healthCheckAddresses } from '../../proxy/node-view.js'
 import { startProgram } from '../../proxy/program.js'
 import { Proxier } from '../../proxy/proxier.js'
 import { proxyMetrics } from '../../proxy/proxy-metrics.js'
+import { metricsPage } from '../../apiserver/diagnostics/metrics-page.js'
+import { type ZPages, zPages } from '../../apiserver/diagnostics/z-pages.js'
 import { type Features, featuresOf } from '../../component-base/features/feature-gates.js'
 import { FlagError, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
-import { healthPages, metricPages, servePlain } from '../../proxy/pages.js'
+import { healthPages, metricPages, type Pages, servePlain } from '../../proxy/pages.js'
 import type { KubeProxyConfig } from '../../proxy/config.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { requestMetrics } from '../../client/client-metrics.js'
@@ -50,7 +52,9 @@ export const kubeProxy: ComponentMain = {
         '--kubeconfig is required, or clientConnection.kubeconfig if you use --config',
         'Specify a kubeconfig file, for example --kubeconfig=/var/lib/kube-proxy/kubeconfig.conf.',
       )
-    return running(() => startProxy(config, deps, features))
+    const paths = ['/configz', '/healthz', '/metrics', '/proxyMode']
+    const pages = zPages({ component: name, clock: deps.clock, flags: flags.printed(), paths })
+    return running(() => startProxy(config, deps, features, pages))
   },
 }
 
@@ -59,7 +63,7 @@ function task(work: Promise<void>): RunningComponent {
   return { ready: work, done: work, stop: () => work.catch(() => undefined) }
 }
 
-async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: Features) {
+async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: Features, pages: ZPages) {
   const { clock, random, logger } = deps
   const nodeName = (config.hostnameOverride || deps.hostname || hostname()).trim().toLowerCase()
   const families = addressFamilies()
@@ -100,9 +104,10 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
     metrics: own,
   })
   const { signal } = ending
+  const common: Pages = (path, accept) => (path === '/metrics' ? metricsPage(metrics, accept) : pages(path, accept))
   const servers = [
     { address: config.healthzBindAddress, handle: healthPages(health, own) },
-    { address: config.metricsBindAddress, handle: metricPages(metrics, config) },
+    { address: config.metricsBindAddress, handle: metricPages(config, common) },
   ].filter(({ address }) => address !== '')
   try {
     await Promise.all(servers.map((server) => servePlain({ ...server, hardFail: config.bindAddressHardFail, deps, signal })))

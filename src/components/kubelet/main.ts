@@ -3,6 +3,7 @@
  * Otherwise static pods of those components run in this process, and other pods run as host processes (the endpoint `process:`) or are simulated.
  */
 import { hostname, uptime } from 'node:os'
+import { certificateFiles } from '../../apiserver/http/certificate-files.js'
 import type { Metrics } from '../../base/metrics.js'
 import type { RunningComponent } from '../../base/component.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
@@ -267,9 +268,10 @@ async function start(
     metrics.gauge('kubelet_node_name', 'Name of the node, in the "node" label. The value is always 1.', ['node']).set([node.name], 1)
     const { certDir } = credentials
     const served = { kubelet, runtime: mixed, client, deps, measured, certificates, certDir, metrics, probes: counted.probes }
-    const api = hasServer ? await serveApi(config, served) : undefined
+    const api = hasServer ? await serveApi(flags, config, served) : undefined
     if (api) servers.push(api)
     certificates.start(api)
+    if (hasMachine) servers.push(await (await import('../../kubelet/host/pods-api.js')).servePodsApi(rootDir, kubelet))
     if (config.healthzPort > 0) servers.push(await serveHealthz(config.healthzBindAddress, config.healthzPort))
   } catch (error) {
     await stop()
@@ -316,6 +318,7 @@ interface Served {
 }
 
 async function serveApi(
+  flags: Flags,
   config: KubeletConfig,
   { kubelet, runtime, client, deps, measured, certificates, certDir, metrics, probes }: Served,
 ): Promise<Serving> {
@@ -334,6 +337,8 @@ async function serveApi(
     ipAddresses,
     access: config,
     ...(cert && key ? { cert, key } : await ownPair()),
+    certificateFiles: certificateFiles(config.tlsCertFile, config.tlsPrivateKeyFile, deps.resolvePath),
+    flags: flags.printed(),
     metrics,
     probes,
     ...(clientCa ? { clientCa } : {}),

@@ -7,9 +7,9 @@ import { servedRequests } from '../../kubelet/metrics/served-requests.js'
 import { KubeletServer, type KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KubeletConfig } from './config.js'
-import { serve, type Serving, type TlsLimits } from '../../apiserver/component-server/serve.js'
+import { type ServeOptions, serve, type Serving, type TlsLimits } from '../../apiserver/component-server/serve.js'
 
-export interface KubeletServingOptions extends KubeletServerOptions {
+export interface KubeletServingOptions extends KubeletServerOptions, Pick<ServeOptions, 'flags' | 'certificateFiles'> {
   readonly component: string
   readonly host: string
   readonly port: number
@@ -44,12 +44,11 @@ export function serveKubelet(options: KubeletServingOptions): Promise<Serving> {
     deps,
     health,
     tls: options.tls ?? {},
-    metrics: {
-      async text() {
-        await measured?.volumes()
-        return metrics.text()
-      },
-    },
+    metrics,
+    beforeScrape: async () => measured?.volumes(),
+    flags: options.flags,
+    certificateFiles: options.certificateFiles,
+    listedPaths: ['/pods', '/stats'],
     observed: servedRequests(metrics, deps.clock),
     ...(cert && key ? { cert, key } : {}),
     ...(clientCa ? { clientCa } : {}),

@@ -228,6 +228,9 @@ test('requests are authorized as subresources of the node (KEP-2862)', () => {
   expect(of('GET', '/stats/summary')).toBe('get stats')
   for (const page of ['/metrics', '/metrics/resource', '/metrics/cadvisor', '/metrics/probes']) expect(of('GET', page)).toBe('get metrics')
   expect(of('GET', '/pods')).toBe('get pods')
+  expect(of('GET', '/flagz')).toBe('get configz')
+  const paths = ['/healthz', '/configz', '/pods', '/runningpods/', '/flagz', '/statusz', '/metrics', '/logs/']
+  expect(paths.filter((path) => nodeAttributes('GET', path, 'n').fallbackSubresource === 'proxy')).toEqual(paths.slice(0, 4))
   expect(of('POST', '/exec/a/b/c')).toBe('create proxy')
   expect(of('GET', '/containerLogs/a/b/c')).toBe('get proxy')
 })

@@ -1,0 +1,16 @@
+import type { Responder } from '../handler.js'
+
+/** A response in the format that the client's Accept header selected. */
+export interface NegotiatedPage {
+  readonly status: number
+  readonly type: string
+  readonly body: string | Uint8Array
+  readonly headers?: Readonly<Record<string, string>>
+}
+
+const encoder = new TextEncoder()
+
+export function respondNegotiated(responder: Responder, { status, type, body, headers }: NegotiatedPage): void {
+  const common = { 'content-type': type, 'cache-control': 'no-cache, private', 'x-content-type-options': 'nosniff' }
+  responder.respond(status, { ...common, ...headers }, [typeof body === 'string' ? encoder.encode(body) : body])
+}
