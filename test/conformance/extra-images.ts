@@ -1,5 +1,6 @@
 /** Builds the images that Kubernetes' end-to-end tests need in addition to those of the conformance tests. Nothing is pulled. */
 import { binaryPath, buildBinaries } from '../upstream/binaries.js'
+import { buildCsiImages } from './csi-images.js'
 import { agnhostImage, make, type TestImage, tests } from './images.js'
 import { programFiles } from './program-files.js'
 
@@ -26,5 +27,6 @@ export async function buildExtraImages(): Promise<TestImage[]> {
       entrypoint: ['/server'],
     }),
     make(['registry.k8s.io/build-image/distroless-iptables:v0.9.6'], programFiles('conntrack', 'usr/sbin/conntrack')),
+    ...buildCsiImages(),
   ]
 }

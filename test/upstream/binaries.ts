@@ -29,7 +29,17 @@ const packages = {
   'sample-apiserver': 'k8s.io/sample-apiserver',
 } as const
 
-export type UpstreamBinary = keyof typeof packages
+/** The CSI sidecars need other library versions than Kubernetes does, so they have a module of their own in csi/. */
+const csiPackages = {
+  'csi-attacher': 'github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher',
+  'csi-node-driver-registrar': 'github.com/kubernetes-csi/node-driver-registrar/cmd/csi-node-driver-registrar',
+  'csi-provisioner': 'github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner',
+  'csi-resizer': 'github.com/kubernetes-csi/external-resizer/v2/cmd/csi-resizer',
+  hostpathplugin: './hostpathplugin',
+  livenessprobe: 'github.com/kubernetes-csi/livenessprobe/cmd/livenessprobe',
+} as const
+
+export type UpstreamBinary = keyof typeof packages | keyof typeof csiPackages
 
 /** Kubernetes takes its version, and with it the defaults of its feature gates, from variables that the linker sets. */
 const linkerFlags = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'].map(
@@ -53,7 +63,8 @@ export function buildBinaries(names: readonly UpstreamBinary[]): void {
   for (const name of names) {
     console.error(`Building ${name} for Kubernetes ${kubernetesVersion}. The first build can take many minutes.`)
     const command = name === 'e2e.test' ? ['test', '-c'] : ['build']
-    go(...command, `-ldflags=-s -w ${linkerFlags.join(' ')}`, '-o', binaryPath(name), packages[name])
+    const module = name in csiPackages ? ['-C', 'csi'] : []
+    go(...module, ...command, `-ldflags=-s -w ${linkerFlags.join(' ')}`, '-o', binaryPath(name), { ...packages, ...csiPackages }[name])
   }
 }
 
