@@ -2,12 +2,17 @@
 import { open, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../base/errors.js'
+import type { Mount } from '../../local/config/layout/settings.js'
 import { redact } from './redact.js'
 import { cachedView, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
 
-/** `root` acts as "/" of the host. Without `runner`, the host cannot run programs. */
-export function directoryView(root: string, runner?: HostRunner): HostView {
-  const shown = (path: string) => join(root, path)
+/** `root` acts as "/" of the host. Without `runner`, the host cannot run programs. `mounts` are the paths that lie elsewhere. */
+export function directoryView(root: string, runner?: HostRunner, mounts: readonly Mount[] = []): HostView {
+  const innermostFirst = mounts.toSorted((a, b) => b.target.length - a.target.length)
+  const shown = (path: string): string => {
+    const mount = innermostFirst.find(({ target }) => `${path}/`.startsWith(`${target}/`))
+    return mount ? join(mount.source, path.slice(mount.target.length)) : join(root, path)
+  }
   return cachedView({
     canRun: runner !== undefined,
     file: (path) => orAbsent(shown(path), readEnd),

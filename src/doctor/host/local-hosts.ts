@@ -40,16 +40,17 @@ function hostOf({ name, components }: ClusterStatus, { name: node, machine, role
 }
 
 async function withView(cluster: LocalCluster, host: Host): Promise<Host> {
-  if (!cluster.capabilities.hosts) return host.role === 'worker' ? host : withDirectory(host, cluster.node(host.node).root())
+  if (!cluster.capabilities.hosts) return host.role === 'worker' ? host : withDirectory(host, cluster.node(host.node))
   const view = cluster.isOn(host.node) ? viewOf(cluster, cluster.node(host.node)) : undefined
   if (!cluster.isNoInit) return { ...host, view }
   return { ...host, view, components: view ? await surveyStaticPods(view) : [] }
 }
 
-async function withDirectory(host: Host, root: string): Promise<Host> {
+async function withDirectory(host: Host, node: LocalNode): Promise<Host> {
+  const root = node.root()
   const { bsize, blocks, bavail, files, ffree } = await statfs(root)
   const fileSystem = { directory: '/', bytes: blocks * bsize, freeBytes: bavail * bsize, inodes: files, freeInodes: ffree }
-  return { ...host, view: directoryView(root), fileSystem }
+  return { ...host, view: directoryView(root, undefined, node.settings?.mounts), fileSystem }
 }
 
 function viewOf({ name }: LocalCluster, node: LocalNode): HostView {

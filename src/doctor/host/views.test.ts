@@ -80,3 +80,8 @@ test('a user who is not root gets sudo, and ssh never prompts', async () => {
   expect(calls.at(-1)?.slice(-3)).toEqual(['--', 'admin@node', expect.stringMatching(/^sudo -n sh .* date$/)])
   expect(view.command('systemctl start kubelet')).toBe("ssh -t admin@node 'sudo systemctl start kubelet'")
 })
+
+test("a node's view follows its extra mounts", () => {
+  const view = directoryView('/nodes/cp-1', undefined, [{ source: '/home/me/conf', target: '/etc/extra', readOnly: true }])
+  expect(['/etc/extra/a.yaml', '/etc/extras'].map(view.shown)).toEqual([join('/home/me/conf/a.yaml'), join('/nodes/cp-1/etc/extras')])
+})

@@ -1,4 +1,5 @@
 import type { Conclusion } from './conclusion.js'
+import { clipped } from '../../text.js'
 
 /** The reasons that only the scheduler can determine, matched by its plugins' messages, which have been stable for years. */
 const reasons: readonly (readonly [RegExp, string, string])[] = [
@@ -33,4 +34,21 @@ export function saidByScheduler(message: string): Conclusion | undefined {
     if (match) return { why: why.replace('$1', match[1] ?? ''), remedy }
   }
   return undefined
+}
+
+/** Matches a count of nodes whose reason comes from none of the scheduler's own plugins. */
+const foreignReason =
+  /(?:: |, )\d+ (?!node|pod |Insufficient|Too many pods|cannot |resourceclaim|persistentvolume|\S+ CSI driver)(.+?)(?=, \d+ |\.(?: |$))/i
+
+/** An extender can manage resources that no node advertises, so its verdict comes before any comparison of the pod with the nodes. */
+export function saidByExtender(message: string): Conclusion | undefined {
+  if (/^Post "|^failed \S+ with extender at URL/.test(message))
+    return { why: 'a call to a scheduler extender fails', remedy: 'Check that the extender is running and reachable, and read its log.' }
+  const [filtered = ''] = message.split('preemption: ')
+  const reason = /^0\/\d+ nodes/.test(filtered) && !filtered.includes('Insufficient') ? foreignReason.exec(filtered)?.[1] : undefined
+  if (reason === undefined) return undefined
+  return {
+    why: `a scheduler extender or plugin rejects the nodes: ${clipped(reason)}`,
+    remedy: "Find it in the configuration of the pod's scheduler, and read its log.",
+  }
 }

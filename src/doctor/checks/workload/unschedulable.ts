@@ -12,7 +12,7 @@ import { type Misfit, misfitOf } from './node-fit.js'
 import { missingCompanion, missingTopology, rolloutDeadlock, takenHostPort } from './placement-rules.js'
 import { type PodClaims, podClaims } from './pod-claims.js'
 import { type NodeRoom, roomOf } from './room.js'
-import { saidByScheduler } from './scheduler-message.js'
+import { saidByScheduler, saidByExtender } from './scheduler-message.js'
 import { excludingTerm, unreachableSpread } from './spread-rules.js'
 import { tolerationCommands } from './toleration-advice.js'
 import { unlessForbidden } from './unless-forbidden.js'
@@ -126,12 +126,15 @@ function conclusionOf(
       remedy: 'Check that the controller that owns the gate is running.',
     }
   if (unbound) return unbound
+  const message = findCondition(pod, 'PodScheduled')?.message ?? ''
+  const byExtender = saidByExtender(message)
+  if (byExtender) return byExtender
   const misfit = misfitOf(pod, volumes, room)
   if (misfit) return { ...misfit, because: misfit.outOfService?.map((node) => subjectOf('Node', node)) ?? [] }
   const { namespace, name } = pod.metadata
   return (
     ruleOf(pod) ??
-    saidByScheduler(findCondition(pod, 'PodScheduled')?.message ?? '') ??
+    saidByScheduler(message) ??
     boundLater ?? {
       why: 'the scheduler rejects every node',
       remedy: "Read the scheduler's message in the pod's events.",
