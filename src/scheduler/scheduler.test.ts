@@ -35,7 +35,7 @@ describe('scheduler', () => {
     await until('p', ({ status }) => {
       const condition = status?.conditions?.find(({ type }) => type === 'PodScheduled')
       expect(condition).toMatchObject({ status: 'False', reason: 'Unschedulable' })
-      expect(condition?.message).toContain('0/2 nodes are available: 1 Insufficient cpu, 1 node(s) had untolerated taint(s).')
+      expect(condition?.message).toContain('0/2 nodes are available: 1 Insufficient cpu, 1 node(s) had untolerated taint(s). preemption: ')
     })
     await createNode(scheduler.client, node('c'))
     await until('p', ({ spec }) => expect(spec?.nodeName).toBe('c'))

@@ -61,7 +61,7 @@ export interface Plugin {
   /** Returns the filter for this cycle, `skip`, or a status that rejects the pod on every node. */
   preFilter?(pod: PodInfo, snapshot: Snapshot): Filter | NodeStatus | typeof skip
   /** Runs when no node fits, to make the pod schedulable in a later cycle. */
-  postFilter?(pod: PodInfo, rejection: Rejection): PostFilterNote
+  postFilter?(pod: PodInfo, rejection: Rejection): PostFilterNote | undefined
   /** Writes a score from 0 to 100 into `into` for each slot in `nodes`. Returns false if the plugin has no preference. */
   score?(pod: PodInfo, nodes: Int32Array, snapshot: Snapshot, into: Float64Array): boolean
   /** Reserves resources on the chosen node. Returning a status rejects the pod and undoes all reservations. */

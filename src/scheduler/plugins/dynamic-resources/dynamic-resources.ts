@@ -144,7 +144,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       if (preFilter && preFilter.plugin !== name) return { message: 'not found', isLast: true }
       const own = claimsOf(pod, claims)
       const isExtended = wantsDevices(pod)
-      if (preFilter || isStatus(own) || (own.length === 0 && !isExtended)) return { message: 'no new claims to deallocate', isLast: false }
+      if (preFilter || isStatus(own) || (own.length === 0 && !isExtended)) return undefined
       // Deallocate a claim that ties the pod to an unsuitable node, so that it can be allocated elsewhere.
       const unused = statuses.includes(notHere) ? own.find((claim) => isFree(claim, pod)) : undefined
       const left = isExtended ? devices.extendedClaimOf(pod.uid) : undefined
