@@ -94,6 +94,22 @@ describe('the attach-detach controller', () => {
     expect((await nodes().get('', 'n1')).status?.volumesAttached ?? []).toEqual([])
   })
 
+  it('deletes the VolumeAttachment of a deleted PV once the node has unmounted the volume', async () => {
+    await podOn('n1')
+    await run.eventually(async () => expect(await attachments()).toHaveLength(1))
+    await inUse('n1', ['kubernetes.io/csi/disk.test^h'])
+    await run.settled()
+    const volumes = run.client.resource(resources.persistentVolumes)
+    await volumes.patch('', 'pv', { type: 'merge', body: { metadata: { finalizers: null } } })
+    await volumes.delete('', 'pv')
+    await run.settled()
+    await remove('n1')
+    await run.settled()
+    expect(await attachments()).toHaveLength(1)
+    await inUse('n1', [])
+    await run.eventually(async () => expect(await attachments()).toEqual([]))
+  })
+
   it('ignores nodes whose kubelets attach volumes, and VolumeAttachments that it did not create', async () => {
     await nodes().patch('', 'n1', { type: 'merge', body: { metadata: { annotations: null } } })
     const spec = { attacher: 'disk.test', nodeName: 'n2', source: { persistentVolumeName: 'pv' } }

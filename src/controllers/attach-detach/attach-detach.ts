@@ -14,7 +14,7 @@ import { claimNamesOf, indexPodsByClaim, podsOfClaim } from '../common/claims-of
 import { isPodStopped } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import type { VolumeMetrics } from '../volume-metrics/volume-metrics.js'
-import { attachmentName, uniqueVolumeName } from './names.js'
+import { attachmentName, isAttachmentName, uniqueVolumeName } from './names.js'
 
 const byNode = 'node'
 const byVolume = 'volume'
@@ -93,7 +93,7 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
     await updateNodeStatus(node, keep, view)
     recordAttachedEvents(node, keep, wanted, view)
   }
-  for (const { metadata } of drop) {
+  for (const { metadata } of [...drop, ...(await abandonedAttachments(nodeName, view))]) {
     if (metadata.deletionTimestamp) continue
     await ignoreNotFound(view.client.resource(resources.volumeAttachments).delete('', metadata.name ?? ''))
     unneeded.delete(metadata.name ?? '')
@@ -110,6 +110,26 @@ async function ownAttachments(nodeName: string, view: View): Promise<VolumeAttac
     if (volume && attachment.metadata.name === (await attachmentName(volumeHandle, driver, nodeName))) own.push(attachment)
   }
   return own
+}
+
+/**
+ * Returns the controller's VolumeAttachments whose PV no longer exists, and whose volume the node does not use. A driver that attaches
+ * nothing lets its PVs be deleted before they are detached.
+ */
+async function abandonedAttachments(nodeName: string, view: View): Promise<VolumeAttachment[]> {
+  const volumes = view.lister<PersistentVolume>(resources.persistentVolumes)
+  const abandoned: VolumeAttachment[] = []
+  for (const attachment of view.lister<VolumeAttachment>(resources.volumeAttachments).by(byNode, nodeName)) {
+    const { name = '' } = attachment.metadata
+    const { attacher = '', source } = attachment.spec ?? {}
+    if (!isAttachmentName(name) || !source?.persistentVolumeName || volumes.get(source.persistentVolumeName)) continue
+    const node = view.lister<Node>(resources.nodes).get(nodeName)
+    const prefix = uniqueVolumeName(attacher, '')
+    const handles = (node?.status?.volumesInUse ?? []).filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))
+    const inUse = await Promise.all(handles.map((handle) => attachmentName(handle, attacher, nodeName)))
+    if (!inUse.includes(name)) abandoned.push(attachment)
+  }
+  return abandoned
 }
 
 interface DesiredVolume {

@@ -1,8 +1,10 @@
 /** Reads and updates the references between a PV and a PVC. */
+import { isQuantity } from '../../api/quantity.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { betaStorageClassAnnotation, bindCompletedAnnotation, boundByControllerAnnotation } from '../../api/well-known.js'
 
 export const migratedTo = 'pv.kubernetes.io/migrated-to'
+const preResizeCapacity = 'volume.alpha.kubernetes.io/pre-resize-capacity'
 
 export const hasAnnotation = ({ metadata }: { metadata: { annotations?: Record<string, string> } }, name: string): boolean =>
   metadata.annotations !== undefined && Object.hasOwn(metadata.annotations, name)
@@ -63,7 +65,9 @@ function annotated<M extends { annotations?: Record<string, string> }>(metadata:
 /** Returns the status of a PVC bound to the PV. Once a PVC is bound, the resizer owns its capacity. */
 export function boundStatus(claim: PersistentVolumeClaim, volume: PersistentVolume): NonNullable<PersistentVolumeClaim['status']> {
   const keepsCapacity = claim.status?.phase === 'Bound' && claim.status.capacity !== undefined
-  const storage = volume.spec?.capacity?.storage
+  // The smaller size makes the kubelet finish an expansion that began under the PV's previous PVC.
+  const before = volume.metadata.annotations?.[preResizeCapacity]
+  const storage = before !== undefined && isQuantity(before) ? before : volume.spec?.capacity?.storage
   const attributes = volume.spec?.volumeAttributesClassName
   return {
     ...claim.status,

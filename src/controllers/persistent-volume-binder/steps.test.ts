@@ -7,7 +7,7 @@ import {
   provisionedByAnnotation,
   selectedNodeAnnotation,
 } from '../../api/well-known.js'
-import { claimBoundTo, volumeBoundTo, volumeUnbound } from './binding.js'
+import { boundStatus, claimBoundTo, volumeBoundTo, volumeUnbound } from './binding.js'
 import { claimStep, type ClaimContext } from './claim-step.js'
 import { findBestMatchForClaim, checkVolumeSatisfyClaim } from './matching.js'
 import { reclaim, volumeStep } from './volume-step.js'
@@ -187,5 +187,15 @@ describe('a volume', () => {
     expect(policy('Delete', nfs)).toMatchObject({ do: 'fail', reason: 'VolumeFailedDelete' })
     expect(policy('Recycle', nfs).do).toBe('recycle')
     expect(policy('Recycle', { hostPath: undefined } as unknown as VolumeSpec)).toMatchObject({ do: 'fail', reason: 'VolumeFailedRecycle' })
+  })
+})
+
+describe('a PV whose file system was not expanded yet', () => {
+  it.each([
+    ['1Gi', '1Gi'],
+    ['no quantity', '6Gi'],
+  ])('with the earlier size "%s" gives a new PVC the capacity %s', (before, storage) => {
+    const expanded = volume('v', '6Gi', {}, { 'volume.alpha.kubernetes.io/pre-resize-capacity': before })
+    expect(boundStatus(claim('6Gi'), expanded).capacity).toEqual({ storage })
   })
 })
