@@ -1,26 +1,76 @@
+/** Performs the node's part of a PVC expansion, and reports its progress in the PVC's status (KEP-1790). */
+import { withConditionInPlace } from '../../api/conditions.js'
 import { quantityValue } from '../../api/quantity.js'
-import type { PersistentVolumeClaim, Pod, Volume } from '../../api/types/core-v1.js'
+import type { PersistentVolumeClaim, PersistentVolumeClaimStatus } from '../../api/types/core-v1.js'
+import type { Clock } from '../../base/clock.js'
+import { messageOf } from '../../base/errors.js'
+import { GrpcError, grpcCode } from '../../base/node/grpc/status.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { claimedVolume } from './claims.js'
+import type { Claimed } from './claims.js'
+import { mayStillRun } from './csi/driver.js'
 
-const over: ReadonlySet<string> = new Set(['FileSystemResizePending', 'Resizing'])
+const errorCondition = 'NodeResizeError'
+const resizeConditions: ReadonlySet<string> = new Set(['FileSystemResizePending', 'Resizing', 'ControllerResizeError', errorCondition])
+/** With these codes, a driver reports that a retry with the same size cannot succeed. */
+const infeasibleCodes: ReadonlySet<number> = new Set([grpcCode.invalidArgument, grpcCode.outOfRange, grpcCode.notFound])
 
-/**
- * Performs the node's part of a PVC expansion. After the control plane has enlarged the PV, it expands the file system and updates the
- * PVC's status. It does nothing if the capacities already match.
- */
+/** Calls `expand` if the PVC is waiting for the node, and throws its error. */
 export async function expandClaimed(
-  client: Client,
-  { pod, volume, expand }: { readonly pod: Pod; readonly volume: Volume; expand(bytes: number): Promise<void> },
+  { client, clock }: { readonly client: Client; readonly clock: Clock },
+  claimed: Claimed,
+  expand: (bytes: number) => Promise<void>,
 ): Promise<void> {
-  const claimed = await claimedVolume(client, pod, volume)
-  const storage = claimed?.persistent.spec?.capacity?.storage
-  const { metadata, status } = claimed?.claim ?? {}
-  if (!storage || !metadata || quantityValue(storage) <= quantityValue(status?.capacity?.storage)) return
-  await expand(quantityValue(storage))
-  const conditions = (status?.conditions ?? []).filter(({ type }) => !over.has(type))
-  const body = { status: { capacity: { storage }, allocatedResourceStatuses: { storage: null }, conditions } }
-  const claims = client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
-  await claims.patch(metadata.namespace ?? '', metadata.name ?? '', { type: 'merge', body }, { subresource: 'status' })
+  const storage = dueSize(claimed)
+  if (storage === undefined) return
+  let { claim } = claimed
+  if (stepOf(claim) === 'NodeResizePending') claim = await patchStatus(client, claim, inStep('NodeResizeInProgress'))
+  try {
+    await expand(quantityValue(storage))
+  } catch (error) {
+    if (!mayStillRun(error)) await patchStatus(client, claim, failedStatus(claim, storage, error, clock.now()))
+    throw error
+  }
+  const conditions = (claim.status?.conditions ?? []).filter(({ type }) => !resizeConditions.has(type))
+  await patchStatus(client, claim, { capacity: { storage }, conditions, ...inStep(null) })
+}
+
+/** Returns the size that the node must expand the volume to, or undefined if it is not the node's turn. */
+function dueSize({ claim, persistent }: Claimed): string | undefined {
+  const capacity = persistent.spec?.capacity?.storage
+  if (quantityValue(capacity) <= quantityValue(claim.status?.capacity?.storage)) return undefined
+  const [step, allocated] = [stepOf(claim), claim.status?.allocatedResources?.storage]
+  // An old resizer reports neither, and only enlarges the PV.
+  if (step === undefined && allocated === undefined) return capacity
+  return step === 'NodeResizePending' || step === 'NodeResizeInProgress' ? (allocated ?? capacity) : undefined
+}
+
+/** NodeResizeInfeasible hands the PVC back to the resizer, which can then accept a smaller request. */
+function failedStatus(claim: PersistentVolumeClaim, storage: string, error: unknown, nowMs: number): PersistentVolumeClaimStatus {
+  const { conditions = [] } = claim.status ?? {}
+  const isAbandoned =
+    conditions.some(({ type }) => type === errorCondition) &&
+    quantityValue(claim.spec?.resources?.requests?.storage) !== quantityValue(storage)
+  const isInfeasible = isAbandoned || (error instanceof GrpcError && infeasibleCodes.has(error.code))
+  const condition = { type: errorCondition, status: 'True', message: `failed to expand pvc with ${messageOf(error)}` }
+  return {
+    conditions: withConditionInPlace(conditions, condition, nowMs),
+    ...(isInfeasible && stepOf(claim) !== undefined ? inStep('NodeResizeInfeasible') : {}),
+  }
+}
+
+function stepOf({ status }: PersistentVolumeClaim): string | undefined {
+  return status?.allocatedResourceStatuses?.storage
+}
+
+function inStep(step: string | null): object {
+  return { allocatedResourceStatuses: step === null ? null : { storage: step } }
+}
+
+/** Fails if the PVC has changed, because the resizer may have started on a new size. */
+function patchStatus(client: Client, { metadata }: PersistentVolumeClaim, status: object): Promise<PersistentVolumeClaim> {
+  const { namespace = '', name = '', resourceVersion } = metadata
+  return client
+    .resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
+    .patch(namespace, name, { type: 'merge', body: { metadata: { resourceVersion }, status } }, { subresource: 'status' })
 }

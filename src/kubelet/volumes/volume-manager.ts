@@ -13,7 +13,7 @@ import { isMaster, masterServiceKey, servicesFor } from '../environment/service-
 import { isStaticPod } from '../pods/source.js'
 import { RuntimeError } from '../runtime.js'
 import { expandClaimed } from './claim-expansion.js'
-import { claimedVolume } from './claims.js'
+import { type Claimed, claimedVolume } from './claims.js'
 import { csiVolumesOnDisk } from './csi/csi.js'
 import type { NodeFacts } from './downward-api/downward-api.js'
 import { readEnvironmentFile } from './environment-file.js'
@@ -302,7 +302,8 @@ export class VolumeManager implements PodResources {
   }
 
   async #setUpVolume(pod: Pod, use: VolumeUse): Promise<ReadyVolume> {
-    const spec = await this.#specOf(pod, use)
+    const claimed = await claimedVolume(this.#options.client, pod, use.volume)
+    const spec = specOf(use, claimed)
     const type = this.#options.types.find((candidate) => candidate.handles(spec))
     if (!type) throw unprocessed([spec.name], `failed to get Plugin from volumeSpec for volume "${spec.name}" err=no volume plugin matched`)
     const attachable = type.attachable?.(spec)
@@ -313,7 +314,10 @@ export class VolumeManager implements PodResources {
     }
     const setUp = this.#setUpOne(pod, spec, type)
     const operation = spec.block ? 'map_volume' : 'volume_mount'
-    return { spec, type, ready: await (this.#options.changed?.(pluginName(type, spec), operation, setUp) ?? setUp) }
+    const ready = await (this.#options.changed?.(pluginName(type, spec), operation, setUp) ?? setUp)
+    // A volume that was enlarged while no pod used it gets its new size before the containers start.
+    await this.#expand(pod, spec, type, claimed)
+    return { spec, type, ready }
   }
 
   async #setUpOne(pod: Pod, spec: VolumeSpec, type: VolumeType): Promise<VolumeReady> {
@@ -334,21 +338,6 @@ export class VolumeManager implements PodResources {
       directory: join(this.#podDirectory(pod.metadata.uid ?? ''), 'volumes', pluginFolder(type.plugin), specName(spec)),
       fsGroup: fsGroup === undefined ? undefined : { id: fsGroup, policy },
       isRemount: this.#pods.get(pod.metadata.uid ?? '')?.volumes.has(spec.name) ?? false,
-    }
-  }
-
-  async #specOf(pod: Pod, { volume, mounted, device }: VolumeUse): Promise<VolumeSpec> {
-    const claimed = await claimedVolume(this.#options.client, pod, volume)
-    const block = claimed?.persistent.spec?.volumeMode === 'Block'
-    if (block && mounted) throw unprocessed([volume.name], `volume ${volume.name} has volumeMode Block, but is specified in volumeMounts`)
-    if (!block && device)
-      throw unprocessed([volume.name], `volume ${volume.name} has volumeMode Filesystem, but is specified in volumeDevices`)
-    return {
-      name: volume.name,
-      volume,
-      block,
-      readOnly: claimed?.readOnly ?? false,
-      ...(claimed ? { persistent: claimed.persistent } : {}),
     }
   }
 
@@ -433,7 +422,7 @@ export class VolumeManager implements PodResources {
       state.refreshing = false
       if (!state.mounted || this.#stopped) return
       for (const { spec, type } of state.volumes.values()) {
-        if (type.expand && spec.persistent && !spec.readOnly) await this.#expand(state.pod, spec, type)
+        await this.#expand(state.pod, spec, type)
         if (!type.follows && !type.requiresRemount?.(spec)) continue
         await this.#setUpOne(state.pod, { ...spec, volume: volumeOf(state.pod, spec) }, type).catch((error: unknown) => {
           const { onWarning, logger } = this.#options
@@ -444,13 +433,16 @@ export class VolumeManager implements PodResources {
     })
   }
 
-  async #expand(pod: Pod, spec: VolumeSpec, type: VolumeType): Promise<void> {
+  async #expand(pod: Pod, spec: VolumeSpec, type: VolumeType, known?: Claimed): Promise<void> {
+    if (!type.expand || !spec.persistent || spec.readOnly) return
     const { client, onWarning } = this.#options
-    const expand = async (bytes: number) => type.expand?.(this.#requestOf(pod, spec, type), bytes)
-    await expandClaimed(client, { pod, volume: spec.volume, expand }).catch((error: unknown) => {
+    try {
+      const claimed = known ?? (await claimedVolume(client, pod, spec.volume))
+      if (claimed) await expandClaimed(this.#options, claimed, async (bytes) => type.expand?.(this.#requestOf(pod, spec, type), bytes))
+    } catch (error) {
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${specName(spec)}" : ${messageOf(error)}`
       onWarning?.(pod, 'VolumeResizeFailed', message)
-    })
+    }
   }
 
   #scheduleRefresh(): Cancel {
@@ -496,6 +488,20 @@ export class VolumeManager implements PodResources {
     if (!mounter || !(await stat(directory).catch(() => undefined))) return
     const left = (await mounter.mounts()).filter(({ path }) => path === directory || path.startsWith(`${directory}/`))
     if (left.length > 0) throw new Error(`these paths are still mounted: ${left.map(({ path }) => path).join(', ')}`)
+  }
+}
+
+function specOf({ volume, mounted, device }: VolumeUse, claimed: Claimed | undefined): VolumeSpec {
+  const block = claimed?.persistent.spec?.volumeMode === 'Block'
+  if (block && mounted) throw unprocessed([volume.name], `volume ${volume.name} has volumeMode Block, but is specified in volumeMounts`)
+  if (!block && device)
+    throw unprocessed([volume.name], `volume ${volume.name} has volumeMode Filesystem, but is specified in volumeDevices`)
+  return {
+    name: volume.name,
+    volume,
+    block,
+    readOnly: claimed?.readOnly ?? false,
+    ...(claimed ? { persistent: claimed.persistent } : {}),
   }
 }
 

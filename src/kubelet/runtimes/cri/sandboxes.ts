@@ -4,6 +4,7 @@ import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { type Notice, RuntimeError } from '../../runtime.js'
+import { Turns } from '../../turns.js'
 import type { PodResources } from '../../volumes/pod-resources.js'
 import { isNativePod } from '../native/native-runtime.js'
 import type { CriClient } from './api/client.js'
@@ -53,7 +54,7 @@ export class Sandboxes {
   readonly #options: SandboxesOptions
   readonly #deps: SandboxDeps
   /** The last queued operation, by pod UID. */
-  readonly #turns = new Map<string, Promise<void>>()
+  readonly #turns = new Turns()
   /** The runtime handler of each sandbox, by pod UID. */
   readonly #handlers = new Map<string, string>()
 
@@ -63,15 +64,15 @@ export class Sandboxes {
   }
 
   run(pod: Pod): Promise<void> {
-    return this.#inTurn(pod.metadata.uid ?? '', () => this.#run(pod))
+    return this.#turns.take(pod.metadata.uid ?? '', () => this.#run(pod))
   }
 
   end(uid: string): Promise<void> {
-    return this.#inTurn(uid, () => this.#end(uid))
+    return this.#turns.take(uid, () => this.#end(uid))
   }
 
   remove(uid: string): Promise<void> {
-    return this.#inTurn(uid, () => this.#remove(uid))
+    return this.#turns.take(uid, () => this.#remove(uid))
   }
 
   /** Returns the sandbox configuration, which is also sent with each container. Throws RuntimeError. */
@@ -87,16 +88,6 @@ export class Sandboxes {
     const handler = (await this.#options.runtimeHandler?.(pod)) ?? ''
     this.#handlers.set(uid, handler)
     return handler
-  }
-
-  async #inTurn(uid: string, work: () => Promise<void>): Promise<void> {
-    const turn = (this.#turns.get(uid) ?? Promise.resolve()).then(work, work)
-    this.#turns.set(uid, turn)
-    try {
-      await turn
-    } finally {
-      if (this.#turns.get(uid) === turn) this.#turns.delete(uid)
-    }
   }
 
   async #run(pod: Pod): Promise<void> {

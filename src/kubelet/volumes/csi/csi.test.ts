@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import type { Node, PersistentVolume, Pod } from '../../../api/types/core-v1.js'
 import type { CSIDriver, CSINode } from '../../../api/types/storage-v1.js'
 import { GrpcClient } from '../../../base/node/grpc/client.js'
 import { silentLogger } from '../../../base/logger.js'
@@ -11,12 +11,12 @@ import { realClock } from '../../../base/real-clock.js'
 import { resources } from '../../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../../client/testdata/api-server.js'
 import { PluginWatcher } from '../../machine/plugin-watcher.js'
-import { expandClaimed } from '../claim-expansion.js'
 import { FakeCsiDriver } from '../testdata/csi-driver.js'
 import { TokenManager } from '../tokens/token-manager.js'
 import type { VolumeRequest } from '../volume-type.js'
 import { csiVolume, csiVolumesOnDisk } from './csi.js'
 import { CsiNode } from './csi-node.js'
+import type { CsiDriver } from './driver.js'
 import { CsiDrivers } from './registration.js'
 
 describe('CSI drivers', () => {
@@ -133,38 +133,56 @@ describe('CSI drivers', () => {
     expect(driver.methods()).toHaveLength(3)
   })
 
-  it("expand a volume and update the PVC's capacity", async () => {
+  it('are asked again to unstage a volume after a failure', async () => {
     await register()
     await noAttach()
-    const { pod, spec, ...place } = request()
-    await type().setUp({ pod, spec, ...place })
-    const claims = api.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
-    const asks = {
-      accessModes: ['ReadWriteOnce' as const],
-      resources: { requests: { storage: '2Gi' } },
-      volumeName: 'pv-1',
-      storageClassName: '',
+    await type().setUp(request())
+    driver.failure = { method: 'NodeUnstageVolume', code: 13, message: 'busy' }
+    await expect(type().tearDown(request().directory)).rejects.toThrow('busy')
+    expect((await csiVolumesOnDisk(root)).size).toBe(1)
+    driver.calls.length = 0
+    await type().tearDown(request().directory)
+    expect(driver.methods()).toContain('NodeUnstageVolume')
+  })
+
+  it.each([
+    ['unstage a volume whose staging timed out', 4, ['NodeUnpublishVolume', 'NodeUnstageVolume']],
+    ['have nothing to undo for a volume that they do not know', 5, []],
+  ])('%s', async (_, code, methods) => {
+    await register()
+    await noAttach()
+    driver.failure = { method: 'NodeStageVolume', code, message: 'failed' }
+    await expect(type().setUp(request())).rejects.toThrow('failed')
+    driver.calls.length = 0
+    await type().tearDown(request().directory)
+    expect(driver.methods()).toEqual(methods)
+  })
+
+  it('keep a volume staged for a pod that starts while another stops', async () => {
+    await register()
+    await noAttach()
+    const plugin = type()
+    await plugin.setUp(request('u1'))
+    let stopping: Promise<void> | undefined
+    const registered = drivers.driver('disk.test') as CsiDriver
+    const stage = registered.stage.bind(registered)
+    registered.stage = async (staging) => {
+      await stage(staging)
+      stopping = plugin.tearDown(request('u1').directory)
     }
-    const { uid = '' } = (await claims.create({ metadata: { name: 'data', namespace: 'default' }, spec: asks })).metadata
-    const pending = [{ type: 'FileSystemResizePending', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' }]
-    const status = { phase: 'Bound', capacity: { storage: '1Gi' }, conditions: pending }
-    await claims.patch('default', 'data', { type: 'merge', body: { status } }, { subresource: 'status' })
-    const claimRef = { kind: 'PersistentVolumeClaim', apiVersion: 'v1', name: 'data', namespace: 'default', uid }
-    const disk = { ...spec.persistent, spec: { ...spec.persistent?.spec, capacity: { storage: '2Gi' }, claimRef } } as PersistentVolume
-    await api.client.resource<PersistentVolume>(resources.persistentVolumes).create(disk)
-    const volume = { name: 'data', persistentVolumeClaim: { claimName: 'data' } }
-    const using = { ...pod, spec: { containers: [], volumes: [volume] } }
-    const expand = async (bytes: number) => type().expand?.({ pod, spec, ...place }, bytes)
     driver.calls.length = 0
-    await expandClaimed(api.client, { pod: using, volume, expand })
+    await plugin.setUp(request('u2'))
+    await stopping
+    expect(driver.methods()).toEqual(['NodeStageVolume', 'NodePublishVolume', 'NodeUnpublishVolume'])
+  })
+
+  it('expand a published volume', async () => {
+    await register()
+    await noAttach()
+    const { path } = await type().setUp(request())
+    await type().expand?.(request(), 2 ** 31)
     const asked = driver.calls.find(({ method }) => method === 'NodeExpandVolume')?.fields
-    expect(asked?.get(1)).toEqual(['handle-1'])
-    expect(asked?.get(2)).toEqual([join(place.directory, 'mount')])
-    const after = (await claims.get('default', 'data')).status
-    expect([after?.capacity?.storage, after?.conditions ?? []]).toEqual(['2Gi', []])
-    driver.calls.length = 0
-    await expandClaimed(api.client, { pod: using, volume, expand })
-    expect(driver.methods()).toEqual([])
+    expect([asked?.get(1), asked?.get(2)]).toEqual([['handle-1'], [path]])
   })
 
   it("that are missing or fail produce upstream's messages", async () => {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { Buffer } from 'node:buffer'
 import type { CSIPersistentVolumeSource, Pod, Secret } from '../../../api/types/core-v1.js'
@@ -7,14 +7,17 @@ import type { CSIDriver as CsiDriverObject, VolumeAttachment } from '../../../ap
 import { allContainers } from '../../../api/pods/containers.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
+import { writeFileAtomically } from '../../../base/node/files.js'
+import { grpcCode } from '../../../base/node/grpc/status.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { RuntimeError } from '../../runtime.js'
 import { attachLimitExceeded, notAttached } from '../pod-resources.js'
 import { setOwnership } from '../files/ownership.js'
 import type { TokenManager } from '../tokens/token-manager.js'
+import { Turns } from '../../turns.js'
 import { specName, type VolumeReady, type VolumeRequest, type VolumeSpec, type VolumeType } from '../volume-type.js'
-import type { CsiDriver } from './driver.js'
+import { type CsiDriver, mayStillRun } from './driver.js'
 import { type AccessMode, accessModes, nodeCapabilities, type VolumeCapability } from './messages.js'
 import type { CsiDrivers } from './registration.js'
 
@@ -56,23 +59,26 @@ interface Volume {
 
 export const csiPlugin = 'kubernetes.io/csi'
 const dataFile = 'vol_data.json'
-/** The gRPC status code RESOURCE_EXHAUSTED. */
-const resourceExhausted = 8
 
 export function csiVolume(options: CsiVolumeOptions): VolumeType {
+  // One pod must not unstage a volume while another is between staging and publishing it.
+  const turns = new Turns()
   return {
     plugin: csiPlugin,
     handles: ({ volume, persistent }) => volume.csi !== undefined || persistent?.spec?.csi !== undefined,
     attachable: ({ persistent }) => (persistent?.spec?.csi ? uniqueName(persistent.spec.csi) : undefined),
-    setUp: (request) => setUp(options, request),
+    setUp: (request) => setUp(options, turns, request),
     requiresRemount: ({ volume, persistent }) =>
       options.drivers.spec((volume.csi ?? persistent?.spec?.csi)?.driver ?? '')?.requiresRepublish === true,
     expand: (request, bytes) => expand(options, request, bytes),
-    tearDown: (directory) => tearDown(options, directory),
+    async tearDown(directory) {
+      const data = await readData(directory)
+      if (data) await turns.take(keyOf(data), () => tearDown(options, directory, data))
+    },
   }
 }
 
-async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise<VolumeReady> {
+async function setUp(options: CsiVolumeOptions, turns: Turns, request: VolumeRequest): Promise<VolumeReady> {
   const { spec, pod } = request
   const volume = await volumeOf(options, request)
   const { driver, data, source, capability } = volume
@@ -82,21 +88,19 @@ async function setUp(options: CsiVolumeOptions, request: VolumeRequest): Promise
   const publishContext = await attachment(options, volume, spec)
   const staging = stagingOf(options, volume)
   const common = { volumeId: data.volumeHandle, publishContext, stagingPath: staging, capability }
-  if (!request.isRemount) {
-    if (staging !== '') await stage(options, volume, common)
-    await mkdir(directory, { recursive: true, mode: 0o750 })
-    // Write this before calling the driver, so that a partial publish can be undone.
-    await writeFile(join(directory, dataFile), JSON.stringify(data), { mode: 0o600 })
-  }
   const tokens = await podTokens(options, volume, pod)
   // Drivers log the volume context, but not the secrets (KEP-5538).
   const tokensAreSecret = volume.object?.spec?.serviceAccountTokenInSecrets
-  await driver.publish({
+  const publishing = {
     ...common,
     targetPath,
     readOnly,
     secrets: { ...(await publishSecrets(options, pod, spec)), ...(tokensAreSecret ? tokens : {}) },
     volumeContext: { ...source.volumeAttributes, ...podInfo(volume, pod), ...(tokensAreSecret ? {} : tokens) },
+  }
+  await turns.take(keyOf(data), async () => {
+    if (!request.isRemount) await (staging === '' ? writeData(directory, data) : stage(options, volume, directory, common))
+    await driver.publish(publishing)
   })
   if (options.hasSeLinux && !request.isRemount && expectsContextMount(volume, request)) {
     const message = `Volume "${specName(spec)}" is relabeled recursively, because this kubelet cannot mount with an SELinux context. Set seLinuxChangePolicy to Recursive to accept that.`
@@ -156,15 +160,21 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
 async function stage(
   options: CsiVolumeOptions,
   { driver, data, source }: Volume,
+  podDirectory: string,
   common: { volumeId: string; publishContext: Readonly<Record<string, string>>; stagingPath: string; capability: VolumeCapability },
 ): Promise<void> {
-  const directory = dirname(common.stagingPath)
-  await mkdir(common.stagingPath, { recursive: true, mode: 0o750 })
-  await writeFile(join(directory, dataFile), JSON.stringify(data), { mode: 0o600 })
   const secrets = await secretData(options.client, source.nodeStageSecretRef)
+  await mkdir(common.stagingPath, { recursive: true, mode: 0o750 })
+  const created: string[] = []
+  for (const directory of [podDirectory, dirname(common.stagingPath)]) {
+    if (!(await readData(directory))) created.push(directory)
+    await writeData(directory, data)
+  }
   try {
     await driver.stage({ ...common, secrets, volumeContext: source.volumeAttributes ?? {} })
   } catch (error) {
+    // After a definite failure there is nothing to undo, and a driver that does not know the volume would block the pod's deletion.
+    if (!mayStillRun(error)) for (const directory of created) await rm(join(directory, dataFile))
     const message = `MountVolume.MountDevice failed for volume "${data.specVolID}" : ${messageOf(error)}`
     throw new RuntimeError('FailedMount', message, { cause: error })
   }
@@ -179,7 +189,7 @@ async function attachment(
   if (data.volumeLifecycleMode === 'Ephemeral' || object?.spec?.attachRequired === false) return {}
   const name = `csi-${sha256(data.volumeHandle + data.driverName + nodeName)}`
   const found = await ignoreNotFound(client.resource<VolumeAttachment>(resources.volumeAttachments).get('', name))
-  if (found?.status?.attachError?.errorCode === resourceExhausted && object?.spec?.nodeAllocatableUpdatePeriodSeconds) {
+  if (found?.status?.attachError?.errorCode === grpcCode.resourceExhausted && object?.spec?.nodeAllocatableUpdatePeriodSeconds) {
     // With the corrected limit, the scheduler places the pod's replacement on another node (KEP-4876).
     await drivers.update(data.driverName)
     const message = `Node has reached its volume attachment limit, rejecting pod. Cannot attach volume "${specName(spec)}": ${found.status.attachError.message}`
@@ -269,6 +279,10 @@ function uniqueName({ driver, volumeHandle }: CSIPersistentVolumeSource): string
   return `${csiPlugin}/${driver}^${volumeHandle}`
 }
 
+function keyOf({ driverName, volumeHandle }: VolumeData): string {
+  return uniqueName({ driver: driverName, volumeHandle })
+}
+
 /** Block volumes are in volumeDevices instead of volumes. */
 function placeOf({ spec, directory }: VolumeRequest): string {
   return spec.block ? directory.replace('/volumes/', '/volumeDevices/') : directory
@@ -289,51 +303,58 @@ function stagingPath(rootDir: string, { driverName, volumeHandle, specVolID, blo
   return block ? join(base, 'volumeDevices', 'staging', specVolID, 'dev') : join(base, driverName, sha256(volumeHandle), 'globalmount')
 }
 
-async function tearDown(options: CsiVolumeOptions, directory: string): Promise<void> {
-  const data = await readData(directory)
-  if (!data) return
+async function tearDown(options: CsiVolumeOptions, directory: string, data: VolumeData): Promise<void> {
   const driver = options.drivers.driver(data.driverName)
   if (!driver)
     throw new Error(
       `kubernetes.io/csi: Unmounter.TearDownAt failed to get CSI client: driver name ${data.driverName} not found in the list of registered CSI drivers`,
     )
   await driver.unpublish(data.volumeHandle, join(directory, data.block ? 'dev' : 'mount'))
-  await rm(join(directory, dataFile), { force: true })
-  if (data.volumeLifecycleMode === 'Ephemeral' || !(await driver.capabilities()).has(nodeCapabilities.stageUnstage)) return
-  if (await isUsed(options.rootDir, data)) return
   const staged = stagingPath(options.rootDir, data)
-  if (!(await readData(dirname(staged)))) return
-  await driver.unstage(data.volumeHandle, staged)
-  await rm(dirname(staged), { recursive: true, force: true })
+  if ((await readData(dirname(staged))) && !(await isUsedElsewhere(options.rootDir, directory, data))) {
+    await driver.unstage(data.volumeHandle, staged)
+    await rm(dirname(staged), { recursive: true, force: true })
+  }
+  // This comes last, so that a failed call is repeated and the volume stays attached until then.
+  await rm(join(directory, dataFile), { force: true })
 }
 
 /** Reconstructs the unique names of each pod's volumes from disk after a kubelet restart, by pod UID. */
 export async function csiVolumesOnDisk(rootDir: string): Promise<Map<string, string[]>> {
   const found = new Map<string, string[]>()
   for await (const { uid, data } of volumesOnDisk(rootDir)) {
-    if (data.volumeLifecycleMode === 'Persistent')
-      found.set(uid, [...(found.get(uid) ?? []), uniqueName({ driver: data.driverName, volumeHandle: data.volumeHandle })])
+    if (data.volumeLifecycleMode === 'Persistent') found.set(uid, [...(found.get(uid) ?? []), keyOf(data)])
   }
   return found
 }
 
-/** Whether a pod of this node still has the volume. */
-async function isUsed(rootDir: string, { driverName, volumeHandle }: VolumeData): Promise<boolean> {
-  for await (const { data } of volumesOnDisk(rootDir)) if (data.driverName === driverName && data.volumeHandle === volumeHandle) return true
+/** Whether a pod of this node has the volume in another directory. */
+async function isUsedElsewhere(rootDir: string, directory: string, data: VolumeData): Promise<boolean> {
+  for await (const other of volumesOnDisk(rootDir)) if (other.directory !== directory && keyOf(other.data) === keyOf(data)) return true
   return false
 }
 
-async function* volumesOnDisk(rootDir: string): AsyncGenerator<{ readonly uid: string; readonly data: VolumeData }> {
+async function* volumesOnDisk(
+  rootDir: string,
+): AsyncGenerator<{ readonly uid: string; readonly directory: string; readonly data: VolumeData }> {
   const pods = join(rootDir, 'pods')
   for (const uid of await readdir(pods).catch(() => [])) {
     for (const folder of ['volumes', 'volumeDevices']) {
       const place = join(pods, uid, folder, 'kubernetes.io~csi')
       for (const name of await readdir(place).catch(() => [])) {
-        const data = await readData(join(place, name))
-        if (data) yield { uid, data }
+        const directory = join(place, name)
+        const data = await readData(directory)
+        if (data) yield { uid, directory, data }
       }
     }
   }
+}
+
+/** The data is written before the driver is called, so that a partial operation can be undone. */
+async function writeData(directory: string, data: VolumeData): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: 0o750 })
+  // Operations on other volumes read the file at any time, so it must never be incomplete.
+  writeFileAtomically(join(directory, dataFile), JSON.stringify(data))
 }
 
 async function readData(directory: string): Promise<VolumeData | undefined> {

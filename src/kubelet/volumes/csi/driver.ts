@@ -1,3 +1,4 @@
+import { GrpcError, grpcCode } from '../../../base/node/grpc/status.js'
 import type { GrpcCaller } from '../../machine/plugin-watcher.js'
 import {
   endRequest,
@@ -15,6 +16,14 @@ import {
 /** Upstream's csiTimeout. */
 const timeoutMs = 120_000
 const nothing = new Uint8Array()
+
+const { cancelled, deadlineExceeded, resourceExhausted, aborted, unavailable } = grpcCode
+const uncertainCodes: ReadonlySet<number> = new Set([cancelled, deadlineExceeded, resourceExhausted, aborted, unavailable])
+
+/** Returns whether the driver may still be working on a call that failed. */
+export function mayStillRun(error: unknown): boolean {
+  return error instanceof GrpcError && uncertainCodes.has(error.code)
+}
 
 /** The node service of one CSI driver, over its socket. */
 export class CsiDriver {

@@ -8,13 +8,13 @@ export function hostPathVolume(resolve: (path: string) => string): VolumeType {
   return {
     plugin: 'kubernetes.io/host-path',
     handles: ({ volume, persistent }) => volume.hostPath !== undefined || persistent?.spec?.hostPath !== undefined,
-    async setUp({ spec: { volume, persistent } }) {
+    async setUp({ spec: { volume, persistent, readOnly } }) {
       const source = volume.hostPath ?? persistent?.spec?.hostPath
       if (!source) throw new Error('the volume is not a hostPath volume')
       if (source.path.split('/').includes('..')) throw new Error(`path must not contain '..': ${source.path}`)
       const path = resolve(source.path)
       await checkHostPath(path, source)
-      return { path, selinuxRelabel: false }
+      return { path, readOnly, selinuxRelabel: false }
     },
     tearDown: () => Promise.resolve(),
   }

@@ -1,10 +1,16 @@
 import { mkdir, stat } from 'node:fs/promises'
 import { setOwnership } from '../files/ownership.js'
 import type { Mounter } from '../mounter.js'
+import { Turns } from '../../turns.js'
 import type { VolumeType } from '../volume-type.js'
+import { formatIfBlank, growFileSystem } from './file-systems.js'
 
-/** Mounts a local PersistentVolume. A directory is bind-mounted. A block device is mounted, or passed through if volumeMode is Block. */
+/**
+ * Mounts a local PersistentVolume. A directory is bind-mounted. A block device is formatted if it is blank and then mounted, or it is passed
+ * through if volumeMode is Block.
+ */
 export function localVolume({ mounter, resolve }: { mounter?: Mounter; resolve: (path: string) => string }): VolumeType {
+  const turns = new Turns()
   return {
     plugin: 'kubernetes.io/local-volume',
     handles: ({ persistent }) => persistent?.spec?.local !== undefined,
@@ -21,14 +27,21 @@ export function localVolume({ mounter, resolve }: { mounter?: Mounter; resolve: 
       if (!(await mounter.mounts()).some(({ path }) => path === directory)) {
         await mkdir(directory, { recursive: true, mode: 0o750 })
         const options = [...(persistent?.spec?.mountOptions ?? []), ...(readOnly ? ['ro'] : [])]
+        const type = fsType || 'ext4'
+        // Two pods may start with the same blank device.
+        if (found.isBlockDevice()) await turns.take(String(found.rdev), () => formatIfBlank(source, type, readOnly))
         await mounter.mount(
           found.isBlockDevice()
-            ? { source, target: directory, type: fsType ?? 'ext4', options }
+            ? { source, target: directory, type, options }
             : { source, target: directory, options: ['bind', ...options] },
         )
       }
       if (fsGroup && !readOnly) await setOwnership(directory, { fsGroup: fsGroup.id, policy: fsGroup.policy, readOnly })
       return { path: directory, readOnly, selinuxRelabel: true }
+    },
+    async expand({ spec: { persistent, block }, directory }) {
+      const source = resolve(persistent?.spec?.local?.path ?? '')
+      if (mounter && !block && (await stat(source)).isBlockDevice()) await growFileSystem(source, directory)
     },
     tearDown: async (directory) => mounter?.unmount(directory),
   }

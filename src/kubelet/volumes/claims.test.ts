@@ -1,0 +1,120 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
+import { silentLogger } from '../../base/logger.js'
+import { GrpcError, grpcCode } from '../../base/node/grpc/status.js'
+import { seededRandom } from '../../base/random.js'
+import { realClock } from '../../base/real-clock.js'
+import { resources } from '../../client/resources.js'
+import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
+import { openPodResources } from './open.js'
+import type { VolumeManager } from './volume-manager.js'
+import type { VolumeType } from './volume-type.js'
+
+describe('the volume of a PVC', () => {
+  let api: TestApiServer
+  let volumes: VolumeManager
+  let sizes: number[]
+  let warnings: string[]
+  let failure: Error | undefined
+  const disk: VolumeType = {
+    plugin: 'test/disk',
+    handles: ({ persistent }) => persistent?.spec?.csi !== undefined,
+    setUp: async () => ({ path: '/disk' }),
+    tearDown: async () => undefined,
+    async expand(_, bytes) {
+      sizes.push(bytes / 2 ** 30)
+      if (failure) throw failure
+    },
+  }
+  beforeEach(async () => {
+    api = await testApiServer()
+    sizes = []
+    warnings = []
+    failure = undefined
+    volumes = openPodResources({
+      client: api.client,
+      clock: realClock(),
+      random: seededRandom(1),
+      logger: silentLogger,
+      mounter: 'none',
+      rootDir: '/nonexistent',
+      clusterDomain: 'cluster.local',
+      types: [disk],
+      node: { allocatable: () => ({}), hostIps: () => [] },
+      onWarning: (_, reason) => void warnings.push(reason),
+    })
+  })
+  afterEach(async () => {
+    await volumes.stop()
+    await api.stop()
+  })
+
+  const container: Container = { name: 'c', image: 'i', volumeMounts: [{ name: 'v', mountPath: '/v' }] }
+  const pod = (readOnly = false): Pod => ({
+    metadata: { name: 'p', namespace: 'default', uid: 'u' },
+    spec: { containers: [container], volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data', readOnly } }] },
+  })
+  const claims = () => api.client.resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
+  const patch = (body: object, options = {}) => claims().patch('default', 'data', { type: 'merge', body }, options)
+
+  /** Binds a PVC that has 1Gi and requests more to a PV that has 3Gi. */
+  async function bind(status: object, { request = '3Gi', source = { csi: { driver: 'disk.test', volumeHandle: 'h' } } as object } = {}) {
+    const accessModes = ['ReadWriteOnce' as const]
+    const spec = { accessModes, resources: { requests: { storage: request } }, volumeName: 'pv' }
+    const { uid = '' } = (await claims().create({ metadata: { name: 'data', namespace: 'default' }, spec })).metadata
+    const conditions = [{ type: 'FileSystemResizePending', status: 'True' }]
+    await patch({ status: { phase: 'Bound', capacity: { storage: '1Gi' }, conditions, ...status } }, { subresource: 'status' })
+    await api.client.resource<PersistentVolume>(resources.persistentVolumes).create({
+      metadata: { name: 'pv' },
+      spec: { accessModes, capacity: { storage: '3Gi' }, claimRef: { name: 'data', namespace: 'default', uid }, ...source },
+    })
+  }
+  const inStep = (step: string, storage = '3Gi') => ({ allocatedResources: { storage }, allocatedResourceStatuses: { storage: step } })
+  async function state() {
+    const { capacity, allocatedResourceStatuses, conditions = [] } = (await claims().get('default', 'data')).status ?? {}
+    return [capacity?.storage, allocatedResourceStatuses?.storage, conditions.map(({ type }) => type)]
+  }
+
+  it('is read-only if the pod asks for that, also on a hostPath PV', async () => {
+    await bind({}, { source: { hostPath: { path: '/tmp' } } })
+    expect(await volumes.mounts(pod(true), container)).toMatchObject([{ readOnly: true }])
+  })
+
+  it.each([
+    ['the size that the resizer allocated', inStep('NodeResizePending', '2Gi'), 2],
+    ["the PV's size if the resizer reports no progress", {}, 3],
+  ])('is expanded once to %s before the pod starts', async (_, status, size) => {
+    await bind(status)
+    await volumes.setUp(pod())
+    await volumes.setUp(pod())
+    expect(sizes).toEqual([size])
+    expect(await state()).toEqual([`${size}Gi`, undefined, []])
+  })
+
+  it.each(['ControllerResizeInProgress', 'NodeResizeInfeasible'])('is not expanded in the state %s', async (step) => {
+    await bind(inStep(step))
+    await volumes.setUp(pod())
+    expect(sizes).toEqual([])
+  })
+
+  it.each([
+    ['invalidArgument', 'NodeResizeInfeasible', ['NodeResizeError']],
+    ['internal', 'NodeResizeInProgress', ['NodeResizeError']],
+    ['deadlineExceeded', 'NodeResizeInProgress', []],
+  ] as const)('whose expansion fails with %s is mounted, and has the state %s', async (code, step, conditions) => {
+    await bind(inStep('NodeResizePending'))
+    failure = new GrpcError(grpcCode[code], 'failed')
+    await volumes.setUp(pod())
+    expect(await state()).toEqual(['1Gi', step, ['FileSystemResizePending', ...conditions]])
+    expect(warnings).toEqual(['VolumeResizeFailed'])
+  })
+
+  it('returns to the resizer if its expansion keeps failing and the request has changed', async () => {
+    await bind(inStep('NodeResizePending'), { request: '2Gi' })
+    failure = new GrpcError(grpcCode.internal, 'failed')
+    await volumes.setUp(pod())
+    expect((await state())[1]).toBe('NodeResizeInProgress')
+    await volumes.setUp(pod())
+    expect((await state())[1]).toBe('NodeResizeInfeasible')
+  })
+})
