@@ -13,7 +13,7 @@ import { packageDir, quorate } from '../hosts/control-plane.js'
 import { mustRun } from '../hosts/shell.js'
 import { ledger } from './ledger.js'
 import { readResults, saveResults } from './results.js'
-import { patternOf, selectTests } from './selection.js'
+import { patternsOf, selectTests } from './selection.js'
 import { isSettled, summary } from './standing.js'
 
 /** The filter of the job pull-kubernetes-e2e-kind, in config/jobs/kubernetes/sig-testing/ of kubernetes/test-infra. */
@@ -30,7 +30,7 @@ async function runTests(names: readonly string[], signal: AbortSignal): Promise<
     // Like kind, the cluster has a default StorageClass. Without one, some tests skip themselves.
     await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests')))
     const procs = Number(process.env['PROCS'] || 8)
-    return await runSuite(cluster, { directory, labels, focus: names.map(patternOf), procs, signal })
+    return await runSuite(cluster, { directory, labels, focus: patternsOf(names), procs, signal })
   } finally {
     await cluster.close()
   }

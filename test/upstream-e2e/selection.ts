@@ -1,6 +1,8 @@
 /** Selects tests by SIG and by name. */
 import { groupOf } from '../conformance/report.js'
 
+const namesPerPattern = 200
+
 export interface Selection {
   /** The names of SIGs, separated by commas, with or without `sig-`. */
   readonly sigs?: string | undefined
@@ -20,7 +22,15 @@ export function selectTests(names: readonly string[], { sigs, focus }: Selection
   return selected
 }
 
-/** Returns the regular expression with which Ginkgo selects exactly this test. Ginkgo puts the suite's name before the test's. */
-export function patternOf(name: string): string {
-  return `^Kubernetes e2e suite ${name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`
+/**
+ * Returns the regular expressions with which Ginkgo selects exactly these tests. Ginkgo puts the suite's name before the test's. One
+ * expression for each test is slow to match, and one for all tests is longer than Linux allows an argument to be.
+ */
+export function patternsOf(names: readonly string[]): string[] {
+  const patterns: string[] = []
+  for (let start = 0; start < names.length; start += namesPerPattern) {
+    const literals = names.slice(start, start + namesPerPattern).map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+    patterns.push(`^Kubernetes e2e suite (?:${literals.join('|')})$`)
+  }
+  return patterns
 }
