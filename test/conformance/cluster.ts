@@ -18,6 +18,10 @@ const containerdConfig = `enable_unprivileged_ports = true
 [plugins."io.containerd.grpc.v1.cri".registry]
   config_path = "/etc/containerd/certs.d"
 `
+// The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free.
+const kubeletPatch = { evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi' }, imageGCHighThresholdPercent: 100 }
+const patches = '/etc/kubernetes/patches'
+const nodeFlags = [`--patches=${patches}`]
 
 export interface ConformanceCluster {
   readonly kubeconfig: string
@@ -66,12 +70,13 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
     ] as const
     for (const host of fabric.hosts) {
       host.write('/etc/containerd/certs.d/registry.k8s.io/hosts.toml', `[host."http://${registry}"]\n`)
+      host.write(`${patches}/kubeletconfiguration.json`, JSON.stringify(kubeletPatch))
       for (const { names, archive } of images) {
         await host.importImages(archive)
         for (const name of names.slice(1)) await host.must(['ctr', '-n', 'k8s.io', 'images', 'tag', names[0], name])
       }
     }
-    const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers })
+    const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers, nodeFlags })
     ends.add(stop)
     const apply = async (stdin: string) => {
       await fabric.must([binaryPath('kubectl'), `--kubeconfig=${kubeconfig}`, 'apply', '-f', '-'], { stdin })

@@ -31,6 +31,8 @@ export interface AdmClusterOptions {
   readonly spares?: readonly Host[]
   /** Additional flags for init. */
   readonly flags?: readonly string[]
+  /** Additional flags for init and for each join. */
+  readonly nodeFlags?: readonly string[]
   /** The quorate command on the hosts. Defaults to this checkout's build. */
   readonly command?: readonly string[]
 }
@@ -38,7 +40,7 @@ export interface AdmClusterOptions {
 export const endpoint = '10.89.0.1:6443'
 
 export async function makeCluster(fabric: Fabric, options: AdmClusterOptions): Promise<AdmCluster> {
-  const { controlPlanes, workers = [], spares = [], flags = [], command = quorate() } = options
+  const { controlPlanes, workers = [], spares = [], flags = [], nodeFlags = [], command = quorate() } = options
   const [first, ...further] = controlPlanes as [Host, ...Host[]]
   const everyone = [...controlPlanes, ...workers, ...spares]
   const run = (host: Host, ...args: string[]) => must(host, [...command, ...args])
@@ -48,7 +50,7 @@ export async function makeCluster(fabric: Fabric, options: AdmClusterOptions): P
   const caFile = `${fabric.dir}/ca.crt`
   copyFileSync(first.path('/etc/kubernetes/pki/ca.crt'), caFile)
   const balancer = fabric.spawn(quorate('lb', `--listen=${endpoint}`, ...backends, `--ca-file=${caFile}`))
-  const own = (host: Host) => [`--node-name=${host.name}`, `--apiserver-advertise-address=${host.ip}`]
+  const own = (host: Host) => [`--node-name=${host.name}`, `--apiserver-advertise-address=${host.ip}`, ...nodeFlags]
   const network = ['--pod-network-cidr=10.244.0.0/16', `--control-plane-endpoint=${endpoint}`]
   const printed = await run(first, 'init', '--upload-certs', ...network, ...own(first), ...flags)
   const joins = [...printed.matchAll(/quorate (join .+)/g)].map(([, text = '']) => text.trim().split(' '))
@@ -60,7 +62,7 @@ export async function makeCluster(fabric: Fabric, options: AdmClusterOptions): P
     kubectl: (...args) => fabric.must(['kubectl', `--kubeconfig=${kubeconfig}`, ...args], { timeoutMs: 120_000 }),
     tryKubectl: (...args) => fabric.exec(['kubectl', `--kubeconfig=${kubeconfig}`, ...args], { timeoutMs: 120_000 }),
     joinControlPlane: async (host) => void (await run(host, ...join(true), ...own(host))),
-    joinWorker: async (host) => void (await run(host, ...join(false), `--node-name=${host.name}`)),
+    joinWorker: async (host) => void (await run(host, ...join(false), `--node-name=${host.name}`, ...nodeFlags)),
     boot: async (host) => bootNode(host, command),
     stop: () => void balancer.kill('SIGKILL'),
   }
