@@ -16,7 +16,7 @@ function standingOf(name: string, results: Results, ledger: Ledger): Standing {
   return result ? 'failed' : 'not run'
 }
 
-/** Reports whether a test needs no further run. */
+/** Reports whether a test does not need to run again. */
 export function isSettled(name: string, results: Results, ledger: Ledger): boolean {
   const standing = standingOf(name, results, ledger)
   return standing !== 'failed' && standing !== 'not run'
