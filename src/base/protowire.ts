@@ -33,7 +33,7 @@ export class ProtoWriter {
 
   /** Whole numbers; negative ones take ten bytes, as int32 and int64 do. */
   varint(value: number | bigint): void {
-    this.#reserve(10)
+    this.#reserve(varintBytesMax)
     if (value >= 0 && value <= 0x7fffffff) {
       let rest = Number(value)
       while (rest > 0x7f) {
@@ -108,10 +108,9 @@ export class ProtoWriter {
     const from = start + room
     const length = this.#at - from
     const taken = varintLength(length)
-    if (taken !== room) {
-      this.#reserve(taken)
-      this.#bytes.copyWithin(start + taken, from, this.#at)
-    }
+    // Growing keeps only the bytes before the current position, so the buffer must not grow while the prefix is written.
+    this.#reserve(varintBytesMax)
+    if (taken !== room) this.#bytes.copyWithin(start + taken, from, this.#at)
     this.#at = start
     this.varint(length)
     this.#at += length
@@ -139,6 +138,8 @@ export class ProtoWriter {
     this.#bytes = grown
   }
 }
+
+const varintBytesMax = 10
 
 function varintLength(value: number): number {
   let length = 1
