@@ -103,9 +103,17 @@ describe('rules of a schema', () => {
     expect(errors(of, { a: 0, b: 0 })).toHaveLength(2)
   })
 
-  it('stop when their shared cost budget is exhausted', () => {
+  it('stop when one of them exceeds the cost limit of a call', () => {
     const of = object({ l: { type: 'array', items: int } }, { rule: 'self.l.all(x, self.l.all(y, x + y >= 0))' }, { rule: 'false' })
     const found = errors(of, { l: Array.from({ length: 1000 }, (_, i) => i) })
+    expect(found).toHaveLength(1)
+    expect(found[0]).toContain('call cost exceeds limit for rule: self.l.all(')
+  })
+
+  it('stop when their shared cost budget is exhausted', () => {
+    const rules = Array.from({ length: 40 }, () => ({ rule: 'self.l.all(x, self.l.all(y, x + y >= 0))' }))
+    const of = object({ l: { type: 'array', items: int } }, ...rules, { rule: 'false' })
+    const found = errors(of, { l: Array.from({ length: 300 }, (_, i) => i) })
     expect(found).toHaveLength(1)
     expect(found[0]).toContain('cost budget')
   })

@@ -12,6 +12,7 @@ import { Correlation } from '../correlation.js'
 import { additionalOf, itemsOf, propertiesOf } from '../members.js'
 import { type CompiledRule, compileRule, ruleEnvironments } from './compile-rule.js'
 import { ruleFieldPath } from './field-path.js'
+import { CostExceeded } from '../../cel/compile.js'
 
 export interface SchemaRules {
   /** `path` is the path of the value. `warn` receives the ratcheted errors. */
@@ -147,9 +148,8 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
       : { self, ...(oldSelf === undefined ? {} : { oldSelf }) }
     const outcome = spend(run, program, variables)
     if (outcome === true) continue
-    if (outcome === undefined) {
-      // words-ok: Kubernetes returns this message.
-      report(run, node, undefined, 'validation failed due to running out of cost budget, no further validation rules will be run')
+    if (outcome === undefined || outcome instanceof CostExceeded) {
+      report(run, node, undefined, costText(outcome, rule))
       return
     }
     if (outcome instanceof CelError) {
@@ -165,10 +165,21 @@ function evaluateRules(node: Node, value: unknown, before: Before, run: Run): vo
 }
 
 /** Evaluates a program and charges its cost. Returns undefined if the budget is exhausted. */
-function spend(run: Run, program: Program, variables: Readonly<Record<string, CelValue>>): CelValue | undefined {
+function spend(run: Run, program: Program, variables: Readonly<Record<string, CelValue>>): CelValue | CostExceeded | undefined {
   const { value, cost } = program.evaluate(variables, perCallCostLimit)
-  run.budget = cost > perCallCostLimit ? -1 : run.budget - cost
-  return run.budget < 0 ? undefined : value
+  run.budget -= cost
+  if (run.budget < 0) return undefined
+  if (cost <= perCallCostLimit) return value
+  run.budget = -1
+  return new CostExceeded()
+}
+
+function costText(exceeded: CostExceeded | undefined, rule: CompiledRule['rule']): string {
+  // words-ok: Kubernetes returns this message.
+  const stop = 'no further validation rules will be run'
+  // words-ok: Kubernetes returns this message.
+  if (!exceeded) return `validation failed due to running out of cost budget, ${stop}`
+  return `'${exceeded.message}': ${stop} due to call cost exceeds limit for rule: ${ruleText(rule)}`
 }
 
 /** The type of an int-or-string is known only at run time, so a checked rule can still fail to find an overload. */
