@@ -253,4 +253,8 @@ describe('API server', () => {
     expect(new TextDecoder().decode(ready.body)).toContain('[+]poststarthook/rbac/bootstrap-roles ok')
     expect(ready.status).toBe(200)
   })
+
+  it.each(['informer-sync', 'autoregister-completion', 'poststarthook/storage-readiness'])("has Kubernetes' check %s", async (name) => {
+    expect((await client.raw({ method: 'GET', path: `/readyz/${name}` })).status).toBe(200)
+  })
 })

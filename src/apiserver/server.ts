@@ -70,6 +70,7 @@ import { serverAccess } from './server-access.js'
 import { type ComponentProbes, componentStatuses } from './virtual/component-statuses.js'
 import type { FallbackApi } from './aggregation/fallback-api.js'
 import { forbidPrivileged } from './registry/core/privileged-containers.js'
+import { cacheSyncStep, checkNamesOf } from './bootstrap/startup-checks.js'
 
 export interface ApiServerOptions {
   readonly store: Store
@@ -166,10 +167,10 @@ export class ApiServer {
   #pause: Promise<void> | undefined
   readonly #synced: () => Promise<void>
   readonly #stopAuthorization: () => void
-  readonly #hooksDone = new Set<string>()
+  /** The finished steps of startup: the cache sync and the hooks. */
+  readonly #stepsDone = new Set<string>()
   readonly #flowControl: FlowControl
   #retiring: Promise<void> | undefined
-  #hasSynced = false
   #rejectsRequests = false
   #stopping = false
 
@@ -253,7 +254,7 @@ export class ApiServer {
       metrics: this.metrics,
       requestTimeoutMs: limits.requestTimeoutMs,
       upgradesCreate: isEnabled('AuthorizePodWebsocketUpgradeCreatePermission'),
-      knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#hooksDone.has(name)),
+      knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#stepsDone.has(name)),
       ...(options.audit ? { auditor: new Auditor(options.audit, { clock, random, metrics: this.metrics }) } : {}),
       serve: (request) => serve(Object.assign(request, { pacer: new Pacer(rest) })),
       onResponse: options.onResponse,
@@ -313,11 +314,11 @@ export class ApiServer {
   /** Runs the post-start hooks; resolves when the server is ready. Rejects with the first hook that fails. */
   async start(): Promise<void> {
     await this.#retryUntilStoreReady(this.#synced)
-    this.#hasSynced = true
+    this.#stepsDone.add(cacheSyncStep)
     await Promise.all(
       this.#hooks.map(async (hook) => {
         await this.#retryUntilStoreReady(() => hook.start(this.#abort.signal))
-        this.#hooksDone.add(hook.name)
+        this.#stepsDone.add(hook.name)
       }),
     )
     // The authorizers must see the default roles before the first requests arrive.
@@ -392,7 +393,7 @@ export class ApiServer {
 
   #respondError(request: ApiRequest, responder: Responder, error: unknown): void {
     if (request.signal.aborted) return
-    const status = this.#hasSynced ? statusOf(error) : statusBeforeSync(error)
+    const status = this.#stepsDone.has(cacheSyncStep) ? statusOf(error) : statusBeforeSync(error)
     if (status.code >= 500 && !(error instanceof StatusError))
       this.#options.logger.error('Request failed', { method: request.method, path: request.path, error: messageOf(error) })
     respondStatus(responder, status, request.credentials.header('accept'))
@@ -409,15 +410,18 @@ export class ApiServer {
       'livez',
       'readyz',
     )
-    for (const { name } of this.#hooks) {
+    for (const step of [cacheSyncStep, ...this.#hooks.map(({ name }) => name)]) {
       const check = () => {
-        if (!this.#hooksDone.has(name)) throw new Error('not finished')
+        if (!this.#stepsDone.has(step)) throw new Error('not finished')
       }
       const live = () => {
         if (clock.monotonic() - startedAtMs >= livezGraceMs) check()
       }
-      this.health.add({ name: `poststarthook/${name}`, check }, 'healthz', 'readyz')
-      this.health.add({ name: `poststarthook/${name}`, check: live }, 'livez')
+      if (step === cacheSyncStep) this.health.add({ name: 'informer-sync', check }, 'readyz')
+      for (const name of checkNamesOf(step)) {
+        this.health.add({ name, check }, 'healthz', 'readyz')
+        this.health.add({ name, check: live }, 'livez')
+      }
     }
     const check = () => {
       if (this.#retiring || this.#stopping) throw new Error('process is shutting down')
