@@ -5,6 +5,7 @@
 import type { ResourceInfo } from '../api/kinds.js'
 import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
+import { joinHostPort } from '../base/host-port.js'
 import type { Logger } from '../base/logger.js'
 import { Metrics } from '../base/metrics.js'
 import type { Random } from '../base/random.js'
@@ -226,7 +227,7 @@ export class ApiServer {
     const connect = options.connect?.(this.access)
     const observed = new Map([['/componentstatuses', componentStatuses(options.componentProbes ?? {}, clock)]])
     const dispatched = { rest, virtual, observed, ...(connect ? { connect } : {}) }
-    const { issuers: [issuer = ''] = [], jwksUri = `https://${options.self.ip}:${options.self.port}/openid/v1/jwks` } =
+    const { issuers: [issuer = ''] = [], jwksUri = `https://${joinHostPort(options.self.ip, options.self.port)}/openid/v1/jwks` } =
       options.authentication.serviceAccounts ?? {}
     const flow = flowControlOf({ access, clock, routineClock, random, logger, metrics: this.metrics }, limits)
     this.#flowControl = flow.control
@@ -279,7 +280,7 @@ export class ApiServer {
           paths: ['/healthz', '/livez', '/metrics', '/readyz', '/version'],
         }),
         remotes: aggregation.remotes,
-        serverAddress: `${options.self.ip}:${options.self.port}`,
+        serverAddress: joinHostPort(options.self.ip, options.self.port),
         buildDate: '2026-01-01T00:00:00Z',
         openId: openIdDocuments(issuer, jwksUri, authentication.keys),
       }),

@@ -3,6 +3,8 @@
  * it writes a fixed request and parses as little of the response as possible.
  */
 import { connect, type TLSSocket } from 'node:tls'
+import { joinHostPort } from '../base/host-port.js'
+import { checkServerName } from '../base/node/server-identity.js'
 import { partialChainTrust } from '../base/node/trust.js'
 import type { Backend, BackendHealth } from './balancer.js'
 
@@ -20,11 +22,21 @@ export function readyzCheck(ca: string | Buffer, { keepUntil }: { keepUntil?: Ab
   })
   return async ({ host, port }, signal) => {
     keepUntil?.throwIfAborted()
-    const address = `${host}:${port}`
+    const address = joinHostPort(host, port)
     const before = kept.get(address)
     kept.delete(address)
     const socket =
-      before && !before.destroyed ? before : connect({ host, port, ca, ...partialChainTrust, servername: '', ALPNProtocols: ['http/1.1'] })
+      before && !before.destroyed
+        ? before
+        : connect({
+            host,
+            port,
+            ca,
+            ...partialChainTrust,
+            servername: '',
+            checkServerIdentity: checkServerName,
+            ALPNProtocols: ['http/1.1'],
+          })
     if (socket !== before) {
       open.add(socket)
       socket.once('close', () => open.delete(socket))

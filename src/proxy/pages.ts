@@ -2,6 +2,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { splitHostPort } from '../base/host-port.js'
+import { listenHost } from '../base/node/listen-host.js'
 import type { HealthResponse, ProxyHealth } from './health/proxy-health.js'
 import type { ProxyMetrics } from './proxy-metrics.js'
 import type { HostedDeps } from '../client/hosted.js'
@@ -73,7 +74,8 @@ function listen({ address, handle, signal }: ServePlainOptions): Promise<void> {
   const server: Server = createServer((request, response) => answer(handle, request, response))
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    server.listen({ ...splitHostPort(address) }, () => {
+    const place = splitHostPort(address)
+    server.listen({ ...place, host: listenHost(place?.host) }, () => {
       resolve()
       signal.addEventListener('abort', () => {
         server.close()

@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
+import { listenHost } from '../../base/node/listen-host.js'
 import type { Health } from '../health.js'
 import { listenErrorText } from '../../base/node/system-errors.js'
 
@@ -38,7 +39,7 @@ export async function servePlain(options: PlainOptions): Promise<{ readonly port
         }),
       ),
     )
-    server.listen(port, host, resolve)
+    server.listen(port, listenHost(host), resolve)
   })
   return {
     port: (server.address() as AddressInfo).port,

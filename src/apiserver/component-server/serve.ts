@@ -8,6 +8,7 @@ import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import { StatusError, unauthorized } from '../../api/status.js'
+import { listenHost } from '../../base/node/listen-host.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { Attributes } from '../authz/authorizer.js'
 import { forbiddenRequest } from '../authz/forbidden.js'
@@ -95,7 +96,7 @@ export async function assertPortFree(place: Place): Promise<void> {
   const server = createServer()
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) => reject(listenFailed(place, error)))
-    server.listen(place.port, place.host, resolve)
+    server.listen(place.port, listenHost(place.host), resolve)
   })
   await new Promise((resolve) => server.close(resolve))
 }

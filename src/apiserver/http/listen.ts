@@ -9,6 +9,7 @@ import { type IncomingMessage, ServerResponse } from 'node:http'
 import { type AddressInfo, Server, type Socket } from 'node:net'
 import type { Duplex, Writable } from 'node:stream'
 import { DEFAULT_CIPHERS } from 'node:tls'
+import { listenHost } from '../../base/node/listen-host.js'
 import type { Random } from '../../base/random.js'
 import type { ApiRequest, Responder } from '../handler.js'
 import type { ClientCertificates } from './certificate.js'
@@ -128,7 +129,7 @@ export function listen(given: ListenOptions): Promise<Listening> {
   const endListening = () => (ending ??= new Promise((resolve) => void Server.prototype.close.call(server, () => resolve())))
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    server.listen({ host: options.host, port: options.port }, () => {
+    server.listen({ host: listenHost(options.host), port: options.port }, () => {
       server.off('error', reject)
       resolve({
         port: (server.address() as AddressInfo).port,

@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
+import { unmappedAddress } from '../../base/node/listen-host.js'
 import type { Credentials } from '../authn/authenticator.js'
 import type { ApiRequest } from '../handler.js'
 import { readBody } from './body.js'
@@ -15,7 +16,7 @@ export interface Peer {
 }
 
 export function peerOf(socket: Socket): Peer {
-  return { socket: socket as TLSSocket, address: socket.remoteAddress }
+  return { socket: socket as TLSSocket, address: socket.remoteAddress && unmappedAddress(socket.remoteAddress) }
 }
 
 interface RequestOptions {

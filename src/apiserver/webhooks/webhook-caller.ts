@@ -1,6 +1,7 @@
 /** Calls webhooks over HTTPS; connections are kept for the next call. */
 import { Agent, request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
+import { joinHostPort } from '../../base/host-port.js'
 import { dialText } from '../../base/node/dial-text.js'
 import { identityCheck } from '../../base/node/server-identity.js'
 import { partialChainTrust } from '../../base/node/trust.js'
@@ -26,7 +27,7 @@ export function webhookCaller(route: (host: string) => string = (host) => host, 
           signal,
           headers: {
             ...call.headers,
-            host: `${call.serverName ?? call.host}:${call.port}`,
+            host: joinHostPort(call.serverName ?? call.host, call.port),
             'content-type': 'application/json',
             accept: 'application/json',
             'content-length': Buffer.byteLength(call.body),

@@ -7,6 +7,7 @@ import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { withoutBrackets } from '../host-port.js'
 import { socketPath } from '../local-socket.js'
+import { checkServerName } from './server-identity.js'
 
 export interface Connecting {
   readonly session: ClientHttp2Session
@@ -23,7 +24,13 @@ export function connectHttp2(target: string, options: SecureClientSessionOptions
   const address = { host, port: Number(port || (protocol === 'https:' ? 443 : 80)) }
   const socket: Socket =
     protocol === 'https:'
-      ? connectTls({ servername: isIP(host) ? '' : host, ...options, ...address, ALPNProtocols: ['h2'] })
+      ? connectTls({
+          servername: isIP(host) ? '' : host,
+          checkServerIdentity: checkServerName,
+          ...options,
+          ...address,
+          ALPNProtocols: ['h2'],
+        })
       : connectTcp(path ? { path } : address)
   return {
     session: connect(url, { ...options, createConnection: () => socket }),

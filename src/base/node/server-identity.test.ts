@@ -8,6 +8,7 @@ const identityError = (name: string, commonName: string, subjectaltname?: string
 it('accepts a server by the subject alternative names of its certificate', () => {
   expect(identityError('hook.ns.svc', 'hook', 'DNS:hook.ns, DNS:hook.ns.svc')).toBeUndefined()
   expect(identityError('127.0.0.1', 'hook', 'IP Address:127.0.0.1')).toBeUndefined()
+  expect(identityError('fd89::11', 'hook', 'DNS:hook, IP Address:FD89:0:0:0:0:0:0:11')).toBeUndefined()
 })
 
 it.each([
@@ -16,6 +17,7 @@ it.each([
   ['hook.ns.svc', 'hook', undefined, 'certificate is not valid for any names, but wanted to match hook.ns.svc'],
   ['127.0.0.1', 'hook', 'DNS:localhost', "cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs"],
   ['127.0.0.1', 'hook', 'IP Address:10.0.0.1', 'certificate is valid for 10.0.0.1, not 127.0.0.1'],
+  ['fd89::11', 'hook', 'DNS:fd89::11, IP Address:FD89:0:0:0:0:0:0:12', 'certificate is valid for FD89:0:0:0:0:0:0:12, not fd89::11'],
 ])('rejects %s with the certificate of %s (%s)', (name, commonName, names, why) => {
   expect(identityError(name, commonName, names)).toBe(`tls: failed to verify certificate: x509: ${why}`)
 })

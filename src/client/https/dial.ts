@@ -1,8 +1,9 @@
 /** Opens connections to a server, directly or through a proxy, with or without TLS. Every step has a time limit. */
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
-import { checkServerIdentity, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls'
+import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
+import { checkServerName } from '../../base/node/server-identity.js'
 import { systemCertificates, partialChainTrust } from '../../base/node/trust.js'
 import { scaled } from '../../base/timeout-scale.js'
 import { type Address, addressOf } from './address.js'
@@ -121,7 +122,7 @@ function handshake(socket: Socket, { name, context, protocols, verify }: Handsha
     secureContext: context,
     servername: isIP(name) ? '' : name,
     // The address that was dialed may differ from the one in the certificate.
-    checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+    checkServerIdentity: (_, certificate) => checkServerName(name, certificate),
     ALPNProtocols: [...protocols],
     ...(verify ? {} : { rejectUnauthorized: false }),
   })

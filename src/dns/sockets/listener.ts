@@ -3,6 +3,7 @@ import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer, isIPv6, type Server, type Socket } from 'node:net'
 import { QuorateError } from '../../base/errors.js'
+import { unmappedAddress } from '../../base/node/listen-host.js'
 import { listenErrorText } from '../../base/node/system-errors.js'
 import { framed, unframer } from './framing.js'
 import type { Listening, Serve } from './network.js'
@@ -64,7 +65,7 @@ function receive(socket: UdpSocket, serve: Serve): void {
   // Ignore the errors of single packets, such as a closed client port.
   socket.on('error', () => undefined)
   socket.on('message', (bytes, { address, port }) => {
-    const client = { transport: 'udp' as const, address: plain(address), port }
+    const client = { transport: 'udp' as const, address: unmappedAddress(address), port }
     serve(bytes, client, (reply) => {
       try {
         socket.send(reply, port, address)
@@ -76,11 +77,6 @@ function receive(socket: UdpSocket, serve: Serve): void {
 }
 
 const ignore = () => undefined
-
-/** Converts an IPv4-mapped address from a dual-stack socket to plain IPv4. */
-function plain(address: string): string {
-  return address.startsWith('::ffff:') ? address.slice(7) : address
-}
 
 async function listenTcp(host: string, port: number, serve: Serve): Promise<{ server: Server; sockets: Set<Socket> }> {
   const sockets = new Set<Socket>()
@@ -100,7 +96,7 @@ async function listenTcp(host: string, port: number, serve: Serve): Promise<{ se
 }
 
 function serveConnection(socket: Socket, serve: Serve): void {
-  const client = { transport: 'tcp' as const, address: plain(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 }
+  const client = { transport: 'tcp' as const, address: unmappedAddress(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 }
   let open = 0
   socket.setNoDelay(true)
   socket.setTimeout(idleMs, () => socket.destroy())

@@ -1,6 +1,7 @@
 /** Serves the kubelet's /healthz over plain HTTP (port 10248), which kubeadm and service managers probe. */
 import { createServer } from 'node:http'
 import { QuorateError } from '../../base/errors.js'
+import { listenHost } from '../../base/node/listen-host.js'
 import { listenErrorText } from '../../base/node/system-errors.js'
 
 export async function serveHealthz(host: string, port: number): Promise<{ close(): Promise<void> }> {
@@ -18,7 +19,7 @@ export async function serveHealthz(host: string, port: number): Promise<{ close(
         }),
       ),
     )
-    server.listen(port, host, resolve)
+    server.listen(port, listenHost(host), resolve)
   })
   return {
     close: () =>

@@ -5,6 +5,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Clock } from '../../base/clock.js'
 import { quantityValue } from '../../api/quantity.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import type { ContainerUsage } from '../machine/container-usage.js'
 import { cadvisorPage } from '../metrics/cadvisor/page.js'
 import { runtimeUsage } from '../metrics/cadvisor/runtime-usage.js'
@@ -217,7 +218,7 @@ export class KubeletServer {
     const nodes = [...this.#options.nodes()]
     if (nodes.length === 1) return nodes[0]
     const host = (request.headerValues('host')[0] ?? request.headerValues(':authority')[0] ?? '').replace(/:\d+$/, '')
-    return nodes.find(({ name, hostIps }) => name === host || hostIps.includes(host))
+    return nodes.find(({ name, hostIps }) => name === host || hostIps.includes(withoutBrackets(host)))
   }
 
   #recordsOf(request: ServerRequest): PodRecord[] {

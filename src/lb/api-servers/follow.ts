@@ -6,6 +6,7 @@ import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { serviceNameLabel } from '../../api/well-known.js'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
 import type { Logger } from '../../base/logger.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -71,7 +72,7 @@ export function serversOf(slices: Iterable<EndpointSlice>): Backend[] {
   const servers = [...slices].flatMap(({ endpoints, ports }) => {
     const port = ports?.find(({ name }) => name === 'https')?.port
     const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false)
-    return port ? ready.flatMap(({ addresses }) => addresses.map((host) => ({ name: `${host}:${port}`, host, port }))) : []
+    return port ? ready.flatMap(({ addresses }) => addresses.map((host) => ({ name: joinHostPort(host, port), host, port }))) : []
   })
   return servers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
 }

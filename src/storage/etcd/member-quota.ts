@@ -2,6 +2,7 @@
 import { request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
+import { checkServerName } from '../../base/node/server-identity.js'
 
 const answerBytesMax = 4 * 2 ** 20
 
@@ -9,7 +10,7 @@ const answerBytesMax = 4 * 2 ** 20
 export function memberQuota(url: string, { tls = {}, timeoutMs }: { tls?: ChannelTls; timeoutMs: number }): Promise<number | undefined> {
   return new Promise((resolve) => {
     const none = () => resolve(undefined)
-    const options = { ...tls, agent: false, signal: AbortSignal.timeout(timeoutMs) }
+    const options = { ...tls, checkServerIdentity: checkServerName, agent: false, signal: AbortSignal.timeout(timeoutMs) }
     const asked = (url.startsWith('https:') ? requestHttps : requestHttp)(new URL('/metrics', url), options, (response) => {
       let text = ''
       response.setEncoding('utf8').on('data', (part: string) => {

@@ -3,6 +3,7 @@ import type { Container } from '../../../api/types/core-v1.js'
 import type { Clock } from '../../../base/clock.js'
 import { goDuration } from '../../../base/duration.js'
 import { messageOf } from '../../../base/errors.js'
+import { joinHostPort } from '../../../base/host-port.js'
 import { GrpcClient } from '../../../base/node/grpc/client.js'
 import { GrpcError, grpcCode } from '../../../base/node/grpc/status.js'
 import { ProtoReader, ProtoWriter, wire } from '../../../base/protowire.js'
@@ -59,7 +60,7 @@ async function runGrpcProbe(clock: Clock, { podIp, timeoutMs }: ProbeTarget, por
     if (status !== serving) throw new Error(`service unhealthy (responded with "${statusNames[status] ?? status}")`)
   } catch (error) {
     if (!(error instanceof GrpcError)) throw error
-    throw new Error(grpcFailure(error, `${podIp}:${port}`, goDuration(timeoutMs)), { cause: error })
+    throw new Error(grpcFailure(error, joinHostPort(podIp, port), goDuration(timeoutMs)), { cause: error })
   } finally {
     client.close()
   }

@@ -42,7 +42,7 @@ export function networkProbe({ route = (host) => host, hosted }: NetworkProbeOpt
       if (httpGet) {
         const scheme = httpGet.scheme === 'HTTPS' ? 'HTTPS' : 'HTTP'
         const target = { host: route(httpGet.host || podIp), port: portOf(httpGet.port, container) }
-        const here = kind === 'Readiness' ? hosted?.(`${target.host}:${target.port}`) : undefined
+        const here = kind === 'Readiness' ? hosted?.(joinHostPort(target.host, target.port)) : undefined
         if (here) return checkStatusCode(await inTime(here(httpGet.path ?? '/'), timeoutMs))
         return runHttpProbe({ scheme, ...target, path: httpGet.path ?? '/' }, headersOf(httpGet), agents, timeoutMs)
       }
