@@ -2,7 +2,7 @@
 import { isReady } from '../api/conditions.js'
 import { isSimulatedNode } from '../api/simulation.js'
 import type { Node } from '../api/types/core-v1.js'
-import { controlPlaneLabel, osLabel } from '../api/well-known.js'
+import { controlPlaneLabel, notReadyTaint, osLabel } from '../api/well-known.js'
 import { demoImage } from '../manifests/images.js'
 
 /** The ways in which a node runs pods, the most realistic first. */
@@ -44,4 +44,6 @@ function acceptsTestPods(node: Node): boolean {
   return isReady(node) && hasShell && !node.spec?.unschedulable && barriersOf(node).every(({ key }) => key === controlPlaneLabel)
 }
 
-const barriersOf = ({ spec }: Node) => (spec?.taints ?? []).filter(({ effect }) => effect !== 'PreferNoSchedule')
+/** Every pod tolerates the NoExecute taint of a node that is not Ready, which stays for some seconds after the node becomes Ready. */
+const barriersOf = ({ spec }: Node) =>
+  (spec?.taints ?? []).filter(({ key, effect }) => effect !== 'PreferNoSchedule' && !(key === notReadyTaint && effect === 'NoExecute'))
