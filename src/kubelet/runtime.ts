@@ -111,7 +111,7 @@ export interface RuntimeHealth {
 export interface SandboxOptions {
   /** The node's IP addresses, which pods on the host network share. */
   readonly hostIps: readonly string[]
-  /** The Node's `spec.podCIDR`, if it is known. */
+  /** The Node's `spec.podCIDRs`, separated by commas as in the CRI, if they are known. */
   readonly podCidr: string | undefined
   readonly nodeName: string
 }

@@ -22,6 +22,8 @@ export interface Capabilities {
   readonly pauseProcesses: boolean
   /** The API servers can serve FaultRules. */
   readonly faultRules: boolean
+  /** Nodes, pods and Services can have IPv6 addresses, alone or in addition to IPv4. */
+  readonly ipv6: boolean
 }
 
 const sim: Capabilities = {
@@ -33,11 +35,12 @@ const sim: Capabilities = {
   partitions: false,
   pauseProcesses: true,
   faultRules: true,
+  ipv6: true,
 }
 
 export const capabilitiesOf: Readonly<Record<Runtime, Capabilities>> = {
   sim,
-  process: { ...sim, realPods: true },
+  process: { ...sim, realPods: true, ipv6: false },
   cri: { ...sim, realPods: true, containers: true },
   hosts: {
     simulatedWorkers: false,
@@ -48,6 +51,7 @@ export const capabilitiesOf: Readonly<Record<Runtime, Capabilities>> = {
     partitions: true,
     pauseProcesses: false,
     faultRules: false,
+    ipv6: true,
   },
 }
 

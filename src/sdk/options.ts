@@ -1,5 +1,6 @@
 /** The options of `startCluster`, and their validation. JavaScript callers have no compiler to catch a misspelled one. */
 import { type Shape, shaped } from '../api/codec/config-shape.js'
+import { clusterIpFamilies } from '../api/ip-families.js'
 import { subdomainErrors } from '../api/validation/name-errors.js'
 import type { Clock } from '../base/clock.js'
 import { parseDurationMs } from '../base/duration.js'
@@ -22,6 +23,8 @@ export interface ClusterOptions {
   readonly nodes?: number | readonly FleetNode[]
   /** Sets the number of control plane nodes, which are named `cp-1`, `cp-2` and so on. With several, they elect leaders. Defaults to 1. */
   readonly controlPlanes?: number
+  /** Sets the IP families of nodes, pods and Services: `'ipv4'`, `'ipv6'`, or `'dual'` for both. Defaults to `'ipv4'`. */
+  readonly ipFamily?: 'ipv4' | 'ipv6' | 'dual'
   /** Sets the cluster's source of time. Pass a `VirtualClock` to control it. Defaults to the system clock. */
   readonly clock?: Clock
   /** Seeds the cluster's generated names, jitter and tie-breaking. Defaults to 1. */
@@ -55,6 +58,7 @@ const controlPlanesMax = 7
 const optionShapes = {
   nodes: 'any',
   controlPlanes: 'integer',
+  ipFamily: 'string',
   clock: 'any',
   seed: 'any',
   logger: 'any',
@@ -92,13 +96,14 @@ function suggestion(word: string, candidates: readonly string[]): string {
 
 export function checkOptions(options: ClusterOptions): void {
   checkShapeLeniently('startCluster', optionShapes, options)
-  const { nodes = 1, controlPlanes = 1, seed = 1, serve, clock, logger, controllers = [], timeout = 0 } = options
+  const { nodes = 1, controlPlanes = 1, ipFamily = 'ipv4', seed = 1, serve, clock, logger, controllers = [], timeout = 0 } = options
   const require = (isValid: boolean, option: string, expected: string): void => {
     if (!isValid) throw new TypeError(`startCluster: the option ${option} must be ${expected}`)
   }
   const isWhole = (value: unknown, max: number): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max
   require(Array.isArray(nodes) || isWhole(nodes, Number.MAX_SAFE_INTEGER), 'nodes', 'a whole number or a list of nodes')
   require(controlPlanes >= 1 && controlPlanes <= controlPlanesMax, 'controlPlanes', `from 1 to ${controlPlanesMax}`)
+  require(clusterIpFamilies.includes(ipFamily), 'ipFamily', "'ipv4', 'ipv6' or 'dual'")
   require(Number.isFinite(seed), 'seed', 'a number')
   require(!serve || serve === true || isWhole(serve, 65_535), 'serve', 'a boolean or a port number')
   require(clock === undefined || typeof clock?.timer === 'function', 'clock', 'a Clock, such as new VirtualClock()')
@@ -127,7 +132,7 @@ export function checkNodes(what: string, nodes: readonly FleetNode[]): void {
 export async function validateNodeObjects(nodes: readonly FleetNode[], client: Client): Promise<void> {
   for (const { name, ip, labels, annotations, taints, capacity, allocatable } of nodes) {
     if ((ip ?? labels ?? annotations ?? taints ?? capacity ?? allocatable) === undefined) continue
-    const status = { capacity, allocatable, addresses: ip ? [{ type: 'InternalIP', address: ip }] : [] }
+    const status = { capacity, allocatable, addresses: ip ? ip.split(',').map((address) => ({ type: 'InternalIP', address })) : [] }
     await client
       .resource(resources.nodes)
       .create({ metadata: { name, labels, annotations }, spec: { taints: taints && [...taints] }, status }, { dryRun: true })

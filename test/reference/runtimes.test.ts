@@ -15,6 +15,7 @@ const features: Readonly<Record<keyof Capabilities, readonly string[]>> = {
   partitions: ['Network partitions (`quorate partition`)'],
   pauseProcesses: ['Pausing a shared process, such as the load balancer'],
   faultRules: ['Injected API errors (`--faults`)'],
+  ipv6: ['IPv6 and dual-stack (`--ip-family`)'],
 }
 
 function runtimesPage(): string {

@@ -1,4 +1,5 @@
 /** Builds a command's configuration from a configuration file and flags. Flags override the file. */
+import { ipFamilyOf } from '../../api/ip-families.js'
 import { isRecord } from '../../base/record.js'
 import type { FieldError } from '../../api/status.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFacts } from './defaults.js'
@@ -39,6 +40,16 @@ export interface ConfigSource {
   }
 }
 
+/** This is not an error, because phases such as `certs` work with such a configuration, and kubeadm accepts it. */
+function familyWarnings({ localAPIEndpoint: { advertiseAddress } }: InitConfiguration, { networking }: ClusterConfiguration): string[] {
+  const family = ipFamilyOf(networking.serviceSubnet.split(',')[0] ?? '')
+  if (ipFamilyOf(advertiseAddress) === family) return []
+  return [
+    `pods will not reach the API server, because the first Service CIDR is ${family} and the advertise address ${advertiseAddress} is not. ` +
+      'Change --apiserver-advertise-address or --service-cidr.',
+  ]
+}
+
 /** Throws QuorateError BadConfig with all validation errors. */
 export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit {
   const documents = read(source)
@@ -64,6 +75,7 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
     ...documents.warnings,
     ...ignoredFieldWarnings('InitConfiguration', init),
     ...ignoredFieldWarnings('ClusterConfiguration', cluster),
+    ...familyWarnings(loaded.init, loaded.cluster),
   ]
   return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy } : {}), warnings }
 }

@@ -72,7 +72,8 @@ export function memberPod(
 ): StaticPod {
   const { advertiseAddress } = endpoint
   const peerUrl = peerUrlOf(endpoint)
-  const loopback = advertiseAddress.includes(':') ? '::1' : '127.0.0.1'
+  // The API server connects to 127.0.0.1 in every cluster. With an IPv6 address, kubeadm's etcd listens on ::1.
+  const loopbacks = ['127.0.0.1', ...(advertiseAddress.includes(':') ? ['::1'] : [])]
   const { local } = cluster.etcd
   const pod = etcdPod({
     name: nodeName,
@@ -80,7 +81,7 @@ export function memberPod(
     peerUrl,
     metricsPort: etcdPorts.metrics,
     startTimeoutMs: parseDurationMs(startTimeout),
-    localClientUrls: [url(loopback, etcdPorts.client)],
+    localClientUrls: loopbacks.map((host) => url(host, etcdPorts.client)),
     initialCluster: [...others, { name: nodeName, peerUrl }],
     ...(others.length > 0 ? { initialClusterState: 'existing' as const } : {}),
     pki: `${cluster.certificatesDir}/etcd`,

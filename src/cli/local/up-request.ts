@@ -1,4 +1,5 @@
 /** Combines the flags of `quorate up` with the kind configuration that --config names. */
+import type { ClusterIpFamily } from '../../api/ip-families.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../local/capabilities.js'
@@ -24,6 +25,7 @@ import {
 } from '../../local/upstream/choice.js'
 import { type ObtainOptions, type ReleaseRequest, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpstreamBinary } from '../../local/upstream/release.js'
+import { checkKernelIpv6, chooseIpFamily } from './ip-family.js'
 
 export interface UpFlags extends DistributionFlags {
   /** The node image of `quorate kind create cluster`. */
@@ -35,6 +37,7 @@ export interface UpFlags extends DistributionFlags {
   readonly zones?: string[]
   readonly etcd?: StoreKind
   readonly runtime?: Runtime
+  readonly ipFamily?: ClusterIpFamily
   readonly permissive?: true
   readonly faults?: true
   readonly registry?: string
@@ -95,18 +98,21 @@ export async function upRequest(
   const stored = existing?.state.settings ?? {}
   const image = flags.image || (file && firstImage(file.config))
   if (existing) checkUnchanged(name, flags, stored, image)
+  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored)
+  checkKernelIpv6(family.settings, capabilitiesOf[runtime])
   const request = existing ? undefined : requestedRelease(flags, process.env, image)
   if (request || stored.upstream) checkUpstream(flags)
   const isLab = capabilitiesOf[existing?.runtime ?? runtime].hosts
   const binaries = isLab ? binariesFor.lab : binariesFor.processes
   const upstream = request ? await resolveRelease(context, isLab ? labRequest(request, work) : request, binaries, work) : stored.upstream
   if (request && upstream && isLab) checkLabRelease(upstream.version)
-  const plan = file && (await planKindCluster(file.config, runtime, file.source, upstream?.version))
+  const plan = file && (await planKindCluster(family.config, runtime, file.source, upstream?.version))
   const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
   // Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file.
   const keepsNetwork = noPodNetwork && existing?.capabilities.kubeadm && !stored.noPodNetwork
   const settings = {
     ...planned,
+    ...family.settings,
     upstream,
     controlPlaneServices: flags.controlPlane === 'services' ? (true as const) : undefined,
     zones: flags.zones,
@@ -138,6 +144,7 @@ export async function upRequest(
   const ignored = [
     ...(imageReason ? [{ field: '--image', reason: imageReason }] : []),
     ...variables.map((field) => ({ field, reason: `it applies only to new clusters, and "${name}" runs ${running}` })),
+    ...family.ignored,
     ...unused,
     ...(keepsNetwork ? [kept] : []),
   ]
@@ -148,7 +155,10 @@ export async function upRequest(
 function checkUnchanged(name: string, flags: UpFlags, stored: ClusterSettings, image: string | undefined): void {
   const differences = [
     ...releaseDifferences(flags, stored.upstream, image),
-    ...flagDifferences({ 'control-plane': [flags.controlPlane, stored.controlPlaneServices ? 'services' : 'pods'] }),
+    ...flagDifferences({
+      'control-plane': [flags.controlPlane, stored.controlPlaneServices ? 'services' : 'pods'],
+      'ip-family': [flags.ipFamily, stored.ipFamily ?? 'ipv4'],
+    }),
   ]
   if (differences.length > 0) throw clusterDiffers(name, differences)
 }
@@ -166,7 +176,7 @@ function checkUpstream({ faults, permissive, etcd }: UpFlags): void {
   if (flag) throw needsOwnApiServer(flag)
 }
 
-function checkCombination(flags: UpFlags, { kubeadm, simulatedWorkers, faultRules, containers }: Capabilities): void {
+function checkCombination(flags: UpFlags, { kubeadm, simulatedWorkers, faultRules, containers, ipv6 }: Capabilities): void {
   const firstOf = (given: Readonly<Record<string, unknown>>): string | undefined =>
     Object.keys(given).find((flag) => given[flag] !== undefined)
   const reject = (flag: string | undefined, problem: string, remedy: string): void => {
@@ -180,11 +190,13 @@ function checkCombination(flags: UpFlags, { kubeadm, simulatedWorkers, faultRule
   if (!simulatedWorkers)
     reject(flags.permissive && '--permissive', 'has no effect with --runtime hosts, which simulates no pods', 'Omit --runtime')
   if (!faultRules) reject(flags.faults && '--faults', 'is not available in a cluster that `quorate init` builds', 'Omit --runtime')
+  const ipFamily = flags.ipFamily && flags.ipFamily !== 'ipv4' ? `--ip-family ${flags.ipFamily}` : undefined
+  if (!ipv6) reject(ipFamily, "is not available with --runtime process, whose pods use this machine's network", 'Use --runtime cri')
   if (!containers) reject(firstOf(registries), 'needs nodes that pull images', 'Add --runtime cri')
   if (flags.config !== undefined) reject(firstOf(counts), 'conflicts with --config, which lists the nodes', 'Change the nodes in the file')
   if (!flags.init)
     reject(
-      firstOf({ '--config': flags.config, '--zones': flags.zones, ...ofInit }),
+      firstOf({ '--config': flags.config, '--zones': flags.zones, '--ip-family': flags.ipFamily, ...ofInit }),
       'has no effect if you run init and join yourself',
       'Omit --no-init',
     )

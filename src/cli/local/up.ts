@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { clusterIpFamilies } from '../../api/ip-families.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -52,6 +53,12 @@ export function addUp(program: Command): void {
           'and "hosts" makes every node a host with systemd and containerd, built by init and join (Linux only, needs root) (default: sim)',
       ).choices(runtimes),
     )
+    .addOption(
+      new Option(
+        '--ip-family <family>',
+        'IP family of nodes, pods and Services. "dual" gives them both IPv4 and IPv6 addresses (default: ipv4)',
+      ).choices(clusterIpFamilies),
+    )
     .option(
       '--permissive',
       'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing',
@@ -94,6 +101,7 @@ export function addUp(program: Command): void {
     ['quorate up --runtime cri', 'Run real containers'],
     ['quorate up --permissive', 'Install Helm charts on simulated pods'],
     ['quorate up --zones 3', 'Spread the nodes over zone-a, zone-b and zone-c'],
+    ['quorate up --ip-family dual', 'Create a dual-stack cluster, with both IPv4 and IPv6 addresses'],
     ['quorate up --config kind.yaml', 'Create the cluster that a kind configuration describes'],
     ['quorate up lab --runtime hosts', 'As root, build a kubeadm-style cluster whose nodes are hosts with systemd'],
     ['quorate up --api-port 6443 -o json', 'Use a fixed API port and print the result as JSON'],

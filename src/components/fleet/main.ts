@@ -1,5 +1,6 @@
 /** `quorate fleet` simulates thousands of kubelets in one process. The nodes come from --nodes and from a file that it reloads. */
 import { watchFile, unwatchFile } from 'node:fs'
+import type { IpFamily } from '../../api/ip.js'
 import { messageOf } from '../../base/errors.js'
 import { untilAborted } from '../../base/until-aborted.js'
 import type { Client } from '../../client/client.js'
@@ -46,6 +47,11 @@ const definitions: readonly FlagDefinition[] = [
     help: "Maximum time that pods on a new node wait for the node's podCIDR. After that, they get addresses from a shared range.",
   },
   {
+    name: 'ip-families',
+    type: 'strings',
+    help: 'Comma-separated IP families (IPv4, IPv6) of the addresses for nodes that have none, with the primary family first. Defaults to IPv4.',
+  },
+  {
     name: 'kubelet-version',
     type: 'string',
     help: "Version that the nodes report, such as v1.34.0. It must not be newer than the API server's. Defaults to Quorate's version.",
@@ -83,13 +89,22 @@ export const fleet: ComponentMain = {
     if (flags.string('kubeconfig') === '')
       throw new FlagError('--kubeconfig is required', 'Specify a kubeconfig file whose user can manage nodes and pods.')
     const given = flags.list('nodes').map(nodeOf)
-    return running((_fail, stopping) => start(flags, given, deps, stopping))
+    const ipFamilies = ipFamiliesFlag(flags)
+    return running((_fail, stopping) => start(flags, { given, ipFamilies }, deps, stopping))
   },
+}
+
+function ipFamiliesFlag(flags: Flags): IpFamily[] | undefined {
+  const words = flags.list('ip-families')
+  const families = [...new Set(words)].filter((word) => word === 'IPv4' || word === 'IPv6')
+  if (families.length < words.length)
+    throw new FlagError(`--ip-families: invalid value ${JSON.stringify(words.join(','))}`, 'Specify IPv4, IPv6, or both.')
+  return families.length > 0 ? families : undefined
 }
 
 async function start(
   flags: Flags,
-  given: readonly FleetNode[],
+  { given, ipFamilies }: { readonly given: readonly FleetNode[]; readonly ipFamilies: readonly IpFamily[] | undefined },
   deps: HostedDeps,
   stopping: AbortSignal,
 ): Promise<{ stop(how?: { crash?: boolean }): Promise<void> }> {
@@ -110,6 +125,7 @@ async function start(
     identity: {
       kubeletVersion: flags.string('kubelet-version') || gitVersion,
       architecture: platformName.split('/')[1] ?? '',
+      ipFamilies,
       ...(port > 0 ? { port } : {}),
     },
     podCidrWaitMs: flags.durationMs('pod-cidr-wait'),

@@ -13,8 +13,6 @@ import { type RunningControllers, runControllers } from '../../controllers/runne
 import { defaultConfig } from '../../scheduler/config/config.js'
 import { runScheduler } from '../../scheduler/scheduler.js'
 
-export const podCidrs = ['10.244.0.0/16']
-
 export interface InProcessDeps extends ComponentDeps {
   /** Times the periodic checks that change nothing in an idle cluster. */
   readonly routineClock: Clock
@@ -27,10 +25,14 @@ export interface ControllerSettings {
   readonly enabled: ReadonlySet<string>
   readonly rootCa: string
   readonly serviceAccountPrivateKey: string | undefined
+  readonly podCidrs: readonly string[]
   readonly serviceCidrs: readonly string[]
 }
 
-export function startControllers(deps: InProcessDeps, { enabled, serviceCidrs, ...keys }: ControllerSettings): RunningControllers {
+export function startControllers(
+  deps: InProcessDeps,
+  { enabled, podCidrs, serviceCidrs, ...keys }: ControllerSettings,
+): RunningControllers {
   const controllers = makeControllers(enabled, {
     ...defaultControllerOptions,
     ...keys,

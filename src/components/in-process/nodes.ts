@@ -4,7 +4,7 @@ import type { ServerAccess } from '../../apiserver/access.js'
 import type { Connector } from '../../apiserver/rest/dispatch.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { type Fleet, type FleetOptions, startFleet } from '../../kubelet/fleet/fleet.js'
-import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
+import type { FleetIdentity, FleetNode } from '../../kubelet/fleet/fleet-node.js'
 import type { KubeletApi } from './kubelet-api.js'
 
 export function numberedNodes(count: number): FleetNode[] {
@@ -16,9 +16,9 @@ export class InProcessNodes {
   readonly #options: ComponentDeps & Pick<FleetOptions, 'client'>
   #api: Promise<KubeletApi> | undefined
 
-  constructor(options: Omit<FleetOptions, 'version' | 'identity'>) {
+  constructor({ ipFamilies, ...options }: Omit<FleetOptions, 'version' | 'identity'> & Pick<FleetIdentity, 'ipFamilies'>) {
     this.#options = options
-    const identity = { kubeletVersion: gitVersion, architecture: platformName.split('/')[1] ?? '' }
+    const identity = { kubeletVersion: gitVersion, architecture: platformName.split('/')[1] ?? '', ipFamilies }
     this.fleet = startFleet({ ...options, version: packageVersion, identity })
   }
 

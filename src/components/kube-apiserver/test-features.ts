@@ -1,4 +1,5 @@
 /** The flags of kube-apiserver that exist for tests: fault injection, and the components that `quorate envtest` adds. */
+import { ipFamilyOf, kindPodCidrs } from '../../api/ip-families.js'
 import type { ApiServer, ApiServerOptions } from '../../apiserver/server.js'
 import type { ComponentDeps } from '../../base/component.js'
 import type { Client } from '../../client/client.js'
@@ -71,10 +72,13 @@ export class TestFeatures {
     const { enabled } = selectControllers([...words, ...(count > 0 ? ['node-lifecycle-controller'] : [])])
     if (enabled.has('persistentvolume-binder-controller')) await createStorageClass(deps.client)
     const serviceAccountPrivateKey = options.authentication.serviceAccounts?.signingKeyPem
-    const controllers = startControllers(deps, { enabled, rootCa, serviceAccountPrivateKey, serviceCidrs: options.allocation.serviceCidrs })
+    const { serviceCidrs } = options.allocation
+    const ipFamilies = serviceCidrs.map(ipFamilyOf)
+    const podCidrs = ipFamilies.map((family) => kindPodCidrs[family])
+    const controllers = startControllers(deps, { enabled, rootCa, serviceAccountPrivateKey, podCidrs, serviceCidrs })
     if (count > 0) {
       startScheduler({ ...deps, client: clientOf('system:kube-scheduler') })
-      this.#nodes = new InProcessNodes({ clock, random, logger, client: clientOf('system:nodes'), nodes: numberedNodes(count) })
+      this.#nodes = new InProcessNodes({ clock, random, logger, client: clientOf('system:nodes'), nodes: numberedNodes(count), ipFamilies })
       ends.push(() => this.#nodes?.stop())
     }
     await Promise.all([controllers.synced, this.#nodes?.fleet.ready])

@@ -9,6 +9,7 @@ import type { RunningComponent } from '../../base/component.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { ManifestDirectory } from '../../kubelet/files/manifest-directory.js'
+import { nodeIpsOf } from '../../kubelet/host/node-ips.js'
 import { type Kubelet, startKubelet } from '../../kubelet/kubelet.js'
 import { runAsAnnotation } from '../../api/well-known.js'
 import { KubeletMetrics } from '../../kubelet/metrics/kubelet-metrics.js'
@@ -182,7 +183,7 @@ async function start(
   const release = guardProcess(runtime, deps)
   const description = describeHost({
     name: flags.string('hostname-override'),
-    ips: flags.list('node-ip'),
+    ips: nodeIpsOf(flags.list('node-ip')),
     labels: labelsOf(flags),
     taints: config.taints,
     maxPods: config.maxPods,

@@ -1,3 +1,4 @@
+import type { IpFamily } from '../../api/ip.js'
 import type { Node, NodeSystemInfo, Taint } from '../../api/types/core-v1.js'
 import type { NodeDescription } from '../nodes/node-object.js'
 import { digest } from '../runtimes/sim/names.js'
@@ -6,7 +7,7 @@ import { digest } from '../runtimes/sim/names.js'
 export interface FleetNode {
   /** Sets the name of the Node. */
   readonly name: string
-  /** Sets the node's IP address. Nothing listens on it. By default, it is derived from the name. */
+  /** Sets the node's IP address, or one of each family with a comma between them. Nothing listens on it. By default, it is derived from the name. */
   readonly ip?: string
   /** Adds labels to the Node. */
   readonly labels?: Readonly<Record<string, string>>
@@ -30,6 +31,8 @@ export interface FleetIdentity {
   readonly architecture: string
   /** The port of the kubelet server that all nodes share. */
   readonly port?: number
+  /** The families of the addresses that are derived from a node's name. Defaults to IPv4. */
+  readonly ipFamilies?: readonly IpFamily[] | undefined
 }
 
 const defaultCapacity = { cpu: '4', memory: '8Gi', pods: '110', 'ephemeral-storage': '100Gi', 'hugepages-1Gi': '0', 'hugepages-2Mi': '0' }
@@ -41,7 +44,7 @@ export function describeNode(node: FleetNode, identity: FleetIdentity): NodeDesc
   return {
     ...rest,
     name,
-    ips: [ip ?? simulatedAddress(name)],
+    ips: ip?.split(',') ?? simulatedAddresses(name, identity),
     capacity: { ...defaultCapacity, ...node.capacity },
     info: infoOf(name, identity),
     ...(ip ? portOf(identity) : endpointOf(identity)),
@@ -53,7 +56,7 @@ export function describeFake(node: Node, identity: FleetIdentity): NodeDescripti
   const name = node.metadata.name ?? ''
   return {
     name,
-    ips: node.status?.addresses?.some(({ type }) => type === 'InternalIP') ? [] : [simulatedAddress(name)],
+    ips: node.status?.addresses?.some(({ type }) => type === 'InternalIP') ? [] : simulatedAddresses(name, identity),
     capacity: boundlessCapacity,
     info: infoOf(name, identity),
     ...endpointOf(identity),
@@ -89,8 +92,9 @@ function uuidOf(hex: string): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20, 32)}`
 }
 
-/** Derives a plausible address from the node name. Nothing listens on it. */
-function simulatedAddress(name: string): string {
+/** Derives plausible addresses from the node name. Nothing listens on them. */
+function simulatedAddresses(name: string, { ipFamilies = ['IPv4'] }: FleetIdentity): string[] {
   const value = Number.parseInt(digest(name).slice(0, 4), 16)
-  return `172.30.${value >> 8}.${1 + (value % 254)}`
+  const [high, low] = [value >> 8, 1 + (value % 254)]
+  return ipFamilies.map((family) => (family === 'IPv4' ? `172.30.${high}.${low}` : `fd00:172:30::${(high * 256 + low).toString(16)}`))
 }

@@ -3,7 +3,6 @@
  * before it knows which containers exist.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { quantityValue } from '../../api/quantity.js'
@@ -35,6 +34,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { openNodeFeatures } from './node-features.js'
 import { leaveOtherDriver } from './driver-change.js'
 import { CgroupTree } from '../machine/cgroup-tree.js'
+import { defaultNodeIps } from './node-ips.js'
 import type { OtherRuntime, OtherRuntimeOptions } from './other-runtime.js'
 import { pullSecrets } from '../runtimes/cri/pull-secrets.js'
 
@@ -66,7 +66,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
   if (reported) await leaveOtherDriver({ cri, tree: await CgroupTree.open(), driver: cgroupDriver, root: configuration.cgroupRoot, logger })
   const imagesDir = await imagesDirectory(cri)
   const { description } = options
-  const own = defaultAddresses()
+  const own = defaultNodeIps()
   const ips = description.ips.length === 1 && description.ips[0] === '127.0.0.1' && own.length > 0 ? own : description.ips
   const features = await openNodeFeatures({
     counted,
@@ -254,19 +254,6 @@ function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
   if (errors.length === 0) return undefined
   const message = errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`
   return { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message }
-}
-
-/** Returns the address of the default route's interface, which upstream uses if --node-ip is not set. */
-function defaultAddresses(): string[] {
-  const route = textOf('/proc/net/route')
-    .split('\n')
-    .map((line) => line.split('\t'))
-    .find(([, destination, , flags]) => destination === '00000000' && (Number.parseInt(flags ?? '0', 16) & 1) === 1)
-  const addresses = networkInterfaces()[route?.[0] ?? ''] ?? []
-  return addresses
-    .filter(({ family, internal }) => family === 'IPv4' && !internal)
-    .map(({ address }) => address)
-    .slice(0, 1)
 }
 
 /** Pods start without the host's name servers if the file cannot be read. */

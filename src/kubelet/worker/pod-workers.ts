@@ -409,7 +409,8 @@ export class PodWorkers {
   }
 
   #sandboxOf({ host }: PodRecord) {
-    return { hostIps: host.hostIps, podCidr: host.node?.spec?.podCIDR, nodeName: host.name }
+    const { podCIDR, podCIDRs } = host.node?.spec ?? {}
+    return { hostIps: host.hostIps, podCidr: podCIDRs?.join(',') || podCIDR, nodeName: host.name }
   }
 
   #runSandbox(record: PodRecord, nowMs: number): void {

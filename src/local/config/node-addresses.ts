@@ -1,49 +1,56 @@
-import { type Cidr, formatIp, parseCidr } from '../../api/ip.js'
-import type { ClusterSettings } from './layout/settings.js'
-
 /**
- * The simulated node network of a local cluster, 172.18.0.0/16. These addresses appear in Node statuses and certificates, but the servers
- * really listen on the same ports of the loopback address.
+ * The simulated node networks of a local cluster. Their addresses appear in Node statuses and certificates, but the servers really listen
+ * on the same ports of the loopback address.
  */
+import { type Cidr, formatIp, type Ip, type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
+import type { PerFamily } from '../../api/ip-families.js'
+import type { ClusterSettings } from './layout/settings.js'
+import { familiesOf, inFamilyOrder, type Subnets, subnetsWith } from './layout/subnets.js'
+
 const firstControlPlane = 2
 const realNode = 31
 const firstWorker = 32
-const workersMax = 256 * 256 - firstWorker - 2
+/** A node has the same place in the network of each family. */
+const places = 256 * 256
 
-const prefix = '172.18.'
+export const nodeNetworks: PerFamily<string> = { IPv4: '172.18.0.0/16', IPv6: 'fd00:172:18::/64' }
+export const maxWorkers = places - firstWorker - 2
 
-export const nodeNetwork = `${prefix}0.0/16`
-export const maxWorkers = workersMax
+/** These are larger than kind's, to have room for thousands of simulated nodes. */
+const podCidrs = { IPv4: '10.128.0.0/9', IPv6: 'fd00:10:244::/48' }
 
-/** The default Service CIDR is kubeadm's. */
-export function subnetsOf({ podSubnet = '10.128.0.0/9', serviceSubnet = '10.96.0.0/12' }: ClusterSettings = {}): {
-  readonly podSubnet: string
-  readonly serviceSubnet: string
-} {
-  return { podSubnet, serviceSubnet }
+export function subnetsOf(settings?: ClusterSettings): Subnets {
+  return subnetsWith(podCidrs, settings)
 }
 
 /** Returns the networks of nodes and pods. */
 export function simulatedNetworks(settings: ClusterSettings | undefined): string[] {
-  return [nodeNetwork, subnetsOf(settings).podSubnet]
+  return [...inFamilyOrder(nodeNetworks, settings), ...subnetsOf(settings).podSubnet.split(',')]
 }
 
-/** Returns the cluster IP of the `kubernetes` Service. */
-export function serviceIpOf(settings: ClusterSettings | undefined): string {
-  const { family, first } = parseCidr(subnetsOf(settings).serviceSubnet) as Cidr
-  return formatIp({ family, value: first + 1n })
+export function controlPlaneAddress(index: number, settings?: ClusterSettings): string {
+  return primaryAddressAt(firstControlPlane + index, settings)
 }
 
-export function controlPlaneAddress(index: number): string {
-  return addressAt(firstControlPlane + index)
+export function realNodeAddress(settings?: ClusterSettings): string {
+  return primaryAddressAt(realNode, settings)
 }
 
-export const realNodeAddress = addressAt(realNode)
-
-export function workerAddress(index: number): string {
-  return addressAt(firstWorker + index)
+export function workerAddress(index: number, settings?: ClusterSettings): string {
+  return primaryAddressAt(firstWorker + index, settings)
 }
 
-function addressAt(place: number): string {
-  return `${prefix}${place >> 8}.${place & 255}`
+/** Returns all addresses of the node that has this primary address. */
+export function nodeIps(address: string, settings: ClusterSettings | undefined): string[] {
+  const [, secondary] = familiesOf(settings)
+  if (secondary === undefined) return [address]
+  return [address, addressAt(Number((parseIp(address) as Ip).value % BigInt(places)), secondary)]
+}
+
+function primaryAddressAt(place: number, settings: ClusterSettings | undefined): string {
+  return addressAt(place, familiesOf(settings)[0] ?? 'IPv4')
+}
+
+function addressAt(place: number, family: IpFamily): string {
+  return formatIp({ family, value: (parseCidr(nodeNetworks[family]) as Cidr).first + BigInt(place) })
 }

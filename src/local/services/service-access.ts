@@ -99,7 +99,11 @@ function watchCluster({ kubeconfig, tunnel, node }: ServiceAccessConfig, deps: C
   informers.start()
   return {
     forwards: () => services.list().flatMap((service) => serviceForwards(service, pods ? viaPodPort(pods.list()) : viaNodePort)),
-    nodeAddresses: () => nodes.list().flatMap(({ status }) => status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? []),
+    nodeAddresses: () =>
+      nodes
+        .list()
+        .flatMap(({ status }) => status?.addresses ?? [])
+        .flatMap(({ type, address }) => (type === 'InternalIP' ? address : [])),
     close() {
       informers.stop()
       return client.close()
@@ -107,7 +111,7 @@ function watchCluster({ kubeconfig, tunnel, node }: ServiceAccessConfig, deps: C
   }
 }
 
-/** Tries the nodes in turn, because a node may be down, or have no pod of a Service whose traffic policy is Local. */
+/** Tries the addresses in turn: a node may be down or have no pod of a Service with a Local traffic policy, and a Service may have one family. */
 function connector({ tunnel }: ServiceAccessConfig, nodeAddresses: () => readonly string[]): (forward: Forward) => Promise<Socket> {
   const lastWorking = new WeakMap<Forward, string>()
   return async (forward) => {

@@ -1,4 +1,6 @@
 /** Assembles the parts of a test cluster, and starts, fails and stops them. */
+import { defaultServiceCidrs, ipFamiliesOf, kindPodCidrs } from '../../api/ip-families.js'
+import type { IpFamily } from '../../api/ip.js'
 import { gitVersion, platformName } from '../../api/version.js'
 import { remoteServers } from '../../apiserver/aggregation/remote-server.js'
 import type { UserInfo } from '../../apiserver/authn/authenticator.js'
@@ -13,7 +15,7 @@ import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Client } from '../../client/client.js'
 import { restClient } from '../../client/rest-client.js'
-import { createStorageClass, podCidrs } from '../../components/in-process/controllers.js'
+import { type ControllerSettings, createStorageClass } from '../../components/in-process/controllers.js'
 import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes.js'
 import { selectControllers } from '../../controllers/names.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
@@ -28,7 +30,8 @@ import { RoutineClock } from './routine-clock.js'
 import { TestStore } from './store.js'
 
 const issuer = 'https://kubernetes.default.svc.cluster.local'
-const serviceCidrs = ['10.96.0.0/12']
+/** The API servers have addresses in the ranges that are reserved for documentation (RFC 5737, RFC 3849). */
+const serverPrefixes = { IPv4: '192.0.2.', IPv6: '2001:db8::' }
 const limits = { maxRequestsInFlight: 400, maxMutatingRequestsInFlight: 200, maxRequestBytes, requestTimeoutMs: 60_000 }
 
 export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, 'intercept'> {}
@@ -59,6 +62,8 @@ export class Runtime {
   readonly controlPlanes = new Map<string, ControlPlane>()
   readonly #options: RuntimeOptions
   readonly #keys: Keys
+  readonly #ipFamilies: readonly IpFamily[]
+  readonly #cidrs: Pick<ControllerSettings, 'podCidrs' | 'serviceCidrs'>
   readonly #deps: ComponentDeps
   readonly #routineClock: RoutineClock | undefined
   #simulation: InProcessNodes | undefined
@@ -73,6 +78,11 @@ export class Runtime {
     this.ca = keys.ca
     this.#options = options
     this.#keys = keys
+    this.#ipFamilies = ipFamiliesOf(options.ipFamily)
+    this.#cidrs = {
+      podCidrs: this.#ipFamilies.map((family) => kindPodCidrs[family]),
+      serviceCidrs: this.#ipFamilies.map((family) => defaultServiceCidrs[family]),
+    }
     this.#deps = { clock, logger, random: seededRandom(seed) }
     this.#routineClock = clock instanceof VirtualClock ? new RoutineClock(clock) : undefined
     this.store = new TestStore(clock, this.#routineClock)
@@ -87,7 +97,14 @@ export class Runtime {
     await validateNodeObjects(this.#nodes, this.clientAs(masterUser('admin'), 'admin'))
     const synced = first.startComponents()
     const client = this.clientAs(masterUser('system:nodes'), 'system:nodes')
-    this.#simulation = new InProcessNodes({ ...this.#deps, heartbeatClock: this.#routineClock, client, nodes: this.#nodes, permissive })
+    this.#simulation = new InProcessNodes({
+      ...this.#deps,
+      heartbeatClock: this.#routineClock,
+      client,
+      nodes: this.#nodes,
+      permissive,
+      ipFamilies: this.#ipFamilies,
+    })
     await Promise.all([synced, this.#simulation.fleet.ready])
     for (let number = 2; number <= controlPlanes; number++) await this.#boot(`cp-${number}`)
     this.activity.clearHistory()
@@ -163,13 +180,13 @@ export class Runtime {
     const controlPlane = new ControlPlane({
       ...this.#deps,
       name,
-      server: this.#newServer(`192.0.2.${name.slice('cp-'.length)}`),
+      server: this.#newServer(serverPrefixes[this.#ipFamilies[0] ?? 'IPv4'] + name.slice('cp-'.length)),
       routineClock: this.#routineClock ?? this.clock,
       controllers: {
         enabled: selectControllers(controllers).enabled,
         rootCa: this.ca.cert,
         serviceAccountPrivateKey: this.#keys.signing.key,
-        serviceCidrs,
+        ...this.#cidrs,
       },
       hasScheduler: scheduler,
       electsLeaders: controlPlanes > 1,
@@ -182,6 +199,7 @@ export class Runtime {
   #newServer(ip: string): ApiServer {
     const { permissive = false, faults, intercept, serve, clock } = this.#options
     const { signing } = this.#keys
+    const { podCidrs, serviceCidrs } = this.#cidrs
     const verifierClock = serve && clock ? realClock() : undefined
     const route = (host: string): string => routePods(host)
     const server = new ApiServer({

@@ -25,7 +25,7 @@ function nft(policy: string, ...rules: object[][]): FakeMachine {
 }
 const toPort = (protocol: string, right: unknown) => ({ match: { op: '==', left: { payload: { protocol, field: 'dport' } }, right } })
 
-async function diagnosis({ files, programs }: FakeMachine) {
+async function diagnosis({ files, programs }: FakeMachine, api = addonCluster()) {
   const host = fakeHost('node-1', {
     files: {
       '/var/lib/kubelet/config.yaml': 'kind: KubeletConfiguration',
@@ -45,7 +45,7 @@ async function diagnosis({ files, programs }: FakeMachine) {
       ...programs,
     },
   })
-  return diagnoseHosts(networkChecks, [host], { api: addonCluster() })
+  return diagnoseHosts(networkChecks, [host], { api })
 }
 
 test.each<[string, FakeMachine]>([
@@ -62,6 +62,13 @@ test.each<[string, FakeMachine]>([
   ['a rule for the same port of another protocol', nft('accept', [toPort('tcp', 8472), { drop: null }])],
 ])('%s is healthy', async (_, machine) => {
   expect(await diagnosis(machine)).toMatchObject({ causes: [], notChecked: [] })
+})
+
+test('IPv6 forwarding matters only on a node with an IPv6 pod CIDR', async () => {
+  const machine = { files: { '/proc/sys/net/ipv6/conf/all/forwarding': '0\n' } }
+  const dualStack = addonCluster({ edits: [['["10.244.0.0/24"]', '["10.244.0.0/24","fd00:10:244::/64"]']] })
+  expect((await diagnosis(machine)).causes).toEqual([])
+  expect((await diagnosis(machine, dualStack)).causes).toMatchObject([{ cause: expect.stringContaining('ipv6.conf.all.forwarding is 0') }])
 })
 
 const leases = Object.fromEntries([2, 3, 4, 5, 6].map((host) => [`/var/lib/cni/networks/pods/10.244.0.${host}`, 'id']))

@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '../../../api/ip-families.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import { loadBridgeNetfilter } from '../../checks/network/addons/daemon-errors.js'
@@ -8,7 +9,7 @@ import { replaceMatch } from '../scripts.js'
 import { binariesOf, cniSetup } from './cni-setup.js'
 import { type NodeContext, perNode } from './node-context.js'
 
-const forwarding = 'net.ipv4.ip_forward'
+const forwarding = { IPv4: 'net.ipv4.ip_forward', IPv6: 'net.ipv6.conf.all.forwarding' }
 const bridgeNetfilter = 'net.bridge.bridge-nf-call-iptables'
 
 /** Network add-ons set these only when they start, so a later `sysctl --system` can undo them. */
@@ -24,9 +25,10 @@ export const sysctls: Check<Hosts> = {
   run: perNode(async (context) => {
     const { name, view } = context
     const valueOf = async (key: string) => (await view.file(`/proc/sys/${key.replaceAll('.', '/')}`))?.trim()
-    const [forwards, filters, setup] = await Promise.all([valueOf(forwarding), valueOf(bridgeNetfilter), ifReadable(cniSetup(context))])
+    const [filters, setup] = await Promise.all([valueOf(bridgeNetfilter), ifReadable(cniSetup(context))])
     const findings: Finding[] = []
-    if (forwards === '0') findings.push(await turnedOff(context, forwarding, 'its pods cannot reach anything outside the node'))
+    for (const key of context.node?.spec?.podCIDRs?.map((cidr) => forwarding[ipFamilyOf(cidr)]) ?? [forwarding.IPv4])
+      if ((await valueOf(key)) === '0') findings.push(await turnedOff(context, key, 'its pods cannot reach anything outside the node'))
     if (!setup || !binariesOf(setup).includes('bridge')) return findings
     const effect = 'Services fail between pods on that node'
     if (filters === '0') findings.push(await turnedOff(context, bridgeNetfilter, effect))

@@ -3,6 +3,7 @@ import type { Cancel, Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { delayScale } from '../../../base/timeout-scale.js'
+import { inNodeOrder } from '../../pods/pod-ips.js'
 import type { RuntimeContainer } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import type { CriContainerStatus } from './api/types.js'
@@ -129,7 +130,8 @@ export class Poller {
 
   ipsOf(network: { readonly ip?: string; readonly additionalIps?: readonly { readonly ip?: string }[] } | undefined): readonly string[] {
     const own = [network?.ip, ...(network?.additionalIps ?? []).map(({ ip }) => ip)].filter((ip): ip is string => Boolean(ip))
-    return own.length > 0 ? own : this.#options.hostIps()
+    const hostIps = this.#options.hostIps()
+    return own.length > 0 ? inNodeOrder(own, hostIps) : hostIps
   }
 
   /** Converts a CRI container status to a cache entry. */

@@ -1,60 +1,69 @@
 /** Allocates simulated pod IPs round-robin from each podCIDR, like the host-local IPAM plugin. */
-export class PodAddresses {
-  readonly #networks = new Map<string, Network>()
-
-  /** Returns undefined if the range is exhausted or is not IPv4. */
-  allocate(cidr: string): string | undefined {
-    let network = this.#networks.get(cidr)
-    if (!network) {
-      const made = networkOf(cidr)
-      if (!made) return undefined
-      this.#networks.set(cidr, (network = made))
-    }
-    const { base, size, used } = network
-    // Skip the network address, the node's bridge address and the broadcast address.
-    for (let tries = 0; tries < size - 3; tries++) {
-      network.next = network.next >= size - 2 ? 2 : network.next + 1
-      if (used.has(network.next)) continue
-      used.add(network.next)
-      return addressText(base + network.next)
-    }
-    return undefined
-  }
-
-  /** Marks the address of an adopted pod as used. */
-  claim(cidr: string, address: string): void {
-    const network = this.#networks.get(cidr) ?? networkOf(cidr)
-    if (!network) return
-    this.#networks.set(cidr, network)
-    const at = addressValue(address) - network.base
-    if (at > 0 && at < network.size) network.used.add(at)
-  }
-
-  release(cidr: string, address: string): void {
-    const network = this.#networks.get(cidr)
-    network?.used.delete(addressValue(address) - network.base)
-  }
-}
+import { type Cidr, contains, formatIp, parseCidr, parseIp } from '../../../api/ip.js'
 
 interface Network {
-  readonly base: number
+  readonly cidr: Cidr
   readonly size: number
+  /** The offsets of the assigned addresses. */
   readonly used: Set<number>
   next: number
 }
 
-function networkOf(cidr: string): Network | undefined {
-  const [address = '', bits = ''] = cidr.split('/')
-  const length = Number(bits)
-  if (!/^\d{1,3}(\.\d{1,3}){3}$/.test(address) || !Number.isInteger(length) || length < 8 || length > 29) return undefined
-  const size = 2 ** (32 - length)
-  return { base: Math.floor(addressValue(address) / size) * size, size, used: new Set(), next: 1 }
+/** Only the start of a larger range is used, so that an offset fits in a number. */
+const sizeMax = 2 ** 24
+
+export class PodAddresses {
+  readonly #networks = new Map<string, Network | undefined>()
+
+  /** Returns one address from each range. If a range is exhausted or invalid, it allocates nothing and returns that range. */
+  allocate(cidrs: readonly string[]): { readonly ips: readonly string[] } | { readonly exhausted: string } {
+    const ips: string[] = []
+    for (const cidr of cidrs) {
+      const network = this.#network(cidr)
+      const ip = network && nextAddress(network)
+      if (ip === undefined) {
+        this.release(cidrs, ips)
+        return { exhausted: cidr }
+      }
+      ips.push(ip)
+    }
+    return { ips }
+  }
+
+  /** Marks the addresses of an adopted pod as used. */
+  claim(cidrs: readonly string[], ips: readonly string[]): void {
+    for (const [{ used }, offset] of this.#places(cidrs, ips)) used.add(offset)
+  }
+
+  release(cidrs: readonly string[], ips: readonly string[]): void {
+    for (const [{ used }, offset] of this.#places(cidrs, ips)) used.delete(offset)
+  }
+
+  *#places(cidrs: readonly string[], ips: readonly string[]): Iterable<[Network, number]> {
+    const networks = cidrs.map((cidr) => this.#network(cidr))
+    for (const ip of ips.flatMap((text) => parseIp(text) ?? [])) {
+      const network = networks.find((each) => each && contains(each.cidr, ip))
+      if (network) yield [network, Number(ip.value - network.cidr.first)]
+    }
+  }
+
+  #network(text: string): Network | undefined {
+    if (!this.#networks.has(text)) {
+      const cidr = parseCidr(text)
+      this.#networks.set(text, cidr && { cidr, size: Math.min(Number(cidr.last - cidr.first) + 1, sizeMax), used: new Set(), next: 1 })
+    }
+    return this.#networks.get(text)
+  }
 }
 
-function addressValue(address: string): number {
-  return address.split('.').reduce((value, part) => value * 256 + Number(part), 0)
-}
-
-function addressText(value: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.')
+function nextAddress(network: Network): string | undefined {
+  const { cidr, size, used } = network
+  // Skip the network address, the node's bridge address and the broadcast address.
+  for (let tries = 0; tries < size - 3; tries++) {
+    network.next = network.next >= size - 2 ? 2 : network.next + 1
+    if (used.has(network.next)) continue
+    used.add(network.next)
+    return formatIp({ family: cidr.family, value: cidr.first + BigInt(network.next) })
+  }
+  return undefined
 }

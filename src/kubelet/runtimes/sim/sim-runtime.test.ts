@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { runtimeContract } from '../../runtime.contract.js'
-import { PodAddresses } from './addresses.js'
 import { fullImageName, imageIdOf } from './names.js'
 import { exitOf, scriptOf } from './script.js'
 import { SimRuntime } from './sim-runtime.js'
@@ -81,14 +80,6 @@ describe('scripts', () => {
   test('oom ends with 137', () => {
     expect(script(podOf('p', { 'sim.quorate.dev/oom': 'true' }))).toMatchObject({ exitCode: 137, oom: true, exitAfterMs: 1_000 })
   })
-})
-
-test('pod IPs are unique, reusable after release, and limited to the range', () => {
-  const addresses = new PodAddresses()
-  const all = Array.from({ length: 6 }, () => addresses.allocate('10.1.2.0/29'))
-  expect(all).toEqual(['10.1.2.2', '10.1.2.3', '10.1.2.4', '10.1.2.5', '10.1.2.6', undefined])
-  addresses.release('10.1.2.0/29', '10.1.2.4')
-  expect(addresses.allocate('10.1.2.0/29')).toBe('10.1.2.4')
 })
 
 test('image names in full, as containerd shows them', () => {

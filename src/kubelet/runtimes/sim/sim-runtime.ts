@@ -1,6 +1,8 @@
+import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { Clock } from '../../../base/clock.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
+import { inNodeOrder } from '../../pods/pod-ips.js'
 import { TimerQueue } from '../../timer-queue.js'
 import { ephemeralContainers, isSidecar } from '../../pods/containers.js'
 import {
@@ -42,7 +44,7 @@ import { statsOf } from './stats.js'
 export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
   readonly clock: Clock
   readonly version: string
-  /** The pod network for nodes without a podCIDR. */
+  /** The IPv4 pod network for nodes without a podCIDR. */
   readonly fallbackCidr?: string
 }
 
@@ -69,7 +71,8 @@ interface SimContainer extends Mutable<RuntimeContainer> {
 }
 
 interface SimPod extends RuntimePod {
-  readonly cidr: string | undefined
+  /** The ranges of `ips`. A pod on the host network has none. */
+  readonly cidrs: readonly string[]
   holdsAddress: boolean
   containers: SimContainer[]
 }
@@ -77,6 +80,7 @@ interface SimPod extends RuntimePod {
 const done = Promise.resolve()
 const encoder = new TextEncoder()
 const defaultGraceSeconds = 30
+const fallbackIpv6Cidr = 'fd00:10::/64'
 const imageSizeBytes = 50_000_000
 /** The exit codes for an unhandled SIGTERM and for SIGKILL. */
 const terminated = 143
@@ -132,18 +136,25 @@ export class SimRuntime implements Runtime {
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void> {
     const { uid = '' } = pod.metadata
     if (this.#pods.has(uid)) return done
-    const cidr = pod.spec?.hostNetwork ? undefined : (sandbox.podCidr ?? this.#fallbackCidr)
-    const address = cidr === undefined ? undefined : this.#addresses.allocate(cidr)
-    if (cidr !== undefined && address === undefined)
-      return Promise.reject(new RuntimeError('FailedCreatePodSandBox', `no IP addresses available in range set: ${cidr}`))
-    this.#add(pod, cidr, address === undefined ? sandbox.hostIps : [address])
+    const cidrs = this.#cidrsOf(pod, sandbox)
+    const allocated = this.#addresses.allocate(cidrs)
+    if ('exhausted' in allocated)
+      return Promise.reject(new RuntimeError('FailedCreatePodSandBox', `no IP addresses available in range set: ${allocated.exhausted}`))
+    this.#add(pod, cidrs, pod.spec?.hostNetwork ? sandbox.hostIps : inNodeOrder(allocated.ips, sandbox.hostIps))
     for (const message of scriptProblems(pod)) this.#notice(uid, { reason: 'InvalidSimulationAnnotation', message, warning: true })
     return done
   }
 
-  #add({ metadata }: Pod, cidr: string | undefined, ips: readonly string[]): SimPod {
+  #cidrsOf({ spec }: Pod, { podCidr, hostIps }: SandboxOptions): readonly string[] {
+    if (spec?.hostNetwork) return []
+    if (podCidr !== undefined) return podCidr.split(',')
+    const fallbacks = hostIps.map((ip) => (ipFamilyOf(ip) === 'IPv6' ? fallbackIpv6Cidr : this.#fallbackCidr))
+    return fallbacks.length > 0 ? [...new Set(fallbacks)] : [this.#fallbackCidr]
+  }
+
+  #add({ metadata }: Pod, cidrs: readonly string[], ips: readonly string[]): SimPod {
     const { uid = '', namespace = '', name = '' } = metadata
-    const made: SimPod = { uid, namespace, name, ips, cidr, holdsAddress: true, simulated: true, containers: [] }
+    const made: SimPod = { uid, namespace, name, ips, cidrs, holdsAddress: true, simulated: true, containers: [] }
     this.#pods.set(uid, made)
     return made
   }
@@ -153,9 +164,9 @@ export class SimRuntime implements Runtime {
     const { uid = '' } = pod.metadata
     const ips = (pod.status?.podIPs ?? []).map(({ ip }) => ip)
     if (ips.length === 0 || this.#pods.has(uid)) return false
-    const cidr = pod.spec?.hostNetwork ? undefined : (sandbox.podCidr ?? this.#fallbackCidr)
-    if (cidr !== undefined) this.#addresses.claim(cidr, ips[0] as string)
-    const made = this.#add(pod, cidr, ips)
+    const cidrs = this.#cidrsOf(pod, sandbox)
+    this.#addresses.claim(cidrs, ips)
+    const made = this.#add(pod, cidrs, ips)
     const adopt = (containers: readonly Container[] | undefined, statuses: readonly ContainerStatus[] | undefined, init: boolean) => {
       for (const container of containers ?? []) {
         const status = statuses?.find(({ name }) => name === container.name)
@@ -271,9 +282,9 @@ export class SimRuntime implements Runtime {
   }
 
   #releaseAddress(pod: SimPod): void {
-    if (pod.cidr === undefined || !pod.holdsAddress) return
+    if (!pod.holdsAddress) return
     pod.holdsAddress = false
-    for (const ip of pod.ips) this.#addresses.release(pod.cidr, ip)
+    this.#addresses.release(pod.cidrs, pod.ips)
   }
 
   /** Applies all of a container's transitions that are due. */

@@ -202,7 +202,7 @@ it.each([
   ],
   ['nodes: [{kubeadmConfigPatchesJSON6902: [{kind: X}]}]', 'nodes[0].kubeadmConfigPatchesJSON6902'],
   [`nodes: [{${patches({ kind: 'JoinConfiguration', skipPhases: [] })}}]`, 'nodes[0].kubeadmConfigPatches[0].skipPhases'],
-  ['networking: {ipFamily: dual}', 'networking.ipFamily'],
+  ['networking: {ipFamily: ipv6, serviceSubnet: 10.96.0.0/16}', 'networking.serviceSubnet (10.96.0.0/16)'],
   ['networking: {podSubnet: "10.244.0.0/16,fd00::/56"}', 'networking.podSubnet (fd00::/56)'],
   ['networking: {apiServerAddress: 0.0.0.0}', 'networking.apiServerAddress'],
   ['networking: {disableDefaultCNI: true}', 'networking.disableDefaultCNI'],
@@ -231,11 +231,29 @@ it.each([
   ['networking: {serviceSubnet: 10.244.8.0/24}', 'overlaps the pod subnet'],
   ['networking: {podSubnet: 172.16.0.0/12}', 'overlaps 172.18.0.0/16'],
   ['nodes: [{}, {role: worker}]\nnetworking: {podSubnet: 10.1.0.0/24}', 'is too small'],
+  ['networking: {ipFamily: both}', 'must be ipv4, ipv6 or dual, not "both"'],
+  ['networking: {ipFamily: dual, podSubnet: "fd01::/56,fd02::/56"}', 'must have only one IPv6 subnet'],
+  ['networking: {ipFamily: ipv6, podSubnet: "fd01::/80"}', 'needs a /64'],
+  ['networking: {ipFamily: dual, serviceSubnet: "fd01::/64"}', 'must be between a /108 and a /124'],
+  ['networking: {ipFamily: ipv6, podSubnet: "fd00:172:18::/56"}', 'overlaps fd00:172:18::/64'],
   ['kubeadmConfigPatches: ["a: ["]', 'kubeadmConfigPatches[0]: line'],
   [patches({ apiServer: {} }), 'must have a kind'],
   [patches({ kind: 'ClusterConfiguration', apiServer: { extraArgs: { 'enable-admission-plugins': 'Typo' } } }), 'Typo'],
 ])('rejects %s', async (text, message) => {
   await expect(plan(text)).rejects.toMatchObject({ code: 'BadConfig', message: expect.stringContaining(message) })
+})
+
+it.each([
+  ['ipFamily: ipv6', 'fd00:10:244::/56', 'fd00:10:96::/112'],
+  ['ipFamily: dual', '10.244.0.0/16,fd00:10:244::/56', '10.96.0.0/16,fd00:10:96::/112'],
+  ['ipFamily: dual, podSubnet: "fd01::/56"', '10.244.0.0/16,fd01::/56', '10.96.0.0/16,fd00:10:96::/112'],
+  ['ipFamily: dual, serviceSubnet: "fd02::/112, 10.1.0.0/16"', 'fd00:10:244::/56,10.244.0.0/16', 'fd02::/112,10.1.0.0/16'],
+])('has a subnet of each family with %s, in the order of the Service subnets', async (fields, podSubnet, serviceSubnet) => {
+  expect(await plan(`networking: {${fields}}`)).toMatchObject({ ignored: [], layout: { settings: { podSubnet, serviceSubnet } } })
+})
+
+it('rejects IPv6 for pods that are processes', async () => {
+  await expect(plan('networking: {ipFamily: dual}', 'process')).rejects.toThrow('--runtime process supports only ipv4')
 })
 
 it('points a kubeadm configuration to init', () => {

@@ -18,6 +18,7 @@ export interface StoredLayout extends WithSettings<ClusterSettings> {
 const flags: Partial<Record<keyof ClusterSettings, string>> = {
   upstream: '--distribution',
   controlPlaneServices: '--control-plane',
+  ipFamily: '--ip-family',
   zones: '--zones',
   permissive: '--permissive',
   faults: '--faults',

@@ -1,4 +1,5 @@
 /** The optional settings of a local cluster and of its nodes. They are stored in cluster.json, for every runtime. */
+import type { ClusterIpFamily } from '../../../api/ip-families.js'
 import type { Taint } from '../../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../../api/well-known.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
@@ -10,6 +11,9 @@ export interface ClusterSettings {
   readonly upstream?: UpstreamRelease
   /** Whether a lab runs its control plane components and kube-proxy as systemd services instead of pods. */
   readonly controlPlaneServices?: true
+  /** Absent for IPv4. */
+  readonly ipFamily?: Exclude<ClusterIpFamily, 'ipv4'>
+  /** A dual-stack cluster has two CIDRs in each subnet, separated by a comma. The first one has the primary family. */
   readonly podSubnet?: string
   readonly serviceSubnet?: string
   /** Whether the user installs the pod network, which only a lab allows. */

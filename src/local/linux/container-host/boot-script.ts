@@ -78,7 +78,12 @@ while [ "$count" -gt 0 ]; do
 done
 hostname "$name"
 ip link set lo up
-for each in $addresses; do ip address add "$each/32" dev lo; done
+for each in $addresses; do
+  case "$each" in
+    *:*) echo 0 > /proc/sys/net/ipv6/conf/all/disable_ipv6; ip address add "$each/128" dev lo nodad ;;
+    *) ip address add "$each/32" dev lo ;;
+  esac
+done
 mkdir "$root/.machine"
 cd "$root"
 pivot_root . .machine

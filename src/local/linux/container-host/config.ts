@@ -9,8 +9,8 @@ export interface ContainerHostConfig {
   readonly name: string
   /** The directory that serves as the node's disk. */
   readonly root: string
-  /** The node's InternalIP, on which the kubelet listens. This machine reaches it on the same port of the loopback address. */
-  readonly address: string
+  /** The node's InternalIPs, on which the kubelet listens. This machine reaches it on the same port of the loopback address. */
+  readonly addresses: readonly string[]
   readonly kubeletPort: number
   /** The API addresses inside the host. Each is relayed to the same port of this machine's loopback address. */
   readonly apiServers: readonly { readonly host: string; readonly port: number }[]

@@ -16,7 +16,13 @@ import { serveTunnel } from './tunnel.js'
 const proxyPort = 3_128
 
 export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): RunningComponent {
-  const { name, address, kubeletPort, cniDir, cgroupRoot } = config
+  const {
+    name,
+    addresses: [address = ''],
+    kubeletPort,
+    cniDir,
+    cgroupRoot,
+  } = config
   const place = (socket: string) => `${socketDirectory}/${socket}`
   const component = running(async (fail) => {
     const relays = await Promise.all([

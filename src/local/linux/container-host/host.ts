@@ -101,8 +101,8 @@ function spawnHost(config: ContainerHostConfig, dir: string): BoundChild {
 }
 
 /** Returns the arguments for unshare(1). The user namespace comes first, because only its root can create the other namespaces. */
-function hostCommand({ root, name, address, apiServers, command, mounts }: ContainerHostConfig, dir: string): string[] {
-  const addresses = new Set([address, ...apiServers.map(({ host }) => host)])
+function hostCommand({ root, name, addresses: own, apiServers, command, mounts }: ContainerHostConfig, dir: string): string[] {
+  const addresses = new Set([...own, ...apiServers.map(({ host }) => host)])
   addresses.delete('127.0.0.1')
   const [node, entry] = command
   const binds = [node, ...ownLibraries(node).map(({ target }) => target), join(entry, '../..')]
@@ -129,7 +129,7 @@ function hostCommand({ root, name, address, apiServers, command, mounts }: Conta
 }
 
 async function openRelays(config: ContainerHostConfig, { logger }: ComponentDeps) {
-  const { address, apiServers, kubeletPort, httpsProxy, registries, services } = config
+  const { addresses, apiServers, kubeletPort, httpsProxy, registries, services } = config
   const ports = new Set(apiServers.map(({ port }) => port))
   const opened: Promise<Relay>[] = [...ports].map((port) => relay({ path: socketNames.api(port) }, { host: '127.0.0.1', port }))
   opened.push(relay({ host: '127.0.0.1', port: kubeletPort }, { path: socketNames.kubelet }))
@@ -137,7 +137,7 @@ async function openRelays(config: ContainerHostConfig, { logger }: ComponentDeps
   opened.push(...registries.map(({ socket, target }) => relay({ path: socket }, target)))
   // The path in the node's directory can be too long for other processes to connect to.
   if (services.tunnel) opened.push(relay({ path: services.tunnel }, { path: socketNames.tunnel }))
-  logger.info('Forwarding a local port to the kubelet', { address: `127.0.0.1:${kubeletPort}`, node: address })
+  logger.info('Forwarding a local port to the kubelet', { address: `127.0.0.1:${kubeletPort}`, node: addresses.join(',') })
   return Promise.all(opened)
 }
 

@@ -3,8 +3,9 @@
  * HTTP CONNECT. The server connects only to the networks that it is attached to, which are those of nodes and pods.
  */
 import { createServer, request } from 'node:http'
-import { BlockList, connect, isIPv4, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { contains, parseCidr, parseIp } from '../../../api/ip.js'
 import { addressOf, addressText } from '../../../client/https/address.js'
 import { join, type Relay, serveConnections } from './relay.js'
 
@@ -32,11 +33,13 @@ export function serveTunnel(path: string): Promise<Relay> {
 
 /** The interfaces are listed each time, because the pods' bridge appears with the first pod. */
 function isAttached(host: string): boolean {
-  if (!isIPv4(host) || host.startsWith('127.')) return false
-  const attached = new BlockList()
-  for (const { family, address, cidr } of Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []))
-    if (family === 'IPv4') attached.addSubnet(address, Number(cidr?.split('/')[1] ?? 32))
-  return attached.check(host)
+  const ip = parseIp(host)
+  if (!ip || host.startsWith('127.') || host === '::1') return false
+  // An address with a scope is link-local.
+  return Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .flatMap(({ cidr, scopeid }) => (scopeid ? [] : (parseCidr(cidr ?? '') ?? [])))
+    .some((network) => contains(network, ip))
 }
 
 /** Opens a direct connection. With `allowHalfOpen`, the socket can still send after its peer has finished sending. */

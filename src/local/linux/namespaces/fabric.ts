@@ -4,6 +4,8 @@
  */
 import { existsSync, mkdirSync, readlinkSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import type { PerFamily } from '../../../api/ip-families.js'
+import { formatIp, type Ip, parseIp } from '../../../api/ip.js'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { readIfPresent } from '../../../base/node/files.js'
@@ -34,8 +36,12 @@ export interface Addresses {
 /** Returns the addresses that end in `last` on a segment. The gateway's addresses end in 1. */
 export function addressesOn(segment: number, last: number): Addresses {
   const hex = (byte: number) => byte.toString(16).padStart(2, '0')
-  return { ip: `10.89.${segment}.${last}`, ipv6: `fd89:${segment}::${last}`, mac: `02:00:0a:59:${hex(segment)}:${hex(last)}` }
+  const ipv6 = formatIp(parseIp(`fd89:${segment}::${last}`) as Ip)
+  return { ip: `10.89.${segment}.${last}`, ipv6, mac: `02:00:0a:59:${hex(segment)}:${hex(last)}` }
 }
+
+/** The networks that contain all segments. */
+export const fabricNetworks: PerFamily<string> = { IPv4: '10.89.0.0/16', IPv6: 'fd89::/16' }
 
 const startTimeoutMs = 30_000
 

@@ -1,6 +1,7 @@
 /** Turns a lab's hosts on and installs their software. */
 import { hostScaleFile, timeoutScaleText } from '../../../base/node/timeout-scale-file.js'
 import { hostsFiles } from '../../config/layout/registries.js'
+import { familiesOf } from '../../config/layout/subnets.js'
 import { startLimitMs } from '../../context.js'
 import { allSettled } from './all-settled.js'
 import { gatewayAddress, proxyUrl } from './gateway.js'
@@ -27,6 +28,7 @@ async function bootHost(lab: Lab, host: Host): Promise<void> {
       proxy: offline ? undefined : proxyUrl,
       registries: hostsFiles(settings, gatewayAddress),
       isUpstream: lab.isUpstream,
+      ipv6: familiesOf(settings).includes('IPv6'),
     })
   if (!lab.isStock) await installTools(lab, host)
 }

@@ -6,7 +6,7 @@ import type { Progress } from '../../config/options.js'
 import { startLimitMs } from '../../context.js'
 import type { Host } from '../../linux/namespaces/host.js'
 import { allSettled } from './all-settled.js'
-import { ignoredChecks, initDocuments, kubeadmApi, nodeRegistration } from './kubeadm-config.js'
+import { apiEndpoint, ignoredChecks, initDocuments, kubeadmApi, type LabNode, nodeRegistration } from './kubeadm-config.js'
 import { type LabHost, virtualIp, withRole } from './lab-state.js'
 import { inTurn, type Installer, isActive, type Lab } from './lab.js'
 import { partitionOf } from './partition.js'
@@ -104,7 +104,7 @@ async function init(lab: Lab, host: Host, { progress, signal }: BootstrapOptions
   if (isExternal) await copyDirectory(host, `${etcdDirectory}/control-planes/pki`, host, '/etc/kubernetes/pki')
   const etcdFile = `${etcdDirectory}/control-planes/kubeadm.yaml`
   const base = isExternal ? parseYamlFile(await host.read(etcdFile), etcdFile) : undefined
-  const documents = initDocuments(lab.state, lab.entry(host.name).settings, base)
+  const documents = initDocuments(lab.state, labNode(lab, host), base)
   await host.write(configFile, documents.map((document) => writeYaml(document)).join('---\n'))
   const args = ['init', `--config=${configFile}`, '--upload-certs', ignoredChecks(lab)]
   const printed = lab.isUpstream
@@ -112,6 +112,10 @@ async function init(lab: Lab, host: Host, { progress, signal }: BootstrapOptions
     : await runInstaller(lab, host, [...args, `--virtual-ip=${virtualIp}`], signal)
   progress.done(`Ran ${lab.installer} init on ${host.name}`)
   return joinSecretsIn(printed)
+}
+
+function labNode(lab: Lab, host: Host): LabNode {
+  return { settings: lab.entry(host.name).settings, addresses: lab.addressesOf(host) }
 }
 
 async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: BootstrapOptions): Promise<JoinSecrets> {
@@ -131,12 +135,13 @@ function joinSecretsIn(printed: string): JoinSecrets {
 async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, signal }: BootstrapOptions): Promise<void> {
   progress.working(`Running ${lab.installer} join on ${host.name}`)
   const { token, caCertHash, certificateKey } = secrets
+  const node = labNode(lab, host)
   const configuration = {
     apiVersion: kubeadmApi,
     kind: 'JoinConfiguration',
-    nodeRegistration: nodeRegistration(lab.entry(host.name).settings),
+    nodeRegistration: nodeRegistration(node),
     discovery: { bootstrapToken: { apiServerEndpoint: `${virtualIp}:6443`, token, caCertHashes: [caCertHash] } },
-    ...(lab.entry(host.name).role === 'control-plane' ? { controlPlane: { certificateKey } } : {}),
+    ...(lab.entry(host.name).role === 'control-plane' ? { controlPlane: { certificateKey, localAPIEndpoint: apiEndpoint(node) } } : {}),
   }
   await host.write(configFile, writeYaml(configuration))
   await runInstaller(lab, host, ['join', `--config=${configFile}`, ignoredChecks(lab)], signal)

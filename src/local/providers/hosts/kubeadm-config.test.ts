@@ -4,7 +4,7 @@ import type { LabState } from './lab-state.js'
 
 describe("the configuration for upstream's kubeadm", () => {
   const settings = { upstream: { version: 'v1.34.3' }, noPodNetwork: true, kubelet: { featureGates: { Gate: true } } }
-  const documents = initDocuments({ portBlock: 20_000, settings } as unknown as LabState, undefined)
+  const documents = initDocuments({ portBlock: 20_000, settings } as unknown as LabState, { addresses: ['10.89.0.11'] })
 
   it("has none of Quorate's own flags or documents", () => {
     expect(JSON.stringify(documents)).not.toMatch(/quorate|resource-metrics|load-balancer-cidr|hostpath/)
@@ -16,5 +16,14 @@ describe("the configuration for upstream's kubeadm", () => {
 
   it("gives kube-proxy the kubelet's feature gates", () => {
     expect(documents).toContainEqual(expect.objectContaining({ kind: 'KubeProxyConfiguration', featureGates: { Gate: true } }))
+  })
+})
+
+it('names the addresses of a node only if they include IPv6', () => {
+  const initOf = (...addresses: string[]) => initDocuments({ portBlock: 20_000 } as LabState, { addresses })[0]
+  expect(initOf('10.89.0.11')).toMatchObject({ nodeRegistration: { kubeletExtraArgs: [] }, localAPIEndpoint: undefined })
+  expect(initOf('fd89::11', '10.89.0.11')).toMatchObject({
+    nodeRegistration: { kubeletExtraArgs: [{ name: 'node-ip', value: 'fd89::11,10.89.0.11' }] },
+    localAPIEndpoint: { advertiseAddress: 'fd89::11' },
   })
 })

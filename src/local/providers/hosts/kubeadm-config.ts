@@ -1,23 +1,28 @@
 /** The kubeadm configuration with which a lab's hosts run `init` and `join`. */
+import { ipFamilyOf, kindPodCidrs } from '../../../api/ip-families.js'
 import type { JsonValue } from '../../../api/object.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import { addOnArgs, componentExtras, loadBalancerCidr } from '../../config/layout/components.js'
 import { type ClusterSettings, kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
+import { type Subnets, subnetsWith } from '../../config/layout/subnets.js'
 import { type LabState, virtualIp } from './lab-state.js'
 import type { Lab } from './lab.js'
 import { merged } from '../../../kubelet/configuration/read.js'
 
 export const kubeadmApi = 'kubeadm.k8s.io/v1beta4'
 
-export function labSubnets({ podSubnet = '10.244.0.0/16', serviceSubnet = '10.96.0.0/12' }: ClusterSettings = {}): {
-  readonly podSubnet: string
-  readonly serviceSubnet: string
-} {
-  return { podSubnet, serviceSubnet }
+export function labSubnets(settings: ClusterSettings | undefined): Subnets {
+  return subnetsWith(kindPodCidrs, settings)
+}
+
+export interface LabNode {
+  readonly settings?: NodeSettings | undefined
+  /** The node's addresses, with the primary one first. */
+  readonly addresses: readonly string[]
 }
 
 /** Returns the documents for `init`. `base` is the ClusterConfiguration that points to an external etcd. */
-export function initDocuments({ settings, portBlock }: LabState, node: NodeSettings | undefined, base: JsonValue = {}): object[] {
+export function initDocuments({ settings, portBlock }: LabState, node: LabNode, base: JsonValue = {}): object[] {
   const upstream = settings?.upstream
   const extras = componentExtras(upstream ? {} : addOnArgs(loadBalancerCidr('hosts', portBlock)), settings)
   const section = (component: ControlPlaneComponentName): object => ({
@@ -34,7 +39,7 @@ export function initDocuments({ settings, portBlock }: LabState, node: NodeSetti
     scheduler: section('kube-scheduler'),
   }
   return [
-    { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node) },
+    { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node), localAPIEndpoint: apiEndpoint(node) },
     { ...(base as object), ...cluster },
     merged(kubeletConfiguration, settings?.kubelet ?? {}),
     ...(upstream ? [{ ...kubeProxyConfiguration, featureGates: settings?.kubelet?.featureGates }] : []),
@@ -42,9 +47,18 @@ export function initDocuments({ settings, portBlock }: LabState, node: NodeSetti
   ]
 }
 
-export function nodeRegistration(node: NodeSettings | undefined): object {
-  return { kubeletExtraArgs: kubeletArgsOf(node), taints: node?.taints }
+/** A kubelet finds its IPv4 address automatically, and needs --node-ip for any other. */
+export function nodeRegistration({ settings, addresses }: LabNode): object {
+  const nodeIp = addresses.some(isIpv6) ? [{ name: 'node-ip', value: addresses.join(',') }] : []
+  return { kubeletExtraArgs: [...nodeIp, ...kubeletArgsOf(settings)], taints: settings?.taints }
 }
+
+/** The API server must advertise an address of the primary family. The default is the IPv4 address. */
+export function apiEndpoint({ addresses: [primary = ''] }: LabNode): object | undefined {
+  return isIpv6(primary) ? { advertiseAddress: primary } : undefined
+}
+
+const isIpv6 = (address: string): boolean => ipFamilyOf(address) === 'IPv6'
 
 /** The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free. */
 const kubeletConfiguration = {

@@ -1,5 +1,6 @@
 /** A lab is a cluster of `quorate up --runtime hosts`. This file connects its saved state with its network, hosts and processes. */
 import { QuorateError } from '../../../base/errors.js'
+import { inFamilyOrder } from '../../config/layout/subnets.js'
 import { checkClusterName, writeState } from '../../home/cluster-state.js'
 import { commandOn, type LocalContext, processesOf } from '../../context.js'
 import { Fabric } from '../../linux/namespaces/fabric.js'
@@ -83,6 +84,16 @@ export class Lab {
   hosts(...wanted: readonly HostRole[]): Host[] {
     const { hosts } = this.#state
     return (wanted.length > 0 ? withRole(hosts, ...wanted) : hosts).map(({ name }) => this.host(name))
+  }
+
+  /** Returns the addresses that the cluster uses for a host, with the primary one first. Members of an external etcd always use IPv4. */
+  addressesOf({ name, ip, ipv6 }: Host): string[] {
+    return this.entry(name).role === 'etcd' ? [ip] : inFamilyOrder({ IPv4: ip, IPv6: ipv6 }, this.#state.settings)
+  }
+
+  /** Returns the address that a host's servers advertise and have in their certificates. */
+  addressOf(host: Host): string {
+    return this.addressesOf(host)[0] ?? host.ip
   }
 
   /** Returns a host that can run commands. Throws QuorateError if it is off or paused. */

@@ -36,7 +36,8 @@ export async function startNetwork(lab: Lab): Promise<boolean> {
   }
   if (lab.processes.running(gatewayProcess)) return false
   // An interrupted command can leave a fabric without these routes.
-  const networks = [...privateNetworks, ...Object.values(labSubnets(lab.state.settings))]
+  const { podSubnet, serviceSubnet } = labSubnets(lab.state.settings)
+  const networks = [...privateNetworks, ...podSubnet.split(','), ...serviceSubnet.split(',')]
   await lab.fabric.ip(networks.map((network) => `route replace unreachable ${network}`))
   await startGateway(lab)
   return true
@@ -82,7 +83,7 @@ function writeOuterConfig(lab: Lab): string[] {
     kubeconfig: lab.paths.kubeconfig,
     controlSocket: lab.context.platform.socketAddress(lab.paths.socket(servicesSocket)),
     tunnel: tunnelSocket,
-    mappings: lab.state.hosts.flatMap(({ name, settings }) => mappingForwards(lab.host(name).ip, settings?.ports)),
+    mappings: lab.state.hosts.flatMap(({ name, settings }) => mappingForwards(lab.addressOf(lab.host(name)), settings?.ports)),
   }
   return writeConfig(lab, { kind: 'outer-gateway', dir, apiPort, innerCommand, services, registries, ...(offline ? {} : { egress }) })
 }

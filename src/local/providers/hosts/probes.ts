@@ -1,4 +1,5 @@
 /** Implements `ClusterProbes` for a lab. It queries each host directly, so that it also reports hosts that the API cannot reach. */
+import { joinHostPort } from '../../../base/host-port.js'
 import type { CriClient } from '../../../kubelet/runtimes/cri/api/client.js'
 import { type CriContainer, containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { zoneOf } from '../../config/layout/zones.js'
@@ -18,8 +19,8 @@ const curl = ['curl', '--silent', '--fail', '--noproxy', '*', '--max-time', Stri
 export function labProbes(lab: Lab): ClusterProbes {
   const { store } = lab.state
   const gateway = lab.processes.running(gatewayProcess)
-  const member = onceForEachHost(lab, hostMemberHealth)
-  const serving = onceForEachHost(lab, isServing)
+  const member = onceForEachHost(lab, (host) => hostMemberHealth(lab, host))
+  const serving = onceForEachHost(lab, (host) => isServing(lab, host))
   return {
     nodes: nodeStatuses(lab),
     processes: [{ name: gatewayProcess, ...(gateway ? { pid: gateway.pid } : {}) }],
@@ -51,7 +52,7 @@ function nodeStatuses(lab: Lab): NodeStatus[] {
     return {
       name: planned.name,
       role: planned.role,
-      address: host.ip,
+      address: lab.addressOf(host),
       machine: host.running ? 'on' : 'off',
       ...(zone === undefined ? {} : { zone }),
       ...(host.paused ? { paused: true } : {}),
@@ -67,12 +68,15 @@ async function request(host: Host, args: readonly string[]): Promise<string | un
   return result?.code === 0 ? result.stdout : undefined
 }
 
-async function isServing(host: Host): Promise<boolean> {
-  return (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', `https://${host.ip}:6443/readyz`])) !== undefined
+async function isServing(lab: Lab, host: Host): Promise<boolean> {
+  return (
+    (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', `https://${joinHostPort(lab.addressOf(host), 6443)}/readyz`])) !==
+    undefined
+  )
 }
 
-export async function hostMemberHealth(host: Host): Promise<MemberHealth> {
-  const endpoint = `https://${host.ip}:2379`
+export async function hostMemberHealth(lab: Lab, host: Host): Promise<MemberHealth> {
+  const endpoint = `https://${joinHostPort(lab.addressOf(host), 2379)}`
   const pki = '/etc/kubernetes/pki/etcd'
   const tls = ['--cacert', `${pki}/ca.crt`, '--cert', `${pki}/healthcheck-client.crt`, '--key', `${pki}/healthcheck-client.key`]
   return healthOfStatus(host.name, endpoint, await request(host, [...tls, '--data', '{}', `${endpoint}/v3/maintenance/status`]))

@@ -5,6 +5,7 @@ import { createReadStream } from 'node:fs'
 import { type SavedSnapshot, writeSnapshotFile } from '../../../adm/etcd/operations.js'
 import type { RestoreOptions } from '../../../adm/etcd/restore.js'
 import { QuorateError, messageOf } from '../../../base/errors.js'
+import { joinHostPort } from '../../../base/host-port.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { type SnapshotInfo, assertSnapshotOf, readSnapshot } from '../../../storage/etcd/snapshot/snapshot-file.js'
 import { onlyOnHosts } from '../../capabilities.js'
@@ -98,7 +99,7 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
       await first.must(['dd', `of=${path}`, 'bs=1M'], { stdin: createReadStream(file), timeoutMs: commandTimeoutMs })
       await runStep(first, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
     })
-    for (const host of others) await runStep(host, 'rejoin', `--endpoints=https://${first.ip}:2379`)
+    for (const host of others) await runStep(host, 'rejoin', `--endpoints=https://${joinHostPort(lab.addressOf(first), 2379)}`)
   } catch (error) {
     throw new QuorateError('RestoreFailed', `cannot restore cluster "${lab.state.name}": ${messageOf(error)}`, {
       remedy: `Run \`${lab.command('doctor')}\` to find the cause. After you fix it, run the restore again with --force.`,
@@ -114,7 +115,7 @@ function memberHosts(lab: Lab): Host[] {
 /** Returns a host whose member has a leader. */
 async function healthyMember(lab: Lab): Promise<Host | undefined> {
   const hosts = memberHosts(lab)
-  const reports = await Promise.all(hosts.map(hostMemberHealth))
+  const reports = await Promise.all(hosts.map((host) => hostMemberHealth(lab, host)))
   return hosts.find((_, at) => reports[at]?.healthy)
 }
 

@@ -10,7 +10,7 @@ import { manifestText } from '../../../manifests/static-pod.js'
 import { kubeconfigText } from '../../../pki/kubeconfig.js'
 import { userKubeconfig } from '../../api/user-kubeconfig.js'
 import { loadBalancerCidr } from '../../config/layout/components.js'
-import { type Layout, type NodeSettings, settingsField } from '../../config/layout/settings.js'
+import { type ClusterSettings, type Layout, type NodeSettings, settingsField } from '../../config/layout/settings.js'
 import { inZones } from '../../config/layout/zones.js'
 import { controlPlaneAddress, maxWorkers, workerAddress } from '../../config/node-addresses.js'
 import { type LocalContext, processesOf } from '../../context.js'
@@ -87,10 +87,13 @@ type PlannedShape = ClusterShape & { readonly etcdVersion: EtcdVersion | undefin
 function plan(context: LocalContext, { etcdVersion, portBlock: block, ...shape }: PlannedShape, nowMs: number): ClusterState {
   const { settings, ...nodes } = shape.layout ?? {}
   const controlPlanes = Array.from({ length: shape.controlPlanes }, (_, index) =>
-    plannedControlPlane(block, index, nodes.controlPlanes?.[index]),
+    plannedControlPlane(block, index, nodes.controlPlanes?.[index], settings),
   )
-  const workers = Array.from({ length: shape.workers }, (_, index) => plannedWorker(index, nodes.workers?.[index]))
-  const [realNode] = inZones(shape.runtime === 'sim' ? [] : [plannedRealNode(block, shape.runtime, nodes.realNode)], settings?.zones)
+  const workers = Array.from({ length: shape.workers }, (_, index) => plannedWorker(index, nodes.workers?.[index], settings))
+  const [realNode] = inZones(
+    shape.runtime === 'sim' ? [] : [plannedRealNode(block, shape.runtime, nodes.realNode, settings)],
+    settings?.zones,
+  )
   return {
     version: 1,
     name: shape.name,
@@ -109,17 +112,17 @@ function plan(context: LocalContext, { etcdVersion, portBlock: block, ...shape }
   }
 }
 
-export function plannedControlPlane(block: number, index: number, settings?: NodeSettings): ControlPlane {
+export function plannedControlPlane(block: number, index: number, settings?: NodeSettings, cluster?: ClusterSettings): ControlPlane {
   return {
     name: `cp-${index + 1}`,
-    address: controlPlaneAddress(index),
+    address: controlPlaneAddress(index, cluster),
     ports: controlPlanePorts(block, index),
     ...settingsField(settings),
   }
 }
 
-export function plannedWorker(index: number, settings?: NodeSettings): Worker {
-  return { name: `worker-${index + 1}`, address: workerAddress(index), ...settingsField(settings) }
+export function plannedWorker(index: number, settings?: NodeSettings, cluster?: ClusterSettings): Worker {
+  return { name: `worker-${index + 1}`, address: workerAddress(index, cluster), ...settingsField(settings) }
 }
 
 export async function writeControlPlane(credentials: Credentials, controlPlane: ControlPlane, admins: AdminConfigs): Promise<void> {

@@ -1,6 +1,7 @@
 /** The files of the fleet, the process of all simulated workers. */
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
+import { nodeIps } from '../../config/node-addresses.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import type { ClusterState } from './state.js'
 
@@ -45,7 +46,7 @@ export function writeFleetNodes({ state, paths }: { state: ClusterState; paths: 
     .filter(({ name }) => !paused.has(name))
     .map(({ name, address, stopped, settings: { labels, taints, capacity } = {} }) => ({
       name,
-      ip: address,
+      ip: nodeIps(address, state.settings).join(','),
       labels,
       taints,
       capacity,

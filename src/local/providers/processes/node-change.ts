@@ -94,7 +94,7 @@ function planWorkers(cluster: ProcessCluster, { count, settings }: NodeAddition)
   if (state.workers.length + count > maxWorkers)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
   const free = freeNumbers(state.workers, 'worker-', count)
-  const planned = free.map((number) => plannedWorker(number - 1, settings))
+  const planned = free.map((number) => plannedWorker(number - 1, settings, state.settings))
   const added = inZones(planned, state.settings?.zones, state.workers)
   const after = { ...cluster, state: { ...state, workers: [...state.workers, ...added] } }
   return [after, added.map((worker) => worker.name)]
@@ -109,7 +109,9 @@ async function prepareControlPlanes(context: LocalContext, cluster: ProcessClust
     })
   if (state.controlPlanes.length + count > controlPlanesMax)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${controlPlanesMax} control plane nodes`)
-  const planned = freeNumbers(state.controlPlanes, 'cp-', count).map((number) => plannedControlPlane(state.portBlock, number - 1, settings))
+  const planned = freeNumbers(state.controlPlanes, 'cp-', count).map((number) =>
+    plannedControlPlane(state.portBlock, number - 1, settings, state.settings),
+  )
   const added = inZones(planned, state.settings?.zones, state.controlPlanes)
   const after = { ...cluster, state: { ...state, controlPlanes: [...state.controlPlanes, ...added] } }
   const credentials = { state: after.state, paths, pki: readClusterPki(paths), nowMs: context.clock.now() }

@@ -10,7 +10,8 @@ import { fewArenas } from '../../../component-base/small-memory.js'
 import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
 import { loadBalancerCidr } from '../../config/layout/components.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
-import { simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
+import { familiesOf } from '../../config/layout/subnets.js'
+import { nodeIps, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
 import type { LocalContext } from '../../context.js'
 import { egressSocket } from '../../home/paths.js'
 import type { ProcessSpec } from '../../home/process-table.js'
@@ -130,6 +131,7 @@ function fleetSpec(context: LocalContext, { state, paths }: ProcessCluster): Pro
     `--tls-cert-file=${files.cert}`,
     `--tls-private-key-file=${files.key}`,
     `--client-ca-file=${join(paths.pki, 'ca.crt')}`,
+    `--ip-families=${familiesOf(state.settings).join(',')}`,
     ...(kubeletVersion ? [`--kubelet-version=${kubeletVersion}`] : []),
     ...simulationFlags(state),
   ])
@@ -193,7 +195,7 @@ function writeMachineConfig(context: LocalContext, cluster: ProcessCluster, { na
       '--config=/var/lib/kubelet/config.yaml',
       '--kubeconfig=/etc/kubernetes/kubelet.conf',
       `--hostname-override=${name}`,
-      `--node-ip=${address}`,
+      `--node-ip=${nodeIps(address, state.settings).join(',')}`,
       ...kubeletFlagsOf(settings, [controlPlaneTaint]),
       ...simulationFlags(state),
     ],

@@ -1,6 +1,7 @@
 /** The configuration and the system pods of the real node, which is the one node of a local cluster that does not simulate its pods. */
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
+import { singleAddressCidr } from '../../../api/ip-families.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { PodSpec } from '../../../api/types/core-v1.js'
 import { kubernetesVersion } from '../../../api/version.js'
@@ -11,8 +12,8 @@ import { nativeImage } from '../../../manifests/images.js'
 import { networkManifests } from '../../../network/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { hostsFiles, registryRelays } from '../../config/layout/registries.js'
-import { kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
-import { controlPlaneAddress, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
+import { type ClusterSettings, kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
+import { controlPlaneAddress, nodeIps, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
 import { controlPlanesMax } from '../../config/quorum.js'
 import type { LocalContext } from '../../context.js'
 import { apiUrl } from '../../home/cluster-state.js'
@@ -35,14 +36,17 @@ const name = 'node-1'
 /** Ethernet's MTU. The node's uplink has no limit to derive one from. */
 const podMtu = 1_500
 
-export function plannedRealNode(block: number, runtime: RealNode['runtime'], settings?: NodeSettings): RealNode {
-  return { name, address: realNodeAddress, runtime, kubeletPort: realNodePort(block), ...settingsField(settings) }
+export function plannedRealNode(block: number, runtime: RealNode['runtime'], settings?: NodeSettings, cluster?: ClusterSettings): RealNode {
+  return { name, address: realNodeAddress(cluster), runtime, kubeletPort: realNodePort(block), ...settingsField(settings) }
 }
 
 /** Returns the tunnel through which API servers reach the node's pods, if they have a network of their own. */
 export function tunnelOf({ platform }: LocalContext, { state, paths }: ProcessCluster): TunnelConfig | undefined {
   if (state.realNode?.runtime !== 'cri') return undefined
-  const networks = [`${state.realNode.address}/32`, subnetsOf(state.settings).podSubnet]
+  const networks = [
+    ...nodeIps(state.realNode.address, state.settings).map(singleAddressCidr),
+    ...subnetsOf(state.settings).podSubnet.split(','),
+  ]
   return { socket: platform.socketAddress(paths.socket(tunnelSocket)), networks }
 }
 
@@ -72,12 +76,12 @@ export function writeRealNode(context: LocalContext, cluster: ProcessCluster, { 
   writeFileAtomically(file, `${JSON.stringify(config, null, 2)}\n`)
 }
 
-function kubeletFlags({ name: node, address, settings }: RealNode): string[] {
+function kubeletFlags({ name: node, address, settings }: RealNode, cluster: ClusterSettings | undefined): string[] {
   return [
     '--config=/var/lib/kubelet/config.yaml',
     '--kubeconfig=/etc/kubernetes/kubelet.conf',
     `--hostname-override=${node}`,
-    `--node-ip=${address}`,
+    `--node-ip=${nodeIps(address, cluster).join(',')}`,
     ...kubeletFlagsOf(settings),
   ]
 }
@@ -105,7 +109,7 @@ function processMachine(context: LocalContext, cluster: ProcessCluster, node: Re
     services: serviceAccess(context, cluster, node),
     kubeletVersion: kubeletVersionOf(state.settings),
     controlSocket: context.platform.socketAddress(paths.socket(node.name)),
-    kubeletFlags: kubeletFlags(node),
+    kubeletFlags: kubeletFlags(node, state.settings),
   }
 }
 
@@ -115,7 +119,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
   const root = paths.node(node.name)
   const cgroupRoot = cgroupRootOf(state.name, state.portBlock) ?? delegatedCgroup(state.name)
   const controlPlanes = Array.from({ length: controlPlanesMax }, (_, index) => ({
-    host: controlPlaneAddress(index),
+    host: controlPlaneAddress(index, state.settings),
     port: controlPlanePorts(state.portBlock, index).apiServer,
   }))
   writeKubeletConfig(cluster, node, { endpoint: `unix://${socketDirectory}/${socketNames.containerd}`, address: '0.0.0.0', cgroupRoot })
@@ -123,7 +127,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     kind: 'containers',
     name: node.name,
     root,
-    address: node.address,
+    addresses: nodeIps(node.address, state.settings),
     kubeletPort: node.kubeletPort,
     cgroupRoot,
     rootless: process.getuid?.() !== 0,
@@ -137,7 +141,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     hostsFiles: hostsFiles(state.settings, '127.0.0.1'),
     mounts: node.settings?.mounts ?? [],
     kubeletVersion: kubeletVersionOf(state.settings),
-    kubeletFlags: kubeletFlags(node),
+    kubeletFlags: kubeletFlags(node, state.settings),
   }
 }
 

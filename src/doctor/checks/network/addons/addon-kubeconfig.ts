@@ -69,7 +69,7 @@ export function invalidFile(addon: Addon, { key, configMap }: MountedFile, error
 async function knownServers(cluster: ClusterView): Promise<readonly URL[]> {
   const [{ server }, slice] = await Promise.all([clusterSettings(cluster), apiServerEndpoints(cluster)])
   const hosts = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses.map(withBrackets))
-  const urls = [server ?? '', ...hosts.map((host) => `https://${host}:${slice?.ports?.[0]?.port}`)]
+  const urls = [server ?? '', ...hosts.map((host) => `https://${withBrackets(host)}:${slice?.ports?.[0]?.port}`)]
   return urls.filter((url) => URL.canParse(url)).map((url) => new URL(url))
 }
 

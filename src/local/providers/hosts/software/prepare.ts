@@ -16,7 +16,11 @@ export interface PrepareOptions {
   readonly registries?: readonly HostsFile[]
   /** Whether the host is for upstream's kubeadm, kubelet and kubectl. */
   readonly isUpstream?: boolean
+  /** Whether the host forwards IPv6 in addition to IPv4. */
+  readonly ipv6?: boolean
 }
+
+const sysctlFile = '/etc/sysctl.d/99-kubernetes.conf'
 
 /**
  * Reads the files as a tar archive from its standard input, and takes the directory of the machine's CNI plugins as its argument. The
@@ -46,6 +50,7 @@ if [ "$1" != ${pluginDirectory} ]; then
   rmdir ${pluginDirectory}.new
 fi
 echo 1 > /proc/sys/net/ipv4/ip_forward
+if grep -q ipv6 ${sysctlFile}; then echo 1 > /proc/sys/net/ipv6/conf/all/forwarding; fi
 if [ -L /etc/systemd/system/multi-user.target.wants/etcd.service ]; then systemctl disable --now etcd; fi
 systemctl daemon-reload
 if ! systemctl restart containerd; then
@@ -65,11 +70,11 @@ export async function prepareHost(host: Target, options: PrepareOptions = {}): P
   await host.must(['sh', '-ec', script, 'prepare', survey?.cniDir ?? pluginDirectory], { stdin: tar(files) })
 }
 
-function firstFiles({ busybox }: Survey, { registries = [], isUpstream = false }: PrepareOptions): ImageFile[] {
+function firstFiles({ busybox }: Survey, { registries = [], isUpstream = false, ipv6 = false }: PrepareOptions): ImageFile[] {
   return [
     ...containerdFiles(isUpstream),
     ...registries.map(({ path, content }) => ({ path: path.slice(1), content })),
-    { path: 'etc/sysctl.d/99-kubernetes.conf', content: 'net.ipv4.ip_forward=1\n' },
+    { path: sysctlFile.slice(1), content: `net.ipv4.ip_forward=1\n${ipv6 ? 'net.ipv6.conf.all.forwarding=1\n' : ''}` },
     { path: `${stateDirectory.slice(1)}/pause.tar`, content: pauseArchive(busybox) },
     { path: `${stateDirectory.slice(1)}/demo.tar`, content: demoArchive(busybox) },
   ]

@@ -1,15 +1,16 @@
 /** The add-ons of an upstream lab. A Kubernetes release has none of them, so they are Quorate's components. */
 import { defaultBackend } from '../../../../adm/config/network.js'
 import { writeYaml } from '../../../../api/codec/yaml/write-yaml.js'
-import { formatIp, parseCidr } from '../../../../api/ip.js'
 import type { KubeObject } from '../../../../api/object.js'
 import { controlPlaneLabel } from '../../../../api/well-known.js'
+import { withBrackets } from '../../../../base/host-port.js'
 import { hostPathManifests } from '../../../../controllers/host-path-provisioner/manifests.js'
 import { demoImage } from '../../../../manifests/images.js'
 import { metricsServerManifests } from '../../../../metrics-server/manifests.js'
 import { networkManifests } from '../../../../network/manifests.js'
 import { serviceAccountKubeconfig } from '../../../../pki/kubeconfig.js'
 import { loadBalancerCidr } from '../../../config/layout/components.js'
+import { apiServiceIp } from '../../../config/layout/subnets.js'
 import type { ImageFile } from '../../../linux/container-host/tar.js'
 import { labSubnets } from '../kubeadm-config.js'
 import { type LabState, virtualIp } from '../lab-state.js'
@@ -42,8 +43,7 @@ function addOnsByName(state: LabState): Record<string, readonly KubeObject[]> {
 
 /** A user who runs `kubeadm init` chooses the endpoint, so the add-ons then use the address of the Service "kubernetes". */
 function apiServerOf({ init, settings }: LabState): string {
-  const services = parseCidr(labSubnets(settings).serviceSubnet)
-  return init || !services ? `https://${virtualIp}:6443` : `https://${formatIp({ family: services.family, value: services.first + 1n })}`
+  return init ? `https://${virtualIp}:6443` : `https://${withBrackets(apiServiceIp(labSubnets(settings)))}`
 }
 
 /** Runs the two controllers that a lab needs and upstream lacks: one assigns LoadBalancer addresses, and one spreads the DNS replicas. */

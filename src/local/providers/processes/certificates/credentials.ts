@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
+import { joinHostPort } from '../../../../base/host-port.js'
 import { makeDirectory, writeFileAtomically } from '../../../../base/node/files.js'
 import { createLeaf } from '../../../../pki/certificates.js'
 import {
@@ -15,7 +16,8 @@ import {
 } from '../../../../pki/cluster-pki.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../../../pki/kubeconfig.js'
 import { renamed } from '../../../api/kubeconfig-merge.js'
-import { serviceIpOf } from '../../../config/node-addresses.js'
+import { apiServiceIp } from '../../../config/layout/subnets.js'
+import { nodeIps, subnetsOf } from '../../../config/node-addresses.js'
 import { apiUrl, contextName } from '../../../home/cluster-state.js'
 import type { ClusterPaths } from '../../../home/paths.js'
 import { fleetFiles } from '../fleet-nodes.js'
@@ -75,13 +77,13 @@ export async function writeControlPlaneCredentials(
   const { certSans = [] } = state.settings ?? {}
   const names = {
     nodeName: name,
-    ipAddresses: [address, '127.0.0.1', ...certSans.filter((san) => isIP(san))],
+    ipAddresses: [...nodeIps(address, state.settings), '127.0.0.1', ...certSans.filter((san) => isIP(san))],
     dnsNames: certSans.filter((san) => !isIP(san)),
-    serviceIp: serviceIpOf(state.settings),
+    serviceIp: apiServiceIp(subnetsOf(state.settings)),
   }
   // Only Quorate's components know that the node's address leads to the loopback address.
   const host = state.settings?.upstream ? '127.0.0.1' : address
-  const common = { ca: pki.ca, server: `https://${host}:${ports.apiServer}`, nowMs }
+  const common = { ca: pki.ca, server: `https://${joinHostPort(host, ports.apiServer)}`, nowMs }
   const [apiServer, etcdClient, etcdMember, controllerManager, scheduler, kubelet] = await Promise.all([
     apiServerFiles(pki, names, nowMs),
     state.store === 'embedded' ? {} : etcdClientFiles(pki, nowMs),

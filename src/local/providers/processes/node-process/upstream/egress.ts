@@ -40,10 +40,10 @@ export interface ServiceNetwork {
 
 /** Replaces a cluster IP with a ready endpoint of its Service, as kube-proxy would. Any other address stays as it is. */
 export async function behindClusterIp(target: Address, { client, random, serviceSubnet }: ServiceNetwork): Promise<Address> {
-  const [ip, subnet] = [parseIp(target.host), parseCidr(serviceSubnet)]
-  if (!ip || !subnet || !contains(subnet, ip)) return target
+  const [ip, subnets] = [parseIp(target.host), serviceSubnet.split(',').flatMap((text) => parseCidr(text) ?? [])]
+  if (!ip || !subnets.some((subnet) => contains(subnet, ip))) return target
   const { items } = await client.resource<Service>(resources.services).list()
-  const service = items.find(({ spec }) => spec?.clusterIP === target.host)
+  const service = items.find(({ spec }) => spec?.clusterIP === target.host || spec?.clusterIPs?.includes(target.host))
   if (!service) throw new Error(`no Service has the cluster IP ${target.host}`)
   const { namespace = '', name } = service.metadata
   const { host, port } = await serviceTarget({ access: { client }, random }, namespace, `${name}:${target.port}`)

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { etcdVersionOf } from '../../manifests/etcd.js'
+import { defaultCluster } from '../config/defaults.js'
+import { nodeFiles } from '../machine/node-files.js'
+import { componentPod, memberPod } from './manifests.js'
+
+it("points the API server of an IPv6 node at an address on which the node's etcd listens", () => {
+  const endpoint = { advertiseAddress: 'fd89::11', bindPort: 6443 }
+  const owner = { cluster: defaultCluster({}), nodeName: 'cp-1', endpoint, startTimeout: '4m0s' }
+  const urls = (pod: object, flag: string) => new RegExp(`--${flag}=([^"]*)`).exec(JSON.stringify(pod))?.[1]?.split(',') ?? []
+  const [server] = urls(componentPod('kube-apiserver', owner, nodeFiles()), 'etcd-servers')
+  expect(urls(memberPod(owner, etcdVersionOf('etcd Version: 3.6.0', 'etcd', '')), 'listen-client-urls')).toContain(server)
+})
