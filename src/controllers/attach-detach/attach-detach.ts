@@ -121,8 +121,8 @@ async function abandonedAttachments(nodeName: string, view: View): Promise<Volum
   const abandoned: VolumeAttachment[] = []
   for (const attachment of view.lister<VolumeAttachment>(resources.volumeAttachments).by(byNode, nodeName)) {
     const { name = '' } = attachment.metadata
-    const { attacher = '', source } = attachment.spec ?? {}
-    if (!isAttachmentName(name) || !source?.persistentVolumeName || volumes.get(source.persistentVolumeName)) continue
+    const { attacher, source } = attachment.spec
+    if (!isAttachmentName(name) || !source.persistentVolumeName || volumes.get(source.persistentVolumeName)) continue
     const node = view.lister<Node>(resources.nodes).get(nodeName)
     const prefix = uniqueVolumeName(attacher, '')
     const handles = (node?.status?.volumesInUse ?? []).filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))

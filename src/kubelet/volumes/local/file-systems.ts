@@ -25,7 +25,11 @@ export async function growFileSystem(device: string, mountPoint: string): Promis
 async function signaturesOf(device: string): Promise<string | undefined> {
   // blkid can report a device that it cannot read as blank.
   const file = await open(device)
-  await file.read().finally(() => file.close())
+  try {
+    await file.read()
+  } finally {
+    await file.close()
+  }
   try {
     return (await runProgram('blkid', ['-p', '-o', 'export', device])).stdout
   } catch (error) {
