@@ -29,3 +29,9 @@ export function holdsEmptied(value: unknown): boolean {
   for (const name in value) if (holdsEmptied((value as Record<string, unknown>)[name])) return true
   return false
 }
+
+/** Returns whether a list inside the value holds an emptied field. */
+export function holdsEmptiedInList(value: unknown): boolean {
+  if (!isKnown || typeof value !== 'object' || value === null) return false
+  return Array.isArray(value) ? holdsEmptied(value) : Object.values(value).some(holdsEmptiedInList)
+}

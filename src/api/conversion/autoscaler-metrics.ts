@@ -86,7 +86,7 @@ export function metricOf(value: unknown): MetricSpec {
       describedObject: object.target,
       target: present({
         type: object.averageValue === undefined ? 'Value' : 'AverageValue',
-        value: object.averageValue === undefined ? object.targetValue : undefined,
+        value: object.averageValue === undefined || object.targetValue !== '0' ? object.targetValue : undefined,
         averageValue: object.averageValue,
       }),
       metric: identifier(object.metricName, object.selector),
@@ -104,7 +104,7 @@ export function metricOf(value: unknown): MetricSpec {
     external: external && {
       metric: identifier(external.metricName, external.metricSelector),
       target: present({
-        type: external.targetAverageValue === undefined ? 'Value' : 'AverageValue',
+        type: external.targetValue === undefined ? 'AverageValue' : 'Value',
         value: external.targetValue,
         averageValue: external.targetAverageValue,
       }),
@@ -113,8 +113,15 @@ export function metricOf(value: unknown): MetricSpec {
 }
 
 export function annotatedCondition(condition: HorizontalPodAutoscalerCondition): object {
-  const { type, status, lastTransitionTime, reason, message } = condition
-  return { type, status, lastTransitionTime: lastTransitionTime ?? null, ...(reason ? { reason } : {}), ...(message ? { message } : {}) }
+  const { type, status, lastTransitionTime, reason, message, observedGeneration } = condition
+  return {
+    type,
+    status,
+    lastTransitionTime: lastTransitionTime ?? null,
+    ...(reason ? { reason } : {}),
+    ...(message ? { message } : {}),
+    ...present({ observedGeneration }),
+  }
 }
 
 interface AnnotatedUsage {

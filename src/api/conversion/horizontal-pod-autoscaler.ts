@@ -32,7 +32,7 @@ interface SpecV1 {
 }
 
 const isCpu = (metric: MetricSpec) =>
-  metric.type === 'Resource' && metric.resource?.name === 'cpu' && metric.resource.target?.type === 'Utilization'
+  metric.type === 'Resource' && metric.resource?.name === 'cpu' && metric.resource.target?.averageUtilization !== undefined
 
 const defaultUtilization = 80
 const cpuMetric = (averageUtilization: number): MetricSpec =>
@@ -42,9 +42,11 @@ export function autoscalerFromV2(object: UnknownObject): UnknownObject {
   const { metrics = [], behavior, ...spec } = (object.spec ?? { maxReplicas: 0, scaleTargetRef: { kind: '', name: '' } }) as SpecV2
   const { currentMetrics, conditions, ...status } = (object.status ?? {}) as Partial<StatusV2>
   const cpu = metrics.find(isCpu)
-  const others = metrics.filter((metric) => metric !== cpu)
+  const others = metrics.filter((metric) => !isCpu(metric))
   const utilization = cpu?.resource?.target?.averageUtilization
-  const current = currentMetrics?.find((metric) => metric.resource?.name === 'cpu')?.resource?.current?.averageUtilization
+  const current = currentMetrics
+    ?.map(({ type, resource }) => (type === 'Resource' && resource?.name === 'cpu' ? resource.current?.averageUtilization : undefined))
+    .findLast((utilization) => utilization !== undefined)
   const extra: Record<string, string> = {}
   if (others.length) extra[annotations.metrics] = JSON.stringify(others.map(annotatedMetric))
   if (currentMetrics?.length) extra[annotations.currentMetrics] = JSON.stringify(currentMetrics.map(annotatedStatus))

@@ -19,7 +19,7 @@ import type { CustomResourceDefinition } from '../types/apiextensions-v1.js'
 import type { EndpointSlice } from '../types/discovery-v1.js'
 import type { IngressClass, NetworkPolicy } from '../types/networking-v1.js'
 import type { ClusterRoleBinding } from '../types/rbac-v1.js'
-import type { CSIDriver, StorageClass } from '../types/storage-v1.js'
+import type { CSIDriver, StorageClass, VolumeAttachment } from '../types/storage-v1.js'
 import type { DeviceClaim, ResourceClaim, ResourceClaimTemplate } from '../types/resource-v1.js'
 import type { PriorityClass } from '../types/scheduling-v1.js'
 import type { GroupVersionKind, UnknownObject } from '../object.js'
@@ -59,6 +59,7 @@ const defaulters: Readonly<Record<string, Defaulter>> = {
   '/v1/ResourceQuota': defaultResourceQuota,
   '/v1/Endpoints': defaultEndpoints,
   '/v1/LimitRange': defaultLimitRange,
+  'storage.k8s.io/v1/VolumeAttachment': defaultVolumeAttachment,
   'apps/v1/Deployment': defaultDeployment,
   'apps/v1/ReplicaSet': defaultReplicaSet,
   'apps/v1/StatefulSet': defaultStatefulSet,
@@ -151,7 +152,7 @@ function defaultService({ spec, status }: Service): void {
   }
   const outside = spec.type === 'NodePort' || spec.type === 'LoadBalancer'
   if (outside || (spec.type === 'ClusterIP' && (spec.externalIPs?.length ?? 0) > 0)) spec.externalTrafficPolicy ??= 'Cluster'
-  if (spec.type !== 'ExternalName') spec.internalTrafficPolicy ??= 'Cluster'
+  if (outside || spec.type === 'ClusterIP') spec.internalTrafficPolicy ??= 'Cluster'
   if (spec.type === 'LoadBalancer') spec.allocateLoadBalancerNodePorts ??= true
 }
 
@@ -198,6 +199,13 @@ function defaultPersistentVolume({ spec, status }: PersistentVolume): void {
   spec.persistentVolumeReclaimPolicy ??= 'Retain'
   spec.volumeMode ??= 'Filesystem'
   defaultDisk(spec)
+}
+
+function defaultVolumeAttachment({ spec }: VolumeAttachment): void {
+  const volume = spec?.source?.inlineVolumeSpec
+  if (!volume) return
+  roundAmounts(volume.capacity)
+  defaultDisk(volume)
 }
 
 function defaultPersistentVolumeClaim({ spec, status }: PersistentVolumeClaim): void {
@@ -265,7 +273,8 @@ function defaultNetworkPolicy({ spec }: NetworkPolicy): void {
 const rbacGroup = 'rbac.authorization.k8s.io'
 function defaultBinding({ roleRef, subjects }: ClusterRoleBinding): void {
   if (roleRef && !roleRef.apiGroup) roleRef.apiGroup = rbacGroup
-  for (const subject of subjects ?? []) if (!subject.apiGroup && subject.kind !== 'ServiceAccount') subject.apiGroup = rbacGroup
+  for (const subject of subjects ?? [])
+    if (!subject.apiGroup && (subject.kind === 'User' || subject.kind === 'Group')) subject.apiGroup = rbacGroup
 }
 
 function defaultStorageClass(object: StorageClass): void {

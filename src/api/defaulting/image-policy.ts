@@ -17,6 +17,8 @@ export function pullPolicyOf(image = ''): 'Always' | 'IfNotPresent' {
 
 /** The first part is a registry when it looks like a host: with a dot, a port or a capital. */
 function isImageName(name: string): boolean {
+  // Such a name would be mistaken for an image ID.
+  if (/^[a-f0-9]{64}$/.test(name)) return false
   const parts = name.split('/')
   const [first = ''] = parts
   const hasHost = parts.length > 1 && (/[.:A-Z]/.test(first) || first === 'localhost')

@@ -1,5 +1,5 @@
 /** Computes the field sets that differ between two objects (structured-merge-diff's Compare). It skips shared subtrees. */
-import { holdsEmptied } from '../codec/emptied.js'
+import { holdsEmptiedInList } from '../codec/emptied.js'
 import { ownMember, sameJson } from '../same-json.js'
 import { fieldElement, isEmptyMap, isInvalidElement, itemElement, type Members } from './elements.js'
 import { markSettled } from './field-order.js'
@@ -99,8 +99,8 @@ function compareValues(type: MergeType, before: unknown, after: unknown): Pair |
   if (kind === 'map' && type.map && !type.map.isAtomic) return compareMaps(type.map, before as Members | null, after as Members | null)
   if (kind === 'list' && type.list && type.list.relation !== 'atomic')
     return compareLists(type.list, before as readonly unknown[] | null, after as readonly unknown[] | null)
-  // Atomic lists are compared exactly, so an empty field that decoding dropped counts as a change.
-  return sameJson(before, after) && !(kind === 'list' && holdsEmptied(after)) ? undefined : changedLeaf
+  // Lists in atomic values are compared exactly, so an empty field that decoding dropped counts as a change.
+  return sameJson(before, after) && !holdsEmptiedInList(after) ? undefined : changedLeaf
 }
 
 function kindOf(value: unknown): 'scalar' | 'list' | 'map' | 'null' {
@@ -131,7 +131,7 @@ const noItems: readonly unknown[] = []
 function compareLists(type: ListType, before: readonly unknown[] | null, after: readonly unknown[] | null): Pair | undefined {
   const [old, next] = [before ?? noItems, after ?? noItems]
   if (old.length === 0 && next.length === 0) return before === null || after === null ? changedLeaf : undefined
-  if (old.length === next.length && old.every((item, index) => sameJson(item, next[index]))) return undefined
+  if (old.length === next.length && old.every((item, index) => sameJson(item, next[index])) && !holdsEmptiedInList(next)) return undefined
   const result: Pair = { changed: undefined, removed: undefined }
   const [known, wanted] = [itemsByElement(type, old), itemsByElement(type, next)]
   for (const [element, items] of wanted) compareItems(type, element, known.get(element) ?? noItems, items, result)

@@ -20,10 +20,11 @@ export function validateStandardConditions(errors: FieldErrors, path: string, co
   for (const [i, condition] of (conditions ?? []).entries()) {
     const at = `${path}[${i}]`
     const { type = '', status = '', reason = '', message = '', lastTransitionTime, observedGeneration } = condition
-    if (types.has(type)) errors.duplicate(`${at}.type`, type)
+    if (types.has(type)) errors.duplicate(at, type)
     types.add(type)
-    mustBeQualified(errors, `${at}.type`, type)
-    if (!statuses.has(status)) errors.notSupported(`${at}.status`, status, statuses)
+    if (type === '') errors.required(`${at}.type`)
+    else mustBeQualified(errors, `${at}.type`, type)
+    errors.word(`${at}.status`, status, statuses)
     if ((observedGeneration ?? 0) < 0)
       errors.invalid(`${at}.observedGeneration`, observedGeneration, 'must be greater than or equal to zero')
     if (!lastTransitionTime) errors.required(`${at}.lastTransitionTime`)

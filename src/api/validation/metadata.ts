@@ -42,6 +42,11 @@ const nameRules: Readonly<Record<string, NameRule>> = {
   'certificates.k8s.io/clustertrustbundles': mustBePathSegment,
 }
 
+/** The rules of these kinds ignore metadata, so the metadata of a new object is validated only if the rest of it is valid. */
+export function validatesMetadataLast({ group, resource }: NamedKind): boolean {
+  return (group === '' && resource === 'events') || (group === 'policy' && resource === 'poddisruptionbudgets')
+}
+
 /** Kinds that validate only the generated name, not generateName itself. */
 const prefixNotValidated = new Set(['/replicationcontrollers', 'resource.k8s.io/deviceclasses'])
 
@@ -71,7 +76,6 @@ const passesOfUpdate: readonly (readonly [readonly MetadataPass[], ReadonlySet<s
     new Set([
       '/namespaces',
       '/nodes',
-      'batch/jobs',
       'certificates.k8s.io/certificatesigningrequests',
       'certificates.k8s.io/clustertrustbundles',
       'networking.k8s.io/ipaddresses',
@@ -190,7 +194,7 @@ function validateOwners(errors: FieldErrors, owners: readonly OwnerReference[], 
     }
     for (const field of ['kind', 'name', 'uid'] as const)
       if (!owner[field]) errors.required(`${path}[${index}].${field}`, 'must not be empty')
-    if (kind === 'Event' && (apiVersion === 'v1' || apiVersion === 'events.k8s.io/v1'))
+    if (kind === 'Event' && apiVersion === 'v1')
       errors.invalid(`${path}[${index}]`, owner, `${versionKind(apiVersion, kind)} is disallowed from being an owner`)
   }
   const controllers = owners.filter(({ controller }) => controller === true)
@@ -224,7 +228,7 @@ function validateFinalizers(errors: FieldErrors, finalizers: readonly string[]):
 }
 
 function validateDomains(errors: FieldErrors, of: NamedKind, finalizers: readonly string[] = []): void {
-  if (of.typeId === 'custom' || laxGroups.has(of.group)) return
+  if (of.typeId === 'custom' || laxGroups.has(of.group) || validatesMetadataLast(of)) return
   for (const [i, finalizer] of finalizers.entries()) validateOwnDomain(errors, `metadata.finalizers[${i}]`, finalizer)
 }
 

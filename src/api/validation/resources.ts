@@ -174,9 +174,9 @@ function validateClaim(
       // Referring to both a whole claim and one of its requests is a duplicate.
       if (seen.has(key) || seen.has(name)) errors.duplicate(at, key)
       else if (request === '' && seenNames.has(name)) errors.duplicate(at, key)
-      if (request && !isLabel(request)) errors.invalid(`${at}.request`, request, 'must be a DNS label')
+      if (request && !seen.has(name) && !isLabel(request)) errors.invalid(`${at}.request`, request, 'must be a DNS label')
       if (!known.has(name)) errors.notFound(at, name)
-      seen.add(key)
+      if (!seen.has(name)) seen.add(key)
       seenNames.add(name)
     }
   }

@@ -253,12 +253,18 @@ function strategyOf(definition: Definition): Strategy {
     resource: { group, resource: names.plural },
     allowUnconditionalUpdate: false,
     selectableFields,
-    warnings: finalizerWarnings,
+    warnings: (object, old) => [...finalizerWarnings(object, old), ...(old ? [] : kwokWarnings(group, names.kind))],
     ...(hasStatus
       ? {}
       : { generation: (object: UnknownObject, old: UnknownObject) => !sameJson(outsideMetadata(object), outsideMetadata(old)) }),
     ...(definition.metadata.deletionTimestamp ? { prepareForCreate: rejectCreate } : {}),
   }
+}
+
+/** With kwok's CRDs installed, its objects are accepted, although nothing in Quorate reads them. */
+function kwokWarnings(group: string, kind: string): string[] {
+  if (group !== 'kwok.x-k8s.io') return []
+  return [`Quorate's simulated nodes ignore kwok's ${kind} objects. Script simulated pods with sim.quorate.dev/ annotations instead.`]
 }
 
 /** Warns about new finalizers without a domain, whose owner cannot be identified. */

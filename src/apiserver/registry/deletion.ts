@@ -13,8 +13,8 @@ export interface DeletionOptions {
 
 export function assertPreconditions(info: ResourceInfo, old: UnknownObject, { preconditions }: DeletionOptions): void {
   const { uid, resourceVersion, name = '' } = old.metadata
-  // This upstream error names the kind instead of the resource, except for Namespaces, which have their own delete code.
-  const of = { group: info.group, resource: info.kind === 'Namespace' ? info.resource : info.kind }
+  // This upstream error names the kind instead of the resource, except for Namespaces and CRDs, which have their own delete code.
+  const of = { group: info.group, resource: ['Namespace', 'CustomResourceDefinition'].includes(info.kind) ? info.resource : info.kind }
   const differs = (what: string, wanted: string, found = '') =>
     `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${found}). The object might have been`
   if (preconditions?.uid && preconditions.uid !== uid)

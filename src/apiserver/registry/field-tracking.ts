@@ -93,10 +93,8 @@ function entriesAfter(
   try {
     return afterUpdate(entries, comparisonsOf(tracking, apiVersion, update), { manager, apiVersion, subresource, time: timestamp(nowMs) })
   } catch (error) {
-    // A list item without its key, such as an unnamed Secret reference, does not fail the write but clears managedFields.
-    if (error instanceof NamelessItemError) return []
-    // As in Kubernetes, a failed conversion does not fail an update, and the stored entries stay.
-    if (error instanceof ConversionError) return update.old?.metadata.managedFields ?? []
+    // As in Kubernetes, a failed conversion or a list item without its key does not fail an update, and the stored entries stay.
+    if (error instanceof NamelessItemError || error instanceof ConversionError) return update.old?.metadata.managedFields ?? []
     throw error
   }
 }

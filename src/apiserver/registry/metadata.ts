@@ -102,11 +102,17 @@ function contentOf({ metadata: _, status: __, kind: ___, apiVersion: ____, ...co
   return content
 }
 
-/** Throws Conflict if the object's UID or resourceVersion is set and differs from the stored one. */
-export function assertVersion(of: { group: string; resource: string }, object: UnknownObject, old: UnknownObject): void {
-  const { uid, resourceVersion, name = '' } = object.metadata
+/** Throws Conflict if the object's UID is set and differs from the stored one. */
+export function assertUid(of: { group: string; resource: string }, object: UnknownObject, old: UnknownObject): void {
+  const { uid, name = '' } = object.metadata
   if (uid && uid !== old.metadata.uid)
     throw conflict(of, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${old.metadata.uid}`)
+}
+
+/** Throws Conflict if the object's UID or resourceVersion is set and differs from the stored one. */
+export function assertVersion(of: { group: string; resource: string }, object: UnknownObject, old: UnknownObject): void {
+  assertUid(of, object, old)
+  const { resourceVersion, name = '' } = object.metadata
   const version = resourceVersion ? parseResourceVersion(resourceVersion) : undefined
   if (typeof version === 'string') throw unexplained(500, version)
   if (version !== undefined && version !== Number(old.metadata.resourceVersion)) {

@@ -36,10 +36,14 @@ export function parentEntries(
   apiVersion: string,
 ): ManagedFieldsEntry[] {
   const now = new Map(ofScale.filter((entry) => hasPath(fieldsOf(entry), replicasInScale)).map((entry) => [managerId(entry), entry]))
+  const managers = new Set(ofScale.map(managerId))
   const kept = distinct(entries).flatMap((entry) => {
     const path = pathOf(entry.apiVersion ?? '')
     if (!path) return []
-    if (!hasPath(fieldsOf(entry), path) || now.delete(managerId(entry))) return [entry]
+    if (!hasPath(fieldsOf(entry), path)) return [entry]
+    // As upstream, a manager keeps the replicas while it owns any field of the Scale.
+    now.delete(managerId(entry))
+    if (managers.has(managerId(entry))) return [entry]
     const left = without(fieldsOf(entry), setOfPath(path))
     return left ? [{ ...entry, fieldsV1: left }] : []
   })

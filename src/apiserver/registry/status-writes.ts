@@ -1,6 +1,6 @@
 /** Decides for each kind whether a status update can change metadata, like PrepareForUpdate in upstream's status strategies. */
 import { cloneJson } from '../../api/clone-json.js'
-import type { UnknownObject } from '../../api/object.js'
+import type { KubeObject, UnknownObject } from '../../api/object.js'
 
 interface Kind {
   readonly group: string
@@ -11,11 +11,15 @@ interface Kind {
 const metadataKept = new Set([
   'admissionregistration.k8s.io/validatingadmissionpolicies',
   'apiregistration.k8s.io/apiservices',
+  'certificates.k8s.io/podcertificaterequests',
   'flowcontrol.apiserver.k8s.io/flowschemas',
   'flowcontrol.apiserver.k8s.io/prioritylevelconfigurations',
   'networking.k8s.io/servicecidrs',
+  'resource.k8s.io/devicetaintrules',
   'resource.k8s.io/resourceclaims',
+  'storage.k8s.io/csinodes',
   'storage.k8s.io/volumeattachments',
+  'storagemigration.k8s.io/storageversionmigrations',
 ])
 
 /**
@@ -25,9 +29,23 @@ export function writesStatusAlone({ group, resource, typeId }: Kind): boolean {
   return typeId === 'custom' || metadataKept.has(`${group}/${resource}`)
 }
 
-/** Restores the stored metadata, except managedFields, if a status update cannot change it. */
+/** Restores the metadata that a subresource cannot change, like ResetObjectMetaForStatus upstream. */
+export function resetMetadata({ metadata }: KubeObject, old: KubeObject): void {
+  for (const name of ['deletionTimestamp', 'selfLink', 'labels', 'annotations', 'finalizers', 'ownerReferences'] as const) {
+    if (old.metadata[name] === undefined) delete metadata[name]
+    else Object.assign(metadata, { [name]: cloneJson(old.metadata[name]) })
+  }
+}
+
+/** Returns true if a status update ignores all of the sent metadata, even a wrong UID in a patch. */
+export function ignoresMetadata({ typeId, group }: Kind): boolean {
+  return typeId === 'custom' || group === 'flowcontrol.apiserver.k8s.io'
+}
+
+/** Restores the stored metadata if a status update cannot change it. */
 export function keepMetadata(kind: Kind, object: UnknownObject, old: UnknownObject): void {
   if (!writesStatusAlone(kind)) return
+  if (!ignoresMetadata(kind)) return resetMetadata(object, old)
   const { managedFields } = object.metadata
   object.metadata = cloneJson(old.metadata)
   if (managedFields) object.metadata.managedFields = managedFields

@@ -11,7 +11,7 @@ import { assertVersion, dropDuplicateOwners, isAsRead, keepSystemMetadata, nextG
 import { encodeWithinLimit } from './object-size.js'
 import { commit, conflictTriesMax, failCleanup, hasUnknownOutcome, type Progress, readBack, readObject, written } from './persistence.js'
 import { objectKey } from './resource.js'
-import { keepMetadata } from './status-writes.js'
+import { ignoresMetadata, keepMetadata } from './status-writes.js'
 import { asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
 import type { StrategyContext } from './strategy.js'
 import { assertValid } from './validation.js'
@@ -95,7 +95,7 @@ async function tryUpdate(
   let outcome: Stored | 'conflict'
   try {
     if (pacer.isDue()) await pacer.pause()
-    assertValid(deps, request, object, old, otherUid)
+    assertValid(deps, request, object, old, subresource === 'status' && ignoresMetadata(served.info) ? undefined : otherUid)
     if (pacer.isDue()) await pacer.pause()
     if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
     else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))

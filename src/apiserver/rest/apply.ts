@@ -15,6 +15,7 @@ import { writeResponder } from './forms.js'
 import { invalidQuery, isFlagSet } from './queries.js'
 import { toServed } from './to-served.js'
 import { bindName, fieldWriter, toStored, writeRequest } from './write-request.js'
+import { parseResourceVersion } from '../registry/revision.js'
 
 export const applyType = 'application/apply-patch+yaml'
 
@@ -77,6 +78,8 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
     }
     await authorizeCreate(rest, deps)
     const object = await decoded(rest, application, undefined)
+    const version = parseResourceVersion(object.metadata.resourceVersion ?? '0')
+    if (typeof version === 'string') throw unexplained(500, version)
     if (!write.dryRun) delete object.metadata.resourceVersion
     if (object.metadata.uid) {
       const why = `uid mismatch: the provided object specified uid ${object.metadata.uid}, and no existing object was found`

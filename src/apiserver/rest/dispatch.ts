@@ -15,6 +15,7 @@ import { serveScale } from './scale.js'
 import { watchObjects } from './watch.js'
 import { decodeBodyAs, fieldWriter, writeRequest } from './write-request.js'
 import { actOnObject, createObject, deleteCollection, deleteObject, updateObject } from './write.js'
+import { dropSystemMetadata } from '../registry/metadata.js'
 
 type Handler = (rest: RestRequest, deps: RestDeps) => Promise<void>
 
@@ -125,6 +126,7 @@ async function createVirtual(rest: RestRequest, deps: RestDeps, special: Virtual
   const answer = virtualResponder(rest)
   const write = writeRequest(rest)
   const object = await decodeBodyAs(rest, of, special.formerVersions)
+  if (!info.subresource) dropSystemMetadata(object.metadata)
   trackCreated(of, object, fieldWriter(rest, deps))
   // Subresources of stored objects pass through admission, but reviews do not.
   const validateAdmission = info.subresource ? await deps.objects.admitAction(write, object, of) : async () => undefined

@@ -206,14 +206,14 @@ it('ends a watch with a negative timeout immediately', async () => {
   expect(await send('GET', `${core}/configmaps?watch=1&timeoutSeconds=-1`)).toEqual({ code: 200, body: '' })
 })
 
-it('names an unnamed LimitRange, and clears managedFields for a list item without a key', async () => {
+it('names an unnamed LimitRange, and leaves managedFields unchanged for a list item without a key', async () => {
   const { code, body } = await send('POST', `${core}/limitranges`, { spec: { limits: [] } })
   expect(code).toBe(201)
   expect(body).toHaveProperty('metadata.name', expect.stringMatching(/^[\da-f-]{36}$/))
   const account = await send('POST', `${core}/serviceaccounts`, { metadata: { name: 'a' }, secrets: [{}] })
   expect(account.code).toBe(201)
   expect(account.body).not.toHaveProperty('metadata.managedFields')
-  await send('POST', `${core}/serviceaccounts`, { metadata: { name: 'b' }, secrets: [{ name: 's' }] })
+  const { body: created } = await send('POST', `${core}/serviceaccounts`, { metadata: { name: 'b' }, secrets: [{ name: 's' }] })
   const { body: changed } = await send('PUT', `${core}/serviceaccounts/b`, { metadata: { name: 'b' }, secrets: [{}] })
-  expect(changed).not.toHaveProperty('metadata.managedFields')
+  expect(changed).toHaveProperty('metadata.managedFields', (created as { metadata: { managedFields: unknown } }).metadata.managedFields)
 })

@@ -34,13 +34,22 @@ export function renderObject(rendering: Rendering & { readonly cell: Cell }): vo
   send(rendering, 200, rendered(rendering, objectOf<UnknownObject>(rendering.cell)))
 }
 
-/** Resources whose status subresource cannot be rendered as a Table. */
-const plainStatuses = new Set(['apiregistration.k8s.io/apiservices', 'resource.k8s.io/resourceclaims'])
+/** The subresources that cannot be rendered as a Table. */
+const plainSubresources = new Set([
+  '/namespaces/finalize',
+  '/pods/ephemeralcontainers',
+  '/pods/resize',
+  'apiextensions.k8s.io/customresourcedefinitions/status',
+  'apiregistration.k8s.io/apiservices/status',
+  'certificates.k8s.io/certificatesigningrequests/approval',
+  'resource.k8s.io/devicetaintrules/status',
+  'resource.k8s.io/resourceclaims/status',
+])
 
 /** Returns the negotiation options for one object at the request's path. */
 export function formsOf({ served, info: { subresource } }: Pick<RestRequest, 'served' | 'info'>): NegotiationOptions {
   const { group, resource, typeId } = served.info
-  return { custom: typeId === 'custom', withoutTable: subresource === 'status' && plainStatuses.has(`${group}/${resource}`) }
+  return { custom: typeId === 'custom', withoutTable: plainSubresources.has(`${group}/${resource}/${subresource}`) }
 }
 
 export type WriteResponder = (status: number, stored: Pick<Stored, 'object'> & Partial<Stored>) => void

@@ -40,9 +40,9 @@ it.each([
   expect((await ask('PUT', undefined, { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec: { replicas: 3 } })).code).toBe(code)
 })
 
-it('has its metadata validated', async () => {
+it('has only its replicas validated', async () => {
   const { body } = await ask('PUT', undefined, { metadata: { name: 'web', labels: { 'a b': 'c' } }, spec: { replicas: -1 } })
-  expect(body).toMatchObject({ details: { kind: 'Scale', causes: [{ field: 'metadata.labels' }, { field: 'spec.replicas' }] } })
+  expect(body).toMatchObject({ details: { kind: 'Scale', causes: [{ field: 'spec.replicas' }] } })
 })
 
 it.each(['application/json', 'text/plain', undefined])('rejects a patch of type %s whether or not the object exists', async (type) => {

@@ -22,6 +22,8 @@ const withoutNamespace = new Set([
   '/namespaces',
   '/nodes',
   'certificates.k8s.io/certificatesigningrequests',
+  'certificates.k8s.io/clustertrustbundles',
+  'certificates.k8s.io/podcertificaterequests',
   'resource.k8s.io/resourceslices',
 ])
 
@@ -30,7 +32,7 @@ export function selectedFields(served: ServedResource, requirements: readonly Fi
   if (requirements.length === 0) return requirements
   const { info, stored } = served
   const key = `${info.group}/${info.resource}`
-  const knowsNamespace = info.namespaced || !(info.typeId === 'custom' || withoutNamespace.has(key))
+  const knowsNamespace = info.typeId === 'custom' ? info.namespaced : !withoutNamespace.has(key)
   const ownFields = info.typeId === 'custom' ? (info.selectableFields ?? []) : stored.cacher.layout.fieldNames
   return requirements.map((requirement) => {
     const named = key === 'events.k8s.io/events' ? ofEvents[requirement.field] : requirement.field

@@ -101,17 +101,16 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
   }
 }
 
-async function givenOptions({ request, served, warnings }: RestRequest): ReturnType<typeof deletionOptions> {
-  const given = await deletionOptions(request)
+function warnOfDeletion({ served, warnings }: RestRequest, { propagationPolicy }: DeletionOptions): void {
   const { deletionWarning } = served.stored.strategy
-  if (deletionWarning && !given.options.propagationPolicy) warnings.push(deletionWarning)
-  return given
+  if (deletionWarning && !propagationPolicy) warnings.push(deletionWarning)
 }
 
 export async function deleteObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info } = rest
   const answer = writeResponder(rest, deps)
-  const { options, dryRun, cascades, isUnsafe } = await givenOptions(rest)
+  const { options, dryRun, cascades, isUnsafe } = await deletionOptions(rest.request)
+  warnOfDeletion(rest, options)
   if (isUnsafe) {
     await deleteUnreadable(rest, deps, dryRun)
     return respondDeleted(rest, { details: { name: info.name, kind: served.info.kind }, code: 200 })
@@ -132,10 +131,11 @@ function respondDeleted(rest: RestRequest, fields: { readonly details: object; r
 export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, request, responder, warnings } = rest
   const accepted = negotiate(request.credentials.header('accept'), { custom: served.info.typeId === 'custom', list: true })
-  const { options, dryRun, isUnsafe } = await givenOptions(rest)
+  const { options, dryRun, isUnsafe } = await deletionOptions(request)
   if (isUnsafe)
     throw invalidQuery('DeleteOptions', unsafeOptionError('is not allowed with DELETECOLLECTION, try again after removing the option'))
   const page = await pageOf(rest)
+  warnOfDeletion(rest, options)
   const found = page.cells
   const write = { ...writeRequest(rest), dryRun, ofCollection: true } as const
   const deleted: Cell[] = []

@@ -134,10 +134,8 @@ function validateSubject(errors: FieldErrors, { user, groups }: SubjectAccessRev
 
 function validateAttribute(errors: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec): void {
   const path = 'spec.resourceAttributes'
-  if (resourceAttributes && nonResourceAttributes)
-    errors.invalid('spec.nonResourceAttributes', nonResourceAttributes, 'cannot be specified in combination with resourceAttributes')
-  if (!resourceAttributes && !nonResourceAttributes)
-    errors.invalid(path, null, 'exactly one of nonResourceAttributes or resourceAttributes must be specified')
+  if (!resourceAttributes === !nonResourceAttributes)
+    errors.invalid('spec', nonResourceAttributes ?? null, 'exactly one of nonResourceAttributes or resourceAttributes must be specified')
   const { fieldSelector, labelSelector } = resourceAttributes ?? {}
   validateSelector(
     errors,

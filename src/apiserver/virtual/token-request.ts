@@ -48,6 +48,10 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
       }
       throwIfInvalid(validateExpiration(spec.expirationSeconds))
       await validateAdmission()
+      if (asked.attestations) {
+        const detail = 'attestations may only be specified with a webhook bound object reference'
+        throwIfInvalid([{ path: 'spec.attestations', reason: 'FieldValueInvalid', value: asked.attestations, detail }])
+      }
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
       // Tokens are not stored, so a dry run issues one too.
       const { token, expirationTimestamp, id } = await issuer.issue({

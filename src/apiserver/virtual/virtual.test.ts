@@ -85,7 +85,7 @@ describe('access reviews', () => {
     const { create } = setUp()
     const at = async (key: string, spec: object) => (await rejection(create(key, { spec }))).causes
     expect(await at(reviews, { resourceAttributes: { verb: 'get' } })).toEqual(['spec.user'])
-    expect(await at(reviews, { user: 'z' })).toEqual(['spec.resourceAttributes'])
+    expect(await at(reviews, { user: 'z' })).toEqual(['spec'])
     expect(await at(reviews, { user: 'z', resourceAttributes: { labelSelector: {} } })).toEqual([
       'spec.resourceAttributes.labelSelector.requirements',
     ])
@@ -111,6 +111,11 @@ describe('access reviews', () => {
 describe('token reviews and requests', () => {
   const request = '/serviceaccounts/token'
   const reviews = 'authentication.k8s.io/tokenreviews'
+  it('reject attestations', async () => {
+    const { create } = setUp()
+    expect((await rejection(create(request, { spec: { attestations: { a: ['b'] } } }))).causes).toEqual(['spec.attestations'])
+  })
+
   it('accept an issued token only for its audience', async () => {
     const { create } = setUp()
     const made = await create(request, { spec: { audiences: ['aud-one'] } })

@@ -8,10 +8,13 @@ const groupPriorityMax = 20_000
 const versionPriorityMax = 1000
 const statuses = new Set(['False', 'True', 'Unknown'])
 
-function validateService(errors: FieldErrors, { metadata, spec }: APIService): void {
+function validateService(errors: FieldErrors, { metadata, spec }: APIService, old?: APIService): void {
   const { group = '', version = '', groupPriorityMinimum = 0, versionPriority = 0 } = spec ?? ({} as APIServiceSpec)
-  if (metadata.name && metadata.name !== `${version}.${group}`)
-    errors.invalid('metadata.name', metadata.name, `must be \`spec.version+"."+spec.group\`: "${version}.${group}"`)
+  // An APIService that an earlier release stored may keep its generateName.
+  const hasNewPrefix = metadata.generateName !== old?.metadata.generateName
+  for (const field of hasNewPrefix ? (['generateName', 'name'] as const) : (['name'] as const))
+    if (metadata[field] && metadata[field] !== `${version}.${group}`)
+      errors.invalid(`metadata.${field}`, metadata[field], `must be \`spec.version+"."+spec.group\`: "${version}.${group}"`)
   if (group) mustBeSubdomain(errors, 'spec.group', group)
   else if (version !== 'v1') errors.required('spec.group', 'only v1 may have an empty group')
   mustBeLabel1035(errors, 'spec.version', version)
@@ -37,8 +40,8 @@ function validateConnection(errors: FieldErrors, { service, caBundle, insecureSk
 }
 
 export const apiServiceRules: KindRules<APIService> = {
-  create: validateService,
-  update: (errors, service) => validateService(errors, service),
+  create: (errors, service) => validateService(errors, service),
+  update: validateService,
   status(errors, { status }) {
     for (const [i, condition] of (status?.conditions ?? []).entries())
       if (!statuses.has(condition.status)) errors.notSupported(`status.conditions[${i}].status`, condition.status, statuses)

@@ -39,7 +39,7 @@ function asItsPods(spec: StatefulSetSpec | undefined): Partial<StatefulSetSpec> 
   const claims = new Set((spec.volumeClaimTemplates ?? []).map(({ metadata: { name = '' } = {} }) => name))
   const volumes = [...claims].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }))
   const others = (pod.volumes ?? []).filter(({ name }) => !claims.has(name))
-  const all = [...others, ...volumes]
+  const all = [...volumes, ...others]
   return { ...spec, template: { ...spec.template, spec: { ...pod, ...(all.length > 0 ? { volumes: all } : {}) } } }
 }
 

@@ -123,9 +123,7 @@ describe('Jobs', () => {
     const made = (of: object) =>
       job({ manualSelector: false, selector: { matchLabels: own }, template: { ...once, metadata: { labels: of } } })
     expect(validationErrors('batch/jobs', made({ ...own, ...prefixed }), made({ ...own, ...prefixed }))).toEqual([])
-    expect(validationErrors('batch/jobs', made(own), made({ ...own, ...prefixed }))).toContain(
-      'Required spec.template.metadata.labels[batch.kubernetes.io/job-name]',
-    )
+    expect(validationErrors('batch/jobs', made(own), made({ ...own, ...prefixed }))).toEqual(['Invalid spec.template'])
     // Jobs from before v1.27 have no prefixed labels.
     expect(validationErrors('batch/jobs', made(own), made(own))).toEqual([])
   })

@@ -4,6 +4,7 @@ import { amountOf } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel, mustBePathSegment } from '../names.js'
+import { validateContainerResourceName } from '../resources.js'
 
 const windowSecondsMax = 3600
 const periodSecondsMax = 1800
@@ -30,10 +31,21 @@ function validateAutoscaler(errors: FieldErrors, { spec }: HorizontalPodAutoscal
   const isKnown = before?.kind === target.kind && before.apiVersion === target.apiVersion
   validateReference(errors, 'spec.scaleTargetRef', target, isKnown ? 'any' : target.kind === 'ReplicationController' ? 'valid' : 'grouped')
   for (const [i, metric] of metrics.entries()) validateMetric(errors, `spec.metrics[${i}]`, metric)
+  validateContainerResources(errors, metrics, old?.spec?.metrics)
   if (minReplicas === 0 && !metrics.some(({ type }) => type === 'Object' || type === 'External'))
     errors.forbidden('spec.metrics', 'must specify at least one Object or External metric to support scaling to zero replicas')
   if (behavior?.scaleUp) validateScaling(errors, 'spec.behavior.scaleUp', behavior.scaleUp)
   if (behavior?.scaleDown) validateScaling(errors, 'spec.behavior.scaleDown', behavior.scaleDown)
+}
+
+/** An autoscaler that an earlier release stored may keep its resource names. */
+function validateContainerResources(errors: FieldErrors, metrics: readonly MetricSpec[], old: readonly MetricSpec[] = []): void {
+  const stored = new Set(old.map(({ containerResource }) => containerResource?.name))
+  for (const [i, { object, external, pods, resource, containerResource }] of metrics.entries()) {
+    const name = containerResource?.name
+    if (name && !stored.has(name) && !(object || external || pods || resource))
+      validateContainerResourceName(errors, `spec.metrics[${i}].containerResource.name`, name)
+  }
 }
 
 /** A scale target needs an API group, unless it is a ReplicationController. */
@@ -158,6 +170,8 @@ export const horizontalPodAutoscalerRules: KindRules<HorizontalPodAutoscaler> = 
   create: (errors, autoscaler) => validateAutoscaler(errors, autoscaler),
   update: validateAutoscaler,
   status(errors, { status }) {
+    for (const [i, { observedGeneration }] of (status?.conditions ?? []).entries())
+      errors.nonNegative(`status.conditions[${i}].observedGeneration`, observedGeneration)
     errors.nonNegative('status.currentReplicas', status?.currentReplicas)
     errors.nonNegative('status.desiredReplicas', status?.desiredReplicas)
   },

@@ -64,7 +64,7 @@ function validatePerIndex(errors: FieldErrors, path: string, spec: JobSpec): voi
     if (isIndexed(spec) && maxFailedIndexes > completionsSoftMax)
       errors.invalid(`${path}.maxFailedIndexes`, maxFailedIndexes, `must be less than or equal to ${completionsSoftMax}`)
   }
-  if (isIndexed(spec)) return
+  if ((spec.completionMode ?? 'NonIndexed') !== 'NonIndexed') return
   for (const name of ['backoffLimitPerIndex', 'maxFailedIndexes'] as const)
     if (spec[name] !== undefined) errors.invalid(`${path}.${name}`, spec[name], 'requires indexed completion mode')
 }

@@ -6,7 +6,7 @@ import { workloadNameWarnings } from '../core/pod-warnings.js'
 import { inheritedFrom, ratchetOf } from '../core/pod-template.js'
 import { labelSelectorOf } from '../../selectors/label.js'
 import { sameJson } from '../../same-json.js'
-import { FieldErrors } from '../field-errors.js'
+import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { isLabel } from '../names.js'
 import { isEmptySelector, validateLabelSelector } from '../selectors.js'
@@ -17,13 +17,9 @@ const empty = { template: {} } as JobSpec
 
 function validateJob(errors: FieldErrors, job: Job, old?: Job): void {
   const { spec = empty } = job
-  if (spec.manualSelector !== true && spec.selector) validateGeneratedSelector(errors, job, old)
-  const ofSpec = new FieldErrors()
-  validateWholeSpec(ofSpec, job, old)
-  errors.addAll(ofSpec.list)
+  if (!old && spec.manualSelector !== true && spec.selector) validateGeneratedSelector(errors, job)
+  validateWholeSpec(errors, job, old)
   validateHostName(errors, job)
-  // Upstream validates the spec twice on update, so it reports each error twice.
-  if (old) errors.addAll(ofSpec.list)
 }
 
 function validateWholeSpec(errors: FieldErrors, { metadata, spec = empty }: Job, old: Job | undefined): void {
@@ -42,13 +38,10 @@ function validateHostName(errors: FieldErrors, { metadata, spec = empty }: Job):
 }
 
 /** Without manualSelector, the selector and labels must be the generated ones, which match only this Job's pods. */
-function validateGeneratedSelector(errors: FieldErrors, { metadata, spec = empty }: Job, old: Job | undefined): void {
+function validateGeneratedSelector(errors: FieldErrors, { metadata, spec = empty }: Job): void {
   const { uid = '', name = '' } = metadata
   const prefixed = { 'batch.kubernetes.io/controller-uid': uid, 'batch.kubernetes.io/job-name': name }
-  // Jobs from before v1.27 have no prefixed labels.
-  const had = old?.spec?.template?.metadata?.labels ?? {}
-  const isOld = old !== undefined && Object.keys(prefixed).some((key) => had[key] === undefined)
-  const expected = { 'controller-uid': uid, 'job-name': name, ...(isOld ? {} : prefixed) }
+  const expected = { 'controller-uid': uid, 'job-name': name, ...prefixed }
   const labels = spec.template?.metadata?.labels ?? {}
   for (const [key, value] of Object.entries(expected)) {
     const path = `spec.template.metadata.labels[${key}]`

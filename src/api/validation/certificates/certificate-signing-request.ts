@@ -72,13 +72,13 @@ function validateConditions(errors: FieldErrors, { status }: Request): void {
 /** Final conditions cannot be removed. `mayDecide` is true if the subresource may add Approved or Denied. */
 function decisionsUpdate(errors: FieldErrors, request: Request, old: Request, mayDecide: boolean): void {
   validateConditions(errors, request)
-  const types = (of: Request) => new Set((of.status?.conditions ?? []).map(({ type }) => type))
-  const [now, before] = [types(request), types(old)]
+  const count = ({ status }: Request, type: string) => status?.conditions?.filter((each) => each.type === type).length ?? 0
   for (const type of final)
-    if (before.has(type) && !now.has(type)) errors.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`)
+    if (count(request, type) < count(old, type))
+      errors.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`)
   if (mayDecide) return
   for (const type of ['Approved', 'Denied'])
-    if (now.has(type) && !before.has(type)) errors.forbidden('status.conditions', `updates may not add a condition of type "${type}"`)
+    if (count(request, type) > count(old, type)) errors.forbidden('status.conditions', `updates may not add a condition of type "${type}"`)
 }
 
 function certificateUpdate(errors: FieldErrors, request: Request, old: Request): void {

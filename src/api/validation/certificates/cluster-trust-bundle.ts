@@ -10,21 +10,30 @@ export function bundleNamePrefix(signerName: string): string {
   return `${signerName.replaceAll('/', ':')}:`
 }
 
-function validateNames(errors: FieldErrors, { metadata: { name = '' }, spec }: ClusterTrustBundle): void {
+function validateNames(
+  errors: FieldErrors,
+  { metadata: { name = '', generateName }, spec }: ClusterTrustBundle,
+  old?: ClusterTrustBundle,
+): void {
   const signerName = spec?.signerName ?? ''
   const prefix = signerName && bundleNamePrefix(signerName)
-  if (!name.startsWith(prefix)) {
-    errors.invalid('metadata.name', name, `ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`)
-  } else if (!signerName && name.includes(':')) {
-    errors.invalid('metadata.name', name, 'ClusterTrustBundle without signer name must not have ":" in its name')
-  } else if (name) mustBeSubdomain(errors, 'metadata.name', name.slice(prefix.length))
+  function validateName(path: string, text: string): void {
+    if (!text.startsWith(prefix))
+      errors.invalid(path, text, `ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`)
+    else if (!signerName && text.includes(':'))
+      errors.invalid(path, text, 'ClusterTrustBundle without signer name must not have ":" in its name')
+    else if (text) mustBeSubdomain(errors, path, text.slice(prefix.length))
+  }
+  // A prefix may end in a dash. A bundle that an earlier release stored may keep its prefix.
+  if (generateName && generateName !== old?.metadata.generateName) validateName('metadata.generateName', generateName.replace(/.-$/, 'a'))
+  validateName('metadata.name', name)
   if (signerName) validateSignerName(errors, 'spec.signerName', signerName)
 }
 
 export const clusterTrustBundleRules: KindRules<ClusterTrustBundle> = {
-  create: validateNames,
+  create: (errors, bundle) => validateNames(errors, bundle),
   update(errors, bundle, old) {
-    validateNames(errors, bundle)
+    validateNames(errors, bundle, old)
     const signerName = bundle.spec?.signerName ?? ''
     if (signerName !== (old.spec.signerName ?? '')) errors.invalid('spec.signerName', signerName, immutable)
   },

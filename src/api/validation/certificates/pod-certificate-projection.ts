@@ -14,8 +14,10 @@ export function lifetimeSecondsMax(signerName: string): number {
 }
 
 export function validateUserAnnotations(errors: FieldErrors, path: string, annotations: Readonly<Record<string, string>> = {}): void {
-  mustBeAnnotations(errors, path, annotations)
-  for (const key of Object.keys(annotations)) {
+  const { '': unnamed, ...named } = annotations
+  if (unnamed !== undefined) errors.required(path)
+  mustBeAnnotations(errors, path, named)
+  for (const key of Object.keys(named)) {
     if (!key.includes('/')) errors.invalid(path, key, 'must be a domain-prefixed key (such as "acme.io/foo")')
   }
 }

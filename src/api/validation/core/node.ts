@@ -12,7 +12,7 @@ function validateAmounts(errors: FieldErrors, { status = {} }: Node): void {
     for (const name in status[kind]) validateAmount(errors, `status.${kind}.${name}`, name, status[kind]?.[name] ?? '')
 }
 
-const declaredFeature = /^[A-Z][A-Za-z0-9]*(?:\/[A-Za-z0-9]+)*$/
+const declaredFeature = /^[A-Z][A-Za-z0-9]*(?:\/[A-Za-z][A-Za-z0-9]*)*$/
 
 /** A node's declared features must be sorted and unique (KEP-5328). */
 function validateDeclaredFeatures(errors: FieldErrors, features: readonly string[] | undefined): void {
@@ -46,6 +46,8 @@ export const nodeRules: KindRules<Node> = {
     validateAmounts(errors, node)
     validateDeclaredFeatures(errors, node.status?.declaredFeatures)
     validateRanges(errors, node.spec?.podCIDRs)
+    const swap = node.status?.nodeInfo?.swap?.capacity
+    if (swap !== undefined && swap <= 0) errors.invalid('metadata.nodeSwapStatus.capacity', swap, 'must be greater than zero')
   },
   update(errors, node, old) {
     const [spec = {}, before = {}] = [node.spec, old.spec]
@@ -57,7 +59,7 @@ export const nodeRules: KindRules<Node> = {
     if (had.length > 0 && (now.length !== had.length || had.some((range, i) => range !== now[i])))
       errors.forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid')
     if (before.providerID && spec.providerID !== before.providerID)
-      errors.forbidden('spec.providerID', 'node updates may not change providerID except from "" to valid')
+      errors.invalid('spec.providerID', null, `field cannot be ${spec.providerID ? 'modified' : 'cleared'} once set`)
     validateTaints(errors, 'metadata.taints', spec.taints)
     if (spec.externalID !== before.externalID) errors.forbidden('spec.externalID', 'may not be updated')
   },

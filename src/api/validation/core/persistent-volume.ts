@@ -13,6 +13,9 @@ import { nodeTermWarnings, stableLabel } from '../warnings.js'
 import { oldVolumes } from './pod-warnings.js'
 import { validateAccessModes, volumeModes } from './persistent-volume-claim-spec.js'
 import {
+  requiredFields,
+  secretNamed,
+  type SourceRule,
   validateAwsElasticBlockStore,
   validateAzureDisk,
   validateCsiDriverName,
@@ -22,12 +25,10 @@ import {
   validateGcePersistentDisk,
   validateHostPath,
   validateIscsi,
+  validateIscsiInterface,
   validateNfs,
   validateQuobyte,
-  secretNamed,
-  type SourceRule,
   validateStorageOs,
-  requiredFields,
 } from './volume-sources.js'
 
 const reclaimPolicies = new Set(['Delete', 'Recycle', 'Retain'])
@@ -49,7 +50,8 @@ const rules = {
   quobyte: validateQuobyte as Source<'quobyte'>,
   cephfs: requiredFields('monitors') as Source<'cephfs'>,
   iscsi: ((errors, path, source, of) => {
-    validateIscsi(errors, path, source, of)
+    validateIscsi(errors, path, source)
+    validateIscsiInterface(errors, `${path}.targetportal`, source, of.name)
     secretNamed(errors, `${path}.secretRef`, source.secretRef)
   }) as Source<'iscsi'>,
   cinder: ((errors, path, source) => {
@@ -107,6 +109,7 @@ function validateVolumeSpec(errors: FieldErrors, path: string, spec: PersistentV
   if (spec.storageClassName) mustBeSubdomain(errors, `${path}.storageClassName`, spec.storageClassName)
   errors.optionalWord(`${path}.volumeMode`, spec.volumeMode, volumeModes)
   validateCommon(errors, path, spec, name)
+  validateAttributesClass(errors, path, spec)
 }
 
 /** Validates an inline volume spec (CSI migration), which cannot have a claimRef, a class or node affinity. */
@@ -121,7 +124,7 @@ export function validateInlineVolume(errors: FieldErrors, path: string, spec: Pe
   if (spec.storageClassName) errors.forbidden(`${path}.storageClassName`, detail)
   if (spec.volumeMode !== undefined && spec.volumeMode !== 'Filesystem')
     errors.forbidden(`${path}.volumeMode`, 'may not specify volumeMode other than Filesystem in the context of inline volumes')
-  validateCommon(errors, path, spec, '')
+  validateCommon(errors, path, { ...spec, nodeAffinity: undefined }, '')
 }
 
 function validateAccess(errors: FieldErrors, path: string, { accessModes }: PersistentVolumeSpec): void {
@@ -134,6 +137,9 @@ function validateCommon(errors: FieldErrors, path: string, spec: PersistentVolum
   const isRoot = /^\/+(?:\.\/*)*$/.test(spec.hostPath?.path ?? '')
   if (isRoot && spec.persistentVolumeReclaimPolicy === 'Recycle')
     errors.forbidden(`${path}.persistentVolumeReclaimPolicy`, "may not be 'recycle' for a hostPath mount of '/'")
+}
+
+function validateAttributesClass(errors: FieldErrors, path: string, spec: PersistentVolumeSpec): void {
   const { volumeAttributesClassName } = spec
   if (volumeAttributesClassName === undefined) return
   if (volumeAttributesClassName === '') errors.required(`${path}.volumeAttributesClassName`, 'an empty string is disallowed')
@@ -156,7 +162,7 @@ function validateSource(errors: FieldErrors, path: string, spec: PersistentVolum
     if (found && kind !== 'flexVolume')
       errors.forbidden(`${path}.${kind === 'cephfs' ? 'cephFS' : kind}`, 'may not specify more than 1 volume type')
     else {
-      ;(rules[kind] as SourceRule<unknown>)(errors, `${path}.${kind}`, source, { name, isPersistent: true })
+      ;(rules[kind] as SourceRule<unknown>)(errors, `${path}.${kind}`, source, { name })
       if (kind === 'local' && !spec.nodeAffinity) errors.required(`${path}.nodeAffinity`, 'Local volume requires node affinity')
     }
     found = true

@@ -1,5 +1,5 @@
 /** Validates the resize subresource (KEP-1287). CPU and memory may change, but the QoS class may not. */
-import { isMirrorPod } from '../../pods/pod-state.js'
+
 import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.js'
 import { qosClassOf } from '../../pods/qos.js'
 import { amountOf } from '../../resource-usage/amount.js'
@@ -8,11 +8,8 @@ import type { FieldErrors } from '../field-errors.js'
 
 type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
-const whole = '[]'
 
 export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void {
-  if (isMirrorPod(old)) return errors.forbidden(whole, 'static pods cannot be resized')
-  if (old.spec?.os?.name === 'windows') return errors.forbidden(whole, 'windows pods cannot be resized')
   if (qosClassOf(pod) !== (old.status?.qosClass ?? qosClassOf(old)))
     errors.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')
   const running = old.status?.containerStatuses?.find(({ state }) => state?.running)
@@ -48,7 +45,7 @@ const withoutResizable = (amounts: Amounts | undefined) =>
 function sameOrder(errors: FieldErrors, pod: Pod, old: Pod): boolean {
   const before = errors.count
   for (const kind of ['containers', 'initContainers'] as const) {
-    const [now = [], had = []] = [pod.spec?.[kind], old.spec?.[kind]]
+    const [now, had] = [pod.spec?.[kind] ?? [], old.spec?.[kind] ?? []]
     if (now.length !== had.length) errors.forbidden(`spec.${kind}`, 'containers may not be added or removed on resize')
     else
       for (const [i, { name }] of had.entries())
@@ -68,7 +65,7 @@ function validateRemoved(
       errors.forbidden(`${path}.${kind}`, `resource ${kind} cannot be removed`)
 }
 
-/** Returns the container with its old CPU and memory. Resource claims are dropped, so a container that has any cannot be resized. */
+/** Returns the container with its old CPU and memory. */
 function withOldAmounts(now: Container, before: Container): Container {
   const merge = (given: Amounts | undefined, old: Amounts | undefined): Amounts | undefined => {
     if (!old) {
@@ -84,11 +81,12 @@ function withOldAmounts(now: Container, before: Container): Container {
     for (const name of resizable) if (old[name] !== undefined) merged[name] = old[name]
     return merged
   }
-  const { limits, requests } = now.resources ?? {}
+  const { limits, requests, claims } = now.resources ?? {}
   const [newLimits, newRequests] = [merge(limits, before.resources?.limits), merge(requests, before.resources?.requests)]
   const resources = {
     ...(newLimits ? { limits: newLimits } : {}),
     ...(newRequests ? { requests: newRequests } : {}),
+    ...(claims ? { claims } : {}),
   } as ResourceRequirements
   return { ...now, resources }
 }

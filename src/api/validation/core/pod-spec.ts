@@ -3,7 +3,7 @@ import { groupBy, repeatedIndexes } from '../../lists.js'
 import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
 import { addAmounts, amountOf, formatAmount, zero, type Amount } from '../../resource-usage/amount.js'
-import type { FieldErrors } from '../field-errors.js'
+import { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeLabels, mustBeQualified, mustBeSearchDomain, mustBeSubdomain } from '../names.js'
 import { isHugePages, validateRequirements } from '../resources.js'
 import { validateContainers, validateEphemeralContainers, validateInitContainers } from './containers.js'
@@ -16,6 +16,8 @@ export interface PodSpecOptions {
   readonly isPod?: boolean
   /** The pod's name, which prefixes the PVC names of its ephemeral volumes. */
   readonly podName?: string
+  /** A mirror pod cannot have resource claims at all, so their other errors are not reported. */
+  readonly isMirror?: boolean
   /** Each `any` option relaxes a check that the old object already violates (ratcheting). */
   readonly anySelectorValue?: boolean
   readonly anyNodeValue?: boolean
@@ -35,7 +37,7 @@ const noNames: ReadonlySet<string> = new Set()
 export function validatePodSpec(errors: FieldErrors, path: string, spec: PodSpec, options: PodSpecOptions = {}): void {
   if (spec.terminationGracePeriodSeconds === undefined) errors.required(`${path}.terminationGracePeriodSeconds`)
   const volumes = validateVolumes(errors, `${path}.volumes`, spec.volumes, options)
-  const claimNames = validateResourceClaims(errors, `${path}.resourceClaims`, spec.resourceClaims)
+  const claimNames = validateResourceClaims(options.isMirror ? new FieldErrors() : errors, `${path}.resourceClaims`, spec.resourceClaims)
   const context = { spec, volumes, claimNames, hostUsers: spec.hostUsers !== false }
   validateContainers(errors, `${path}.containers`, context)
   validateInitContainers(errors, `${path}.initContainers`, context)
@@ -46,6 +48,8 @@ export function validatePodSpec(errors: FieldErrors, path: string, spec: PodSpec
   errors.word(`${path}.dnsPolicy`, spec.dnsPolicy, dnsPolicies)
   mustBeLabels(errors, `${path}.nodeSelector`, spec.nodeSelector)
   validatePodSecurity(errors, `${path}.securityContext`, spec.securityContext, spec)
+  if (spec.shareProcessNamespace && spec.hostPID)
+    errors.invalid(`${path}.shareProcessNamespace`, true, 'ShareProcessNamespace and HostPID cannot both be enabled')
   const anyNodeValue = options.anyNodeValue ? { anyValue: true } : {}
   validateAffinity(errors, `${path}.affinity`, spec.affinity, options.anySelectorValue ? { anyValue: true } : anyNodeValue)
   validateDnsConfig(errors, `${path}.dnsConfig`, spec.dnsConfig, spec.dnsPolicy)

@@ -20,9 +20,14 @@ const empty: PodSpec = { containers: [] }
 function validatePod(errors: FieldErrors, pod: Pod, old?: Pod): void {
   const { metadata, spec = empty } = pod
   validatePodAnnotation(errors, 'metadata.annotations', metadata.annotations, spec, old?.metadata.annotations)
-  validatePodSpec(errors, 'spec', spec, { isPod: true, ...(metadata.name ? { podName: metadata.name } : {}), ...ratchetOf(old?.spec) })
-  if (metadata.annotations?.[configMirrorAnnotation] !== undefined && spec.resourceClaims?.length)
-    errors.forbidden('[]', 'static pods do not support resource claims')
+  const isMirror = metadata.annotations?.[configMirrorAnnotation] !== undefined
+  validatePodSpec(errors, 'spec', spec, {
+    isPod: true,
+    isMirror,
+    ...(metadata.name ? { podName: metadata.name } : {}),
+    ...ratchetOf(old?.spec),
+  })
+  if (isMirror && spec.resourceClaims?.length) errors.forbidden('[]', 'static pods do not support resource claims')
   if (!spec.serviceAccountName)
     for (const [i, { projected }] of (spec.volumes ?? []).entries())
       for (const [j, { serviceAccountToken }] of (projected?.sources ?? []).entries())
@@ -80,6 +85,8 @@ export const podRules: KindRules<Pod> = {
   subresources: {
     ephemeralcontainers: validateEphemeralUpdate,
     resize(errors, pod, old) {
+      if (isMirrorPod(old)) return errors.forbidden('[]', 'static pods cannot be resized')
+      if (old.spec?.os?.name === 'windows') return errors.forbidden('[]', 'windows pods cannot be resized')
       validatePod(errors, pod, old)
       validatePodResize(errors, pod, old)
     },

@@ -63,7 +63,8 @@ function validateMatchKeys(errors: FieldErrors, path: string, keys: readonly str
   validateLabelKeys(errors, `${path}.matchLabelKeys`, keys, selector)
   if (keys.length === 0) return
   const selectedTwice = repeatedKeys(selector)
-  for (const [i, key] of keys.entries())
+  // If a key is listed twice, the error names its last index.
+  for (const [key, i] of new Map(keys.map((each, index) => [each, index])))
     if (selectedTwice.has(key)) errors.invalid(`${path}[${i}]`, key, 'exists in both matchLabelKeys and labelSelector')
 }
 

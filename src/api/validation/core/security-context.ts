@@ -46,9 +46,7 @@ export function validateContainerSecurity(
 
 export interface HostNamespaces {
   readonly hostNetwork?: boolean
-  readonly hostPID?: boolean
   readonly hostIPC?: boolean
-  readonly shareProcessNamespace?: boolean
 }
 
 export function validatePodSecurity(
@@ -58,14 +56,12 @@ export function validatePodSecurity(
   host: HostNamespaces,
 ): void {
   // Defaulting gives every pod an empty security context.
-  if (isUnsetOrEmpty(context) && !host.shareProcessNamespace) return
-  validateId(errors, `${path}.fsGroup`, context?.fsGroup)
-  validateId(errors, `${path}.runAsUser`, context?.runAsUser)
-  validateId(errors, `${path}.runAsGroup`, context?.runAsGroup)
-  for (const [i, group] of (context?.supplementalGroups ?? []).entries()) validateId(errors, `${path}.supplementalGroups[${i}]`, group)
-  if (host.shareProcessNamespace && host.hostPID)
-    errors.invalid(`${path}.shareProcessNamespace`, true, 'ShareProcessNamespace and HostPID cannot both be enabled')
-  if (!context) return
+  if (!context || isUnsetOrEmpty(context)) return
+  validateId(errors, `${path}.fsGroup`, context.fsGroup)
+  validateId(errors, `${path}.runAsUser`, context.runAsUser)
+  validateId(errors, `${path}.runAsGroup`, context.runAsGroup)
+  for (const [i, group] of (context.supplementalGroups ?? []).entries()) validateId(errors, `${path}.supplementalGroups[${i}]`, group)
+
   validateSysctl(errors, `${path}.sysctls`, context.sysctls, host)
   errors.optionalWord(`${path}.fsGroupChangePolicy`, context.fsGroupChangePolicy, changePolicies)
   validateSeccomp(errors, `${path}.seccompProfile`, context.seccompProfile)

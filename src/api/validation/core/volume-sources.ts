@@ -21,7 +21,6 @@ export interface SourceOwner {
   readonly name: string
   /** Allows an image volume without a reference. */
   readonly anyImageReference?: boolean
-  readonly isPersistent?: boolean
 }
 
 const hostPathTypes = new Set(['', 'BlockDevice', 'CharDevice', 'Directory', 'DirectoryOrCreate', 'File', 'FileOrCreate', 'Socket'])
@@ -97,7 +96,7 @@ interface Iscsi {
   readonly initiatorName?: string
 }
 
-export function validateIscsi(errors: FieldErrors, path: string, source: Iscsi, of: SourceOwner): void {
+export function validateIscsi(errors: FieldErrors, path: string, source: Iscsi): void {
   const { targetPortal = '', iqn: name = '', initiatorName, secretRef } = source
   errors.text(`${path}.targetPortal`, targetPortal)
   if (name === '') errors.required(`${path}.iqn`)
@@ -106,10 +105,19 @@ export function validateIscsi(errors: FieldErrors, path: string, source: Iscsi, 
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !secretRef) errors.required(`${path}.secretRef`)
   if (initiatorName === undefined) return
   if (!isIscsiName(initiatorName)) errors.invalid(`${path}.initiatorname`, initiatorName, 'must be valid format')
-  if (`${of.name}:${targetPortal}`.length > iscsiNameLengthMax)
+}
+
+/** With an initiator name, the volume's name and the portal form the name of an iSCSI interface. */
+export function validateIscsiInterface(
+  errors: FieldErrors,
+  path: string,
+  { initiatorName, targetPortal = '' }: Iscsi,
+  volume: string,
+): void {
+  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > iscsiNameLengthMax)
     errors.invalid(
-      of.isPersistent ? `${path}.targetportal` : path.replace(/\.iscsi$/, '.name'),
-      of.name,
+      path,
+      volume,
       'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.',
     )
 }

@@ -25,6 +25,9 @@ import { validateLabelSelector } from '../selectors.js'
 import { validateFieldRef, validateResourceRef } from './container-parts.js'
 import { validateClaimSpec } from './persistent-volume-claim-spec.js'
 import {
+  requiredFields,
+  secretNamed,
+  type SourceRule,
   validateAwsElasticBlockStore,
   validateAzureDisk,
   validateCsiDriverName,
@@ -34,12 +37,10 @@ import {
   validateGcePersistentDisk,
   validateHostPath,
   validateIscsi,
+  validateIscsiInterface,
   validateNfs,
   validateQuobyte,
-  secretNamed,
-  type SourceRule,
   validateStorageOs,
-  requiredFields,
 } from './volume-sources.js'
 
 const tokenSecondsMin = 600
@@ -166,6 +167,7 @@ function validateSource(errors: FieldErrors, path: string, volume: Volume, { pod
     }
     found = true
   }
+  if (volume.iscsi) validateIscsiInterface(errors, `${path}.name`, volume.iscsi, volume.name ?? '')
   if (!found) errors.required(path, 'must specify a volume type')
 }
 
@@ -268,9 +270,8 @@ function validateTrustBundle(errors: FieldErrors, path: string, bundle: NonNulla
   if (name !== undefined && signerName !== undefined) errors.invalid(path, bundle, 'only one of name and signerName may be used')
   else if (name !== undefined) {
     if (name === '') errors.required(`${path}.name`, 'must be a valid object name')
-    else
-      for (const error of subdomainErrors(name.slice(name.lastIndexOf(':') + 1)))
-        errors.invalid(`${path}.name`, name, `not a valid clustertrustbundlename: ${error}`)
+    for (const error of subdomainErrors(name.slice(name.lastIndexOf(':') + 1)))
+      errors.invalid(`${path}.name`, name, `not a valid clustertrustbundlename: ${error}`)
     if (labelSelector) errors.invalid(`${path}.labelSelector`, labelSelector, 'labelSelector must be unset if name is specified')
   } else if (signerName !== undefined) {
     validateSignerName(errors, `${path}.signerName`, signerName)

@@ -21,11 +21,12 @@ describe('flowcontrol.apiserver.k8s.io', () => {
     ['a wildcard namespace must stand alone', rule({ namespaces: ['*', 'A'] }), `Invalid ${at}.namespaces`],
   ])
   testValidation('flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', [
-    ['a missing type is unsupported', { spec: { type: '' } }, 'NotSupported spec.type'],
+    ['the type is required', { spec: { type: '' } }, 'Required spec.type'],
+    ['an unknown type forbids both settings', { spec: { type: 'a', exempt: {} } }, 'NotSupported spec.type', 'Forbidden spec.exempt'],
     [
-      'a missing limitResponse type is unsupported',
+      'the type of limitResponse is required',
       { spec: { type: 'Limited', limited: { limitResponse: {} } } },
-      'NotSupported spec.limited.limitResponse.type',
+      'Required spec.limited.limitResponse.type',
     ],
   ])
 })

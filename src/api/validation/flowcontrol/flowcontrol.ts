@@ -159,15 +159,15 @@ function validateLevel(errors: FieldErrors, { metadata, spec }: PriorityLevelCon
   if (name === 'exempt' && (type !== 'Exempt' || limited))
     errors.invalid('spec', spec, "spec of 'exempt' except the 'spec.exempt' field must equal the fixed value")
   if ((name === 'exempt') !== (type === 'Exempt')) errors.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'")
+  if (limited && type !== 'Limited') errors.forbidden('spec.limited', 'must be nil if the type is not Limited')
+  if (exempt && type !== 'Exempt') errors.forbidden('spec.exempt', 'must be nil if the type is Limited')
   if (type === 'Exempt') {
-    if (limited) errors.forbidden('spec.limited', 'must be nil if the type is not Limited')
     errors.nonNegative('spec.exempt.nominalConcurrencyShares', exempt?.nominalConcurrencyShares)
     errors.between('spec.exempt.lendablePercent', exempt?.lendablePercent, 0, 100)
   } else if (type === 'Limited') {
-    if (exempt) errors.forbidden('spec.exempt', 'must be nil if the type is Limited')
     if (limited) validateLimited(errors, 'spec.limited', limited)
     else errors.required('spec.limited', 'must not be empty when type is Limited')
-  } else errors.notSupported('spec.type', type, ['Exempt', 'Limited'])
+  } else errors.word('spec.type', type, new Set(['Exempt', 'Limited']))
 }
 
 function validateLimited(errors: FieldErrors, path: string, limited: LimitedPriorityLevelConfiguration): void {
@@ -175,10 +175,10 @@ function validateLimited(errors: FieldErrors, path: string, limited: LimitedPrio
   errors.nonNegative(`${path}.nominalConcurrencyShares`, nominalConcurrencyShares)
   const at = `${path}.limitResponse`
   const queuing = limitResponse?.queuing
-  if (limitResponse?.type === 'Reject') {
+  errors.word(`${at}.type`, limitResponse?.type, new Set(['Queue', 'Reject']))
+  if (limitResponse?.type !== 'Queue') {
     if (queuing) errors.forbidden(`${at}.queuing`, 'must be nil if limited.limitResponse.type is not Limited')
-  } else if (limitResponse?.type !== 'Queue') errors.notSupported(`${at}.type`, limitResponse?.type ?? '', ['Queue', 'Reject'])
-  else if (!queuing) errors.required(`${at}.queuing`, 'must not be empty if limited.limitResponse.type is Limited')
+  } else if (!queuing) errors.required(`${at}.queuing`, 'must not be empty if limited.limitResponse.type is Limited')
   else {
     const { queueLengthLimit = 0, queues = 0, handSize = 0 } = queuing
     for (const [member, value] of Object.entries({ queueLengthLimit, queues, handSize }))

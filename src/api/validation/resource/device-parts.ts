@@ -30,7 +30,7 @@ export function validateShare(errors: FieldErrors, path: string, id: string | un
 /** Validates an attribute or capacity name of the form "name" or "domain/name". */
 export function validateAttributeName(errors: FieldErrors, path: string, name: string, needsDomain = false): void {
   const parts = name.split('/')
-  if (needsDomain && parts.length === 1)
+  if (needsDomain && parts.length !== 2)
     errors.invalid(path, name, 'a fully qualified name must be a domain and a name separated by a slash')
   if (parts.length > 2) return
   const identifier = parts.at(-1) ?? ''

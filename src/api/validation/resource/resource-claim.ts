@@ -40,8 +40,9 @@ function validateClaim(errors: FieldErrors, path: string, claim: DeviceClaim): v
   boundedList(errors, `${path}.constraints`, claim.constraints, listMax, (at, { requests, matchAttribute, distinctAttribute }) => {
     validateRequestReferences(errors, `${at}.requests`, requests, known)
     if (matchAttribute !== undefined) validateAttributeName(errors, `${at}.matchAttribute`, matchAttribute, true)
-    else if (distinctAttribute !== undefined) validateAttributeName(errors, `${at}.distinctAttribute`, distinctAttribute, true)
-    else errors.required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required')
+    if (distinctAttribute !== undefined) validateAttributeName(errors, `${at}.distinctAttribute`, distinctAttribute, true)
+    if (matchAttribute === undefined && distinctAttribute === undefined)
+      errors.required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required')
   })
   boundedList(errors, `${path}.config`, claim.config, listMax, (at, config) => {
     validateRequestReferences(errors, `${at}.requests`, config.requests, known)

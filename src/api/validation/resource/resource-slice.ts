@@ -189,16 +189,24 @@ type ValidRange = NonNullable<CapacityRequestPolicy['validRange']>
 function validateRange(errors: FieldErrors, path: string, { min, max, step }: ValidRange, byDefault: string, most: string): void {
   if (min === undefined) return errors.required(`${path}.min`, 'required when validRange is defined')
   if (isMore(min, most)) errors.invalid(`${path}.min`, min, `min is larger than capacity value: ${most}`)
-  if (isMore(min, byDefault)) errors.invalid(`${path}.min`, byDefault, `default is less than min: ${min}`)
+  if (isMore(min, byDefault)) errors.invalid(`${path}.default`, byDefault, `default is less than min: ${min}`)
   if (max !== undefined) {
     if (isMore(min, max)) errors.invalid(`${path}.max`, min, `min is larger than max: ${max}`)
     if (isMore(max, most)) errors.invalid(`${path}.max`, max, `max is larger than capacity value: ${most}`)
-    if (isMore(byDefault, max)) errors.invalid(`${path}.max`, byDefault, `default is more than max: ${max}`)
+    if (isMore(byDefault, max)) errors.invalid(`${path}.default`, byDefault, `default is more than max: ${max}`)
   }
-  if (step === undefined) return
+  const amounts = Object.entries({ default: byDefault, min, max, step }).flatMap(([name, text]) =>
+    text === undefined ? [] : [{ at: `${path}.${name}`, text, nanos: amountOf(text).nanos }],
+  )
+  const tooFine = amounts.filter(({ nanos }) => nanos % 1_000_000n !== 0n)
+  for (const { at, text } of tooFine) errors.invalid(at, text, 'value cannot be represented as a milli value')
+  if (step === undefined || tooFine.length > 0) return
   const [start, stride] = [amountOf(min).nanos, amountOf(step).nanos]
   if (stride <= 0n) return errors.invalid(`${path}.step`, step, 'must be greater than zero')
   if (start + stride > amountOf(most).nanos) errors.invalid(`${path}.step`, step, `one step is larger than capacity value: ${most}`)
+  const negative = amounts.every(({ nanos }) => nanos % 1_000_000_000n === 0n) ? amounts.filter(({ nanos }) => nanos < 0n) : []
+  for (const { at, text } of negative) errors.invalid(at, text, 'must be greater than or equal to 0')
+  if (negative.length > 0) return
   for (const value of max === undefined ? [byDefault] : [byDefault, max])
     if ((amountOf(value).nanos - start) % stride !== 0n)
       errors.invalid(`${path}.step`, value, `value is not a multiple of a given step (${step}) from (${min})`)

@@ -98,7 +98,7 @@ describe('resource.k8s.io', () => {
           },
         ],
       }),
-      'Invalid spec.devices[0].capacity[m].requestPolicy.validRange.min',
+      'Invalid spec.devices[0].capacity[m].requestPolicy.validRange.default',
     ],
   ])
 })

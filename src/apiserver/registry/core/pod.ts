@@ -10,6 +10,7 @@ import { sameJson } from '../../../api/same-json.js'
 import type { Strategy } from '../strategy.js'
 import { bindPod } from './pod-binding.js'
 import { defaultPodResources } from '../../../api/defaulting/pod-resources.js'
+import { resetMetadata } from '../status-writes.js'
 
 /** A longer grace period could give a deletionTimestamp beyond the range of RFC 3339. */
 const graceSecondsMax = 200_000_000_000
@@ -20,11 +21,10 @@ export const podStrategy: Strategy<Pod> = {
   // Binding sets spec.nodeName but does not increase the generation (KEP-5067).
   generation: (pod, old) => !sameJson({ ...pod.spec, nodeName: undefined }, { ...old.spec, nodeName: undefined }),
   allowCreateOnUpdate: false,
-  // Only status.qosClass is taken from the request, so that a pod recreated from a copy keeps its class.
-  keepsStatusOnCreate: true,
+
   prepareForCreate(pod, { clock, warn }) {
     if (pod.spec) defaultPodResources(pod.spec)
-    pod.status = { phase: 'Pending', qosClass: pod.status?.qosClass || qosClassOf(pod) }
+    pod.status = { phase: 'Pending', qosClass: qosClassOf(pod) }
     if (pod.spec?.schedulingGates?.length)
       pod.status.conditions = [
         {
@@ -78,11 +78,13 @@ export const podStrategy: Strategy<Pod> = {
       prepareForUpdate(pod, old) {
         const asked = pod.spec
         // Leave a changed container list for validation to reject.
-        if (namesOf(asked) !== namesOf(old.spec)) return
+        if (containerLists.some((list) => asked?.[list]?.length !== old.spec?.[list]?.length)) return
         restore(pod, old)
         if (!pod.spec || !asked) return
-        takeResources(pod.spec.containers, asked.containers)
-        takeResources(pod.spec.initContainers, asked.initContainers)
+        for (const list of containerLists) {
+          if (namesOf(asked[list]) === namesOf(pod.spec[list])) takeResources(pod.spec[list], asked[list])
+          else Object.assign(pod.spec, { [list]: asked[list] })
+        }
         if (asked.resources) pod.spec.resources = asked.resources
         defaultPodResources(pod.spec)
       },
@@ -104,15 +106,14 @@ export const podStrategy: Strategy<Pod> = {
 }
 
 function restore(pod: Pod, old: Pod): void {
-  const { managedFields, resourceVersion } = pod.metadata
+  resetMetadata(pod, old)
   const copy = cloneJson(old)
-  pod.metadata = { ...copy.metadata, ...(managedFields ? { managedFields } : {}), ...(resourceVersion ? { resourceVersion } : {}) }
   pod.spec = copy.spec
   pod.status = copy.status
 }
 
-const namesOf = (spec: PodSpec | undefined) =>
-  JSON.stringify([spec?.containers, spec?.initContainers].map((containers = []) => containers.map(({ name }) => name)))
+const containerLists = ['containers', 'initContainers'] as const
+const namesOf = (containers: readonly Container[] = []) => JSON.stringify(containers.map(({ name }) => name))
 
 function takeResources(into: readonly Container[] = [], from: readonly Container[] = []): void {
   for (const [i, container] of into.entries())

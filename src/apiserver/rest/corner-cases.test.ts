@@ -1,0 +1,99 @@
+/** Tests responses that were established by comparison with kube-apiserver (`make differential`). */
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { TransportRequest } from '../../client/client.js'
+import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
+
+const core = '/api/v1/namespaces/default'
+const deployments = '/apis/apps/v1/namespaces/default/deployments'
+const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
+const merge = { 'content-type': 'application/merge-patch+json' }
+const apply = { 'content-type': 'application/apply-patch+yaml' }
+const labels = { app: 'a' }
+const spec = { containers: [{ name: 'c', image: 'i' }] }
+
+let api: TestApiServer
+beforeAll(async () => {
+  api = await testApiServer()
+})
+afterAll(() => api.stop())
+
+async function send(method: TransportRequest['method'], path: string, body?: object, more: Record<string, string> = {}) {
+  const bytes = body ? { body: new TextEncoder().encode(JSON.stringify(body)) } : {}
+  const headers = { accept: 'application/json', 'content-type': 'application/json', ...more }
+  const response = await api.transport.request({ method, path, headers, ...bytes })
+  const text = new TextDecoder().decode(response.body)
+  return { code: response.status, body: JSON.parse(text) as unknown, text, warnings: String(response.headers['warning'] ?? '') }
+}
+
+it('computes the QoS class of a new pod, and has no Table for its resize subresource', async () => {
+  await send('POST', `${core}/serviceaccounts`, { metadata: { name: 'default' } })
+  const { body } = await send('POST', `${core}/pods`, { metadata: { name: 'a' }, spec, status: { qosClass: 'Guaranteed' } })
+  expect(body).toHaveProperty('status.qosClass', 'BestEffort')
+  const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io'
+  expect((await send('GET', `${core}/pods/a/resize`, undefined, { accept })).code).toBe(406)
+})
+
+it('rejects a patch of a Scale with another UID, and keeps the replicas of a manager that applies an empty spec', async () => {
+  await send('POST', deployments, {
+    metadata: { name: 'a' },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  })
+  expect((await send('PATCH', `${deployments}/a/scale`, { metadata: { uid: 'other' } }, merge)).code).toBe(409)
+  for (const applied of [{ replicas: 2 }, {}]) {
+    const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'a' }, spec: applied }
+    await send('PATCH', `${deployments}/a/scale?fieldManager=bob&force=true`, scale, apply)
+  }
+  expect((await send('GET', `${deployments}/a`)).text).toContain('"manager":"bob"')
+})
+
+it('rejects an apply that creates an object with a malformed resourceVersion', async () => {
+  const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', resourceVersion: 'a' } }
+  expect((await send('PATCH', `${core}/configmaps/a?fieldManager=a`, object, apply)).code).toBe(500)
+})
+
+it('counts an emptied list inside an atomic struct as a change', async () => {
+  const quota = (more: object) => ({
+    metadata: { name: 'a' },
+    spec: { scopeSelector: { matchExpressions: [{ scopeName: 'PriorityClass', operator: 'Exists', ...more }] } },
+  })
+  await send('POST', `${core}/resourcequotas?fieldManager=alice`, quota({}))
+  expect((await send('PUT', `${core}/resourcequotas/a?fieldManager=bob`, quota({ values: [] }))).text).toContain('"manager":"bob"')
+})
+
+it.each(['clustertrustbundles', 'podcertificaterequests'])('cannot select %s by namespace', async (resource) => {
+  expect((await send('GET', `/apis/certificates.k8s.io/v1/${resource}?fieldSelector=metadata.namespace=a`)).code).toBe(400)
+})
+
+it('ignores the system metadata of a review', async () => {
+  const review = { metadata: { uid: 'a' }, spec: { nonResourceAttributes: { path: '/', verb: 'get' } } }
+  expect((await send('POST', '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', review)).code).toBe(201)
+})
+
+it('validates the metadata of an Event only if the rest is valid', async () => {
+  const { text } = await send('POST', `${core}/events`, {
+    metadata: { name: 'a', labels: { '-': '' } },
+    involvedObject: { namespace: 'b' },
+  })
+  expect(text).toContain('involvedObject.namespace')
+  expect(text).not.toContain('metadata.labels')
+})
+
+it("warns that kwok's objects are ignored, and ignores the UID in a patch of their status", async () => {
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
+  await send('POST', definitions, {
+    metadata: { name: 'stages.kwok.x-k8s.io' },
+    spec: {
+      group: 'kwok.x-k8s.io',
+      scope: 'Cluster',
+      names: { plural: 'stages', kind: 'Stage' },
+      versions: [{ name: 'v1', served: true, storage: true, schema, subresources: { status: {} } }],
+    },
+  })
+  const stages = '/apis/kwok.x-k8s.io/v1/stages'
+  await expect.poll(async () => (await send('GET', stages)).code).toBe(200)
+  const { warnings } = await send('POST', stages, { apiVersion: 'kwok.x-k8s.io/v1', kind: 'Stage', metadata: { name: 'a' } })
+  expect(warnings).toContain("ignore kwok's Stage objects")
+  expect((await send('PATCH', `${stages}/a/status`, { metadata: { uid: 'other' } }, merge)).code).toBe(200)
+  const { body } = await send('DELETE', `${definitions}/stages.kwok.x-k8s.io`, { preconditions: { uid: 'other' } })
+  expect(body).toHaveProperty('details.kind', 'customresourcedefinitions')
+})
