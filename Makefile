@@ -97,10 +97,12 @@ test-versions: build ## Test with kubectl and client-go 1.36 to 1.38, and etcd 3
 	@node scripts/bundle.mjs test/versions/main.ts node_modules/.cache/quorate/versions.cjs
 	@node node_modules/.cache/quorate/versions.cjs
 
-differential: build ## Compare Quorate with the real kube-apiserver (needs Go; SEEDS=number of sequences, default 10; QUORATE=another bin/quorate.js)
+differential: build ## Compare Quorate with the real kube-apiserver (needs Go; MINUTES=5, SEED=number, KINDS=names, REPLAY=file)
 	@node scripts/bundle.mjs test/differential/build.ts .upstream/build.cjs
 	@node .upstream/build.cjs
-	@npx --no-install vitest run --config vitest.upstream.config.ts
+	@node scripts/bundle.mjs test/differential/random/main.ts .upstream/differential.cjs
+	@node .upstream/differential.cjs
+	@$(if $(KINDS)$(REPLAY),,npx --no-install vitest run --config vitest.upstream.config.ts)
 
 test-install: setup ## Test the documented installs and the GitHub Action with npm 10, 11 and 12 (downloads packages)
 	@npx --no-install vitest run --config vitest.lab.config.ts test/install

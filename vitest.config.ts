@@ -12,7 +12,11 @@ const systemTestsInSource = [
 ]
 const smokeTests = 'test/smoke/*.test.ts'
 /** These suites have their own make targets. */
-const longSuites = ['test/{lab,flannel,faults,differential,arm,interrupted,distribution}/**', 'test/install/npm-versions.test.ts']
+const longSuites = [
+  'test/{lab,flannel,faults,arm,interrupted,distribution}/**',
+  'test/differential/{crd-versions/*,kubebuilder.test.ts}',
+  'test/install/npm-versions.test.ts',
+]
 
 function project(name: string, include: string[], exclude: string[] = [], globalSetup: string[] = []) {
   return { extends: true as const, test: { name, include, exclude: [...configDefaults.exclude, ...exclude], globalSetup } }

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
 import { json } from 'node:stream/consumers'
+import { stringifyJson } from '../../src/api/codec/exact-json.js'
 import { adminToken, type ControlPlane } from '../upstream/control-plane.js'
 
 export interface Call {
@@ -9,6 +10,7 @@ export interface Call {
   readonly path: string
   readonly body?: unknown
   readonly contentType?: string
+  readonly accept?: string
 }
 
 export interface Reply<Body> {
@@ -18,12 +20,18 @@ export interface Reply<Body> {
 }
 
 /** Resolves when the headers of the response arrive. */
-export function open(plane: ControlPlane, { method, path, body, contentType = 'application/json' }: Call): Promise<IncomingMessage> {
+export function open(plane: ControlPlane, call: Call): Promise<IncomingMessage> {
+  const { method, path, body, contentType = 'application/json', accept = 'application/json' } = call
+  const content = body === undefined ? '' : stringifyJson(body)
   return new Promise((resolve, reject) => {
-    const headers = { authorization: `Bearer ${adminToken}`, 'content-type': contentType, 'user-agent': 'differential' }
-    request(`${plane.urls[0]}${path}`, { method, headers, rejectUnauthorized: false }, resolve)
-      .on('error', reject)
-      .end(JSON.stringify(body))
+    const headers = {
+      authorization: `Bearer ${adminToken}`,
+      'content-type': contentType,
+      'content-length': Buffer.byteLength(content),
+      accept,
+      'user-agent': 'differential',
+    }
+    request(`${plane.urls[0]}${path}`, { method, headers, rejectUnauthorized: false }, resolve).on('error', reject).end(content)
   })
 }
 

@@ -1,0 +1,184 @@
+/** The ledger: the differences from kube-apiserver that are deliberate or not worth matching. Keep each entry as narrow as its reason. */
+import type { KnownDifference } from './ledger.js'
+
+const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
+
+const emptyReason = 'Quorate treats an empty list or map as an omitted one. A few rules of Kubernetes treat it as set.'
+
+/** Lists a rejection that Kubernetes bases on one of `fields` being sent empty. `cause` matches the reason and the path. */
+function emptyIsSet(resource: RegExp, fields: string, cause: string): KnownDifference {
+  return {
+    resource,
+    summary: new RegExp(`^(cause missing|code 422 is \\d+:) FieldValue${cause}$`),
+    request: new RegExp(`(${fields})"(,"value")?:(\\[\\]|\\{\\})`),
+    reason: emptyReason,
+  }
+}
+
+export const knownDifferences: readonly KnownDifference[] = [
+  emptyIsSet(withPodSpec, 'claims', 'Forbidden .*spec\\.resources\\.claims'),
+  emptyIsSet(withPodSpec, 'supplementalGroups', 'Forbidden .*securityContext\\.supplementalGroups'),
+  emptyIsSet(
+    withPodSpec,
+    'ports|resizePolicy|restartPolicyRules',
+    'Forbidden .*ephemeralContainers\\[\\]\\.(ports|resizePolicy|restartPolicyRules)',
+  ),
+  emptyIsSet(withPodSpec, 'limits|requests|claims', 'Forbidden .*ephemeralContainers\\[\\]\\.resources'),
+  emptyIsSet(withPodSpec, 'finalizers|ownerReferences|managedFields', 'Forbidden .*volumeClaimTemplate\\.metadata\\.\\w+s'),
+  emptyIsSet(/resourceclaimtemplates$/, 'finalizers|ownerReferences|managedFields', 'Forbidden spec\\.metadata\\.\\w+s'),
+  emptyIsSet(/^v1\/(configmaps|secrets)$/, 'data|binaryData', 'Forbidden (data|binaryData)'),
+  emptyIsSet(/customresourcedefinitions$/, 'dependencies', 'Forbidden .*\\.dependencies'),
+  emptyIsSet(/resourceslices$/, 'devices|sharedCounters', 'Invalid spec'),
+  emptyIsSet(/horizontalpodautoscalers$/, 'policies', 'Required spec\\.behavior\\.scale(Up|Down)\\.policies'),
+  {
+    resource: /./,
+    summary: /^new version of (same|unknown) content is same version of \1 content$/,
+    reason: 'If an update sets only empty or ignored fields, Kubernetes can store a new time in managedFields. Quorate writes nothing.',
+  },
+  {
+    resource: /^v1\/pods$/,
+    summary: /^code 403 is \d+: pods "" is forbidden: pod rejected: Pod Overhead set/,
+    request: /"overhead":\{\}/,
+    reason: emptyReason,
+  },
+  {
+    resource: /webhookconfigurations$/,
+    summary: /^body differs \.metadata\.generation$/,
+    request: /caBundle"(,"value")?:""/,
+    reason: 'Kubernetes counts an empty caBundle as a change from an omitted one, and increases the generation.',
+  },
+  {
+    resource: /\/(endpointslices|resourceslices)$/,
+    summary: /^(body differs \.metadata\.generation|new version of new content is same version of same content)$/,
+    request:
+      /deprecatedTopology|partitionTypeAttribute|skipNodeOperations|compatibilityGroups|nodeAllocatableResources|\b(bools|ints|strings|versions)\b/,
+    reason: 'Kubernetes increases the generation for a field that it then drops, because the field is read-only or its feature is off.',
+  },
+  {
+    resource: /\/(devicetaintrules|resourceslices)\b/,
+    summary: /^body missing .*\.f:taint\.f:timeAdded$/,
+    reason: 'In Kubernetes, the writer of a device taint owns its default timeAdded. In Quorate, nobody does.',
+  },
+  {
+    resource: /\/resourceclaim(template)?s$/,
+    summary: /^(cause missing|code 422 is 403:) FieldValueForbidden spec\.devices\.requests\[\]\.adminAccess$/,
+    detail: /requires the `resource\.kubernetes\.io\/admin-access: true` label|Quorate: ".* is invalid/,
+    reason: 'Quorate checks the namespace label for adminAccess only if the claim has no other errors.',
+  },
+  {
+    resource: /\/resourceclaim(template)?s$/,
+    summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])\./,
+    request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":/,
+    detail: /: Required value$|: Unsupported value|: Too many|: Duplicate value/,
+    reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\/.*\/scale$/,
+    summary: /^code 500 is (200|400|409): failed to (convert (new|live) object|create manager for existing fields)/,
+    request: /apply-patch/,
+    reason: "Kubernetes returns 500 for most server-side applies to a custom resource's scale. Quorate returns 400 if the replicas change.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^cause extra FieldValueInvalid .*x-kubernetes-validations\[\]\.fieldPath$/,
+    request: /"(id|\$schema|\$ref|additionalItems|patternProperties|definitions|dependencies)":|"items":\[|unknown-fields":false/,
+    reason: "Kubernetes does not check a rule's fieldPath in a schema that it rejects for an unsupported keyword.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^body differs \.pages\[\]\.rows$/,
+    detail: /Kubernetes: null, Quorate: \[\]$/,
+    reason: 'The rows of an empty Table of CRDs are null in Kubernetes, and an empty list in Quorate.',
+  },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
+    summary: /^cause \w+ \w+ status\.conditions\[\]|^code (200 is 422|422 is 200): the server rejected our request/,
+    history: /\/status\b.*conditions/,
+    reason: "The API server's own controller restores the conditions of these kinds, at a different time in each server.",
+  },
+  {
+    resource: /^v1\/pods\/resize$/,
+    summary: /^(code 422 is 200:|cause missing) FieldValueForbidden spec$/,
+    request: /"resources"(,"value")?:\{\}/,
+    reason: 'Kubernetes rejects a resize that adds empty pod-level resources. Quorate accepts it.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\/.*\/scale$/,
+    summary: /^body differs \.rows\[\]\.cells\[\]$/,
+    detail: /cells\[1\]: Kubernetes: null, Quorate: 0$/,
+    reason: "The Table of a custom resource's Scale shows zero replicas as null in Kubernetes.",
+  },
+  {
+    resource: /./,
+    summary: /^warning (missing|extra) \.metadata\.ownerReferences contains duplicate entries/,
+    detail: /entries(, which are dropped| after mutating admission happens|; API server dedups)/,
+    reason: 'Quorate words the warning about duplicate ownerReferences differently.',
+  },
+  {
+    resource: /./,
+    summary: /^warning (missing|extra) unknown field/,
+    detail: /\$setElementOrder\//,
+    reason: 'The warning about a $setElementOrder directive inside a replaced list has another path, or is missing.',
+  },
+  {
+    resource: /^v1\/serviceaccounts$/,
+    summary:
+      /^body \w+ \.metadata\.managedFields|^status \w+ \.reason of 500$|^cause extra {2}$|^code 500 is \d+: failed to create manager/,
+    history: /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\//,
+    reason: 'Kubernetes stops tracking the fields of a ServiceAccount that lists a secret without a name. Quorate tracks the other fields.',
+  },
+  {
+    resource: /\/(horizontalpodautoscalers|events)\b/,
+    summary: /^body \w+ \.metadata\.managedFields/,
+    history: /"ownerReferences":\[.*("uid":"[^"]*").*\1/,
+    reason: 'Kubernetes does not track an update across API versions if two ownerReferences have the same UID.',
+  },
+  {
+    resource: /\/validatingadmissionpolicies\/status$/,
+    summary: /^code (201|4\d\d|500) is 404: /,
+    request: /apply-patch/,
+    reason: 'Kubernetes lets an apply to the status of a missing ValidatingAdmissionPolicy create the policy. Quorate returns 404.',
+  },
+  {
+    resource: /\/(status|scale|resize|ephemeralcontainers|approval)$/,
+    summary: /^code 404 is 400: /,
+    detail: /Quorate: "metadata\.managedFields must be nil"$/,
+    reason:
+      'If an apply to a subresource has managedFields and its object is missing, each server reports a different one of the two errors.',
+  },
+  {
+    resource: /^v1\/namespaces$/,
+    summary: /^body (differs|missing) \.metadata\.finalizers(\[\])?$/,
+    request: /^DELETE .*(propagationPolicy|orphanDependents)/,
+    reason: 'When a deletion adds a finalizer to a Namespace, Kubernetes reorders the finalizers randomly.',
+  },
+  {
+    resource: /^v1\/(bindings|pods\/binding)$/,
+    summary: /^code 500 is (422|404): \[?target\.(kind|name): /,
+    reason: 'Kubernetes returns 500 for a Binding with an invalid target. Quorate returns 422.',
+  },
+  {
+    resource: /./,
+    summary: /^code 0 is 4\d\d: /,
+    reason: 'A few invalid requests make kube-apiserver panic and close the connection. Quorate rejects them.',
+  },
+  {
+    resource: /^v1\/services\/proxy$/,
+    summary: /^code 503 is 404: no endpoints available for service/,
+    request: /\/missing\//,
+    reason: 'Kubernetes returns 503 for a proxy request to a Service that does not exist. Quorate returns 404.',
+  },
+  {
+    resource: /./,
+    summary: /^code 400 is 422: /,
+    detail: /field label|field selector|unable to parse requirement.*Quorate: "DeleteOptions/,
+    request: /^DELETE .*Selector=.*("Unknown"|orphanDependents)/,
+    reason: 'If both the selector and the options of a deletecollection are invalid, Kubernetes reports the former and Quorate the latter.',
+  },
+  {
+    resource: /^v1\/nodes$/,
+    summary: /^(cause missing|code 422 is 200:) FieldValue(Duplicate status\.addresses\[\]|Invalid metadata\.nodeSwapStatus\.capacity)$/,
+    request: /^(PUT|PATCH) /,
+    reason: 'Quorate lets a Node be updated although its stored status is invalid, because such an update cannot change the status.',
+  },
+]
