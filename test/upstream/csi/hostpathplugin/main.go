@@ -37,22 +37,26 @@ func main() {
 	flag.Int("v", 0, "has no effect, because every call is logged")
 	flag.Parse()
 
-	socket := strings.TrimPrefix(*endpoint, "unix://")
-	if err := os.Remove(socket); err != nil && !os.IsNotExist(err) {
-		log.Fatal(err)
+	if *proxyEndpoint != "" {
+		log.Fatal(proxy(strings.TrimPrefix(*proxyEndpoint, "tcp://")))
 	}
-	listener, err := net.Listen("unix", socket)
+	listener, err := listenOnSocket()
 	if err != nil {
 		log.Fatal(err)
-	}
-	if *proxyEndpoint != "" {
-		log.Fatal(proxy(listener, strings.TrimPrefix(*proxyEndpoint, "tcp://")))
 	}
 	server := grpc.NewServer(grpc.UnaryInterceptor(intercept))
 	csi.RegisterIdentityServer(server, identity{})
 	csi.RegisterControllerServer(server, controller{})
 	csi.RegisterNodeServer(server, node{})
 	log.Fatal(server.Serve(listener))
+}
+
+func listenOnSocket() (net.Listener, error) {
+	socket := strings.TrimPrefix(*endpoint, "unix://")
+	if err := os.Remove(socket); err != nil && !os.IsNotExist(err) {
+		return nil, err
+	}
+	return net.Listen("unix", socket)
 }
 
 var calls sync.Mutex
