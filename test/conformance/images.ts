@@ -77,6 +77,7 @@ function toolFiles(): ImageFile[] {
   return [
     // BusyBox's shell would prefer its own applets to the image's binaries.
     { path: 'bin/sh', target: '/usr/bin/bash' },
+    { path: 'bin/bash', target: '/usr/bin/bash' },
     ...['bash', 'curl', 'dig', 'getent', 'wget'].flatMap((name) => programFiles(name, `usr/bin/${name}`)),
     ...programFiles('nc.openbsd', 'usr/bin/nc'),
     { path: 'etc/nsswitch.conf', content: 'hosts: files dns\n' },
