@@ -4,7 +4,7 @@ import { buildCsiImages } from './csi-images.js'
 import { agnhostImage, make, type TestImage, tests } from './images.js'
 import { programFiles } from './program-files.js'
 
-const agnhostPrograms = ['dnsmasq', 'findmnt', 'ip', 'nsenter', 'socat', 'ss']
+const agnhostPrograms = ['dnsmasq', 'findmnt', 'ip', 'nsenter', 'printenv', 'socat', 'ss']
 /** Programs of this machine that tests start in containers or on nodes. */
 export const programsOfExtraImages = [...agnhostPrograms, 'conntrack', 'losetup', 'mkfs.ext4']
 

@@ -19,6 +19,7 @@ export interface TestImage {
 }
 
 export const tests = 'registry.k8s.io/e2e-test-images'
+export const busybox = `${tests}/busybox:1.37.0-2`
 /** Images that tests pull although the nodes have them. */
 export const pulledImages = [`${tests}/kitten:1.8`, `${tests}/agnhost:2.66.1`]
 
@@ -50,10 +51,7 @@ export async function testImages(): Promise<TestImage[]> {
       return make([`${tests}/${name}:1.8`], [...agnhostFiles(sources), ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
     }),
     // The `sh` on the PATH is bash, because this BusyBox's shell drops environment variables with unusual names.
-    make(
-      [`${tests}/busybox:1.37.0-2`, `${tests}/busybox:1.36.1-1`],
-      [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }],
-    ),
+    make([busybox, `${tests}/busybox:1.36.1-1`], [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }]),
     make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
     make([`${tests}/glibc-dns-testing:2.1.1`], toolFiles()),
     make([`${tests}/nginx:1.27.0-2`, `${tests}/nginx:1.28.0-2`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),

@@ -9,5 +9,8 @@ export interface Ledger {
 
 export const ledger: Ledger = {
   skippedOnKind: [/^Driver .* doesn't support .* -- skipping/, /^Only supported for providers /],
-  cannotRun: [{ tests: /\[Driver: nfs3?\]|NFS/, reason: 'The kernel has no NFS client.' }],
+  cannotRun: [
+    { tests: /\[Driver: nfs3?\]|PersistentVolumes NFS/, reason: 'The kernel has no NFS client.' },
+    { tests: /PrivilegedPod should enable privileged commands/, reason: 'The kernel has no dummy network device.' },
+  ],
 }

@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { openCluster } from '../conformance/cluster.js'
 import { buildExtraImages, programsOfExtraImages } from '../conformance/extra-images.js'
-import { testImages } from '../conformance/images.js'
+import { busybox, testImages } from '../conformance/images.js'
 import { describeFailure, type TestResult } from '../conformance/report.js'
 import { buildSuite, listTests, runMain, runSuite } from '../conformance/suite.js'
 import { packageDir, quorate } from '../hosts/control-plane.js'
@@ -28,7 +28,7 @@ async function runTests(names: readonly string[], signal: AbortSignal): Promise<
   const cluster = await openCluster([...lastOfEachName.values()], signal)
   try {
     // Like kind, the cluster has a default StorageClass. Without one, some tests skip themselves.
-    await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests')))
+    await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests', `--helper-image=${busybox}`)))
     const procs = Number(process.env['PROCS'] || 8)
     return await runSuite(cluster, { directory, labels, focus: patternsOf(names), procs, signal })
   } finally {
