@@ -41,6 +41,11 @@ export class MixedRuntime implements Runtime {
     return this.#other.pod(uid) ? this.#other : this.#main
   }
 
+  /** Neither runtime lists a pod that has no sandbox yet, but one of them may have mounted its volumes. */
+  #holdersOf(uid: string): Runtime[] {
+    return this.pod(uid) ? [this.#of(uid)] : [this.#main, this.#other]
+  }
+
   #for(pod: Pod): Runtime {
     return this.#isMain(pod) ? this.#main : this.#other
   }
@@ -93,12 +98,12 @@ export class MixedRuntime implements Runtime {
     this.#of(uid).stopContainer(uid, container, graceMs)
   }
 
-  endPod(uid: string): Promise<void> {
-    return this.#of(uid).endPod(uid)
+  async endPod(uid: string): Promise<void> {
+    await Promise.all(this.#holdersOf(uid).map((runtime) => runtime.endPod(uid)))
   }
 
-  removePod(uid: string): Promise<void> {
-    return this.#of(uid).removePod(uid)
+  async removePod(uid: string): Promise<void> {
+    await Promise.all(this.#holdersOf(uid).map((runtime) => runtime.removePod(uid)))
   }
 
   exec(uid: string, container: string, request: ExecRequest): Promise<ExitStatus> {

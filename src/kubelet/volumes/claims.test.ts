@@ -1,9 +1,12 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { GrpcError, grpcCode } from '../../base/node/grpc/status.js'
 import { seededRandom } from '../../base/random.js'
-import { realClock } from '../../base/real-clock.js'
+import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 import { openPodResources } from './open.js'
@@ -13,14 +16,22 @@ import type { VolumeType } from './volume-type.js'
 describe('the volume of a PVC', () => {
   let api: TestApiServer
   let volumes: VolumeManager
+  let clock: VirtualClock
+  let root = ''
   let sizes: number[]
   let warnings: string[]
   let failure: Error | undefined
   const disk: VolumeType = {
     plugin: 'test/disk',
     handles: ({ persistent }) => persistent?.spec?.csi !== undefined,
-    setUp: async () => ({ path: '/disk' }),
-    tearDown: async () => undefined,
+    attachable: () => 'disk',
+    async setUp({ directory }) {
+      await mkdir(directory, { recursive: true })
+      return { path: directory }
+    },
+    async tearDown() {
+      if (failure) throw failure
+    },
     async expand(_, bytes) {
       sizes.push(bytes / 2 ** 30)
       if (failure) throw failure
@@ -28,16 +39,18 @@ describe('the volume of a PVC', () => {
   }
   beforeEach(async () => {
     api = await testApiServer()
+    clock = new VirtualClock()
+    root = await mkdtemp(join(tmpdir(), 'claims-'))
     sizes = []
     warnings = []
     failure = undefined
     volumes = openPodResources({
       client: api.client,
-      clock: realClock(),
+      clock,
       random: seededRandom(1),
       logger: silentLogger,
       mounter: 'none',
-      rootDir: '/nonexistent',
+      rootDir: root,
       clusterDomain: 'cluster.local',
       types: [disk],
       node: { allocatable: () => ({}), hostIps: () => [] },
@@ -47,6 +60,7 @@ describe('the volume of a PVC', () => {
   afterEach(async () => {
     await volumes.stop()
     await api.stop()
+    await rm(root, { recursive: true })
   })
 
   const container: Container = { name: 'c', image: 'i', volumeMounts: [{ name: 'v', mountPath: '/v' }] }
@@ -74,6 +88,17 @@ describe('the volume of a PVC', () => {
     const { capacity, allocatedResourceStatuses, conditions = [] } = (await claims().get('default', 'data')).status ?? {}
     return [capacity?.storage, allocatedResourceStatuses?.storage, conditions.map(({ type }) => type)]
   }
+
+  it('stays in use after its pod is removed, until a retry unmounts it', async () => {
+    await bind({})
+    await volumes.setUp(pod())
+    failure = new Error('the driver is down')
+    await expect(volumes.remove('u')).rejects.toThrow('the driver is down')
+    expect(volumes.volumesInUse()).toEqual(['disk'])
+    failure = undefined
+    await clock.advance(60_000)
+    await vi.waitFor(async () => expect([volumes.volumesInUse(), await readdir(join(root, 'pods'))]).toEqual([[], []]), 5_000)
+  })
 
   it('is read-only if the pod asks for that, also on a hostPath PV', async () => {
     await bind({}, { source: { hostPath: { path: '/tmp' } } })

@@ -102,6 +102,8 @@ export class VolumeManager implements PodResources {
   readonly #pods = new Map<string, PodState>()
   /** Attachable volumes of pods that an earlier process of this kubelet mounted. */
   readonly #found = new Map<string, readonly string[]>()
+  /** Deleted pods whose removal failed, for example because their CSI driver is down. It is retried at each refresh. */
+  readonly #orphans = new Set<string>()
   #cancelRefresh: Cancel
   #stopped = false
 
@@ -111,6 +113,7 @@ export class VolumeManager implements PodResources {
   }
 
   setUp(pod: Pod): Promise<void> {
+    this.#orphans.delete(pod.metadata.uid ?? '')
     const state = this.#stateOf(pod)
     return this.#queue(state, async () => {
       this.#options.objects.use(state.pod)
@@ -234,18 +237,27 @@ export class VolumeManager implements PodResources {
   }
 
   async remove(uid: string): Promise<void> {
-    await this.tearDown(uid)
-    await this.#assertUnmounted(this.#podDirectory(uid))
+    try {
+      await this.tearDown(uid)
+      await this.#assertUnmounted(this.#podDirectory(uid))
+    } catch (error) {
+      this.#orphans.add(uid)
+      throw error
+    }
     await rm(this.#podDirectory(uid), { recursive: true, force: true })
   }
 
   async sweep(uids: ReadonlySet<string>): Promise<void> {
     for (const uid of await names(join(this.#options.rootDir, 'pods'))) {
-      if (uids.has(uid) || this.#pods.has(uid)) continue
-      await this.remove(uid).catch((error: unknown) =>
-        this.#options.logger.warn('Failed to clean up the directory of an orphaned pod', { uid, error: messageOf(error) }),
-      )
+      if (!uids.has(uid) && !this.#pods.has(uid)) await this.#removeOrphan(uid)
     }
+  }
+
+  async #removeOrphan(uid: string): Promise<void> {
+    this.#orphans.delete(uid)
+    await this.remove(uid).catch((error: unknown) =>
+      this.#options.logger.warn('Failed to clean up the directory of an orphaned pod', { uid, error: messageOf(error) }),
+    )
   }
 
   async stop(): Promise<void> {
@@ -448,6 +460,7 @@ export class VolumeManager implements PodResources {
   #scheduleRefresh(): Cancel {
     return this.#options.clock.timer(refreshMs, () => {
       for (const state of this.#pods.values()) this.#refresh(state)
+      for (const uid of [...this.#orphans]) void this.#removeOrphan(uid)
       if (!this.#stopped) this.#cancelRefresh = this.#scheduleRefresh()
     })
   }

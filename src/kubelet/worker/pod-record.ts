@@ -65,6 +65,8 @@ export interface PodRecord {
   replaced: Map<string, string | undefined> | undefined
   /** True once the sandbox has been released. */
   sandboxEnded: boolean
+  /** True while a terminated pod's persistent volumes are being unmounted. */
+  unmounting: boolean
   /** The time since which a status update has been delayed. */
   unwrittenSinceMs: number | undefined
   deleteSent: boolean
@@ -78,6 +80,7 @@ export const mountKey = '/mount'
 export const networkKey = '/network'
 export const resizeKey = '/resize'
 export const restartKey = '/restart'
+export const unmountKey = '/unmount'
 export const claimsKey = '/claims'
 
 export function newRecord(uid: string, host: PodHost, pod: Pod, apiPod: Pod | undefined, isStatic: boolean): PodRecord {
@@ -100,6 +103,7 @@ export function newRecord(uid: string, host: PodHost, pod: Pod, apiPod: Pod | un
     stopping: undefined,
     replaced: undefined,
     sandboxEnded: false,
+    unmounting: false,
     unwrittenSinceMs: undefined,
     deleteSent: false,
     dueMs: Number.POSITIVE_INFINITY,

@@ -36,6 +36,7 @@ import {
   recordStartFailure,
   isNewer,
   mountKey,
+  unmountKey,
   networkKey,
   newRecord,
   type PodHost,
@@ -288,7 +289,8 @@ export class PodWorkers {
       return
     }
     if (idle && isTerminalPhase((record.status ?? record.apiPod?.status)?.phase)) this.#release(record)
-    this.#statusManager.report(record, idle && ending, nowMs)
+    if (record.unmounting) this.#unmount(record)
+    this.#statusManager.report(record, idle && ending && !record.unmounting, nowMs)
     if (Number.isFinite(record.dueMs)) this.#timers.set(record.uid, record.dueMs)
   }
 
@@ -571,8 +573,18 @@ export class PodWorkers {
     if (record.sandboxEnded) return
     record.sandboxEnded = true
     this.#freeResources(record)
+    record.unmounting = record.pod.spec?.volumes?.some((each) => each.persistentVolumeClaim ?? each.ephemeral ?? each.csi) ?? false
+    if (record.unmounting) return
     void this.#options.runtime.endPod(record.uid).catch((error: unknown) => {
       this.#options.logger.warn('Failed to stop a pod sandbox', { pod: podText(record.pod), error: messageOf(error) })
+    })
+  }
+
+  /** The pod stays in the API until this succeeds, because its deletion lets the control plane delete its volumes. */
+  #unmount(record: PodRecord): void {
+    this.#retryUntilDone(record, unmountKey, 'FailedUnMount', async () => {
+      await this.#options.runtime.endPod(record.uid)
+      record.unmounting = false
     })
   }
 

@@ -42,7 +42,7 @@ export class StatusManager {
     if (record.gone || !before) return
     const { namespace = '', name = '', deletionTimestamp, finalizers } = before.metadata
     const over = !record.busy?.size && !runtime.pod(record.uid)?.containers.some(isActive) && !claims?.holds(record.uid)
-    const deletes = !record.isStatic && over && deletionTimestamp !== undefined
+    const deletes = !record.isStatic && over && !record.unmounting && deletionTimestamp !== undefined
     const patch = patchOf(record)
     if (patch && !(deletes && finalStatus === 'when-kept' && !finalizers?.length)) {
       try {
