@@ -95,6 +95,14 @@ describe('the host-path provisioner', () => {
     })
   })
 
+  it('deletes the helper pod of a PVC that is deleted before its PV exists', async () => {
+    await claims().create(claim('ReadWriteOnce', 'n1'))
+    await run.eventually(() => helper('create'))
+    await claims().patch('default', 'data', { type: 'merge', body: { metadata: { finalizers: null } } })
+    await claims().delete('default', 'data')
+    await run.eventually(async () => expect(await run.list(resources.pods, 'kube-system')).toEqual([]))
+  })
+
   it('rejects the ReadWriteMany access mode', async () => {
     await claims().create(claim('ReadWriteMany', 'n1'))
     const event = await run.eventually(async () => {

@@ -33,7 +33,12 @@ export function hostPathProvisioner(options: HostPathOptions): Controller {
     eventSource: provisionerName,
     workers: 4,
     watches: [
-      { resource: resources.persistentVolumeClaims, toKeys: (object) => [`claim/${keyOf(object)}`] },
+      {
+        resource: resources.persistentVolumeClaims,
+        toKeys: (object, _view, change) => [
+          change === 'delete' ? `volume/${volumeName(object as PersistentVolumeClaim)}` : `claim/${keyOf(object)}`,
+        ],
+      },
       { resource: resources.persistentVolumes, toKeys: (object) => [`volume/${keyOf(object)}`] },
       ...(options.helper
         ? [
@@ -58,10 +63,14 @@ export function hostPathProvisioner(options: HostPathOptions): Controller {
 
 function keysOfHelper({ metadata }: Pod, view: View): string[] {
   const volume = metadata.labels?.[helperLabel] ?? ''
-  const claims = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).list()
-  // Helper pods are rare, so a scan is cheap enough.
-  const claim = claims.find((candidate) => volumeName(candidate) === volume)
+  const claim = claimOf(volume, view)
   return [`volume/${volume}`, ...(claim ? [`claim/${keyOf(claim)}`] : [])]
+}
+
+/** Helper pods are rare, so a scan is cheap enough. */
+function claimOf(volume: string, view: View): PersistentVolumeClaim | undefined {
+  const claims = view.lister<PersistentVolumeClaim>(resources.persistentVolumeClaims).list()
+  return claims.find((candidate) => volumeName(candidate) === volume)
 }
 
 async function provision(key: string, view: View, options: HostPathOptions): Promise<void> {
@@ -105,6 +114,8 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
 
 async function reclaim(name: string, view: View, options: HostPathOptions): Promise<void> {
   const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(name)
+  // The PVC may have been deleted while its directory was being created.
+  if (!volume && options.helper && !claimOf(name, view)) return dropHelper('create', name, view, options)
   if (!volume || !options.provisioners.includes(volume.metadata.annotations?.[provisionedByAnnotation] ?? '')) return
   if (volume.status?.phase !== 'Released' || volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return
   const hostname = hostnameOf(volume)
