@@ -13,8 +13,8 @@ const driver = (node: string): UserInfo => ({
   extra: { 'authentication.kubernetes.io/node-name': [node] },
 })
 
-/** Returns the forbidden field paths. Each entry of `granted` has the form "verb subresource name". */
-async function forbidden(granted: string[], [before, now]: [object, object], more: Partial<AdmissionRequest> = {}): Promise<string[]> {
+/** Returns the causes of the rejection. Each entry of `granted` has the form "verb subresource name". */
+async function causes(granted: string[], [before, now]: [object, object], more: Partial<AdmissionRequest> = {}) {
   const plugin = claimStatusAuthorization({
     name: 'some',
     authorize: ({ verb, resource }) => ({
@@ -35,7 +35,7 @@ async function forbidden(granted: string[], [before, now]: [object, object], mor
     await plugin.validate?.(request as AdmissionRequest)
     return []
   } catch (error) {
-    return (error as { status: { details: { causes: { field: string }[] } } }).status.details.causes.map(({ field }) => field)
+    return (error as { status: { details: { causes: { field: string; message: string }[] } } }).status.details.causes
   }
 }
 
@@ -49,5 +49,12 @@ it.each([
   ['but with a right to all', ['arbitrary-node:update driver a'], [bound, withDeviceStatus('a')], { user: driver('n2') }, []],
   ['does not ask for what stays', [], [withDeviceStatus('a'), withDeviceStatus('a')], {}, []],
 ] as [string, string[], [object, object], Partial<AdmissionRequest>, string[]][])('%s', async (_, granted, change, more, expected) => {
-  expect(await forbidden(granted, change, more)).toEqual(expected)
+  expect((await causes(granted, change, more)).map(({ field }) => field)).toEqual(expected)
+})
+
+it('names the user and the driver in the denial, as Kubernetes does', async () => {
+  const [cause] = await causes([], [bound, withDeviceStatus('a')])
+  expect(cause?.message).toContain(
+    'resourceclaims.resource.k8s.io "a" is forbidden: User "system:serviceaccount:ns:driver" cannot associated-node:update',
+  )
 })

@@ -5,6 +5,7 @@ import { FieldErrors } from '../../../api/validation/field-errors.js'
 import type { UserInfo } from '../../authn/authenticator.js'
 import { boundNode } from '../../authn/service-account/claims.js'
 import type { Authorizer } from '../../authz/authorizer.js'
+import { forbiddenRequest } from '../../authz/forbidden.js'
 import type { AdmissionPlugin } from '../admission.js'
 import { nameOf, on } from '../plugin.js'
 
@@ -22,29 +23,43 @@ export function claimStatusAuthorization(authorizer: Authorizer): AdmissionPlugi
       const { user, namespace } = request
       const [now = {}, before = {}] = [request.object, request.oldObject].map((claim) => (claim as unknown as ResourceClaim).status)
       const verb = request.isPatch ? 'patch' : 'update'
-      const isAllowed = async (asked: string, of: { subresource: string; namespace: string; name: string }) =>
-        (await authorizer.authorize({ user, verb: asked, resource: { group, version: 'v1', resource: 'resourceclaims', ...of } }))
-          .outcome === 'allow'
       const errors = new FieldErrors()
       const isBound = !sameJson(now.allocation, before.allocation) || !sameJson(now.reservedFor, before.reservedFor)
-      if (isBound && !(await isAllowed(verb, { subresource: 'binding', namespace: '', name: '' })))
+      const denial = isBound && (await denialOf(authorizer, user, [verb], { subresource: 'binding', namespace: '', name: '' }))
+      if (denial)
         errors.forbidden(
           'status.allocation',
-          `changing status.allocation or status.reservedFor requires "${verb}" on resourceclaims/binding`,
+          `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${verb}" permission: ${denial}`,
         )
       const verbs = [...(isOnNode(user, nodeOf(now)) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`]
       for (const name of now.allocation ? changedDrivers(now.devices, before.devices) : []) {
-        let isDriver = false
-        for (const asked of verbs) isDriver ||= await isAllowed(asked, { subresource: 'driver', namespace, name })
-        if (!isDriver)
+        const denial = await denialOf(authorizer, user, verbs, { subresource: 'driver', namespace, name })
+        if (denial)
           errors.forbidden(
             'status.devices',
-            `changing status.devices of ${name} requires "${verbs.join('" or "')}" on resourceclaims/driver`,
+            `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission: ${denial}`,
           )
       }
       if (errors.count > 0) throw invalid(request.kind, nameOf(request), errors.list)
     },
   }
+}
+
+/** Returns undefined if one of the verbs is allowed, and otherwise the message with which the first one is denied. */
+async function denialOf(
+  authorizer: Authorizer,
+  user: UserInfo,
+  verbs: readonly string[],
+  target: { readonly subresource: string; readonly namespace: string; readonly name: string },
+): Promise<string | undefined> {
+  let denial: string | undefined
+  for (const verb of verbs) {
+    const attributes = { user, verb, resource: { group, version: 'v1', resource: 'resourceclaims', ...target } }
+    const { outcome, reason } = await authorizer.authorize(attributes)
+    if (outcome === 'allow') return undefined
+    denial ??= forbiddenRequest(attributes, reason).status.message
+  }
+  return denial
 }
 
 /** Returns the drivers whose device statuses changed. */
