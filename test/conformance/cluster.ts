@@ -17,6 +17,9 @@ const registry = '10.89.0.1:5000'
 const containerdConfig = `enable_unprivileged_ports = true
 [plugins."io.containerd.grpc.v1.cri".registry]
   config_path = "/etc/containerd/certs.d"
+# On a busy machine, a shim can need more than the default of two seconds. containerd 1.6 then fails to start the container.
+[timeouts]
+  "io.containerd.timeout.task.state" = "30s"
 `
 // The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free.
 const kubeletPatch = { evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi' }, imageGCHighThresholdPercent: 100 }
