@@ -1,6 +1,7 @@
 /** The command `exec`. As with `kubectl exec`, the output is not escaped, because it can be a terminal session or binary data. */
 import { on } from 'node:events'
 import type { Command } from 'commander'
+import { writerOf } from '../base/node/backpressure.js'
 import { QuorateError } from '../base/errors.js'
 import { withExamples } from '../component-base/help-examples.js'
 import type { Streams } from '../kubelet/runtime.js'
@@ -41,8 +42,8 @@ async function runExec(client: CriClient, prefix: string, cmd: string[], { inter
     const { exitCode } = await streamCommand(url, shape, {
       ...(interactive ? { stdin: input() } : {}),
       ...(tty && stdout.isTTY ? { resizes: terminalSizes() } : {}),
-      stdout: (chunk) => void stdout.write(chunk),
-      stderr: (chunk) => void stderr.write(chunk),
+      stdout: writerOf(stdout),
+      stderr: writerOf(stderr),
     })
     process.exitCode = exitCode
   } finally {

@@ -1,4 +1,5 @@
 import type { Container, ContainerUser, EphemeralContainer, Pod, ResourceRequirements } from '../api/types/core-v1.js'
+import type { Wait } from '../base/node/backpressure.js'
 
 /**
  * The interface through which the kubelet runs containers. It has four implementations: `sim` simulates containers with a state machine,
@@ -171,8 +172,8 @@ export class RuntimeError extends Error {
 
 export interface Streams {
   readonly stdin?: AsyncIterable<Uint8Array>
-  stdout(chunk: Uint8Array): void
-  stderr(chunk: Uint8Array): void
+  stdout(chunk: Uint8Array): Wait
+  stderr(chunk: Uint8Array): Wait
   /** True if the client uses a terminal, in which case it reads only `stdout`. */
   readonly tty?: boolean
   /** True if the client that attaches has created the pod, and will wait for it to finish. */
@@ -193,8 +194,10 @@ export interface ExitStatus {
 
 export interface ByteStream {
   readonly incoming: AsyncIterable<Uint8Array>
-  write(chunk: Uint8Array): void
+  write(chunk: Uint8Array): Wait
   end(): void
+  /** Resolves when the client is gone. A reader that is waiting for its own consumer would not reach the end of `incoming`. */
+  readonly closed?: Promise<void>
 }
 
 export interface LogOptions {

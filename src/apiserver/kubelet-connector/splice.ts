@@ -71,5 +71,7 @@ function join(from: Duplex, to: Duplex): void {
   from.once('close', () => {
     // Use `end` instead of `destroy`, so that buffered data is still delivered.
     if (!to.writableEnded) to.end()
+    // Discard what the other side still sends. If it is blocked on a write, it cannot finish closing.
+    to.unpipe(from).resume()
   })
 }

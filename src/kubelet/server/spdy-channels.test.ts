@@ -13,7 +13,7 @@ async function serveCat(): Promise<string> {
     const channels = await acceptSpdyChannels(() => ({ socket, head, message }), ['error', 'stdin', 'stdout'])
     if (!channels) return
     await serveCommand(channels, async ({ stdin, stdout }) => {
-      for await (const chunk of stdin) stdout(chunk)
+      for await (const chunk of stdin) await stdout(chunk)
       return { exitCode: 3 }
     })
   }

@@ -2,6 +2,7 @@
  * Serves the channels of exec and attach as SPDY streams (remotecommand v4). Upstream's API server speaks SPDY to a kubelet, whatever its
  * own client speaks, unless both support the ExtendWebSocketsToKubelet feature.
  */
+import { pauser, type Wait } from '../../base/node/backpressure.js'
 import { SpdyConnection, type SpdyStream } from '../runtimes/cri/streaming/spdy.js'
 import { type Channels, channel, messageBytesMax } from './channel-socket.js'
 import type { ServerReply } from './request.js'
@@ -33,17 +34,18 @@ export function acceptSpdyChannels(
   // Input can arrive together with the last stream, before the command listens for it.
   const early: [number, Buffer][] = []
   let earlyBytes = 0
-  let receive = (from: number, payload: Buffer): void => {
+  let receive = (from: number, payload: Buffer): Wait => {
     earlyBytes += payload.length
     if (earlyBytes > messageBytesMax) socket.destroy()
     else early.push([from, payload])
   }
+  const pauseFor = pauser(socket, () => void streams.get(channel.error)?.write(new Uint8Array()))
   return new Promise((resolve) => {
     const channels: Channels = {
       takesStatus: true,
       onMessage(take) {
         receive = take
-        for (const [from, payload] of early.splice(0)) take(from, payload)
+        for (const [from, payload] of early.splice(0)) pauseFor(take(from, payload))
       },
       onClose: (listener) => void connection.closed.then(listener),
       send: (to, chunk) => streams.get(to)?.write(chunk),
@@ -61,8 +63,8 @@ export function acceptSpdyChannels(
       streams.set(channel[type], stream)
       if (streams.size === expected.length) resolve(channels)
       return {
-        data: (chunk) => receive(channel[type], Buffer.from(chunk)),
-        end: () => receive(channel.close, Buffer.from([channel[type]])),
+        data: (chunk) => pauseFor(receive(channel[type], Buffer.from(chunk))),
+        end: () => void receive(channel.close, Buffer.from([channel[type]])),
       }
     })
     void connection.closed.then(() => resolve(undefined))

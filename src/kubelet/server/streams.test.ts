@@ -7,7 +7,7 @@ import { serveSpdyTunnel } from './streams.js'
 
 test("tunnels SPDY through a WebSocket with kubectl's subprotocol name", async () => {
   const echo = async ({ incoming, write }: ByteStream) => {
-    for await (const chunk of incoming) write(chunk)
+    for await (const chunk of incoming) await write(chunk)
   }
   const server = createServer()
   server.on('upgrade', (message, socket, head) => {

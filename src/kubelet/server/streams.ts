@@ -1,8 +1,9 @@
 /** Serves exec, attach and port-forward over channels. SPDY port forwarding is passed to the runtime unparsed. */
 import type { WebSocket } from 'ws'
+import { drained, relay, type Wait, type Write, writerOf } from '../../base/node/backpressure.js'
 import { Incoming } from '../incoming.js'
 import type { ByteStream, ExitStatus } from '../runtime.js'
-import { type ChannelSocket, type Channels, channel, messageBytesMax } from './channel-socket.js'
+import { type ChannelSocket, type Channels, channel, messageBytesMax, relayMessages } from './channel-socket.js'
 import type { ServerReply, ServerRequest } from './request.js'
 
 const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io'
@@ -20,6 +21,7 @@ export async function serveSpdyTunnel(reply: ServerReply, join: (connection: Byt
     return reply.respond(400, { 'content-type': 'text/plain; charset=utf-8' }, [Buffer.from('Upgrade request required\n')])
   const { socket, head, message } = reply.takeOver()
   const incoming = new Incoming<Uint8Array>()
+  const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()))
   if (message.headers.upgrade?.toLowerCase() === 'websocket') {
     const { WebSocketServer } = await import('ws')
     const server = new WebSocketServer({ noServer: true, maxPayload: messageBytesMax, perMessageDeflate: false })
@@ -27,30 +29,35 @@ export async function serveSpdyTunnel(reply: ServerReply, join: (connection: Byt
     delete message.headers['sec-websocket-protocol']
     server.on('headers', (lines) => lines.push(`Sec-WebSocket-Protocol: ${tunnelProtocol}`))
     const client = await new Promise<WebSocket>((resolve) => server.handleUpgrade(message, socket, Buffer.from(head), resolve))
-    client.on('message', (data: Buffer) => incoming.push(data))
+    relayMessages(client, (data) => incoming.push(data))
     client.on('error', () => client.terminate())
     client.once('close', () => incoming.end())
-    const write = (chunk: Uint8Array) => {
+    const write = (chunk: Uint8Array): Wait => {
       if (client.readyState === client.OPEN) client.send(chunk)
+      return drained(socket)
     }
-    await join({ incoming, write, end: () => client.close(1000) }).catch(() => client.close(1011))
+    await join({ incoming, write, closed, end: () => client.close(1000) }).catch(() => client.close(1011))
+    incoming.end()
     return
   }
   socket.write(
     'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\nX-Stream-Protocol-Version: portforward.k8s.io\r\n\r\n',
   )
-  if (head.length > 0) incoming.push(head)
-  socket.on('data', (chunk: Buffer) => incoming.push(chunk))
+  if (head.length > 0) void incoming.push(head)
+  relay(socket, (chunk) => incoming.push(chunk))
   socket.on('error', () => socket.destroy())
+  // An HTTP server leaves a connection half open when its client closes it.
+  socket.once('end', () => socket.destroy())
   socket.once('close', () => incoming.end())
-  await join({ incoming, write: (chunk) => void socket.write(chunk), end: () => void socket.end() }).catch(() => socket.destroy())
+  await join({ incoming, write: writerOf(socket), closed, end: () => void socket.end() }).catch(() => socket.destroy())
+  incoming.end()
 }
 
 export interface CommandStreams {
   readonly stdin: AsyncIterable<Uint8Array>
   readonly resizes: AsyncIterable<{ readonly width: number; readonly height: number }>
-  stdout(chunk: Uint8Array): void
-  stderr(chunk: Uint8Array): void
+  stdout(chunk: Uint8Array): Wait
+  stderr(chunk: Uint8Array): Wait
   readonly signal: AbortSignal
 }
 
@@ -60,8 +67,8 @@ export async function serveCommand(socket: Channels, run: (streams: CommandStrea
   const resizes = new Incoming<{ width: number; height: number }>()
   const gone = new AbortController()
   socket.onMessage((from, payload) => {
-    if (from === channel.stdin) stdin.push(payload)
-    else if (from === channel.resize) resizes.push(sizeOf(payload))
+    if (from === channel.stdin) return stdin.push(payload)
+    if (from === channel.resize) void resizes.push(sizeOf(payload))
     else if (from === channel.close && payload[0] === channel.stdin) stdin.end()
   })
   socket.onClose(() => {
@@ -77,8 +84,10 @@ export async function serveCommand(socket: Channels, run: (streams: CommandStrea
     stderr: (chunk) => socket.send(channel.stderr, chunk),
   }
   const status = await run(streams).then(statusOf, failureOf)
-  if (socket.takesStatus) socket.send(channel.error, Buffer.from(JSON.stringify(status)))
-  else if (status.message !== undefined) socket.send(channel.error, Buffer.from(status.message))
+  // The connection may be paused for input that nothing will read, and closing it requires the client's answer.
+  stdin.end()
+  if (socket.takesStatus) await socket.send(channel.error, Buffer.from(JSON.stringify(status)))
+  else if (status.message !== undefined) await socket.send(channel.error, Buffer.from(status.message))
   socket.close()
 }
 
@@ -121,23 +130,25 @@ function failureOf(error: unknown): EndStatus {
 export function servePorts(
   socket: ChannelSocket,
   ports: readonly number[],
-  forward: (port: number, incoming: AsyncIterable<Uint8Array>, write: (chunk: Uint8Array) => void) => Promise<void>,
+  forward: (port: number, incoming: AsyncIterable<Uint8Array>, write: Write) => Promise<void>,
 ): void {
   const incoming = ports.map(() => new Incoming<Uint8Array>())
-  socket.onMessage((from, payload) => {
-    if (from % 2 === 0) incoming[from / 2]?.push(payload)
-  })
+  socket.onMessage((from, payload) => (from % 2 === 0 ? incoming[from / 2]?.push(payload) : undefined))
   socket.onClose(() => {
     for (const one of incoming) one.end()
   })
   for (const [index, port] of ports.entries()) {
     const number = Buffer.from([port & 0xff, port >> 8])
-    socket.send(2 * index, number)
-    socket.send(2 * index + 1, number)
-    forward(port, incoming[index] as Incoming<Uint8Array>, (chunk) => socket.send(2 * index, chunk)).catch((error: unknown) => {
-      const message = error instanceof Error ? error.message : String(error)
-      socket.send(2 * index + 1, Buffer.from(message))
-      if (ports.length === 1) socket.close()
-    })
+    void socket.send(2 * index, number)
+    void socket.send(2 * index + 1, number)
+    const data = incoming[index] as Incoming<Uint8Array>
+    void forward(port, data, (chunk) => socket.send(2 * index, chunk))
+      .catch((error: unknown) => {
+        const message = error instanceof Error ? error.message : String(error)
+        void socket.send(2 * index + 1, Buffer.from(message))
+        if (ports.length === 1) socket.close()
+      })
+      // Unread data for this port must not block the others.
+      .then(() => data.end())
   }
 }

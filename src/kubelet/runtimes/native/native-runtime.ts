@@ -337,7 +337,7 @@ export class NativeRuntime implements Runtime {
   async exec(uid: string, container: string, request: ExecRequest): Promise<ExitStatus> {
     this.#running(uid, container)
     const why = `cannot run a command in container "${container}": it is a Quorate component that runs inside the node's process`
-    request.stderr(new TextEncoder().encode(`${why}\n`))
+    await request.stderr(new TextEncoder().encode(`${why}\n`))
     return { exitCode: 126 }
   }
 
@@ -345,7 +345,7 @@ export class NativeRuntime implements Runtime {
     const container = this.#running(uid, name)
     const { signal } = streams
     const options = { follow: true, tailLines: 0, ...(signal ? { signal } : {}) }
-    for await (const chunk of readLog(container.logPath, options, container.log)) streams.stdout(chunk)
+    for await (const chunk of readLog(container.logPath, options, container.log)) await streams.stdout(chunk)
     return { exitCode: container.exitCode ?? 0 }
   }
 

@@ -21,9 +21,9 @@ async function ask(client: SpdyConnection, requestid: string, port: number): Pro
   const answer = { data: '', error: '' }
   const read = (streamtype: 'data' | 'error', word: string) =>
     new Promise<void>((resolve) => {
-      const take = (chunk: Uint8Array) => (answer[streamtype] += Buffer.from(chunk).toString())
+      const take = (chunk: Uint8Array) => void (answer[streamtype] += Buffer.from(chunk).toString())
       const stream = client.open({ streamtype, port: String(port), requestid }, { data: take, end: resolve })
-      if (word) stream.write(Buffer.from(word))
+      if (word) void stream.write(Buffer.from(word))
       stream.end()
     })
   await Promise.all([read('error', ''), read('data', 'hello')])

@@ -1,7 +1,8 @@
 /** Forwards ports to pods that share the host's network. */
 import { connect } from 'node:net'
-import { Duplex } from 'node:stream'
+import { Duplex, type Writable } from 'node:stream'
 import { messageOf } from '../../../base/errors.js'
+import { pump, relay, writerOf } from '../../../base/node/backpressure.js'
 import { Incoming } from '../../incoming.js'
 import { type ByteStream, RuntimeError } from '../../runtime.js'
 import { SpdyConnection, type SpdyStream } from '../cri/streaming/spdy.js'
@@ -17,7 +18,7 @@ export async function forwardPort(port: number, connection: ByteStream): Promise
     throw error
   })
   socket.on('error', () => socket.destroy())
-  socket.on('data', (chunk) => connection.write(chunk))
+  relay(socket, (chunk) => connection.write(chunk))
   const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()))
   feed(connection.incoming, socket).catch(() => socket.destroy())
   await closed
@@ -25,24 +26,26 @@ export async function forwardPort(port: number, connection: ByteStream): Promise
 }
 
 /** Copies a stream with backpressure. */
-export async function feed(from: AsyncIterable<Uint8Array> | undefined, to: NodeJS.WritableStream): Promise<void> {
-  for await (const chunk of from ?? []) if (!to.write(chunk)) await new Promise((resolve) => to.once('drain', resolve))
-  to.end()
+export function feed(from: AsyncIterable<Uint8Array> | undefined, to: Writable): Promise<void> {
+  return pump(from, { write: writerOf(to), end: () => void to.end() })
 }
 
 /**
  * Serves portforward.k8s.io over SPDY. Each connection has a data stream and an error stream with the same `requestid`. Resolves when the
  * client disconnects.
  */
-export async function forwardStreams({ incoming, write, end }: ByteStream): Promise<void> {
+export async function forwardStreams({ incoming, write, end, closed }: ByteStream): Promise<void> {
   const errors = new Map<string, SpdyStream>()
-  const socket = new Duplex({
-    read: () => undefined,
-    write: (chunk: Uint8Array, _encoding, done) => {
-      write(chunk)
-      done()
-    },
+  const chunks = incoming[Symbol.asyncIterator]()
+  const socket: Duplex = new Duplex({
+    read: () =>
+      void chunks.next().then(
+        ({ done, value }) => socket.push(done ? null : value),
+        () => socket.destroy(),
+      ),
+    write: (chunk: Uint8Array, _encoding, done) => void Promise.resolve(write(chunk)).then(() => done()),
   })
+  void closed?.then(() => socket.destroy())
   const connection = new SpdyConnection(socket, new Uint8Array(), (headers, stream) => {
     const request = headers.get('requestid') ?? ''
     if (headers.get('streamtype') === 'error') {
@@ -52,6 +55,8 @@ export async function forwardStreams({ incoming, write, end }: ByteStream): Prom
     const bytes = new Incoming<Uint8Array>()
     const failed = (error: unknown) => errors.get(request)?.write(Buffer.from(messageOf(error)))
     const over = () => {
+      // Unread data for this connection must not block the others.
+      bytes.end()
       errors.get(request)?.end()
       errors.delete(request)
     }
@@ -60,11 +65,6 @@ export async function forwardStreams({ incoming, write, end }: ByteStream): Prom
       .then(over)
     return { data: (chunk) => bytes.push(chunk), end: () => bytes.end() }
   })
-  const received = async () => {
-    for await (const chunk of incoming) socket.push(chunk)
-    socket.push(null)
-  }
-  received().catch(() => socket.destroy())
   await connection.closed
   end()
 }

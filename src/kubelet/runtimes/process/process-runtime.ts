@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import type { ComponentDeps } from '../../../base/component.js'
+import { relay } from '../../../base/node/backpressure.js'
 import { accountDirectory, serviceAccountKubeconfig } from '../../../pki/kubeconfig.js'
 import { type CommandResult, type ExecRequest, type ExitStatus, RuntimeError, type SandboxOptions, type Streams } from '../../runtime.js'
 import { podDirectory, type PodResources } from '../../volumes/pod-resources.js'
@@ -137,13 +138,13 @@ export class ProcessRuntime extends NativeRuntime {
     const [file = '', ...args] = command.map(around.map)
     return new Promise((resolve) => {
       const child = spawn(file, args, { ...around, stdio: 'pipe', ...(signal ? { signal, killSignal: 'SIGKILL' } : {}) })
-      child.stdout.on('data', (chunk: Buffer) => streams.stdout(chunk))
-      child.stderr.on('data', (chunk: Buffer) => streams.stderr(chunk))
+      relay(child.stdout, (chunk) => streams.stdout(chunk))
+      relay(child.stderr, (chunk) => streams.stderr(chunk))
       child.stdin.on('error', () => undefined)
       feed(streams.stdin, child.stdin).catch(() => child.stdin.destroy())
       child.once('error', ({ message }) => {
         if (child.pid === undefined) {
-          streams.stderr(Buffer.from(`exec: "${file}": ${message}\n`))
+          void streams.stderr(Buffer.from(`exec: "${file}": ${message}\n`))
           resolve({ exitCode: 127 })
         }
       })

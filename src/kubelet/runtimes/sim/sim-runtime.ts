@@ -361,7 +361,7 @@ export class SimRuntime implements Runtime {
   async exec(uid: string, name: string, request: ExecRequest): Promise<ExitStatus> {
     const { script } = this.#running(uid, name)
     if (script.execReply !== undefined) {
-      request.stdout(encoder.encode(script.execReply.endsWith('\n') ? script.execReply : `${script.execReply}\n`))
+      await request.stdout(encoder.encode(script.execReply.endsWith('\n') ? script.execReply : `${script.execReply}\n`))
       return { exitCode: script.execCode }
     }
     const toScript = "To simulate a command's output, set the pod annotation sim.quorate.dev/exec-reply."
@@ -384,7 +384,7 @@ export class SimRuntime implements Runtime {
       { follow: true, tailLines: 0, ...(signal ? { signal } : {}) },
       this.#clock,
     ))
-      streams.stdout(chunk)
+      await streams.stdout(chunk)
     return { exitCode: container.exitCode ?? 0 }
   }
 
@@ -430,8 +430,8 @@ export class SimRuntime implements Runtime {
 
 /** A terminal has no separate error stream, and kubectl puts it in raw mode, where a line feed does not return the cursor. */
 function printNotice(streams: Streams, text: string): void {
-  if (streams.tty) streams.stdout(encoder.encode(`${text}\r\n`))
-  else streams.stderr(encoder.encode(`${text}\n`))
+  if (streams.tty) void streams.stdout(encoder.encode(`${text}\r\n`))
+  else void streams.stderr(encoder.encode(`${text}\n`))
 }
 
 /** Sets the times of the preStop hook, the signal and the exit. A repeated request can only make them earlier. */

@@ -1,6 +1,7 @@
 /** Streams exec and attach sessions (remotecommand v4) and forwarded ports over SPDY. */
+import { pump, relay, type Write, writerOf } from '../../../../base/node/backpressure.js'
 import type { ByteStream, ExitStatus, Streams } from '../../../runtime.js'
-import { dialSpdy, type SpdyConnection, upgradeToSpdy } from './spdy.js'
+import { dialSpdy, type SpdyConnection, type SpdyStream, upgradeToSpdy } from './spdy.js'
 
 export interface CommandShape {
   readonly stdin: boolean
@@ -24,13 +25,13 @@ export async function streamCommand(url: string, shape: CommandShape, streams: S
 
 async function runStreams(connection: SpdyConnection, shape: CommandShape, streams: Streams): Promise<ExitStatus> {
   const statusChunks: Uint8Array[] = []
-  const read = (streamtype: string, take: (chunk: Uint8Array) => void) =>
+  const read = (streamtype: string, take: Write) =>
     new Promise<void>((resolve) => {
       // The write side can stay open, because the server does not wait for it to close.
       connection.open({ streamtype }, { data: take, end: resolve })
     })
   // The server accepts streams in order, and starts the command when all expected streams are open.
-  const over = [read('error', (chunk) => statusChunks.push(Buffer.from(chunk)))]
+  const over = [read('error', (chunk) => void statusChunks.push(Buffer.from(chunk)))]
   if (shape.stdin) void pump(streams.stdin, connection.open({ streamtype: 'stdin' }, { data: () => undefined, end: () => undefined }))
   if (shape.stdout) over.push(read('stdout', (chunk) => streams.stdout(chunk)))
   if (shape.stderr && !shape.tty) over.push(read('stderr', (chunk) => streams.stderr(chunk)))
@@ -42,18 +43,8 @@ async function runStreams(connection: SpdyConnection, shape: CommandShape, strea
   return statusOf(Buffer.concat(statusChunks).toString('utf8'))
 }
 
-interface Sink {
-  write(chunk: Uint8Array): void
-  end(): void
-}
-
-async function pump(from: AsyncIterable<Uint8Array> | undefined, to: Sink): Promise<void> {
-  for await (const chunk of from ?? []) to.write(chunk)
-  to.end()
-}
-
-async function pumpSizes(from: Streams['resizes'], to: Sink): Promise<void> {
-  for await (const { width, height } of from ?? []) to.write(Buffer.from(JSON.stringify({ Width: width, Height: height })))
+async function pumpSizes(from: Streams['resizes'], to: SpdyStream): Promise<void> {
+  for await (const { width, height } of from ?? []) await to.write(Buffer.from(JSON.stringify({ Width: width, Height: height })))
 }
 
 /** Parses the Status on the v4 error stream, whose causes contain the exit code. */
@@ -72,16 +63,17 @@ function statusOf(text: string): ExitStatus {
 }
 
 /** Pipes a client's SPDY connection to the runtime. Resolves when either side closes. */
-export async function joinConnection(url: string, { incoming, write, end }: ByteStream): Promise<void> {
+export async function joinConnection(url: string, { incoming, write, end, closed: clientGone }: ByteStream): Promise<void> {
   const { socket, head } = await upgradeToSpdy(url, ['portforward.k8s.io'])
-  if (head.length > 0) write(head)
-  socket.on('data', write)
+  if (head.length > 0) void write(head)
+  relay(socket, write)
+  void clientGone?.then(() => socket.destroy())
   const closed = new Promise<void>((resolve) => {
     socket.once('close', resolve)
     socket.once('error', () => socket.destroy())
     socket.once('end', () => socket.destroy())
   })
-  const pumped = pump(incoming, { write: (chunk) => void socket.write(chunk), end: () => socket.destroy() })
+  const pumped = pump(incoming, { write: writerOf(socket), end: () => socket.destroy() })
   await Promise.race([closed, pumped])
   socket.destroy()
   end()
@@ -95,7 +87,7 @@ export async function streamPort(url: string, port: number, { incoming, write, e
     const failed = new Promise<void>((resolve) => {
       const error = connection.open(
         { ...headers, streamtype: 'error' },
-        { data: (chunk) => errorChunks.push(Buffer.from(chunk)), end: resolve },
+        { data: (chunk) => void errorChunks.push(Buffer.from(chunk)), end: resolve },
       )
       error.end()
     })

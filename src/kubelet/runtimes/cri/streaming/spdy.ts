@@ -1,12 +1,13 @@
 /**
  * The subset of SPDY/3.1 that runtimes and kubectl use for exec, attach and port-forward. Outgoing headers are compressed without the
- * preset dictionary, which the format allows. Incoming headers are decoded only for streams that the peer opens. There is no flow control,
- * because the peers have none.
+ * preset dictionary, which the format allows. Incoming headers are decoded only for streams that the peer opens. The peers have no flow
+ * control for single streams, so one slow consumer pauses the whole connection.
  */
 import { request } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { constants, createDeflate, type Deflate } from 'node:zlib'
 import { messageOf } from '../../../../base/errors.js'
+import { drained, pauser, type Wait } from '../../../../base/node/backpressure.js'
 import { headerBlock, HeaderReader } from './spdy-headers.js'
 
 const kind = { synStream: 1, synReply: 2, rstStream: 3, settings: 4, ping: 6, goaway: 7, headers: 8 } as const
@@ -20,13 +21,14 @@ const synStreamBytes = 10
 const dataBytesMax = 32 * 1024
 
 export interface SpdyHandlers {
-  data(chunk: Uint8Array): void
+  data(chunk: Uint8Array): Wait
   /** Called once, when the peer closes the stream or the connection is lost. */
   end(): void
 }
 
 export interface SpdyStream {
-  write(chunk: Uint8Array): void
+  /** An empty chunk is sent as an empty frame, which the peer ignores. */
+  write(chunk: Uint8Array): Wait
   /** Closes the write side. */
   end(): void
 }
@@ -41,6 +43,7 @@ export class SpdyConnection {
   readonly #deflate: Deflate = createDeflate({ flush: constants.Z_SYNC_FLUSH })
   readonly #streams = new Map<number, SpdyHandlers>()
   readonly #closed: Promise<void>
+  readonly #pauseFor: (wait: Wait) => void
   /** The chunks of an incomplete frame. They are joined once, when `#wantedBytes` have arrived. */
   #pending: Buffer[] = []
   #pendingBytes = 0
@@ -52,6 +55,7 @@ export class SpdyConnection {
   constructor(socket: Duplex, head: Uint8Array, accept?: AcceptStream) {
     this.#socket = socket
     this.#accept = accept
+    this.#pauseFor = pauser(socket)
     this.#closed = new Promise((resolve) => socket.once('close', resolve))
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('error', () => socket.destroy())
@@ -110,10 +114,11 @@ export class SpdyConnection {
     return {
       write: (chunk) => {
         if (ended) return
-        for (let at = 0; at < chunk.length; at += dataBytesMax) {
+        for (let at = 0; at === 0 || at < chunk.length; at += dataBytesMax) {
           const part = chunk.subarray(at, at + dataBytesMax)
           this.#later(() => this.#data(id, 0, part))
         }
+        return this.#order.then(() => drained(this.#socket))
       },
       end: () => {
         if (ended) return
@@ -197,7 +202,7 @@ export class SpdyConnection {
 
   #frame(first: number, flags: number, body: Buffer): void {
     if (first < 0x80000000) {
-      if (body.length > 0) this.#streams.get(first)?.data(body)
+      if (body.length > 0) this.#pauseFor(this.#streams.get(first)?.data(body))
       if (flags & fin) this.#end(first)
       return
     }
