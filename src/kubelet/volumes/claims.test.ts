@@ -100,6 +100,16 @@ describe('the volume of a PVC', () => {
     await vi.waitFor(async () => expect([volumes.volumesInUse(), await readdir(join(root, 'pods'))]).toEqual([[], []]), 5_000)
   })
 
+  it('with ReadWriteOncePod is mounted for one pod at a time', async () => {
+    await bind({}, { source: { csi: { driver: 'disk.test', volumeHandle: 'h' }, accessModes: ['ReadWriteOncePod'] } })
+    const second = { ...pod(), metadata: { name: 'second', namespace: 'default', uid: 'u2' } }
+    await volumes.setUp(pod())
+    await expect(volumes.setUp(second)).rejects.toThrow('is already in use by another pod')
+    await volumes.setUp(pod())
+    await volumes.tearDown('u')
+    await volumes.setUp(second)
+  })
+
   it('is read-only if the pod asks for that, also on a hostPath PV', async () => {
     await bind({}, { source: { hostPath: { path: '/tmp' } } })
     expect(await volumes.mounts(pod(true), container)).toMatchObject([{ readOnly: true }])

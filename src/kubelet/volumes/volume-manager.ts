@@ -88,6 +88,8 @@ interface PodState {
   volumes: ReadonlyMap<string, ReadyVolume>
   /** The attachable volumes. Each is listed before it is mounted and until it is unmounted. */
   readonly inUse: Set<string>
+  /** The ReadWriteOncePod PVs that no other pod may use until this one is torn down. */
+  readonly exclusive: Set<string>
   mounted: boolean
   /** The pod's last queued operation, which the next one waits for. */
   work: Promise<unknown>
@@ -273,7 +275,15 @@ export class VolumeManager implements PodResources {
     let state = this.#pods.get(uid)
     if (state) state.pod = pod
     else {
-      state = { pod, volumes: new Map(), inUse: new Set(), mounted: false, work: Promise.resolve(), refreshing: false }
+      state = {
+        pod,
+        volumes: new Map(),
+        inUse: new Set(),
+        exclusive: new Set(),
+        mounted: false,
+        work: Promise.resolve(),
+        refreshing: false,
+      }
       this.#pods.set(uid, state)
     }
     return state
@@ -318,6 +328,7 @@ export class VolumeManager implements PodResources {
     const spec = specOf(use, claimed)
     const type = this.#options.types.find((candidate) => candidate.handles(spec))
     if (!type) throw unprocessed([spec.name], `failed to get Plugin from volumeSpec for volume "${spec.name}" err=no volume plugin matched`)
+    this.#reserve(pod, spec)
     const attachable = type.attachable?.(spec)
     const inUse = this.#pods.get(pod.metadata.uid ?? '')?.inUse
     if (attachable !== undefined && inUse && !inUse.has(attachable)) {
@@ -330,6 +341,18 @@ export class VolumeManager implements PodResources {
     // A volume that was enlarged while no pod used it gets its new size before the containers start.
     await this.#expand(pod, spec, type, claimed)
     return { spec, type, ready }
+  }
+
+  /** The scheduler enforces ReadWriteOncePod too, but a pod with a nodeName bypasses it. */
+  #reserve({ metadata: { uid = '' } }: Pod, spec: VolumeSpec): void {
+    if (!spec.persistent?.spec?.accessModes?.includes('ReadWriteOncePod')) return
+    const name = specName(spec)
+    for (const [other, { exclusive }] of this.#pods) {
+      if (other === uid || !exclusive.has(name)) continue
+      const why = 'volume uses the ReadWriteOncePod access mode and is already in use by another pod'
+      throw new RuntimeError('FailedMount', `MountVolume.SetUp failed for volume "${name}" : ${why}`)
+    }
+    this.#pods.get(uid)?.exclusive.add(name)
   }
 
   async #setUpOne(pod: Pod, spec: VolumeSpec, type: VolumeType): Promise<VolumeReady> {
