@@ -60,7 +60,7 @@ export function markDeletion(object: UnknownObject, strategy: Strategy, options:
     : (strategy.gracePeriod?.(object, options.gracePeriodSeconds) ?? 0)
   // A repeated delete has no effect, even on the propagation policy, unless it shortens the grace period.
   if (isTerminating && period >= before) return
-  setDeletionFinalizers(object, policyOf(object, strategy, options))
+  if (metadata.deletionTimestamp || !strategy.ignoresFirstPolicy) setDeletionFinalizers(object, policyOf(object, strategy, options))
   if (metadata.deletionTimestamp && period >= before) return
   const now = context.clock.now()
   const from = metadata.deletionTimestamp ? Date.parse(metadata.deletionTimestamp) - before * 1000 : now

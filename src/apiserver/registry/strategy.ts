@@ -80,6 +80,8 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   readonly generation?: 'content' | 'changes' | 'none' | ((object: T, old: T) => boolean)
   /** If false, setting deletionTimestamp does not increment the generation. This is for kinds with special deletion code in Kubernetes. */
   readonly countsDeletion?: boolean
+  /** If true, the request that begins a deletion sets no finalizer for its propagation policy. */
+  readonly ignoresFirstPolicy?: boolean
   /** Runs when deletionTimestamp is first set. For example, a Namespace sets its phase to Terminating. */
   prepareForDeletion?(object: T, context: StrategyContext): void
   /**

@@ -64,6 +64,12 @@ it.each(['clustertrustbundles', 'podcertificaterequests'])('cannot select %s by 
   expect((await send('GET', `/apis/certificates.k8s.io/v1/${resource}?fieldSelector=metadata.namespace=a`)).code).toBe(400)
 })
 
+it('forbids creating the default PriorityClass again', async () => {
+  const create = () => send('POST', '/apis/scheduling.k8s.io/v1/priorityclasses', { metadata: { name: 'a' }, globalDefault: true })
+  await create()
+  await expect.poll(async () => (await create()).code).toBe(403)
+})
+
 it('ignores the system metadata of a review', async () => {
   const review = { metadata: { uid: 'a' }, spec: { nonResourceAttributes: { path: '/', verb: 'get' } } }
   expect((await send('POST', '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', review)).code).toBe(201)
@@ -96,4 +102,5 @@ it("warns that kwok's objects are ignored, and ignores the UID in a patch of the
   expect((await send('PATCH', `${stages}/a/status`, { metadata: { uid: 'other' } }, merge)).code).toBe(200)
   const { body } = await send('DELETE', `${definitions}/stages.kwok.x-k8s.io`, { preconditions: { uid: 'other' } })
   expect(body).toHaveProperty('details.kind', 'customresourcedefinitions')
+  expect((await send('DELETE', `${definitions}/stages.kwok.x-k8s.io`, { propagationPolicy: 'Orphan' })).text).not.toContain('"orphan"')
 })

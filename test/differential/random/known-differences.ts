@@ -3,6 +3,9 @@ import type { KnownDifference } from './ledger.js'
 
 const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
 
+const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\b/
+const zeroQuantityReason =
+  'In an atomic list, Kubernetes counts an omitted quantity as a change from a stored zero, so its writer takes the list.'
 const emptyReason = 'Quorate treats an empty list or map as an omitted one. A few rules of Kubernetes treat it as set.'
 
 /** Lists a rejection that Kubernetes bases on one of `fields` being sent empty. `cause` matches the reason and the path. */
@@ -44,7 +47,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     resource: /webhookconfigurations$/,
     summary: /^body differs \.metadata\.generation$/,
-    request: /caBundle"(,"value")?:""/,
+    history: /caBundle"(,"value")?:""/,
     reason: 'Kubernetes counts an empty caBundle as a change from an omitted one, and increases the generation.',
   },
   {
@@ -67,7 +70,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     resource: /\/resourceclaim(template)?s$/,
-    summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])\./,
+    summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])/,
     request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":/,
     detail: /: Required value$|: Unsupported value|: Too many|: Duplicate value/,
     reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
@@ -117,14 +120,14 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     resource: /./,
     summary: /^warning (missing|extra) unknown field/,
-    detail: /\$setElementOrder\//,
-    reason: 'The warning about a $setElementOrder directive inside a replaced list has another path, or is missing.',
+    detail: /\.\$(setElementOrder\/|deleteFromPrimitiveList\/|patch\b|retainKeys\b)/,
+    reason: 'The warning about a strategic merge directive inside a replaced list has another path, or is missing.',
   },
   {
     resource: /^v1\/serviceaccounts$/,
     summary:
       /^body \w+ \.metadata\.managedFields|^status \w+ \.reason of 500$|^cause extra {2}$|^code 500 is \d+: failed to create manager/,
-    history: /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\//,
+    history: namelessSecret,
     reason: 'Kubernetes stops tracking the fields of a ServiceAccount that lists a secret without a name. Quorate tracks the other fields.',
   },
   {
@@ -134,10 +137,10 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'Kubernetes does not track an update across API versions if two ownerReferences have the same UID.',
   },
   {
-    resource: /\/validatingadmissionpolicies\/status$/,
+    resource: /\/(validatingadmissionpolicies|services)\/status$|^v1\/namespaces\/(status|finalize)$/,
     summary: /^code (201|4\d\d|500) is 404: /,
-    request: /apply-patch/,
-    reason: 'Kubernetes lets an apply to the status of a missing ValidatingAdmissionPolicy create the policy. Quorate returns 404.',
+    request: /^PUT |apply-patch/,
+    reason: 'For a few kinds, Kubernetes lets a write to the status of a missing object create the object. Quorate returns 404.',
   },
   {
     resource: /\/(status|scale|resize|ephemeralcontainers|approval)$/,
@@ -161,6 +164,65 @@ export const knownDifferences: readonly KnownDifference[] = [
     resource: /./,
     summary: /^code 0 is 4\d\d: /,
     reason: 'A few invalid requests make kube-apiserver panic and close the connection. Quorate rejects them.',
+  },
+  {
+    resource: /^v1\/serviceaccounts$/,
+    summary: /^code 500 is \d+: map: .* does not contain declared merge key/,
+    history: namelessSecret,
+    reason: 'Kubernetes returns 500 for some strategic merge patches of a ServiceAccount that lists a secret without a name.',
+  },
+  {
+    resource: /\/prioritylevelconfigurations$/,
+    summary: /^cause missing FieldValue(Forbidden|Required) spec\.limited\.limitResponse\.(queuing|type)$/,
+    request: /^(?!.*"Limited")/,
+    reason: 'If spec.limited is forbidden for the type of a priority level, Kubernetes also reports some errors inside it.',
+  },
+  {
+    resource: /\/statefulsets$/,
+    summary: /^cause (missing|extra) \w+ spec\.template\.spec\.volumes\[\]\.(name|persistentVolumeClaim\.claimName)$/,
+    history: /"volumeClaimTemplates":\[.*\},\{/,
+    reason: 'Kubernetes validates the claim templates of a StatefulSet as volumes in a random order, so the index of an error varies.',
+  },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\b/,
+    summary: /^code (409 is \d+|\d+ is 409): /,
+    detail: /the object has been modified/,
+    request: /the current object, merged with (?!.*"resourceVersion")/,
+    reason: "The API server's own controller can write the status of these kinds between a client's read and its update.",
+  },
+  {
+    resource: /\/resourceslices$/,
+    summary: /^body (missing|extra) \.metadata\.managedFields\.\[\](\.fieldsV1\.f:spec(\.f:(sharedCounters|devices))?)?$/,
+    request: /^(?!.*apply-patch).*"(counters|capacity)":\{.*:\{\}/,
+    reason: zeroQuantityReason,
+  },
+  {
+    resource: withPodSpec,
+    summary: /^body (missing|extra) \.metadata\.managedFields/,
+    detail: /f:downwardAPI|f:projected/,
+    request: /^(?!.*apply-patch).*"resourceFieldRef":\{(?![^}]*"divisor")/,
+    reason: zeroQuantityReason,
+  },
+  {
+    resource: /./,
+    summary: /^body extra \./,
+    request: /^DELETE (?=.*dryRun)(?=.*("Background"|"orphanDependents":false))/,
+    history: /"(orphan|foregroundDeletion)"/,
+    reason: "Kubernetes returns an empty object for a dry-run deletion whose propagation policy removes the object's last finalizer.",
+  },
+  {
+    resource: /\/(customresourcedefinitions|resourceslices)\b/,
+    summary: /^warning (missing|extra) unknown field/,
+    detail: /\.(properties|patternProperties|definitions|capacity|attributes|counters|nodeAllocatableResources)\./,
+    request: /strategic-merge-patch/,
+    reason: 'For a strategic merge patch, Kubernetes omits map keys from the path of an unknown field.',
+  },
+  {
+    resource: /^autoscaling\/v1\/horizontalpodautoscalers$/,
+    summary: /^body differs \.metadata\.generation$/,
+    request: /apply-patch/,
+    history: /autoscaling\/v2\/.*"metrics"/,
+    reason: 'In Quorate, even an apply in autoscaling/v1 that changes nothing moves the CPU metric to the end, as any update in v1 does.',
   },
   {
     resource: /^v1\/services\/proxy$/,

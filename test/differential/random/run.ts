@@ -92,8 +92,8 @@ export class Run {
   async #report(group: string, original: readonly Step[]): Promise<void> {
     let result = (await this.#reproduce(group, original)) && (await this.#reproduce(group, original))
     if (!result) return void increment(this.unrepeated, group)
-    // Concurrent sequences count this difference from now on, instead of reporting it again.
-    increment(this.unlisted, group)
+    // Concurrent sequences count these differences from now on, instead of reporting them again.
+    for (const difference of result.differences) increment(this.unlisted, groupOf(result.step, difference))
     const stillDiffers = async (candidate: readonly Step[]): Promise<boolean> => {
       const found = await this.#reproduce(group, candidate)
       result = found ?? result
@@ -104,10 +104,7 @@ export class Run {
     writeFileSync(file, stringifyJson(steps))
     console.log(`\nDifference in ${result.step.resource}`)
     for (const step of steps) console.log(`  > ${describeStep(step)}`)
-    for (const difference of result.differences) {
-      console.log(`  ${difference.summary}\n      ${difference.detail}`)
-      if (groupOf(result.step, difference) !== group) increment(this.unlisted, groupOf(result.step, difference))
-    }
+    for (const { summary, detail } of result.differences) console.log(`  ${summary}\n      ${detail}`)
     console.log(`  Replay it with: make differential REPLAY=${relative('.', file)}`)
   }
 }

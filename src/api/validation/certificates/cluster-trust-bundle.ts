@@ -22,11 +22,11 @@ function validateNames(
       errors.invalid(path, text, `ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`)
     else if (!signerName && text.includes(':'))
       errors.invalid(path, text, 'ClusterTrustBundle without signer name must not have ":" in its name')
-    else if (text) mustBeSubdomain(errors, path, text.slice(prefix.length))
+    else mustBeSubdomain(errors, path, text.slice(prefix.length))
   }
   // A prefix may end in a dash. A bundle that an earlier release stored may keep its prefix.
   if (generateName && generateName !== old?.metadata.generateName) validateName('metadata.generateName', generateName.replace(/.-$/, 'a'))
-  validateName('metadata.name', name)
+  if (name) validateName('metadata.name', name)
   if (signerName) validateSignerName(errors, 'spec.signerName', signerName)
 }
 

@@ -66,7 +66,7 @@ export function priorityPlugin({ access }: AdmissionDeps): AdmissionPlugin {
       if (resourceText(request.resource) === 'pods') return
       const candidate = request.object as unknown as PriorityClass
       const other = defaultClass()
-      if (candidate.globalDefault && other && other.metadata.name !== candidate.metadata.name)
+      if (candidate.globalDefault && other && (request.operation === 'CREATE' || other.metadata.name !== candidate.metadata.name))
         throw admissionForbidden(request, `PriorityClass ${other.metadata.name} is already marked as default. Only one default can exist`)
     },
   }

@@ -33,6 +33,7 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
     return unrecognizedFormats(definition).flatMap((format) => (known.has(format) ? [] : [`unrecognized format ${JSON.stringify(format)}`]))
   },
   countsDeletion: false,
+  ignoresFirstPolicy: true,
   prepareForDeletion(definition, { clock }) {
     const { metadata } = definition
     delete metadata.deletionGracePeriodSeconds
