@@ -225,6 +225,30 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'In Quorate, even an apply in autoscaling/v1 that changes nothing moves the CPU metric to the end, as any update in v1 does.',
   },
   {
+    resource: /\/apiservices\/status$/,
+    summary: /^(code 422 is 200:|cause missing) FieldValueInvalid metadata\.deletionTimestamp$/,
+    reason: 'Quorate ignores a deletionTimestamp in a status update of an APIService, as for similar kinds. Kubernetes rejects it.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\//,
+    summary: /^body (missing|extra) \.metadata\.managedFields(\.\[\])?$/,
+    request: /"managedFields":\[\{[^}]*"apiVersion":"(?!differential)/,
+    reason:
+      'Kubernetes does not track a write of a custom resource that sends managedFields of another group. Quorate drops those entries.',
+  },
+  {
+    resource: /./,
+    summary: /^cause (missing FieldValueForbidden .*\.metadata\.uID|extra FieldValueForbidden .*\.metadata\.uid)$/,
+    reason: 'In the metadata of a claim template, Kubernetes misspells the forbidden field uid as uID.',
+  },
+  {
+    resource: /^v1\/(configmaps|secrets)$/,
+    summary: /^body (missing|extra) \.metadata\.managedFields/,
+    history: /"(binaryData|data)":\{[^}]*:null/,
+    request: /^PUT /,
+    reason: 'Kubernetes distinguishes null from empty binary data when it assigns the owner of a key. Quorate does not.',
+  },
+  {
     resource: /^v1\/services\/proxy$/,
     summary: /^code 503 is 404: no endpoints available for service/,
     request: /\/missing\//,

@@ -89,7 +89,10 @@ async function main(): Promise<boolean> {
   const output = join(upstreamOutput, 'differential', String(seed))
   const planes = newPlanes(process.env['QUORATE'] || undefined)
   const webhooks = await serveWebhooks()
-  const close = (): Promise<unknown> => Promise.all([...planes.map((plane) => plane.close()), webhooks.close()])
+  async function close(): Promise<void> {
+    webhooks.close()
+    await Promise.all(planes.map((plane) => plane.close()))
+  }
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void close().then(() => process.exit(1)))
   try {
     console.log('Starting kube-apiserver and Quorate')
