@@ -26,13 +26,19 @@ export function installedNode(files: NodeFiles, hostname: string): InstalledNode
       remedy: 'Run this command on a host that was set up with "quorate init" or "quorate join".',
     })
   const override = serviceFlags(kubeletSpec, files.read(kubeletFlagsPath)).find((flag) => flag.startsWith('--hostname-override='))
-  const [, advertiseAddress, port] =
-    endpointPattern.exec(withoutComments(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '')) ?? []
+  const endpoint = installedEndpoint(files)
   return {
     name: override?.split('=')[1] ?? hostname.toLowerCase(),
     criSocket: installedCriSocket(files),
-    ...(advertiseAddress ? { endpoint: { advertiseAddress, bindPort: Number(port) } } : {}),
+    ...(endpoint ? { endpoint } : {}),
   }
+}
+
+/** Returns the endpoint of this host's API server, or undefined if it has no manifest. */
+export function installedEndpoint(files: NodeFiles): ApiEndpoint | undefined {
+  const [, advertiseAddress, port] =
+    endpointPattern.exec(withoutComments(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '')) ?? []
+  return advertiseAddress ? { advertiseAddress, bindPort: Number(port) } : undefined
 }
 
 /** Returns the endpoint of the container runtime in the kubelet's configuration. */

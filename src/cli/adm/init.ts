@@ -12,6 +12,7 @@ import { dryTransport } from '../../adm/dry-run/transport.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
+import { installedEndpoint } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { readPatches } from '../../adm/patches/patches.js'
 import type { InitContext } from '../../adm/phases/init/context.js'
@@ -170,6 +171,8 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   const { files, service, report } = machineOf(flags.rootfs, launcher, { dryRun, print })
   const patches = flags.patches ?? init.patches?.directory
   const clock = realClock()
+  // A single phase, such as upload-certs, must find an API server that does not have the host's default address.
+  const findsServer = path !== undefined && (flags.config ?? flags.apiserverAdvertiseAddress ?? flags.apiserverBindPort) === undefined
   let client: Client | undefined
   const context: InitContext = {
     init,
@@ -197,7 +200,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
       (client ??= dryRun
         ? restClient(dryTransport(undefined, print))
         : clusterClient(files, [kubeconfigPath('super-admin'), kubeconfigPath('admin')], {
-            server: localUrl(init.localAPIEndpoint),
+            server: localUrl((findsServer ? installedEndpoint(files) : undefined) ?? init.localAPIEndpoint),
             retryFor: init.timeouts.kubernetesAPICall,
           })),
   }
