@@ -31,6 +31,31 @@ export const knownDifferences: readonly KnownDifference[] = [
   emptyIsSet(/resourceclaimtemplates$/, 'finalizers|ownerReferences|managedFields', 'Forbidden spec\\.metadata\\.\\w+s'),
   emptyIsSet(/^v1\/(configmaps|secrets)$/, 'data|binaryData', 'Forbidden (data|binaryData)'),
   emptyIsSet(/customresourcedefinitions$/, 'dependencies', 'Forbidden .*\\.dependencies'),
+  {
+    resource: /^v1\/(configmaps|secrets)$/,
+    summary: /^(cause missing|code 422 is 200:) FieldValueForbidden (binaryData|data)$/,
+    request: /"(binaryData|data)":\{[^}]*:null/,
+    reason: 'Kubernetes counts null as a change from empty binary data in an immutable object. Quorate does not.',
+  },
+  {
+    resource: /^v1\/services$/,
+    summary: /^code 500 is 422: duplicate nodePort/,
+    reason: 'Kubernetes returns 500 for an update that repeats a nodePort. Quorate returns 422.',
+  },
+  {
+    resource: /./,
+    summary: /^code 500 is \d+: (map: .* does not contain declared merge key|no elements in any of the given slices)/,
+    request: /\{"\$patch":"replace"\}|"\$setElementOrder\/\w+":\[\]/,
+    reason:
+      'Kubernetes returns 500 if a strategic merge patch replaces a list with keyless items or orders an empty list. Quorate merges it.',
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^status differs \.kind of 409$/,
+    request: /^DELETE \S*\/customresourcedefinitions[? ].*"preconditions"/,
+    reason:
+      'A failed precondition names the kind in a deletecollection of CRDs, and the resource in a delete. Quorate always names the latter.',
+  },
   emptyIsSet(/resourceslices$/, 'devices|sharedCounters', 'Invalid spec'),
   emptyIsSet(/horizontalpodautoscalers$/, 'policies', 'Required spec\\.behavior\\.scale(Up|Down)\\.policies'),
   {
@@ -72,7 +97,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     resource: /\/resourceclaim(template)?s$/,
     summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])/,
     request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":/,
-    detail: /: Required value$|: Unsupported value|: Too many|: Duplicate value/,
+    detail: /: Required value$|: Unsupported value|: Too many|: a lowercase RFC 1123|: Duplicate value/,
     reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
   },
   {
@@ -133,7 +158,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     resource: /\/(horizontalpodautoscalers|events)\b/,
     summary: /^body \w+ \.metadata\.managedFields/,
-    history: /"ownerReferences":\[.*("uid":"[^"]*").*\1/,
+    history: /ownerReferences"(,"value")?:\[.*("uid":"[^"]*").*\2/,
     reason: 'Kubernetes does not track an update across API versions if two ownerReferences have the same UID.',
   },
   {
@@ -157,7 +182,8 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     resource: /^v1\/(bindings|pods\/binding)$/,
-    summary: /^code 500 is (422|404): \[?target\.(kind|name): /,
+    summary: /^code 500 is (422|404): /,
+    detail: /^Kubernetes: "\[?target\.(kind|name): /,
     reason: 'Kubernetes returns 500 for a Binding with an invalid target. Quorate returns 422.',
   },
   {
