@@ -33,6 +33,12 @@ it('computes the QoS class of a new pod, and has no Table for its resize subreso
   expect((await send('GET', `${core}/pods/a/resize`, undefined, { accept })).code).toBe(406)
 })
 
+it('drops the disabled fields of an ephemeral container', async () => {
+  await send('POST', `${core}/pods`, { metadata: { name: 'b' }, spec })
+  const ephemeralContainers = [{ name: 'e', image: 'i', lifecycle: { stopSignal: 'SIGUSR1' } }]
+  expect((await send('PATCH', `${core}/pods/b/ephemeralcontainers`, { spec: { ephemeralContainers } }, merge)).code).toBe(200)
+})
+
 it('rejects a patch of a Scale with another UID, and keeps the replicas of a manager that applies an empty spec', async () => {
   await send('POST', deployments, {
     metadata: { name: 'a' },

@@ -129,8 +129,18 @@ export function withoutDisabledFields(strategy: Strategy): Strategy {
   if (!fields) return strategy
   const { status, ...rest } = fields
   const statusFields: Fields = status ? { status } : {}
+  const subresources: Record<string, NonNullable<Strategy['subresources']>[string]> = {}
+  for (const [name, subresource] of Object.entries(strategy.subresources ?? {}))
+    subresources[name] = {
+      ...subresource,
+      prepareForUpdate(object, old, context) {
+        drop(object, old, rest)
+        subresource.prepareForUpdate(object, old, context)
+      },
+    }
   return {
     ...strategy,
+    subresources,
     prepareForCreate(object, context) {
       drop(object, undefined, rest)
       strategy.prepareForCreate?.(object, context)
