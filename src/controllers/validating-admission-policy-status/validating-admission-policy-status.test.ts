@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ValidatingAdmissionPolicy } from '../../api/types/admissionregistration-v1.js'
+import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
@@ -47,6 +48,46 @@ describe('validatingadmissionpolicy-status-controller (KEP-3488)', () => {
       expect(bad.status?.typeChecking?.expressionWarnings?.[0]?.warning).toMatch(
         /^apps\/v1, Kind=Deployment: ERROR: <input>:1:12: undefined field/,
       )
+    })
+  })
+
+  it('checks custom resources without permission to read CRDs', async () => {
+    const { client, get, eventually } = (run = await runTestControllers({
+      controllers: [validatingAdmissionPolicyStatusController()],
+      clock: new VirtualClock(),
+      through: (server) => ({
+        ...server,
+        request: (request) => (request.path.includes('customresourcedefinitions') ? expect.unreachable() : server.request(request)),
+      }),
+    }))
+    const openAPIV3Schema = { type: 'object', properties: { size: { type: 'integer' } } }
+    await client.resource<CustomResourceDefinition>(resources.customResourceDefinitions).create({
+      metadata: { name: 'widgets.example.com' },
+      spec: {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { plural: 'widgets', kind: 'Widget' },
+        versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
+      },
+    })
+    await eventually(() => client.resource({ group: 'example.com', version: 'v1', resource: 'widgets' }).list('default'))
+    await client.resource<ValidatingAdmissionPolicy>(resources.validatingAdmissionPolicies).create({
+      metadata: { name: 'widgets' },
+      spec: {
+        matchConstraints: {
+          resourceRules: [{ apiGroups: ['example.com'], apiVersions: ['v1', 'v2'], operations: ['CREATE'], resources: ['widgets'] }],
+        },
+        validations: [{ expression: "object.size > 1 && object.metadata.name != ''" }, { expression: "object.size > '1'" }],
+      },
+    })
+    await eventually(async () => {
+      const { status } = await get<ValidatingAdmissionPolicy>(resources.validatingAdmissionPolicies, '', 'widgets')
+      expect(status?.typeChecking?.expressionWarnings).toEqual([
+        {
+          fieldRef: 'spec.validations[1].expression',
+          warning: expect.stringContaining("found no matching overload for '_>_' applied to '(int, string)'"),
+        },
+      ])
     })
   })
 })
