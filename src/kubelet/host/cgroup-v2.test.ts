@@ -94,7 +94,7 @@ it('reports pressure, page faults and swap for the node, a pod and a container',
   expect(summary).toMatchObject({
     node: {
       cpu: stalled(1_736_332_964, 89.53),
-      memory: stalled(127, 0),
+      memory: { ...stalled(127, 0), rssBytes: 533_172_224 },
       io: stalled(81_874_779, 0.32),
       swap: { swapUsageBytes: 0, swapAvailableBytes: 524_284 * 1_024 },
     },

@@ -83,6 +83,13 @@ function memorySummary(containers: readonly ContainerStats[], group: GroupUsage 
     ...(limit ? { availableBytes: Math.max(0, limit - workingSetBytes) } : {}),
     usageBytes: group?.memoryUsageBytes ?? workingSetBytes,
     workingSetBytes,
+    ...memoryDetails(group, workingSetBytes),
+  }
+}
+
+/** Clients dereference these fields without a check, so they are always set. */
+function memoryDetails(group: GroupUsage | undefined, workingSetBytes: number): object {
+  return {
     rssBytes: group?.memoryRssBytes ?? workingSetBytes,
     pageFaults: group?.pageFaults ?? 0,
     majorPageFaults: group?.majorPageFaults ?? 0,
@@ -147,8 +154,9 @@ function nodeSummary(node: NodeStats, group: GroupUsage | undefined, time: strin
   const { memory, fileSystem, imageFileSystem, processes } = node
   const disk = (stats: FileSystemStats) => ({ time, ...stats, inodesUsed: stats.inodes - stats.inodesFree })
   const cpu = { time, usageNanoCores: node.cpuNanoCores, usageCoreNanoSeconds: node.cpuCoreNanoSeconds }
+  const details = memoryDetails(group, memory.workingSetBytes)
   return {
-    ...usageSummary(cpu, { time, ...memory }, group, time),
+    ...usageSummary(cpu, { time, ...memory, ...details }, group, time),
     ...(fileSystem ? { fs: disk(fileSystem) } : {}),
     ...(imageFileSystem ? { runtime: { imageFs: disk(imageFileSystem), containerFs: disk(imageFileSystem) } } : {}),
     rlimit: { time, maxpid: processes.max, curproc: processes.current },
