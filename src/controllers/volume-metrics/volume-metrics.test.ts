@@ -8,6 +8,7 @@ import { attachmentName } from '../attach-detach/names.js'
 import { persistentVolumeBinder } from '../persistent-volume-binder/persistent-volume-binder.js'
 import { runTestControllers } from '../testdata/run.js'
 import { VolumeMetrics } from './volume-metrics.js'
+import { ignoreNotFound } from '../../api/status.js'
 
 test('counts and times a CSI volume from provisioning to deletion', async () => {
   const clock = new VirtualClock()
@@ -79,6 +80,12 @@ test('counts and times a CSI volume from provisioning to deletion', async () => 
   await clock.advance(4_000)
   await attachments.patch('', name, { type: 'merge', body: { metadata: { finalizers: null } } })
   await shows(`${seconds('volume_detach')} 4`)
+  await attachments.create({
+    metadata: { name: 'without-finalizer' },
+    spec: { attacher: 'disk.test', nodeName: 'n', source: { persistentVolumeName: 'other' } },
+  })
+  await ignoreNotFound(attachments.delete('', 'without-finalizer'))
+  await shows(`${seconds('volume_detach').replace('_sum', '_count')} 2`)
 
   await remove(resources.persistentVolumeClaims, 'default', 'data')
   await shows('pv_collector_unbound_pv_count{storage_class="fast"} 1')

@@ -85,6 +85,8 @@ export class VolumeMetrics {
     })
     timeOperation<VolumeAttachment>(view, resources.volumeAttachments, {
       isRunning: ({ metadata }) => metadata.deletionTimestamp !== undefined,
+      // An attacher that has nothing to do sets no finalizer, so the attachment is removed immediately.
+      endsWithEveryDeletion: true,
       ended: (attachment, seconds) => record(attachment, 'volume_detach', true, seconds),
     })
   }
@@ -102,17 +104,20 @@ export class VolumeMetrics {
 
 interface Operation<T> {
   isRunning(object: T): boolean
+  /** Whether a deletion counts as an operation of no duration if the object was never in that state. */
+  readonly endsWithEveryDeletion?: boolean
   ended(object: T, seconds: number, isDeleted: boolean): void
 }
 
 /** Measures for how long each object stays in the state that `isRunning` describes, until the controller stops. */
-function timeOperation<T extends KubeObject>(view: View, resource: GroupVersionResource, { isRunning, ended }: Operation<T>): void {
+function timeOperation<T extends KubeObject>(view: View, resource: GroupVersionResource, operation: Operation<T>): void {
+  const { isRunning, endsWithEveryDeletion, ended } = operation
   const startedMs = new Map<string | undefined, number>()
   const observe = (object: T, isDeleted = false): void => {
     const { uid } = object.metadata
     const since = startedMs.get(uid)
     if (!isDeleted && isRunning(object)) return void startedMs.set(uid, since ?? view.clock.monotonic())
-    if (since === undefined) return
+    if (since === undefined) return isDeleted && endsWithEveryDeletion ? ended(object, 0, true) : undefined
     startedMs.delete(uid)
     ended(object, (view.clock.monotonic() - since) / 1000, isDeleted)
   }
