@@ -17,6 +17,11 @@ const registry = '10.89.0.1:5000'
 const containerdConfig = `enable_unprivileged_ports = true
 [plugins."io.containerd.grpc.v1.cri".registry]
   config_path = "/etc/containerd/certs.d"
+# Like kind's nodes, the hosts have a second runtime handler for the RuntimeClass tests.
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+  runtime_type = "io.containerd.runc.v2"
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.test-handler]
+  runtime_type = "io.containerd.runc.v2"
 # On a busy machine, a shim can need more than the default of two seconds. containerd 1.6 then fails to start the container.
 [timeouts]
   "io.containerd.timeout.task.state" = "30s"

@@ -7,7 +7,7 @@ import { packageDir } from '../hosts/control-plane.js'
 import { openCluster } from './cluster.js'
 import { testImages } from './images.js'
 import { hasPassed, summary } from './report.js'
-import { buildSuite, runMain, runSuite } from './suite.js'
+import { buildSuite, readReport, runMain, runSuite } from './suite.js'
 
 const directory = join(packageDir, '.conformance')
 const focus = process.env['FOCUS'] || '.'
@@ -18,8 +18,9 @@ runMain(async (signal) => {
   console.log('Starting three hosts')
   const cluster = await openCluster(await testImages(), signal)
   try {
-    const results = await runSuite(cluster, { directory, labels: 'Conformance', focus: [focus], procs, signal })
-    if (results.length === 0) throw new Error(`no conformance test has a name that matches ${focus}`)
+    const { logFile, report } = await runSuite(cluster, { directory, labels: 'Conformance', focus: [focus], procs, signal })
+    const results = readReport(report)
+    if (results.length === 0) throw new Error(`no conformance test matches ${focus}, or the run crashed. See ${logFile}.`)
     console.log(summary(results))
     return results.every(hasPassed)
   } finally {

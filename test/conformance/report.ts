@@ -14,7 +14,7 @@ interface GinkgoSpec {
 
 export interface TestResult {
   readonly name: string
-  readonly outcome: 'passed' | 'failed' | 'skipped' | 'interrupted'
+  readonly outcome: 'passed' | 'failed' | 'skipped'
   /** The reason why the test did not pass. */
   readonly message: string
 }
@@ -26,7 +26,7 @@ export function resultsOf(suites: readonly GinkgoSuite[]): TestResult[] {
     .filter(({ State, LeafNodeType, Failure }) => Failure ?? (LeafNodeType === 'It' && State === 'passed'))
     .map((spec) => ({
       name: [...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText || spec.LeafNodeType].join(' '),
-      outcome: (['passed', 'skipped', 'interrupted'] as const).find((outcome) => outcome === spec.State) ?? 'failed',
+      outcome: spec.State === 'passed' || spec.State === 'skipped' ? spec.State : 'failed',
       message: spec.Failure?.Message ?? '',
     }))
 }

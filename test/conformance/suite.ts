@@ -1,7 +1,8 @@
-/** Runs Kubernetes' end-to-end suite with Ginkgo. It prints each test's outcome, logs the full output and reads the results from the report. */
+/** Runs Kubernetes' end-to-end suite with Ginkgo. It prints each test's outcome, and logs the full output. */
 import { createWriteStream, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { finished } from 'node:stream/promises'
 import { messageOf } from '../../src/base/errors.js'
 import { missingForHosts } from '../hosts/hosts.js'
 import { must } from '../programs.js'
@@ -44,7 +45,8 @@ export async function listTests(directory: string, labels: string): Promise<stri
   return names.sort()
 }
 
-export async function runSuite(cluster: ConformanceCluster, options: SuiteOptions): Promise<TestResult[]> {
+/** Returns the paths of the run's log and report. */
+export async function runSuite(cluster: ConformanceCluster, options: SuiteOptions): Promise<{ logFile: string; report: string }> {
   const { directory, labels, focus, procs, signal } = options
   const [report, logFile] = [join(directory, 'report.json'), join(directory, 'suite.log')]
   signal.throwIfAborted()
@@ -62,7 +64,7 @@ export async function runSuite(cluster: ConformanceCluster, options: SuiteOption
     '--non-blocking-taints=node-role.kubernetes.io/control-plane',
   ]
   const ginkgo = cluster.spawn([binaryPath('ginkgo'), ...choice, ...output, binaryPath('e2e.test'), '--', ...suite])
-  // Ginkgo writes its report after an interrupt, which must reach each of its processes.
+  // The tests clean up after an interrupt, which must reach each of Ginkgo's processes.
   const interrupt = () => ginkgo.pid && process.kill(-ginkgo.pid, 'SIGINT')
   signal.addEventListener('abort', interrupt)
   const log = createWriteStream(logFile)
@@ -73,13 +75,14 @@ export async function runSuite(cluster: ConformanceCluster, options: SuiteOption
     if (/^(• |\[sig-)/.test(line)) console.log(line)
   }
   signal.removeEventListener('abort', interrupt)
-  log.end()
+  await finished(log.end())
   cluster.saveLogs(join(directory, 'logs'))
-  if (!existsSync(report)) throw new Error(`the tests did not finish. See ${logFile} for the reason.`)
-  return readReport(report)
+  return { logFile, report }
 }
 
-function readReport(path: string): TestResult[] {
+/** Returns no results if the report is missing, which happens when a test process crashes. */
+export function readReport(path: string): TestResult[] {
+  if (!existsSync(path)) return []
   return resultsOf(JSON.parse(readFileSync(path, 'utf8')) as GinkgoSuite[])
 }
 

@@ -2,16 +2,17 @@
  * `make test-upstream`: runs the end-to-end tests that Kubernetes runs on kind for each pull request. It keeps the results, so the next
  * run continues with the tests that have no result or have failed. docs/internals/test-suites.md describes the variables.
  */
-import { rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { openCluster } from '../conformance/cluster.js'
 import { buildExtraImages, programsOfExtraImages } from '../conformance/extra-images.js'
 import { busybox, testImages } from '../conformance/images.js'
-import { describeFailure, type TestResult } from '../conformance/report.js'
+import type { TestResult } from '../conformance/report.js'
 import { buildSuite, listTests, runMain, runSuite } from '../conformance/suite.js'
 import { packageDir, quorate } from '../hosts/control-plane.js'
 import { mustRun } from '../hosts/shell.js'
 import { ledger } from './ledger.js'
+import { resultsInLog } from './log.js'
 import { readResults, saveResults } from './results.js'
 import { patternsOf, selectTests } from './selection.js'
 import { isSettled, summary } from './standing.js'
@@ -30,7 +31,10 @@ async function runTests(names: readonly string[], signal: AbortSignal): Promise<
     // Like kind, the cluster has a default StorageClass. Without one, some tests skip themselves.
     await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests', `--helper-image=${busybox}`)))
     const procs = Number(process.env['PROCS'] || 8)
-    return await runSuite(cluster, { directory, labels, focus: patternsOf(names), procs, signal })
+    const { logFile } = await runSuite(cluster, { directory, labels, focus: patternsOf(names), procs, signal })
+    const results = resultsInLog(readFileSync(logFile, 'utf8'))
+    if (results.length === 0) throw new Error(`no test finished. See ${logFile} for the reason.`)
+    return results
   } finally {
     await cluster.close()
   }
@@ -44,11 +48,8 @@ runMain(async (signal) => {
   const open = () => selected.filter((name) => !isSettled(name, results, ledger))
   console.log(`${open().length} of the ${selected.length} selected tests have yet to pass.`)
   if (open().length > 0) {
-    const finished = (await runTests(open(), signal)).filter(({ outcome }) => outcome !== 'interrupted')
-    for (const result of finished) results.set(result.name, result)
+    for (const result of await runTests(open(), signal)) results.set(result.name, result)
     saveResults(resultsFile, results)
-    const setup = finished.find(({ name }) => !selected.includes(name))
-    if (setup) throw new Error(describeFailure(setup))
   }
   console.log(summary(selected, results, ledger))
   return open().length === 0
