@@ -18,6 +18,12 @@ interface Assumed {
   readonly node: string
 }
 
+interface AwaitedClaim {
+  readonly key: string
+  /** The resourceVersion at which the node was selected for provisioning. It is undefined for a PVC that gets an existing PV. */
+  readonly selectedAt?: number
+}
+
 export class VolumeBinder {
   readonly #storage: StorageListers
   readonly #deps: PluginDeps
@@ -74,8 +80,9 @@ export class VolumeBinder {
 
   async #bind(pod: string, assumed: Assumed, node: string, signal: AbortSignal): Promise<void> {
     for (const bound of assumed.volumes) await this.#reserve(bound)
-    for (const claim of assumed.provision) await this.#select(claim, node)
-    await this.#untilBound([...assumed.volumes.map(({ claim }) => claim), ...assumed.provision].map(claimKey), node, signal)
+    const awaited: AwaitedClaim[] = assumed.volumes.map(({ claim }) => ({ key: claimKey(claim) }))
+    for (const claim of assumed.provision) awaited.push({ key: claimKey(claim), selectedAt: await this.#select(claim, node) })
+    await this.#untilBound(awaited, node, signal)
     this.forget(pod)
   }
 
@@ -91,16 +98,18 @@ export class VolumeBinder {
       .patch('', volume.metadata.name ?? '', { type: 'merge', body: { metadata, spec: { claimRef } } })
   }
 
-  async #select({ metadata }: PersistentVolumeClaim, node: string): Promise<void> {
+  /** Returns the PVC's new resourceVersion. */
+  async #select({ metadata }: PersistentVolumeClaim, node: string): Promise<number> {
     const { namespace = '', name = '', uid } = metadata
     const body = { metadata: { uid, annotations: { [selectedNodeAnnotation]: node } } }
-    await this.#deps.client
+    const written = await this.#deps.client
       .resource<PersistentVolumeClaim>(resources.persistentVolumeClaims)
       .patch(namespace, name, { type: 'merge', body })
+    return Number(written.metadata.resourceVersion)
   }
 
-  #untilBound(keys: readonly string[], node: string, signal: AbortSignal): Promise<void> {
-    return until(() => keys.every((key) => this.#isBound(key, node)), {
+  #untilBound(claims: readonly AwaitedClaim[], node: string, signal: AbortSignal): Promise<void> {
+    return until(() => claims.every((claim) => this.#isBound(claim, node)), {
       clock: this.#deps.clock,
       signal,
       timeoutMs: this.#timeoutMs,
@@ -109,8 +118,8 @@ export class VolumeBinder {
     })
   }
 
-  /** Returns whether the PVC is bound. Throws if it was deleted or assigned to another node. */
-  #isBound(key: string, node: string): boolean {
+  /** Returns whether the PVC is bound. Throws if it was deleted, or is no longer being provisioned for the node. */
+  #isBound({ key, selectedAt }: AwaitedClaim, node: string): boolean {
     const claim = this.#storage.claims.lister.get(key)
     if (!claim) throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was deleted`)
     if (isFullyBound(claim)) return true
@@ -118,6 +127,9 @@ export class VolumeBinder {
     // The PVC is now being provisioned for another node, so the pod must be scheduled again.
     if (selected !== undefined && selected !== node)
       throw new QuorateError('VolumesNotBound', `binding volumes: PVC ${key} was assigned to another node`)
+    // A provisioner removes the annotation to request another node, for example if this one has no capacity left.
+    if (selected === undefined && selectedAt !== undefined && Number(claim.metadata.resourceVersion) > selectedAt)
+      throw new QuorateError('VolumesNotBound', `binding volumes: provisioning failed for PVC "${claim.metadata.name}"`)
     return false
   }
 }
