@@ -25,6 +25,7 @@ import { RuntimeError } from '../runtime.js'
 import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
 import { attachLimitExceeded } from '../volumes/pod-resources.js'
 import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
+import { checkDeadline } from './active-deadline.js'
 import { admitPod, preemption } from './admission.js'
 import { keepWaiting, knownStatus, restartsBefore, setApiPod } from './api-pod.js'
 import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
@@ -36,7 +37,6 @@ import {
   recordStartFailure,
   isNewer,
   mountKey,
-  unmountKey,
   networkKey,
   newRecord,
   type PodHost,
@@ -45,6 +45,7 @@ import {
   restartKey,
   sandboxKey,
   scheduleSync,
+  unmountKey,
 } from './pod-record.js'
 import { StatusManager } from './status-manager.js'
 import { hasImage, imageAppeared, mountRetry, noFailures, sandboxFailure, startFailed, waitingOf } from './start-failures.js'
@@ -262,7 +263,7 @@ export class PodWorkers {
     const ended = isTerminalPhase(record.apiPod?.status?.phase) || (record.sandboxEnded && isTerminalPhase(record.status?.phase))
     if (!record.gone && !ended && !record.pod.metadata.deletionTimestamp) {
       if (!record.admitted) this.#admit(record)
-      this.#checkDeadline(record, nowMs)
+      checkDeadline(record, this.#events, nowMs)
     }
     const ending = record.gone || ended || record.podFailure !== undefined || record.pod.metadata.deletionTimestamp !== undefined
     let waiting: ReadonlyMap<string, Waiting> = noFailures
@@ -337,17 +338,6 @@ export class PodWorkers {
     for (const leaving of admission?.leaving ?? []) this.evict(leaving, preemption)
     record.admitted = true
     usage.add(uid, share)
-  }
-
-  #checkDeadline(record: PodRecord, nowMs: number): void {
-    const seconds = record.pod.spec?.activeDeadlineSeconds
-    const startTime = (record.status ?? record.apiPod?.status)?.startTime
-    if (seconds === undefined || record.podFailure) return
-    const atMs = (startTime ? Date.parse(startTime) : nowMs) + seconds * 1000
-    if (atMs > nowMs) return scheduleSync(record, atMs)
-    const message = 'Pod was active on the node longer than the specified deadline'
-    record.podFailure = { reason: 'DeadlineExceeded', message }
-    this.#events.recordEvent(record, 'DeadlineExceeded', message)
   }
 
   #applyActions(record: PodRecord, plan: PodActions, nowMs: number): ReadonlyMap<string, Waiting> {
