@@ -25,6 +25,28 @@ describe('an autoscaler of autoscaling/v1', () => {
     expect(autoscalerToV2(autoscalerFromV2(structuredClone(stored)))).toMatchObject({ status: { currentMetrics } })
   })
 
+  const v2 = (metrics: object[], status: object = {}) => ({ metadata: { name: 'web' }, spec: { ...target, metrics }, status })
+
+  it('shows the first CPU target and the last CPU utilization', () => {
+    const cpu = (member: string, averageUtilization: number) => ({
+      type: 'Resource',
+      resource: { name: 'cpu', [member]: { averageUtilization } },
+    })
+    const shown = autoscalerFromV2(v2([cpu('target', 10), cpu('target', 20)], { currentMetrics: [cpu('current', 30), cpu('current', 40)] }))
+    expect(shown).toMatchObject({ spec: { targetCPUUtilizationPercentage: 10 }, status: { currentCPUUtilizationPercentage: 40 } })
+    expect(shown.metadata.annotations?.['autoscaling.alpha.kubernetes.io/metrics']).toBeUndefined()
+  })
+
+  it('round-trips targets with two values, and the generation of a condition', () => {
+    const [metric, values] = [{ name: 'hits' }, { value: '1', averageValue: '2' }]
+    const metrics = [
+      { type: 'Object', object: { describedObject: target.scaleTargetRef, metric, target: { type: 'AverageValue', ...values } } },
+      { type: 'External', external: { metric, target: { type: 'Value', ...values } } },
+    ]
+    const conditions = [{ type: 'AbleToScale', status: 'True', observedGeneration: 3 }]
+    expect(autoscalerToV2(autoscalerFromV2(v2(metrics, { conditions })))).toMatchObject({ spec: { metrics }, status: { conditions } })
+  })
+
   it('has no behavior if its annotation is empty', () => {
     const behavior = (text: string) =>
       (autoscalerToV2(v1({}, { 'autoscaling.alpha.kubernetes.io/behavior': text }))['spec'] as object) ?? {}

@@ -100,3 +100,69 @@ describe('other kinds', () => {
     expect(attachment).toHaveProperty('spec.source.inlineVolumeSpec.azureDisk.kind', 'Shared')
   })
 })
+
+describe('status updates', () => {
+  const features = (...declaredFeatures: string[]) => ({ status: { declaredFeatures } })
+  testValidation(
+    '/nodes',
+    [
+      ['stored features can stay', features('A/1')],
+      ['changed features are checked', features('A/2'), 'Invalid status.declaredFeatures[0]'],
+    ],
+    features('A/1'),
+    'status',
+  )
+
+  const approved = { type: 'Approved', status: 'True' }
+  const [once, twice] = [{ status: { conditions: [approved] } }, { status: { conditions: [approved, approved] } }]
+  const requests = 'certificates.k8s.io/certificatesigningrequests'
+  const repeated = 'Duplicate status.conditions[1].type'
+  testValidation(requests, [['a second approval counts as added', twice, repeated, 'Forbidden status.conditions']], once, 'status')
+  testValidation(requests, [['one of two approvals counts as removed', once, 'Forbidden status.conditions']], twice, 'status')
+})
+
+describe('autoscalers', () => {
+  const key = 'autoscaling/horizontalpodautoscalers'
+  const target = { type: 'Utilization', averageUtilization: 50 }
+  const measuring = (name: string) => ({
+    spec: {
+      scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' },
+      maxReplicas: 2,
+      metrics: [{ type: 'ContainerResource', containerResource: { name, container: 'c', target } }],
+    },
+  })
+  const invalid = 'Invalid spec.metrics[0].containerResource.name'
+  testValidation(key, [
+    ['a container metric can name a standard resource', measuring('cpu')],
+    ['a container metric cannot name an unknown resource', measuring('gpu'), invalid, invalid],
+  ])
+  testValidation(key, [['a stored resource name can stay', measuring('gpu')]], measuring('gpu'))
+  const status = { conditions: [{ type: 'AbleToScale', status: 'True', observedGeneration: -1 }] }
+  testValidation(key, [['a generation is not negative', { status }, 'Invalid status.conditions[0].observedGeneration']], {}, 'status')
+})
+
+it('counts the claim templates of a StatefulSet as its first volumes', () => {
+  const labels = { a: 'b' }
+  const claim = { metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } } }
+  const template = { metadata: { labels }, ...pod({ volumes: [{ name: 'v', hostPath: {} }] }) }
+  const spec = { selector: { matchLabels: labels }, template, volumeClaimTemplates: [claim] }
+  expect(validationErrors('apps/statefulsets', { metadata: { name: 'a' }, spec })).toEqual([
+    'Required spec.template.spec.volumes[1].hostPath.path',
+  ])
+})
+
+describe('the valid range of a capacity', () => {
+  const key = 'resource.k8s.io/resourceslices'
+  const at = 'spec.devices[0].capacity[m].requestPolicy.validRange'
+  function slice(validRange: object): object {
+    const capacity = { m: { value: '8', requestPolicy: { default: '1', validRange } } }
+    const devices = [{ name: 'd', allowMultipleAllocations: true, capacity }]
+    return { spec: { driver: 'a.com', pool: { name: 'p', resourceSliceCount: 1 }, allNodes: true, devices } }
+  }
+  testValidation(key, [
+    ['thousandths are allowed', slice({ min: '1m', step: '1m' })],
+    ['finer amounts are not', slice({ min: '1u', step: '1u' }), `Invalid ${at}.min`, `Invalid ${at}.step`],
+    ['whole steps cannot start below zero', slice({ min: '-1', step: '1' }), `Invalid ${at}.min`],
+  ])
+  testValidation(key, [['a stored range can stay', slice({ min: '1u' })]], slice({ min: '1u' }))
+})

@@ -1,4 +1,5 @@
 /** Nodes (core/v1). */
+import { sameJson } from '../../same-json.js'
 import type { Node } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
@@ -63,9 +64,11 @@ export const nodeRules: KindRules<Node> = {
     validateTaints(errors, 'metadata.taints', spec.taints)
     if (spec.externalID !== before.externalID) errors.forbidden('spec.externalID', 'may not be updated')
   },
-  status(errors, node) {
+  status(errors, node, old) {
     validateAmounts(errors, node)
-    validateDeclaredFeatures(errors, node.status?.declaredFeatures)
+    // Features that an earlier release stored must not block the status updates of controllers.
+    const features = node.status?.declaredFeatures
+    if (!sameJson(features, old.status?.declaredFeatures)) validateDeclaredFeatures(errors, features)
     const addresses = node.status?.addresses ?? []
     const seen = new Set<string>()
     for (const [i, { type, address }] of addresses.entries()) {

@@ -1,5 +1,4 @@
 /** Validates the resize subresource (KEP-1287). CPU and memory may change, but the QoS class may not. */
-
 import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.js'
 import { qosClassOf } from '../../pods/qos.js'
 import { amountOf } from '../../resource-usage/amount.js'
