@@ -156,7 +156,8 @@ describe('custom resources', () => {
     })
     const updated = await resource.updateStatus({ ...made, spec: { replicas: 5 }, status: { replicas: 1, selector: 'app=a' } })
     expect(updated).toMatchObject({ spec: { replicas: 1 }, status: { replicas: 1 }, metadata: { generation: 1 } })
-    const scaled = await resource.patch('default', 'a', { type: 'merge', body: { spec: { replicas: 3 } } }, { subresource: 'scale' })
+    const body = { metadata: { uid: 'ignored' }, spec: { replicas: 3 } }
+    const scaled = await resource.patch('default', 'a', { type: 'merge', body }, { subresource: 'scale' })
     expect(scaled).toMatchObject({ kind: 'Scale', spec: { replicas: 3 }, status: { replicas: 1, selector: 'app=a' } })
     expect(await resource.get('default', 'a')).toMatchObject({ spec: { replicas: 3 }, metadata: { generation: 2 } })
   })

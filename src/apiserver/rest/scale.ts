@@ -8,9 +8,9 @@ import { labelSelectorOf, selectorOfLabels } from '../../api/selectors/label.js'
 import { badRequest, internalError, invalid, methodNotSupported, notFound } from '../../api/status.js'
 import type { LabelSelector, ObjectMeta } from '../../api/types/meta-v1.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
-
 import { scaleVersion } from '../registry/field-ownership.js'
 import { setEntries, trackScale } from '../registry/field-tracking.js'
+import { assertUid } from '../registry/metadata.js'
 import type { AdmittedForm } from '../registry/write-context.js'
 import type { ServedResource } from '../registry/resource.js'
 import { parentEntries, replicasInScale, type ReplicasPath, scaleEntries } from '../registry/scale-fields.js'
@@ -23,7 +23,6 @@ import { applyPatch, decodePatched, noStrategicMerge, patcherOf, patchers, readP
 import { scaleResponder } from './scale-response.js'
 import { toServed } from './to-served.js'
 import { assertNotForced, bindName, fieldWriter, toStored, writeRequest } from './write-request.js'
-import { assertUid } from '../registry/metadata.js'
 
 interface Scalable extends UnknownObject {
   spec?: { replicas?: number; selector?: LabelSelector | Record<string, string> }
@@ -65,8 +64,11 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
       throw badRequest(`the spec replicas field ${JSON.stringify(served.scale?.specReplicasPath)} cannot be empty`)
     sent = { object: next, oldObject: present }
     const object = withReplicas(served, view, old, next)
-    if (info.verb === 'patch' && served.info.typeId !== 'custom')
+    if (info.verb === 'patch') {
+      // As upstream, a patch of a custom resource's Scale ignores the UID.
+      if (served.info.typeId === 'custom') object.metadata.uid = old.metadata.uid as string
       assertUid({ group: served.info.group, resource: `${served.info.resource}/scale` }, object, old)
+    }
     const untracked = entries.length === 0 && !next.metadata.managedFields?.length
     setEntries(object, untracked ? [] : parentEntries(entries, next.metadata.managedFields ?? [], pathOf, apiVersion))
     return toStored(served, object)
@@ -183,7 +185,6 @@ function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, 
   // A custom resource's replicas are validated later, with its schema.
   if (info.typeId !== 'custom') {
     const errors = new FieldErrors()
-
     errors.nonNegative('spec.replicas', replicas)
     if (errors.count > 0) throw invalid(scaleKind, old.metadata.name ?? '', errors.list)
   }

@@ -20,10 +20,10 @@ export function tokenReview(tokens: TokenAuthenticator, ownAudiences: readonly s
   const review = async ({ token, audiences }: TokenReviewSpec): Promise<TokenReviewStatus> => {
     try {
       const answer = await tokens.authenticateToken(token, audiences?.length ? audiences : ownAudiences)
-      if (!answer) return { user: {}, error: unknownToken }
+      if (!answer) return { error: unknownToken }
       return { authenticated: true, user: wireUser(withAuthenticated(answer.user)), audiences: [...answer.audiences] }
     } catch (error) {
-      return { user: {}, error: errorText(error) }
+      return { error: errorText(error) }
     }
   }
   return {
@@ -34,7 +34,7 @@ export function tokenReview(tokens: TokenAuthenticator, ownAudiences: readonly s
       if (!spec?.token) throw badRequest('token is required for TokenReview in authentication')
       // As upstream, keep the status fields from the request that the review does not set.
       const { authenticated: _, ...sent } = status ?? {}
-      return { ...object, status: { ...sent, ...(await review(spec)) } }
+      return { ...object, status: { user: {}, ...sent, ...(await review(spec)) } }
     },
   }
 }

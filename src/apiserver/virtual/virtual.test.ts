@@ -138,6 +138,11 @@ describe('token reviews and requests', () => {
     expect((await review())['authenticated']).toBeUndefined()
   })
 
+  it('keep the sent user of an unknown token, but never the claim that it is authenticated', async () => {
+    const { status } = await setUp().create(reviews, { spec: { token: 'unknown' }, status: { authenticated: true, user: { uid: 'a' } } })
+    expect(status).toEqual({ user: { uid: 'a' }, error: 'invalid bearer token' })
+  })
+
   it('accept static tokens and reject an empty one', async () => {
     const { create } = setUp()
     expect((await create(reviews, { spec: { token: 't' } }))['status']).toMatchObject({ authenticated: true, user: { username: 'jane' } })

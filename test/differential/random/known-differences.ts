@@ -293,4 +293,11 @@ export const knownDifferences: readonly KnownDifference[] = [
     request: /^(PUT|PATCH) /,
     reason: 'Quorate lets a Node be updated although its stored status is invalid, because such an update cannot change the status.',
   },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^cause missing FieldValueInvalid spec\.(versions\[\]\.)?schema\.openAPIV3Schema$/,
+    detail: /OpenAPIV3Schema '.*' is not supported$/,
+    request: /"selectableFields":\[\{/,
+    reason: 'If a version has selectableFields, Kubernetes reports an unsupported keyword of its schema a second time.',
+  },
 ]

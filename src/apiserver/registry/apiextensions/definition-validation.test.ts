@@ -185,3 +185,22 @@ describe('an update', () => {
     expect(customResourceDefinitionStrategy.warnings?.(odd, odd)).toEqual([])
   })
 })
+
+describe('the conditions at the root of a schema', () => {
+  const at = 'spec.validation.openAPIV3Schema'
+  const withRoot = (root: JSONSchemaProps) => definition({ schema: { openAPIV3Schema: { ...plain, ...root } } })
+  const restricting = (name: string) => ({ anyOf: [{ properties: { spec: { not: { properties: { [name]: { minimum: 1 } } } } } }] })
+
+  it('can restrict only declared fields and items', () => {
+    expect(causes(withRoot(restricting('size')))).toEqual([])
+    expect(causes(withRoot(restricting('constructor')))).toEqual([`Required ${at}.properties[spec].properties[constructor]`])
+    expect(causes(withRoot({ not: { items: {} } }))).toEqual([`Required ${at}.items`])
+  })
+
+  it('can stay as an earlier release stored them, and new rules are still compiled', () => {
+    const stored = withRoot(restricting('other'))
+    expect(causes(stored, stored)).toEqual([])
+    const broken = withRoot({ ...restricting('other'), 'x-kubernetes-validations': [{ rule: 'self.missing' }] })
+    expect(causes(broken, stored)).toEqual([`Invalid ${at}.x-kubernetes-validations[0].rule`])
+  })
+})

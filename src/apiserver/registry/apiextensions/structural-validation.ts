@@ -20,6 +20,29 @@ export function validateStructural(schema: Schema, path: string): FieldError[] {
   return validateShape(schema, 'root', path)
 }
 
+/** Checks that the root's allOf, anyOf, oneOf and not restrict only declared fields. Kubernetes does not check those of other levels. */
+export function validateCompleteness(root: Schema, path: string): FieldError[] {
+  function ofBranches(condition: Schema, at: string, declared: Schema, declaredAt: string): FieldError[] {
+    const errors = (['anyOf', 'allOf', 'oneOf'] as const).flatMap((word) =>
+      (condition[word] ?? []).flatMap((branch, i) => ofCondition(branch, `${at}.${word}[${i}]`, declared, declaredAt)),
+    )
+    if (condition.not) append(errors, ofCondition(condition.not, `${at}.not`, declared, declaredAt))
+    return errors
+  }
+  function ofCondition(condition: Schema, at: string, declared: Schema | undefined, declaredAt: string): FieldError[] {
+    if (!declared) return [required(declaredAt, `because it is defined in ${at}`)]
+    const errors = ofBranches(condition, at, declared, declaredAt)
+    const items = itemsOf(condition)
+    if (items) append(errors, ofCondition(items, `${at}.items`, itemsOf(declared), `${declaredAt}.items`))
+    for (const [name, member] of propertiesOf(condition)) {
+      const field = declared.properties && Object.hasOwn(declared.properties, name) ? declared.properties[name] : undefined
+      append(errors, ofCondition(member, `${at}.properties[${name}]`, field, `${declaredAt}.properties[${name}]`))
+    }
+    return errors
+  }
+  return ofBranches(root, path, root, path)
+}
+
 /** Returns the schemas of items, properties and additionalProperties, with their paths. */
 function children(schema: Schema, path: string): [Schema, Level, string][] {
   const items = itemsOf(schema)

@@ -7,7 +7,7 @@ import { validateDefaults } from './default-validation.js'
 import { validateCelRules } from './rule-validation.js'
 import { unsupportedKeyword, validateSchema } from './schema-validation.js'
 import { validateStatusRoot } from './status-root-validation.js'
-import { validateStructural } from './structural-validation.js'
+import { validateCompleteness, validateStructural } from './structural-validation.js'
 
 type Schema = JSONSchemaProps
 
@@ -26,12 +26,12 @@ export interface Place {
 }
 
 export function validateVersionParts(errors: FieldErrors, parts: Versioned, place: Place): void {
-  const { path, schemaName, hasStatus } = place
+  const { path, schemaName } = place
   const { schema, subresources, additionalPrinterColumns = [], selectableFields } = parts
   const openApi = schema?.openAPIV3Schema
   if (openApi) {
     const at = `${path}.${schemaName}.openAPIV3Schema`
-    const found = validateWholeSchema(openApi, at, hasStatus)
+    const found = validateWholeSchema(openApi, at, place)
     errors.addAll(found.length > 0 ? withoutExistingErrors(found, at, place) : found)
   }
   validateScale(errors, `${path}.subresources`, subresources?.scale)
@@ -41,9 +41,12 @@ export function validateVersionParts(errors: FieldErrors, parts: Versioned, plac
   else errors.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
 }
 
-function validateWholeSchema(schema: Schema, path: string, hasStatus: boolean): readonly FieldError[] {
+function validateWholeSchema(schema: Schema, path: string, { hasStatus, old }: Place): readonly FieldError[] {
+  // Earlier releases stored incomplete schemas. Skipping the rule for them, instead of its errors, keeps their defaults and CEL checked.
+  const wasIncomplete = old.some((each) => each?.openAPIV3Schema && validateCompleteness(each.openAPIV3Schema, path).length > 0)
   const foreign = unsupportedKeyword(schema)
-  const shape = foreign === undefined ? validateStructural(schema, path) : []
+  const shape =
+    foreign === undefined ? [...validateStructural(schema, path), ...(wasIncomplete ? [] : validateCompleteness(schema, path))] : []
   const structural = foreign === undefined && shape.length === 0 ? validateDefaults(schema, path) : shape
   const general = validateSchema(schema, path)
   // CEL rules are compiled only where the whole subtree is valid.
@@ -60,11 +63,11 @@ function validateWholeSchema(schema: Schema, path: string, hasStatus: boolean): 
 }
 
 /** Drops the errors that the stored CRD already has, so that newer validation does not block unrelated updates. */
-function withoutExistingErrors(found: readonly FieldError[], at: string, { old, hasStatus }: Place): readonly FieldError[] {
+function withoutExistingErrors(found: readonly FieldError[], at: string, place: Place): readonly FieldError[] {
   const known = new Set<string>()
   const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
-  for (const schema of old)
-    if (schema?.openAPIV3Schema) for (const error of validateWholeSchema(schema.openAPIV3Schema, at, hasStatus)) known.add(form(error))
+  for (const schema of place.old)
+    if (schema?.openAPIV3Schema) for (const error of validateWholeSchema(schema.openAPIV3Schema, at, place)) known.add(form(error))
   return found.filter((error) => !known.has(form(error)))
 }
 

@@ -21,7 +21,6 @@ export const podStrategy: Strategy<Pod> = {
   // Binding sets spec.nodeName but does not increase the generation (KEP-5067).
   generation: (pod, old) => !sameJson({ ...pod.spec, nodeName: undefined }, { ...old.spec, nodeName: undefined }),
   allowCreateOnUpdate: false,
-
   prepareForCreate(pod, { clock, warn }) {
     if (pod.spec) defaultPodResources(pod.spec)
     pod.status = { phase: 'Pending', qosClass: qosClassOf(pod) }
