@@ -166,3 +166,17 @@ describe('the valid range of a capacity', () => {
   ])
   testValidation(key, [['a stored range can stay', slice({ min: '1u' })]], slice({ min: '1u' }))
 })
+
+it.each([
+  ['spec.validations[0].expression', true],
+  ['a b', true],
+  ['a[?(@.b[0] == "c")].d', true],
+  ['a[b]', false],
+  ['a[0', false],
+  ['a,b', false],
+  ['/a', false],
+])('checks whether the fieldRef %s of a policy is a JSONPath', (fieldRef, isValid) => {
+  const policy = { status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: 'a' }] } } }
+  const errors = validationErrors('admissionregistration.k8s.io/validatingadmissionpolicies', policy, {}, 'status')
+  expect(errors).toEqual(isValid ? [] : ['Invalid status.typeChecking.expressionWarnings[0].fieldRef'])
+})

@@ -53,6 +53,7 @@ function requestedGracePeriod(before: number, requested = before): number {
 /** Sets deletionTimestamp, deletionGracePeriodSeconds and the garbage collection finalizers. */
 export function markDeletion(object: UnknownObject, strategy: Strategy, options: DeletionOptions, context: StrategyContext): void {
   const { metadata } = object
+  if (metadata.deletionTimestamp && strategy.holdsDeletion?.(object)) return
   const before = metadata.deletionGracePeriodSeconds ?? 0
   const isTerminating = metadata.deletionTimestamp !== undefined && before > 0
   const period = isTerminating

@@ -52,6 +52,22 @@ it('rejects a patch of a Scale with another UID, and keeps the replicas of a man
   expect((await send('GET', `${deployments}/a`)).text).toContain('"manager":"bob"')
 })
 
+it('lets a patch of a Scale read its managedFields, but not change them', async () => {
+  const metadata = { name: 'b' }
+  await send('POST', deployments, { metadata, spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } } })
+  const patch = [{ op: 'replace', path: '/metadata/managedFields/0/manager', value: 'mallory' }]
+  expect((await send('PATCH', `${deployments}/b/scale`, patch, { 'content-type': 'application/json-patch+json' })).code).toBe(200)
+  expect((await send('GET', `${deployments}/b`)).text).not.toContain('mallory')
+})
+
+it('ignores the propagation policy of a repeated deletion of a Namespace', async () => {
+  await send('POST', '/api/v1/namespaces', { metadata: { name: 'a' } })
+  await send('DELETE', '/api/v1/namespaces/a')
+  const { code, body } = await send('DELETE', '/api/v1/namespaces/a', { propagationPolicy: 'Orphan' })
+  expect(code).toBe(200)
+  expect(body).not.toHaveProperty('metadata.finalizers')
+})
+
 it('rejects an apply that creates an object with a malformed resourceVersion', async () => {
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', resourceVersion: 'a' } }
   expect((await send('PATCH', `${core}/configmaps/a?fieldManager=a`, object, apply)).code).toBe(500)

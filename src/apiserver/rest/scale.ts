@@ -114,9 +114,7 @@ async function changeOf(rest: RestRequest, deps: RestDeps): Promise<Change> {
     return decodePatched({ type, patch: value, patched: next }, () => decodeScale(next, validation, warn, twice))
   }
   return (present) => {
-    const { managedFields: _, ...metadata } = present.metadata
-    const shownScale = { ...present, metadata } as unknown as JsonValue
-    const wanted = patched(shownScale)
+    const wanted = patched(cloneJson(present) as unknown as JsonValue)
     bindName(rest, wanted)
     trackScale(wanted, present, writer)
     return wanted

@@ -300,4 +300,10 @@ export const knownDifferences: readonly KnownDifference[] = [
     request: /"selectableFields":\[\{/,
     reason: 'If a version has selectableFields, Kubernetes reports an unsupported keyword of its schema a second time.',
   },
+  {
+    resource: /^v1\/nodes\b/,
+    summary: /^body extra \.metadata\.managedFields\.\[\]\.fieldsV1\.f:status\.f:allocatable$/,
+    request: /allocatable"(,"value")?:\{\}/,
+    reason: "Both servers default a Node's empty allocatable to its capacity. Only in Quorate does the writer own that default.",
+  },
 ]

@@ -60,11 +60,15 @@ function validateValidation(errors: FieldErrors, path: string, validation: Valid
   if (reason !== undefined && !reasons.has(reason)) errors.notSupported(`${path}.reason`, reason, reasons)
 }
 
-/** Accepts a JSONPath with an optional leading dot, such as "spec.validations[0].expression". */
+/** Matches a separator, a string, a number, a field or keyword, or brackets. Kubernetes' parser accepts them in any order. */
+const pathToken = /[ @$]|"[^"\n]*"|'[^'\n]*'|[-+]?\d[\d.]*|[.\p{L}_][^\s.,[\]$@{}]*|\[\?\(.*?\)\]|\[[^\]]*\]/guy
+
+/** Accepts the content of a JSONPath template, such as "spec.validations[0].expression". */
 function isFieldRef(text: string): boolean {
+  const tokens = text.match(pathToken) ?? []
   try {
-    parseJsonPath(/^\w/.test(text) ? `.${text}` : text)
-    return true
+    for (const token of tokens) if (token.startsWith('[')) parseJsonPath(token)
+    return tokens.join('') === text
   } catch {
     return false
   }
