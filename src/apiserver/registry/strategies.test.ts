@@ -324,6 +324,9 @@ describe('other kinds', () => {
     const signed = object({ ...approved, status: { certificate: 'c', conditions: [{ type: 'Approved', status: 'True', reason: 'x' }] } })
     strategyOf(key).prepareForStatusUpdate?.(signed, approved, context)
     expect(signed['status']).toEqual({ certificate: 'c', conditions: [condition] })
+    const repeated = object({ ...approved, status: { conditions: [{ type: 'Approved' }, { type: 'Approved' }] } })
+    strategyOf(key).prepareForStatusUpdate?.(repeated, approved, context)
+    expect(repeated).not.toHaveProperty('status.conditions.0.status')
   })
 
   it('CSRs have their request parsed on create and their certificate on a status update', async () => {

@@ -33,6 +33,16 @@ it('computes the QoS class of a new pod, and has no Table for its resize subreso
   expect((await send('GET', `${core}/pods/a/resize`, undefined, { accept })).code).toBe(406)
 })
 
+it('lets a resize omit pod-level resources, but not add claims or empty resources', async () => {
+  await send('POST', `${core}/pods`, { metadata: { name: 'sized' }, spec: { ...spec, resources: { requests: { cpu: '1' } } } })
+  await send('POST', `${core}/pods`, { metadata: { name: 'unsized' }, spec })
+  const resize = async (name: string, resources: object | null) =>
+    (await send('PATCH', `${core}/pods/${name}/resize`, { spec: { resources } }, merge)).text
+  expect(await resize('sized', null)).toContain('"requests":{"cpu":"1"}')
+  expect(await resize('sized', { claims: [{ name: 'a' }] })).toContain('only cpu and memory resources are mutable at pod-level')
+  expect(await resize('unsized', {})).toContain('only cpu and memory resources are mutable')
+})
+
 it('drops the disabled fields of an ephemeral container', async () => {
   await send('POST', `${core}/pods`, { metadata: { name: 'b' }, spec })
   const ephemeralContainers = [{ name: 'e', image: 'i', lifecycle: { stopSignal: 'SIGUSR1' } }]

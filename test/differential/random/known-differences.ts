@@ -97,7 +97,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     resource: /\/resourceclaim(template)?s$/,
     summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])/,
     request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":/,
-    detail: /: Required value$|: Unsupported value|: Too many|: a lowercase RFC 1123|: Duplicate value/,
+    detail: /: Required value$|: Unsupported value|: Too many|: a lowercase RFC 1123|: Duplicate value|: must be no more than \d+ bytes$/,
     reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
   },
   {
@@ -123,12 +123,6 @@ export const knownDifferences: readonly KnownDifference[] = [
     summary: /^cause \w+ \w+ status\.conditions\[\]|^code (200 is 422|422 is 200): the server rejected our request/,
     history: /\/status\b.*conditions/,
     reason: "The API server's own controller restores the conditions of these kinds, at a different time in each server.",
-  },
-  {
-    resource: /^v1\/pods\/resize$/,
-    summary: /^(code 422 is 200:|cause missing) FieldValueForbidden spec$/,
-    request: /"resources"(,"value")?:\{\}/,
-    reason: 'Kubernetes rejects a resize that adds empty pod-level resources. Quorate accepts it.',
   },
   {
     resource: /^differential\.quorate\.dev\/.*\/scale$/,

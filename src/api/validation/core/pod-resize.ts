@@ -31,11 +31,21 @@ export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void
 
 /** Validates a resize of pod-level resources (KEP-5419). */
 function validatePodLevel(errors: FieldErrors, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
+  if (!hasAmounts(now) && !hasAmounts(before)) {
+    if (errors.count === 0 && !sameJson(now, before)) errors.forbidden('spec', 'only cpu and memory resources are mutable')
+    return
+  }
   if (before && !now) return errors.forbidden('spec.resources', 'pod-level resources cannot be removed')
   validateRemoved(errors, 'spec.resources', now, before)
-  const others = ({ requests, limits }: ResourceRequirements = {}) => [requests, limits].map(withoutResizable)
+  const others = ({ requests, limits, claims = [] }: ResourceRequirements = {}) => [
+    withoutResizable(requests),
+    withoutResizable(limits),
+    claims,
+  ]
   if (!sameJson(others(now), others(before))) errors.forbidden('spec', 'only cpu and memory resources are mutable at pod-level')
 }
+
+const hasAmounts = ({ requests, limits }: ResourceRequirements = {}) => Object.keys({ ...requests, ...limits }).length > 0
 
 const withoutResizable = (amounts: Amounts | undefined) =>
   Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => !resizable.includes(name as 'cpu')))

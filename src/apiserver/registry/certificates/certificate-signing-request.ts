@@ -65,9 +65,9 @@ function withOldDecisions(request: Request, old: Request): CertificateSigningReq
   const conditions = [...(request.status?.conditions ?? [])]
   const before = old.status?.conditions ?? []
   for (const decision of decisions) {
-    const [now, then] = [conditions, before].map((list) => list.findIndex(({ type }) => type === decision)) as [number, number]
-    const kept = before[then]
-    if (now >= 0 && kept) conditions[now] = cloneJson(kept)
+    const indexes = conditions.flatMap(({ type }, index) => (type === decision ? [index] : []))
+    const kept = before.filter(({ type }) => type === decision)
+    if (kept.length === indexes.length) for (const [i, condition] of kept.entries()) conditions[indexes[i] as number] = cloneJson(condition)
   }
   return conditions
 }

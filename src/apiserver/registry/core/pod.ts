@@ -84,6 +84,7 @@ export const podStrategy: Strategy<Pod> = {
           if (namesOf(asked[list]) === namesOf(pod.spec[list])) takeResources(pod.spec[list], asked[list])
           else Object.assign(pod.spec, { [list]: asked[list] })
         }
+        // An older client may have dropped the pod-level resources, so their absence changes nothing.
         if (asked.resources) pod.spec.resources = asked.resources
         defaultPodResources(pod.spec)
       },
