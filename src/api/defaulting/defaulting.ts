@@ -115,6 +115,12 @@ function defaultPod({ spec, status }: Pod): void {
   // The legacy field podIP wins if it differs from podIPs[0].
   if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }]
   else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip
+  if (!status) return
+  for (const each of [[status], status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
+    for (const { allocatedResources, resources } of each ?? []) {
+      roundAmounts(allocatedResources)
+      roundRequirements(resources)
+    }
 }
 
 function defaultDevices(claim: DeviceClaim | undefined): void {
@@ -294,7 +300,9 @@ function defaultCsiDriver({ spec }: CSIDriver): void {
   spec.preventPodSchedulingIfMissing ??= false
 }
 
-function defaultCustomResourceDefinition({ spec }: CustomResourceDefinition): void {
+function defaultCustomResourceDefinition({ spec, status }: CustomResourceDefinition): void {
+  const storage = spec?.versions?.find((version) => version.storage)
+  if (status && storage && !status.storedVersions?.length) status.storedVersions = [storage.name]
   if (!spec?.names) return
   if (!spec.names.singular) spec.names.singular = (spec.names.kind ?? '').toLowerCase()
   if (!spec.names.listKind && spec.names.kind) spec.names.listKind = `${spec.names.kind}List`

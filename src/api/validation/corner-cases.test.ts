@@ -180,3 +180,15 @@ it.each([
   const errors = validationErrors('admissionregistration.k8s.io/validatingadmissionpolicies', policy, {}, 'status')
   expect(errors).toEqual(isValid ? [] : ['Invalid status.typeChecking.expressionWarnings[0].fieldRef'])
 })
+
+it('rounds the amounts in the status of a pod up to thousandths', () => {
+  const amounts = (cpu: string) => ({ allocatedResources: { cpu }, resources: { limits: { cpu } } })
+  const status = (cpu: string) => ({ ...amounts(cpu), containerStatuses: [amounts(cpu)], initContainerStatuses: [amounts(cpu)] })
+  expect(complete('/pods', { status: status('100u') })).toMatchObject({ status: status('1m') })
+})
+
+it('defaults the stored versions of a CRD', () => {
+  const versions = [{ name: 'v1' }, { name: 'v2', storage: true }]
+  const defaulted = complete('apiextensions.k8s.io/customresourcedefinitions', { spec: { versions }, status: { storedVersions: [] } })
+  expect(defaulted).toHaveProperty('status.storedVersions', ['v2'])
+})

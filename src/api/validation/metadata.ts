@@ -86,6 +86,7 @@ const passesOfUpdate: readonly (readonly [readonly MetadataPass[], ReadonlySet<s
       'resource.k8s.io/deviceclasses',
       'resource.k8s.io/resourceclaims',
       'resource.k8s.io/resourceclaimtemplates',
+      'storagemigration.k8s.io/storageversionmigrations',
     ]),
   ],
   [
@@ -143,7 +144,9 @@ export function validateObjectMeta(errors: FieldErrors, of: NamedKind, object: U
 
 function validateNewMetadata(errors: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
-  if (generateName && !prefixNotValidated.has(`${of.group}/${of.resource}`)) validateGeneratedName(errors, rule, generateName)
+  // A status update or an earlier release can have stored an invalid prefix, which must not block later updates.
+  if (generateName && generateName !== old?.generateName && !prefixNotValidated.has(`${of.group}/${of.resource}`))
+    validateGeneratedName(errors, rule, generateName)
   if (!name) errors.required('metadata.name', 'name or generateName is required')
   else rule(errors, 'metadata.name', name)
   errors.nonNegative('metadata.generation', metadata.generation)

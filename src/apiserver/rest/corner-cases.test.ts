@@ -70,6 +70,15 @@ it('lets a patch of a Scale read its managedFields, but not change them', async 
   expect((await send('GET', `${deployments}/b`)).text).not.toContain('mallory')
 })
 
+it('rejects a new invalid generateName in an update, but not a stored one', async () => {
+  const migrations = '/apis/storagemigration.k8s.io/v1/storageversionmigrations'
+  await send('POST', migrations, { metadata: { name: 'a' }, spec: { resource: { resource: 'things' } } })
+  const patch = async (path: string, metadata: object) => (await send('PATCH', `${migrations}/${path}`, { metadata }, merge)).code
+  expect(await patch('a', { generateName: 'A' })).toBe(422)
+  expect(await patch('a/status', { generateName: 'A' })).toBe(200)
+  expect(await patch('a', { labels })).toBe(200)
+})
+
 it('ignores the propagation policy of a repeated deletion of a Namespace', async () => {
   await send('POST', '/api/v1/namespaces', { metadata: { name: 'a' } })
   await send('DELETE', '/api/v1/namespaces/a')

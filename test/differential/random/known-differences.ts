@@ -44,7 +44,8 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary: /^code 500 is \d+: (map: .* does not contain declared merge key|no elements in any of the given slices)/,
+    summary: /^code 500 is \d+: /,
+    detail: /^Kubernetes: "(map: .* does not contain declared merge key|no elements in any of the given slices)/,
     request: /\{"\$patch":"replace"\}|"\$setElementOrder\/\w+":\[\]/,
     reason:
       'Kubernetes returns 500 if a strategic merge patch replaces a list with keyless items or orders an empty list. Quorate merges it.',
@@ -84,7 +85,8 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     resource: /\/(devicetaintrules|resourceslices)\b/,
-    summary: /^body missing .*\.f:taint\.f:timeAdded$/,
+    summary: /^body missing .*\.f:taint(\.f:timeAdded)?$/,
+    detail: /f:timeAdded: |f:taint: Kubernetes: \{"f:timeAdded":\{\}\}, /,
     reason: 'In Kubernetes, the writer of a device taint owns its default timeAdded. In Quorate, nobody does.',
   },
   {
@@ -299,5 +301,24 @@ export const knownDifferences: readonly KnownDifference[] = [
     summary: /^body extra \.metadata\.managedFields\.\[\]\.fieldsV1\.f:status\.f:allocatable$/,
     request: /allocatable"(,"value")?:\{\}/,
     reason: "Both servers default a Node's empty allocatable to its capacity. Only in Quorate does the writer own that default.",
+  },
+  {
+    resource: /./,
+    summary: /^(cause missing|code 422 is 200:) FieldValueInvalid metadata\.generateName$/,
+    history: /^(PUT|PATCH) \S*\/(status|finalize|resize|ephemeralcontainers)\b.*generateName/,
+    reason: 'If a subresource has stored an invalid generateName, Kubernetes rejects later updates that keep it. Quorate accepts them.',
+  },
+  {
+    resource: /^autoscaling\/v1\/horizontalpodautoscalers$/,
+    summary: /^cause (missing|extra) FieldManagerConflict \.spec\.scaleTargetRef\.\w+$/,
+    request: /"scaleTargetRef":\{(?!(?=[^}]*"kind":")(?=[^}]*"name":")(?![^}]*:null))/,
+    reason:
+      'If an applied scaleTargetRef has a null or no kind or name, the servers name different fields in a conflict with a v2 manager.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\/v\d\/widgets$/,
+    summary: /^code 500 is 400: failed to prune fields/,
+    detail: /missing metadata in converted object", Quorate: "the name of the object .* does not match/,
+    reason: 'For an apply with a wrong name, Kubernetes can first fail to convert the pruned object. Quorate reports the name.',
   },
 ]

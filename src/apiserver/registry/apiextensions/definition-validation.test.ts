@@ -204,3 +204,9 @@ describe('the conditions at the root of a schema', () => {
     expect(causes(broken, stored)).toEqual([`Invalid ${at}.x-kubernetes-validations[0].rule`])
   })
 })
+
+it('reports a missing stored version once, at its last index', () => {
+  const made = definition()
+  Object.assign(made, { status: { storedVersions: ['v0', 'v1', 'v0'] } })
+  expect(causes(made, made)).toEqual(['Invalid status.storedVersions[2]'])
+})

@@ -144,7 +144,8 @@ function validateStoredVersion(errors: FieldErrors, { spec, status }: Definition
   // For a duplicate version name, the second `delete` returns false.
   for (const { name, storage } of versions)
     if (!left.delete(name) && storage) errors.invalid(path, stored, `must have the storage version ${name}`)
-  for (const [i, name] of stored.entries()) {
+  // If a version is listed twice, the error names its last index.
+  for (const [name, i] of new Map(stored.map((each, index) => [each, index]))) {
     if (!left.has(name)) continue
     const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`
     errors.invalid(`${path}[${i}]`, name, detail)
