@@ -36,7 +36,8 @@ describe('generateName', () => {
   const errorsOf = (resource: string, generateName: string, isUpdate = false) => {
     const errors = new FieldErrors()
     const object = { apiVersion: 'v1', kind: 'X', metadata: { name: 'a', generateName } }
-    validateObjectMeta(errors, { group: '', resource } as never, object as never, isUpdate ? { old: object as never } : undefined)
+    const update = isUpdate ? { old: { metadata: { name: 'a' } } as never } : undefined
+    validateObjectMeta(errors, { group: '', resource } as never, object as never, update)
     return errors.list.map(({ path }) => path)
   }
 
@@ -46,7 +47,7 @@ describe('generateName', () => {
     expect(errorsOf('pods', '-web')).toEqual(['metadata.generateName'])
   })
 
-  it('is revalidated on update if the kind repeats its create rules', () => {
+  it('is validated when an update changes it, if the kind repeats its create rules', () => {
     expect(errorsOf('configmaps', 'Web-', true)).toEqual(['metadata.generateName'])
     expect(errorsOf('services', 'Web-', true)).toEqual([])
   })
