@@ -90,6 +90,12 @@ describe('other kinds', () => {
     expect(validationErrors(key, object, object)).toEqual([])
   })
 
+  it('checks a stored generateName against a changed signer', () => {
+    const bundle = (spec: object) => ({ metadata: { name: 'a', generateName: 'x-' }, spec })
+    const errors = validationErrors('certificates.k8s.io/clustertrustbundles', bundle({ signerName: 'a.com/b' }), bundle({}))
+    expect(errors).toContain('Invalid metadata.generateName')
+  })
+
   it('defaults only what has a known type', () => {
     expect(complete('/services', { spec: { type: 'Other' } })).not.toHaveProperty('spec.internalTrafficPolicy')
     expect(complete('rbac.authorization.k8s.io/rolebindings', { subjects: [{ kind: 'Other' }] })).not.toHaveProperty('subjects.0.apiGroup')

@@ -3,7 +3,7 @@ import { byPriority } from '../../api/discovery/discovery.js'
 import { parseJsonPath } from '../../api/json-path.js'
 import { cloneJson } from '../../api/clone-json.js'
 import type { Column, ResourceInfo, Subresource } from '../../api/kinds.js'
-import { apiVersionOf, parseApiVersion, type UnknownObject } from '../../api/object.js'
+import { apiVersionOf, parseApiVersion, type JsonValue, type UnknownObject } from '../../api/object.js'
 import { forbidden, type FieldError } from '../../api/status.js'
 import { goText, goType } from '../../api/structured-merge/go-values.js'
 import { compileStructural, type StructuralSchema } from '../../api/structural/structural-schema.js'
@@ -144,13 +144,23 @@ function codecOf(schema: StructuralSchema, scale: ScalePaths | undefined, isStor
   const scaled = scale && scaleRules(scale)
   // Prune the fields of other versions, so that this version's rules do not see them.
   const seen = (object: UnknownObject) => schema.decodeStored(cloneJson(object))
+  /** A null that an apply left must be validated. An unchanged part can have been copied from another version, so it loses its nulls. */
+  const seenAsWritten = (sent: UnknownObject, before: UnknownObject, old: UnknownObject) => {
+    const unchanged = new Set(Object.keys(sent).filter((name) => sameJson(sent[name], before[name])))
+    const parts = [
+      ...Object.entries(old).filter(([name]) => unchanged.has(name)),
+      ...Object.entries(sent).filter(([name]) => !unchanged.has(name)),
+    ]
+    return schema.decodeApplied(cloneJson(Object.fromEntries(parts)) as JsonValue)
+  }
   return {
     decode: (value, unknown) => schema.decode(value, unknown),
     decodeApplied: (value) => schema.decodeApplied(value),
     applyDefaults: (object) => schema.applyDefaults(object, defaultBytesMax),
     validateShape(sent, before, of) {
       const isForeign = !isStored && before !== undefined
-      const [object, old] = isForeign ? [seen(sent), seen(before)] : [sent, before]
+      const old = isForeign ? seen(before) : before
+      const object = isForeign && old ? seenAsWritten(sent, before, old) : sent
       const isStatus = of?.subresource === 'status'
       const shape = isStatus ? schema.validateStatus(object, old) : schema.validate(object, old)
       const errors = scaled ? [...shape, ...scaled(object, isStatus)] : shape
@@ -271,10 +281,10 @@ function kwokWarnings(group: string, kind: string): string[] {
 function finalizerWarnings({ metadata }: UnknownObject, old: UnknownObject | undefined): string[] {
   return (metadata.finalizers ?? [])
     .filter((name) => !name.includes('/') && !standardFinalizers.has(name) && !old?.metadata.finalizers?.includes(name))
-    .map(
-      (name) =>
-        `metadata.finalizers: ${JSON.stringify(name)}: prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers`,
-    )
+    .map((name) => {
+      const advice = `prefer a domain-qualified finalizer name${name.includes('.') ? ' including a path (/)' : ''}`
+      return `metadata.finalizers: ${JSON.stringify(name)}: ${advice} to avoid accidental conflicts with other finalizer writers`
+    })
 }
 const standardFinalizers = new Set(['foregroundDeletion', 'orphan', 'kubernetes'])
 

@@ -1,8 +1,10 @@
 /** Describes which fields of a resource can be owned, per subresource and version. The result is cached for each served resource. */
 import { cloneJson } from '../../api/clone-json.js'
+import { DecodeError } from '../../api/codec/decode.js'
 import { kindCodec } from '../../api/scheme.js'
-import { apiVersionOf, type GroupVersionKind, type UnknownObject } from '../../api/object.js'
-import type { Ownership, Versions } from '../../api/structured-merge/apply.js'
+import { apiVersionOf, type GroupVersionKind, type JsonValue, type UnknownObject } from '../../api/object.js'
+import { ConversionError, type Ownership, type Versions } from '../../api/structured-merge/apply.js'
+import type { Members } from '../../api/structured-merge/elements.js'
 import { difference, type FieldTree } from '../../api/structured-merge/field-tree.js'
 import { customMergeType, deduced, type MergeType, mergeTypeOf } from '../../api/structured-merge/merge-type.js'
 import type { ServedResource } from './resource.js'
@@ -56,13 +58,21 @@ function versionsOf({ stored, info }: ServedResource): Versions {
     convert(object, from, to) {
       const [source, target] = [find(from), find(to)]
       if (!source || !target) throw new Error(`assertion failed: ${info.resource} has no version ${source ? to : from}`)
-      // Conversions can modify their input.
-      const copy = cloneJson(object) as unknown as UnknownObject
+      const copy = conversionInput(source, object)
       copy.metadata ??= {}
       const inStored = source.conversion?.toStored(copy) ?? copy
       const shown = target.conversion?.fromStored(inStored) ?? inStored
       return { ...shown, kind: target.info.kind, apiVersion: to }
     },
+  }
+}
+
+/** Returns a copy, because conversions can modify their input. Decoding adds the structs that they need and that a merge can lack. */
+function conversionInput({ info }: ServedResource, object: Members): UnknownObject {
+  try {
+    return kindCodec(info)?.decode(object as JsonValue) ?? (cloneJson(object) as UnknownObject)
+  } catch (error) {
+    throw error instanceof DecodeError ? new ConversionError(error.message) : error
   }
 }
 

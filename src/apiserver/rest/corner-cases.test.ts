@@ -43,6 +43,20 @@ it('lets a resize omit pod-level resources, but not add claims or empty resource
   expect(await resize('unsized', {})).toContain('only cpu and memory resources are mutable')
 })
 
+it('honors orphanDependents in an eviction', async () => {
+  await send('POST', `${core}/pods`, { metadata: { name: 'evicted' }, spec })
+  await send('POST', `${core}/pods/evicted/eviction`, { metadata: { name: 'evicted' }, deleteOptions: { orphanDependents: true } })
+  expect((await send('GET', `${core}/pods/evicted`)).body).toHaveProperty('metadata.finalizers', ['orphan'])
+})
+
+it('validates an incomplete metric in an apply to an autoscaler that has a manager in another version', async () => {
+  const path = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`
+  const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }
+  await send('POST', path('v1'), { metadata: { name: 'a' }, spec: { scaleTargetRef, maxReplicas: 2 } })
+  const applied = { apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', spec: { metrics: [{ type: 'Pods', pods: {} }] } }
+  expect((await send('PATCH', `${path('v2')}/a?fieldManager=a&force=true`, applied, apply)).code).toBe(422)
+})
+
 it('drops the disabled fields of an ephemeral container', async () => {
   await send('POST', `${core}/pods`, { metadata: { name: 'b' }, spec })
   const ephemeralContainers = [{ name: 'e', image: 'i', lifecycle: { stopSignal: 'SIGUSR1' } }]
@@ -144,4 +158,24 @@ it("warns that kwok's objects are ignored, and ignores the UID in a patch of the
   const { body } = await send('DELETE', `${definitions}/stages.kwok.x-k8s.io`, { preconditions: { uid: 'other' } })
   expect(body).toHaveProperty('details.kind', 'customresourcedefinitions')
   expect((await send('DELETE', `${definitions}/stages.kwok.x-k8s.io`, { propagationPolicy: 'Orphan' })).text).not.toContain('"orphan"')
+})
+
+it('words the warning about a finalizer by its dots, and rejects an applied null outside the storage version', async () => {
+  const schema = {
+    openAPIV3Schema: { type: 'object', properties: { spec: { type: 'object', properties: { size: { type: 'integer' } } } } },
+  }
+  const versions = ['v1', 'v2'].map((name) => ({ name, served: true, storage: name === 'v1', schema }))
+  const names = { plural: 'things', kind: 'Thing' }
+  await send('POST', definitions, { metadata: { name: 'things.a.com' }, spec: { group: 'a.com', scope: 'Cluster', names, versions } })
+  const things = '/apis/a.com/v2/things'
+  await expect.poll(async () => (await send('GET', things)).code).toBe(200)
+  const thing = (content: object) => ({
+    apiVersion: 'a.com/v2',
+    kind: 'Thing',
+    metadata: { name: 'a', finalizers: ['a', 'b.c'] },
+    spec: content,
+  })
+  const { warnings } = await send('PATCH', `${things}/a?fieldManager=a`, thing({ size: 1 }), apply)
+  expect(warnings).toMatch(/"a\\": [\w -]+ name to avoid.*"b\.c\\": [\w -]+ name including a path/)
+  expect((await send('PATCH', `${things}/a?fieldManager=a`, thing({}), apply)).code).toBe(422)
 })

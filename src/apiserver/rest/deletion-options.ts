@@ -40,7 +40,7 @@ export async function deletionOptions(request: ApiRequest): Promise<GivenDeletio
   if (isUnsafe) assertUnsafeAlone(given)
   if (options.gracePeriodSeconds !== undefined && !Number.isInteger(options.gracePeriodSeconds))
     throw badRequest('gracePeriodSeconds must be a whole number')
-  const policy = propagationPolicy ?? (orphanDependents === undefined ? undefined : orphanDependents ? 'Orphan' : 'Background')
+  const policy = propagationPolicy ?? policyOfOrphaning(orphanDependents)
   return {
     options: { ...options, ...(policy ? { propagationPolicy: policy as NonNullable<DeletionOptions['propagationPolicy']> } : {}) },
     dryRun: dryRun.length > 0,
@@ -52,6 +52,12 @@ export async function deletionOptions(request: ApiRequest): Promise<GivenDeletio
 /** Returns the error for a use of ignoreStoreReadErrorWithClusterBreakingPotential that is not allowed. */
 export function unsafeOptionError(detail: string, parent = ''): FieldError {
   return { path: parent + unsafeOption, reason: 'FieldValueInvalid', value: true, detail }
+}
+
+/** Returns the propagation policy that the deprecated orphanDependents stands for. */
+export function policyOfOrphaning(orphanDependents: boolean | undefined): DeletionOptions['propagationPolicy'] {
+  if (orphanDependents === undefined) return undefined
+  return orphanDependents ? 'Orphan' : 'Background'
 }
 
 function assertUnsafeAlone(given: GivenOptions): void {

@@ -9,7 +9,7 @@ import type { DeleteOptions } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
-import { assertDeleteOptions, unsafeOptionError } from '../rest/deletion-options.js'
+import { assertDeleteOptions, policyOfOrphaning, unsafeOptionError } from '../rest/deletion-options.js'
 import type { VirtualResource } from './virtual-resource.js'
 
 const triesMax = 10
@@ -112,13 +112,13 @@ function tooManyBudgets(): StatusError {
 }
 
 function deleteOptions(object: UnknownObject, dryRun: boolean): DeleteOptions {
-  const given = (object['deleteOptions'] ?? {}) as Omit<DeleteOptions, 'dryRun'> & { dryRun?: string[] }
+  const given = (object['deleteOptions'] ?? {}) as Omit<DeleteOptions, 'dryRun'> & { dryRun?: string[]; orphanDependents?: boolean }
   if ('ignoreStoreReadErrorWithClusterBreakingPotential' in given && given.ignoreStoreReadErrorWithClusterBreakingPotential)
     throw invalid({ group: 'policy', kind: 'Eviction' }, object.metadata.name ?? '', [
       unsafeOptionError('can not be set for pod eviction, try after removing the option', 'deleteOptions.'),
     ])
   assertDeleteOptions(given)
-  const { gracePeriodSeconds, propagationPolicy, preconditions } = given
+  const { gracePeriodSeconds, propagationPolicy = policyOfOrphaning(given.orphanDependents), preconditions } = given
   return {
     ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
     ...(propagationPolicy ? { propagationPolicy } : {}),

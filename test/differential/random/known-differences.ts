@@ -98,7 +98,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     resource: /\/resourceclaim(template)?s$/,
     summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])/,
-    request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":/,
+    request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":|"path":"[^"]*\/(exactly|firstAvailable)"/,
     detail: /: Required value$|: Unsupported value|: Too many|: a lowercase RFC 1123|: Duplicate value|: must be no more than \d+ bytes$/,
     reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
   },
@@ -309,16 +309,24 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'If a subresource has stored an invalid generateName, Kubernetes rejects later updates that keep it. Quorate accepts them.',
   },
   {
-    resource: /^autoscaling\/v1\/horizontalpodautoscalers$/,
-    summary: /^cause (missing|extra) FieldManagerConflict \.spec\.scaleTargetRef\.\w+$/,
-    request: /"scaleTargetRef":\{(?!(?=[^}]*"kind":")(?=[^}]*"name":")(?![^}]*:null))/,
-    reason:
-      'If an applied scaleTargetRef has a null or no kind or name, the servers name different fields in a conflict with a v2 manager.',
+    resource: /^differential\.quorate\.dev\/v\d\/widgets$/,
+    summary: /^code 500 is \d+: failed to prune fields/,
+    detail: /missing metadata in converted object", Quorate: (?!"failed to prune)/,
+    reason: 'Kubernetes returns 500 if an apply prunes all metadata from an object that a webhook must then convert. Quorate continues.',
   },
   {
-    resource: /^differential\.quorate\.dev\/v\d\/widgets$/,
-    summary: /^code 500 is 400: failed to prune fields/,
-    detail: /missing metadata in converted object", Quorate: "the name of the object .* does not match/,
-    reason: 'For an apply with a wrong name, Kubernetes can first fail to convert the pruned object. Quorate reports the name.',
+    resource: /^v1\/pods$/,
+    summary: /^code 500 is 4\d\d: invalid resource name/,
+    request: /"runtimeClassName":"(\.\.?|[^"]*[/%][^"]*)"/,
+    reason: 'Kubernetes returns 500 for a runtimeClassName that cannot be part of a URL. Quorate rejects it as a client error.',
+  },
+  {
+    resource: /./,
+    summary: /^body differs /,
+    detail: /: Kubernetes: \[\], Quorate: null$/,
+    request: /^(PUT|PATCH) .*\[\]/,
+    history: /^DELETE /,
+    reason:
+      'If an update completes a deletion, Kubernetes returns an empty list as it was sent. Quorate returns null, as it would be stored.',
   },
 ]

@@ -25,7 +25,8 @@ function validateNames(
     else mustBeSubdomain(errors, path, text.slice(prefix.length))
   }
   // A prefix may end in a dash. A bundle that an earlier release stored may keep its prefix.
-  if (generateName && generateName !== old?.metadata.generateName) validateName('metadata.generateName', generateName.replace(/.-$/, 'a'))
+  const isKept = generateName === old?.metadata.generateName && signerName === (old?.spec.signerName ?? '')
+  if (generateName && !isKept) validateName('metadata.generateName', generateName.replace(/.-$/, 'a'))
   if (name) validateName('metadata.name', name)
   if (signerName) validateSignerName(errors, 'spec.signerName', signerName)
 }
