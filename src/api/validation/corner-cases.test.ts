@@ -198,3 +198,10 @@ it('defaults the stored versions of a CRD', () => {
   const defaulted = complete('apiextensions.k8s.io/customresourcedefinitions', { spec: { versions }, status: { storedVersions: [] } })
   expect(defaulted).toHaveProperty('status.storedVersions', ['v2'])
 })
+
+it('compares topology terms by the last expression of each key', () => {
+  const zone = (...values: string[]) => ({ key: 'zone', values })
+  const allowedTopologies = [{ matchLabelExpressions: [zone('a'), zone('b', 'b')] }, { matchLabelExpressions: [zone('b')] }]
+  const errors = validationErrors('storage.k8s.io/storageclasses', { provisioner: 'a', allowedTopologies })
+  expect(errors).toContain('Duplicate allowedTopologies[1].matchLabelExpressions')
+})

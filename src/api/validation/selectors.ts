@@ -122,7 +122,9 @@ export function validateTopologyTerms(errors: FieldErrors, path: string, terms: 
       if (keys.has(key)) errors.duplicate(`${at}.key`, key)
       keys.add(key)
     }
-    const text = JSON.stringify(matchLabelExpressions.map(({ key, values }) => [key, [...(values ?? [])].sort()]).sort())
+    // Terms are compared as maps of sets, so the last expression of a repeated key counts.
+    const byKey = new Map(matchLabelExpressions.map(({ key, values }) => [key, [...new Set(values)].sort()]))
+    const text = JSON.stringify([...byKey].sort())
     if (seen.has(text)) errors.duplicate(`${path}[${i}].matchLabelExpressions`, '')
     seen.add(text)
   }

@@ -329,4 +329,23 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason:
       'If an update completes a deletion, Kubernetes returns an empty list as it was sent. Quorate returns null, as it would be stored.',
   },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
+    summary: /^status differs \.(name|group|kind) of 422$/,
+    detail: /"the server rejected our request/,
+    request: /"path":"\/status\/conditions\//,
+    reason: "Whether a JSON patch finds a condition depends on when the API server's own controller restores it.",
+  },
+  {
+    resource: /./,
+    summary: /^body \w+ \.(metadata\.(generation|managedFields)|spec\..*ports)|^warning missing .*duplicate port definition/,
+    request: /apply-patch.*"ports":\[[^\]]*"protocol":null/,
+    reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
+  },
+  {
+    resource: /^v1\/(bindings|pods\/binding)$/,
+    summary: /^code 201 is 422: FieldValue(Invalid|TooLong) metadata\.(labels|annotations)$/,
+    reason:
+      "Kubernetes copies a Binding's invalid labels and annotations to the pod. Quorate deliberately refuses to store an invalid pod.",
+  },
 ]
