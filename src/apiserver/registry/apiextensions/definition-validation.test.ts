@@ -210,3 +210,10 @@ it('reports a missing stored version once, at its last index', () => {
   Object.assign(made, { status: { storedVersions: ['v0', 'v1', 'v0'] } })
   expect(causes(made, made)).toEqual(['Invalid status.storedVersions[2]'])
 })
+
+it('allows additionalProperties in a condition only if it is false', () => {
+  const made = (additionalProperties: boolean) =>
+    definition({ schema: { openAPIV3Schema: schemaOf({ type: 'object', anyOf: [{ additionalProperties }] }) } })
+  expect(causes(made(false))).toEqual([])
+  expect(causes(made(true))).toEqual(['Forbidden spec.validation.openAPIV3Schema.properties[spec].anyOf[0].additionalProperties'])
+})

@@ -169,6 +169,8 @@ function validateCondition(schema: Schema, path: string, allowed?: 'anyOf'): Fie
   for (const [name, member] of propertiesOf(schema)) append(errors, validateCondition(member, `${path}.properties[${name}]`))
   for (const [word, wanted] of Object.entries(shapeWords) as [keyof typeof shapeWords, string][]) {
     const value: unknown = schema[word]
+    // Kubernetes does not count this value as set.
+    if (word === 'additionalProperties' && value === false) continue
     const isUnset = value === undefined || (wanted !== 'undefined' && (value === false || value === '' || sameJson(value, [])))
     if (!isUnset) errors.push(forbidden(`${path}.${word}`, `must be ${wanted} to be structural`))
   }
