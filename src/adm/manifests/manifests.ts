@@ -9,6 +9,7 @@ import type { ApiEndpoint, ClusterConfiguration, ControlPlaneComponent } from '.
 import { clusterDefaults } from '../config/defaults.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { containerPod } from './container-pod.js'
+import { ipFamilyOf } from '../../api/ip-families.js'
 
 export const manifestDirectory = '/etc/kubernetes/manifests'
 
@@ -73,7 +74,7 @@ export function memberPod(
   const { advertiseAddress } = endpoint
   const peerUrl = peerUrlOf(endpoint)
   // The API server connects to 127.0.0.1 in every cluster. With an IPv6 address, kubeadm's etcd listens on ::1.
-  const loopbacks = ['127.0.0.1', ...(advertiseAddress.includes(':') ? ['::1'] : [])]
+  const loopbacks = ['127.0.0.1', ...(ipFamilyOf(advertiseAddress) === 'IPv6' ? ['::1'] : [])]
   const { local } = cluster.etcd
   const pod = etcdPod({
     name: nodeName,

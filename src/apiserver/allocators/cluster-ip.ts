@@ -5,6 +5,7 @@ import type { Random } from '../../base/random.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { type Cidr, contains, formatIp, type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
+import { ipFamilyOf } from '../../api/ip-families.js'
 
 /** An IP could not be allocated. The message becomes part of the Service's field error. */
 export class AddressUnavailable extends Error {
@@ -115,7 +116,7 @@ export function ipAddressObject(address: string, owner: Owner): IPAddress {
     metadata: {
       name: address,
       labels: {
-        'ipaddress.kubernetes.io/ip-family': address.includes(':') ? 'IPv6' : 'IPv4',
+        'ipaddress.kubernetes.io/ip-family': ipFamilyOf(address),
         'ipaddress.kubernetes.io/managed-by': managedBy,
       },
     },
