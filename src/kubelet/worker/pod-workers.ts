@@ -1,54 +1,28 @@
-import { goDuration } from '../../base/duration.js'
 import { messageOf } from '../../base/errors.js'
 import { keyOf } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
-import type { Container, Pod } from '../../api/types/core-v1.js'
+import type { Pod } from '../../api/types/core-v1.js'
 import type { Lister } from '../../client/informer.js'
 import { TimerQueue } from '../timer-queue.js'
-import { currentAttempt, isActive, isTerminalPhase } from '../pods/containers.js'
+import { isActive, isTerminalPhase } from '../pods/containers.js'
 import { shareOf } from '../pods/node-usage.js'
-import {
-  type ContainerStart,
-  type ContainerStop,
-  type PodActions,
-  type PodView,
-  type ProbeResults,
-  computePodActions,
-  planStop,
-} from '../pods/plan.js'
+import { type PodView, type ProbeResults, computePodActions, planStop } from '../pods/plan.js'
 import { RestartBackoff } from '../pods/restart-backoff.js'
 import { withApiSource } from '../pods/source.js'
 import { generatePodStatus, type PodFailure, type Waiting } from '../pods/status.js'
 import { PodResizes } from '../resize/pod-resizes.js'
 import { allocatedPod } from '../resize/resize.js'
-import { RuntimeError } from '../runtime.js'
-import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
-import { attachLimitExceeded } from '../volumes/pod-resources.js'
-import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
 import { checkDeadline } from './active-deadline.js'
 import { admitPod, preemption } from './admission.js'
-import { keepWaiting, knownStatus, restartsBefore, setApiPod } from './api-pod.js'
-import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
-import { resetBackoffs, showReplacedAsWaiting, withImageRestarts } from './image-change.js'
+import { knownStatus, restartsBefore, setApiPod } from './api-pod.js'
+import { resetBackoffs, withImageRestarts } from './image-change.js'
 import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
-import {
-  claimsKey,
-  recordStartFailure,
-  isNewer,
-  mountKey,
-  networkKey,
-  newRecord,
-  type PodHost,
-  type PodRecord,
-  resizeKey,
-  restartKey,
-  sandboxKey,
-  scheduleSync,
-  unmountKey,
-} from './pod-record.js'
+import { PodExecutor, sandboxOf } from './pod-executor.js'
+import { PodOperations } from './pod-operations.js'
+import { claimsKey, isNewer, newRecord, type PodHost, type PodRecord, resizeKey, scheduleSync, unmountKey } from './pod-record.js'
 import { StatusManager } from './status-manager.js'
-import { hasImage, imageAppeared, mountRetry, noFailures, sandboxFailure, startFailed, waitingOf } from './start-failures.js'
+import { noFailures } from './start-failures.js'
 
 /** Without a prober, the runtime supplies the probe results. */
 const runtimeProbeResults: ProbeResults = {
@@ -57,9 +31,7 @@ const runtimeProbeResults: ProbeResults = {
   alive: () => true,
 }
 
-const sandboxRetryMs = 10_000
-/** An earlier event has the details of these errors, so the Failed event has only the reason. */
-const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ErrImageNeverPull', 'InvalidImageName'])
+const syncRetryMs = 10_000
 
 /**
  * Syncs every pod of this process with its spec. An API change, a runtime event or a timer triggers a sync. Each sync computes the next
@@ -73,6 +45,8 @@ export class PodWorkers {
   readonly #events: PodEvents
   readonly #probes: ProbeResults
   readonly #statusManager: StatusManager
+  readonly #operations: PodOperations
+  readonly #executor: PodExecutor
   readonly #records = new Map<string, PodRecord>()
   /** The UID of the latest pod for each "namespace/name". */
   readonly #names = new Map<string, string>()
@@ -88,6 +62,8 @@ export class PodWorkers {
     this.#options = options
     this.#events = new PodEvents(options.recorder, options.clock, options.eventAllowance)
     this.#probes = options.probes ?? runtimeProbeResults
+    this.#operations = new PodOperations(options, (uid) => this.wake(uid))
+    this.#executor = new PodExecutor(options, this.#events, this.#operations, (uid, failure) => this.evict(uid, failure))
     this.#statusManager = new StatusManager({
       ...options,
       onWritten: (record, pod) => this.#update(record, pod),
@@ -100,8 +76,8 @@ export class PodWorkers {
       runtime: options.runtime,
       events: this.#events,
       wake: (uid) => this.wake(uid),
-      operate: (record, run, failed, succeeded) => this.#operate(record, resizeKey, run, failed, succeeded),
-      restart: (record, container) => this.#stopContainer(record, container, 'resized'),
+      operate: (record, run, failed, succeeded) => this.#operations.start(record, resizeKey, run, failed, succeeded),
+      restart: (record, container) => this.#executor.stopContainer(record, container, 'resized'),
     })
     options.runtime.notices?.((uid, notice) => {
       const record = this.#records.get(uid)
@@ -247,7 +223,7 @@ export class PodWorkers {
         for (const onSync of this.#subscribers) onSync(record)
       } catch (error) {
         this.#options.logger.error('Failed to sync a pod', { pod: podText(record.pod), error: messageOf(error) })
-        this.#timers.set(uid, this.#options.clock.now() + sandboxRetryMs)
+        this.#timers.set(uid, this.#options.clock.now() + syncRetryMs)
       }
     }
   }
@@ -268,10 +244,10 @@ export class PodWorkers {
     const ending = record.gone || ended || record.podFailure !== undefined || record.pod.metadata.deletionTimestamp !== undefined
     let waiting: ReadonlyMap<string, Waiting> = noFailures
     if (ending && record.busy?.size) runtime.cancelStarts?.(record.uid)
-    if (ending) this.#stopContainers(record, planStop({ pod: record.pod, runtime: runtime.pod(record.uid) }).stop)
+    if (ending) this.#executor.stopContainers(record, planStop({ pod: record.pod, runtime: runtime.pod(record.uid) }).stop)
     else {
       scheduleSync(record, this.#resizes.step(record, nowMs))
-      waiting = this.#applyActions(record, computePodActions(this.#view(record, nowMs)), nowMs)
+      waiting = this.#executor.apply(record, computePodActions(this.#view(record, nowMs)), nowMs)
     }
 
     const runs = runtime.pod(record.uid)?.containers.some(isActive) ?? false
@@ -283,7 +259,7 @@ export class PodWorkers {
     if (!(ended && !runtime.pod(record.uid))) this.#generateStatus(record, waiting, ending, nowMs)
     const { claims } = this.#options
     if (!runs && (ending || isTerminalPhase(record.status?.phase)) && claims?.holds(record.uid)) {
-      if (idle) this.#retryUntilDone(record, claimsKey, 'FailedUnprepareDynamicResources', () => claims.unprepare(record.uid))
+      if (idle) this.#operations.retryUntilDone(record, claimsKey, 'FailedUnprepareDynamicResources', () => claims.unprepare(record.uid))
       // Do not report the termination until the claims are unprepared.
       record.status = undefined
       if (Number.isFinite(record.dueMs)) this.#timers.set(record.uid, record.dueMs)
@@ -316,7 +292,7 @@ export class PodWorkers {
     const { host, apiPod } = record
     const hasStarted = (apiPod?.status?.containerStatuses ?? []).some(({ containerID }) => containerID)
     if (record.isStatic || !apiPod || host.rebooted || !hasStarted || runtime.pod(record.uid)) return
-    if (runtime.adoptPod?.(record.pod, this.#sandboxOf(record))) {
+    if (runtime.adoptPod?.(record.pod, sandboxOf(record))) {
       record.admitted = true
       host.usage.add(record.uid, shareOf(allocatedPod(record.pod, record.resize)))
     }
@@ -338,203 +314,6 @@ export class PodWorkers {
     for (const leaving of admission?.leaving ?? []) this.evict(leaving, preemption)
     record.admitted = true
     usage.add(uid, share)
-  }
-
-  #applyActions(record: PodRecord, plan: PodActions, nowMs: number): ReadonlyMap<string, Waiting> {
-    this.#stopContainers(record, plan.stop)
-    const { forget } = plan
-    // Wait for pending starts, because those containers would miss the restart.
-    if (forget && !record.busy?.size)
-      this.#retryUntilDone(record, restartKey, 'RemoveContainerError', async () => {
-        await this.#options.runtime.forgetContainers(record.uid, forget)
-        record.stopping = undefined
-      })
-    if (plan.sandbox) this.#runSandbox(record, nowMs)
-    const waiting = new Map<string, Waiting>()
-    for (const { container, delayMs, untilMs } of plan.backingOff) {
-      scheduleSync(record, untilMs)
-      const message = `back-off ${goDuration(Math.round(delayMs / 1000) * 1000)} restarting failed container=${container} pod=${podText(record.pod)}`
-      waiting.set(container, { reason: 'CrashLoopBackOff', message })
-      if (
-        knownStatus(record).containerStatuses?.some(
-          ({ name, state }) => name === container && state?.waiting?.reason === 'CrashLoopBackOff',
-        )
-      )
-        continue
-      this.#events.recordContainerEvent(
-        container,
-        record,
-        'BackOff',
-        `Back-off restarting failed container ${container} in pod ${podText(record.pod)}`,
-      )
-    }
-    for (const start of plan.start) {
-      const { name, image } = start.container
-      const failure = record.startFailures?.get(name)
-      if (failure && failure.retryAtMs > nowMs && !imageAppeared(failure, start.container, () => this.#options.runtime.images())) {
-        const { state, atMs } = waitingOf(failure, start.container, nowMs)
-        waiting.set(name, state)
-        scheduleSync(record, atMs)
-        if (state.reason === 'ImagePullBackOff' && !failure.eventsRecorded) {
-          failure.eventsRecorded = true
-          this.#events.recordContainerEvent(name, record, 'BackOff', `Back-off pulling image "${image}"`, false)
-          this.#events.recordContainerEvent(name, record, 'Failed', 'Error: ImagePullBackOff')
-        }
-      } else this.#startContainer(record, start, nowMs)
-    }
-    keepWaiting(record, this.#options.runtime.pod(record.uid), waiting)
-    showReplacedAsWaiting(record, this.#options.runtime.pod(record.uid), waiting)
-    return waiting
-  }
-
-  /** Runs an operation that blocks the pod's progress, and retries it until it succeeds. */
-  #retryUntilDone(record: PodRecord, key: string, reason: string, run: () => Promise<void>): void {
-    const { clock, logger } = this.#options
-    const failure = record.startFailures?.get(key)
-    if (failure && failure.retryAtMs > clock.now()) return scheduleSync(record, failure.retryAtMs)
-    const failed = (error: unknown) => {
-      const message = messageOf(error)
-      logger.warn('A pod cleanup step failed, will retry', { pod: podText(record.pod), reason, error: message })
-      recordStartFailure(record, key, startFailed(failure, { reason, message }, clock.now()))
-    }
-    this.#operate(record, key, run, failed, () => void record.startFailures?.delete(key))
-  }
-
-  #sandboxOf({ host }: PodRecord) {
-    const { podCIDR, podCIDRs } = host.node?.spec ?? {}
-    return { hostIps: host.hostIps, podCidr: podCIDRs?.join(',') || podCIDR, nodeName: host.name }
-  }
-
-  #runSandbox(record: PodRecord, nowMs: number): void {
-    const pod = allocatedPod(record.pod, record.resize)
-    if (!pod.spec?.hostNetwork && !this.#networkReady(record, nowMs)) return
-    if (!record.mounted && !this.#mount(record, nowMs)) return
-    const failure = record.startFailures?.get(sandboxKey)
-    if (failure && failure.retryAtMs > nowMs) return scheduleSync(record, failure.retryAtMs)
-    const run = () => this.#options.runtime.runPod(pod, this.#sandboxOf(record))
-    this.#operate(record, sandboxKey, run, (error) => {
-      if (error instanceof RuntimeError && error.reason === attachLimitExceeded)
-        return this.evict(record.uid, { reason: error.reason, message: `Pod was rejected: ${error.message}` })
-      const { reason, message, retry, needsEvent } = sandboxFailure(error)
-      recordStartFailure(record, sandboxKey, startFailed(failure, { reason, message }, this.#options.clock.now(), retry))
-      if (needsEvent) this.#events.recordEvent(record, reason, message)
-    })
-  }
-
-  #networkReady(record: PodRecord, nowMs: number): boolean {
-    if (!record.host.networkReady) return false
-    const problem = this.#options.runtime.health?.().network
-    if (problem === undefined) return true
-    const failure = record.startFailures?.get(networkKey)
-    if (!failure || failure.retryAtMs <= nowMs) {
-      recordStartFailure(record, networkKey, startFailed(failure, { reason: 'NetworkNotReady', message: problem }, nowMs))
-      this.#events.recordEvent(record, 'NetworkNotReady', `network is not ready: ${problem}`)
-    }
-    scheduleSync(record, record.startFailures?.get(networkKey)?.retryAtMs ?? nowMs)
-    return false
-  }
-
-  /** Returns true if the pod's volumes need no check. Otherwise it starts or schedules the check. */
-  #mount(record: PodRecord, nowMs: number): boolean {
-    const { references, clock } = this.#options
-    const { pod, host } = record
-    if (!references?.covers(pod) || !host.checksReferences || volumeNeeds(pod).length === 0) return true
-    const failure = record.startFailures?.get(mountKey)
-    if (failure && failure.retryAtMs > nowMs) {
-      scheduleSync(record, failure.retryAtMs)
-      return false
-    }
-    const failed = (error: unknown) => {
-      const message = messageOf(error)
-      recordStartFailure(record, mountKey, startFailed(failure, { reason: 'FailedMount', message }, clock.now(), mountRetry))
-      this.#events.recordEvent(record, 'FailedMount', withSimulationAdvice(error))
-    }
-    this.#operate(
-      record,
-      mountKey,
-      () => references.mount(pod, (message) => this.#events.recordEvent(record, ignoredReferenceReason, message, true)),
-      failed,
-      () => {
-        record.mounted = true
-      },
-    )
-    return false
-  }
-
-  #startContainer(record: PodRecord, { container, attempt, after }: ContainerStart, nowMs: number): void {
-    const { runtime, clock, references } = this.#options
-    const { name } = container
-    if (record.busy?.has(name)) return
-    if (after !== undefined) record.backoff?.restarted(name, after, nowMs)
-    record.stopping?.delete(name)
-    const checks = references?.covers(record.pod) && record.host.checksReferences && environmentNeeds(container).length > 0
-    const run = () => runtime.startContainer(allocatedPod(record.pod, record.resize), container, attempt)
-    const ignored = (message: string) => this.#events.recordContainerEvent(name, record, ignoredReferenceReason, message, true)
-    const start = references && checks ? () => references.environment(record.pod, container, ignored).then(run) : run
-    const failed = (error: unknown) => {
-      if (error instanceof RuntimeError && error.reason === 'StartCanceled') return
-      const reason = error instanceof RuntimeError ? error.reason : 'CreateContainerError'
-      const before = record.startFailures?.get(name)
-      const hadImage = reason === 'ErrImagePull' && hasImage(runtime.images(), container.image ?? '')
-      recordStartFailure(record, name, startFailed(before, { reason, message: messageOf(error), hadImage }, clock.now()))
-      const recordEvent = (message: string) => this.#events.recordContainerEvent(name, record, 'Failed', message)
-      if (reason === 'ErrImagePull') recordEvent(`Failed to pull image "${container.image}": ${messageOf(error)}`)
-      // A hook's output may contain secrets, so it appears only in the container status.
-      if (reason !== 'PostStartHookError') recordEvent(`Error: ${imageReasons.has(reason) ? reason : withSimulationAdvice(error)}`)
-    }
-    this.#operate(record, name, start, failed, (report) => {
-      record.startFailures?.delete(name)
-      if (report?.eventsRecorded) return
-      this.#events.recordContainerEvent(name, record, 'Pulled', `Container image "${container.image}" already present on machine`)
-      this.#events.recordContainerEvent(name, record, 'Created', 'Container created')
-      this.#events.recordContainerEvent(name, record, 'Started', 'Container started')
-    })
-  }
-
-  /** Starts an asynchronous operation, unless one with the same key is in progress. */
-  #operate<T>(
-    record: PodRecord,
-    key: string,
-    run: () => Promise<T>,
-    failed: (error: unknown) => void,
-    succeeded?: (result: T) => void,
-  ): void {
-    const busy = (record.busy ??= new Set())
-    if (busy.has(key)) return
-    busy.add(key)
-    const finish = () => {
-      busy.delete(key)
-      this.wake(record.uid)
-    }
-    const running = run()
-    this.#options.observer?.begun(record, key, running)
-    running.then(
-      (result) => {
-        succeeded?.(result)
-        finish()
-      },
-      (error: unknown) => {
-        failed(error)
-        finish()
-      },
-    )
-  }
-
-  #stopContainers(record: PodRecord, stops: readonly ContainerStop[]): void {
-    for (const { container, why } of stops) this.#stopContainer(record, container, why)
-  }
-
-  #stopContainer(record: PodRecord, container: Container, why: StopReason): void {
-    const { name } = container
-    // A runtime ignores the stop of a container that it is still starting. The pod is synced again when the start ends.
-    if (record.busy?.has(name) && currentAttempt(this.#options.runtime.pod(record.uid), name)?.state === 'created') return
-    if (why === 'image-changed') (record.replaced ??= new Map()).set(name, currentAttempt(this.#options.runtime.pod(record.uid), name)?.id)
-    const graceMs = graceMsOf(record, container, why)
-    const previousGraceMs = record.stopping?.get(name)
-    if (previousGraceMs !== undefined && previousGraceMs <= graceMs) return
-    ;(record.stopping ??= new Map()).set(name, graceMs)
-    if (previousGraceMs === undefined) this.#events.recordContainerEvent(name, record, 'Killing', stopMessages[why](name))
-    this.#options.runtime.stopContainer(record.uid, name, graceMs)
   }
 
   #generateStatus(record: PodRecord, waiting: ReadonlyMap<string, Waiting>, ending: boolean, nowMs: number): void {
@@ -572,7 +351,7 @@ export class PodWorkers {
 
   /** The pod stays in the API until this succeeds, because its deletion lets the control plane delete its volumes. */
   #unmount(record: PodRecord): void {
-    this.#retryUntilDone(record, unmountKey, 'FailedUnMount', async () => {
+    this.#operations.retryUntilDone(record, unmountKey, 'FailedUnMount', async () => {
       await this.#options.runtime.endPod(record.uid)
       record.unmounting = false
     })
