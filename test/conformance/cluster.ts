@@ -11,6 +11,7 @@ import { endGroup } from '../hosts/shell.js'
 import { binaryPath } from '../upstream/binaries.js'
 import { pulledImages, type TestImage } from './images.js'
 import { registryOf } from './registry.js'
+import { sharedDiskSettings } from '../../src/local/providers/hosts/kubeadm-config.js'
 
 const registry = '10.89.0.1:5000'
 // One test listens on port 443 without root. containerd 2 allows that by default, and containerd 1 needs this setting.
@@ -26,8 +27,6 @@ const containerdConfig = `enable_unprivileged_ports = true
 [timeouts]
   "io.containerd.timeout.task.state" = "30s"
 `
-// The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free.
-const kubeletPatch = { evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi' }, imageGCHighThresholdPercent: 100 }
 const patches = '/etc/kubernetes/patches'
 const nodeFlags = [`--patches=${patches}`]
 
@@ -78,7 +77,7 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
     ] as const
     for (const host of fabric.hosts) {
       host.write('/etc/containerd/certs.d/registry.k8s.io/hosts.toml', `[host."http://${registry}"]\n`)
-      host.write(`${patches}/kubeletconfiguration.json`, JSON.stringify(kubeletPatch))
+      host.write(`${patches}/kubeletconfiguration.json`, JSON.stringify(sharedDiskSettings))
       for (const { names, archive } of images) {
         await host.importImages(archive)
         for (const name of names.slice(1)) await host.must(['ctr', '-n', 'k8s.io', 'images', 'tag', names[0], name])

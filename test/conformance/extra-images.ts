@@ -1,7 +1,7 @@
 /** Builds the images that Kubernetes' end-to-end tests need in addition to those of the conformance tests. Nothing is pulled. */
 import { binaryPath, buildBinaries } from '../upstream/binaries.js'
 import { buildCsiImages } from './csi-images.js'
-import { agnhostImage, make, type TestImage, tests } from './images.js'
+import { make, type TestImage, testImages, tests } from './images.js'
 import { programFiles } from './program-files.js'
 
 const agnhostPrograms = ['dnsmasq', 'findmnt', 'ip', 'nsenter', 'printenv', 'socat', 'ss']
@@ -14,14 +14,14 @@ sed -n '/hosts {/,/}/{/[{}]/!p}' "$2" >/tmp/hosts
 exec dnsmasq --no-daemon --no-resolv --no-hosts --addn-hosts=/tmp/hosts
 `
 
-/** The result includes an agnhost image with more programs, which replaces the image of the same name from `testImages`. */
-export async function buildExtraImages(): Promise<TestImage[]> {
+/** Returns the conformance images and the additional ones. The agnhost image has more programs than conformance needs. */
+export async function buildAllImages(): Promise<TestImage[]> {
   buildBinaries(['regression-issue-74839'])
   return [
-    await agnhostImage([
+    ...(await testImages([
       ...agnhostPrograms.flatMap((name) => programFiles(name, `usr/bin/${name}`)),
       { path: 'coredns', content: coredns, mode: 0o755 },
-    ]),
+    ])),
     make([`${tests}/nonroot:1.5`], [], { user: '1234' }),
     make([`${tests}/regression-issue-74839:1.5`], programFiles(binaryPath('regression-issue-74839'), 'server'), {
       entrypoint: ['/server'],

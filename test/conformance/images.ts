@@ -32,12 +32,11 @@ export function make(names: TestImage['names'], files: readonly ImageFile[], con
   return { names, archive: busyboxImage(names[0], { files: [...distinct.values()], ...config }) }
 }
 
-export async function agnhostImage(more: readonly ImageFile[] = []): Promise<TestImage> {
-  return make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], [...agnhostFiles(await imageSources()), ...more], ofAgnhost)
-}
-
-export async function testImages(): Promise<TestImage[]> {
-  const sources = await imageSources()
+/** `moreInAgnhost` adds files to the agnhost image. */
+export async function testImages(moreInAgnhost: readonly ImageFile[] = []): Promise<TestImage[]> {
+  const sources = join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
+  const tools = toolFiles()
+  const agnhost = [...tools, ...agnhostFiles(sources)]
   // The binary is setuid root, which no_new_privs must neutralize.
   const nnp = { path: 'usr/local/bin/nnp', content: readFileSync(binaryPath('nnp')), mode: 0o6755 }
   const page = { path: 'www/index.html', content: '<title>Welcome to nginx!</title>\n' }
@@ -45,15 +44,15 @@ export async function testImages(): Promise<TestImage[]> {
   const base = { path: 'etc/os-release', content: 'NAME="Alpine Linux"\n' }
   const pause = 'registry.k8s.io/pause:3.10.2'
   return [
-    await agnhostImage(),
+    make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], [...agnhost, ...moreInAgnhost], ofAgnhost),
     ...['kitten', 'nautilus'].map((name) => {
       const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(sources, `${name}/html`, file))
-      return make([`${tests}/${name}:1.8`], [...agnhostFiles(sources), ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
+      return make([`${tests}/${name}:1.8`], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
     }),
     // The `sh` on the PATH is bash, because this BusyBox's shell drops environment variables with unusual names.
     make([busybox, `${tests}/busybox:1.36.1-1`], [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }]),
     make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
-    make([`${tests}/glibc-dns-testing:2.1.1`], toolFiles()),
+    make([`${tests}/glibc-dns-testing:2.1.1`], tools),
     make([`${tests}/nginx:1.27.0-2`, `${tests}/nginx:1.28.0-2`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
     make([`${tests}/sample-apiserver:1.29.2`], programFiles(binaryPath('sample-apiserver'), 'sample-apiserver'), {
       entrypoint: ['/sample-apiserver'],
@@ -61,10 +60,6 @@ export async function testImages(): Promise<TestImage[]> {
     make(['registry.k8s.io/etcd:3.7.0-0'], programFiles(binaryPath('etcd'), 'usr/local/bin/etcd')),
     { names: [pause], archive: pauseImage(pause) },
   ]
-}
-
-async function imageSources(): Promise<string> {
-  return join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
 }
 
 function sourceFile(sources: string, directory: string, name: string): ImageFile {
@@ -84,7 +79,6 @@ function toolFiles(): ImageFile[] {
 
 function agnhostFiles(sources: string): ImageFile[] {
   return [
-    ...toolFiles(),
     ...programFiles(binaryPath('agnhost'), 'agnhost'),
     { path: 'agnhost-2', target: 'agnhost' },
     { path: 'uploads/' },

@@ -5,8 +5,8 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { openCluster } from '../conformance/cluster.js'
-import { buildExtraImages, programsOfExtraImages } from '../conformance/extra-images.js'
-import { busybox, testImages } from '../conformance/images.js'
+import { buildAllImages, programsOfExtraImages } from '../conformance/extra-images.js'
+import { busybox } from '../conformance/images.js'
 import type { TestResult } from '../conformance/report.js'
 import { buildSuite, listTests, runMain, runSuite } from '../conformance/suite.js'
 import { packageDir, quorate } from '../hosts/control-plane.js'
@@ -23,10 +23,9 @@ const directory = join(packageDir, '.upstream', 'e2e')
 const resultsFile = join(directory, 'results.json')
 
 async function runTests(names: readonly string[], signal: AbortSignal): Promise<TestResult[]> {
-  const images = [...(await testImages()), ...(await buildExtraImages())]
-  const lastOfEachName = new Map(images.map((image) => [image.names[0], image]))
+  const images = await buildAllImages()
   console.log('Starting three hosts')
-  const cluster = await openCluster([...lastOfEachName.values()], signal)
+  const cluster = await openCluster(images, signal)
   try {
     // Like kind, the cluster has a default StorageClass. Without one, some tests skip themselves.
     await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests', `--helper-image=${busybox}`)))

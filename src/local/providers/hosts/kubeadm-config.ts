@@ -61,12 +61,11 @@ export function apiEndpoint({ addresses: [primary = ''] }: LabNode): object | un
 const isIpv6 = (address: string): boolean => ipFamilyOf(address) === 'IPv6'
 
 /** The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free. */
-const kubeletConfiguration = {
-  apiVersion: 'kubelet.config.k8s.io/v1beta1',
-  kind: 'KubeletConfiguration',
+export const sharedDiskSettings = {
   evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi', 'imagefs.available': '500Mi' },
   imageGCHighThresholdPercent: 100,
 }
+const kubeletConfiguration = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...sharedDiskSettings }
 
 /** The connection tracking table belongs to this machine. Outside its image, as a service, kube-proxy exits if it cannot resize it. */
 const kubeProxyConfiguration = {
