@@ -107,3 +107,8 @@ function longestZeroRun(groups: readonly bigint[]): [start: number, length: numb
   }
   return best
 }
+
+/** Returns whether two ranges have an address in common. */
+export function overlap(one: Cidr, other: Cidr): boolean {
+  return one.family === other.family && one.first <= other.last && other.first <= one.last
+}

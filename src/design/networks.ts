@@ -1,5 +1,5 @@
 /** Plans pod and Service CIDRs that are large enough and do not overlap. */
-import { type Cidr, contains, formatIp, type IpFamily, parseCidr, parseIp } from '../api/ip.js'
+import { type Cidr, contains, formatIp, type IpFamily, overlap, parseCidr, parseIp } from '../api/ip.js'
 import { requirementError, type Requirements } from './requirements.js'
 import { counted } from '../base/counted.js'
 
@@ -140,10 +140,6 @@ function checkOutside(address: string, ranges: readonly Cidr[]): void {
       `--endpoint ${address} is inside the pod or Service range ${cidrText(around)}, so nodes could not reach it`,
       'Use --pod-cidr and --service-cidr to specify ranges that do not overlap the network of the hosts.',
     )
-}
-
-function overlap(one: Cidr, other: Cidr): boolean {
-  return one.family === other.family && one.first <= other.last && other.first <= one.last
 }
 
 function cidrText({ family, first, prefix }: Cidr): string {

@@ -243,8 +243,7 @@ function sourcesOf({ credentials, remoteAddress }: ApiRequest): string[] {
     .filter(Boolean)
   const real = credentials.header('x-real-ip')?.trim()
   const all = real && !forwarded.includes(real) ? [...forwarded, real] : forwarded
-  const remote = remoteAddress?.replace(/^::ffff:/, '')
-  return remote && all.at(-1) !== remote ? [...all, remote] : all
+  return remoteAddress && all.at(-1) !== remoteAddress ? [...all, remoteAddress] : all
 }
 
 /** Decodes a body into a JSON value. Returns undefined if it is malformed. */

@@ -100,9 +100,6 @@ export function podIps(pod: Pod): readonly string[] {
   return ips?.length ? ips.map(({ ip }) => ip) : pod.status?.podIP ? [pod.status.podIP] : []
 }
 
-export type Family = 'IPv4' | 'IPv6'
-export const familyOf = (ip: string): Family => (ip.includes(':') ? 'IPv6' : 'IPv4')
-
 /**
  * Returns the keys if batching (--*-updates-batch-period) is off. Otherwise, enqueues them after the period. A key that is already waiting
  * is not postponed.

@@ -2,9 +2,10 @@
  * Builds the subsets of an Endpoints object. Ports with the same addresses share a subset, which lists each address once. The result is
  * sorted, so that equal inputs produce equal objects.
  */
+import { ipFamilyOf } from '../../api/ip-families.js'
 import { isReady } from '../../api/conditions.js'
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../api/types/core-v1.js'
-import { familyOf, hostnameIn, isEndpoint, isHeadless, podIps, targetPort } from '../common/service-pods.js'
+import { hostnameIn, isEndpoint, isHeadless, podIps, targetPort } from '../common/service-pods.js'
 import { orderPorts } from '../common/port-order.js'
 
 /** An object with more addresses is truncated and annotated as over capacity (KEP-1904). */
@@ -43,9 +44,9 @@ export function subsetsOf(service: Service, pods: readonly Pod[]): EndpointSubse
 
 /** Returns the pod's address in the Service's primary IP family. A headless Service without ipFamilies uses the pod's first address. */
 function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
-  const [family = service.spec?.clusterIP && !isHeadless(service) ? familyOf(service.spec.clusterIP) : undefined] =
+  const [family = service.spec?.clusterIP && !isHeadless(service) ? ipFamilyOf(service.spec.clusterIP) : undefined] =
     service.spec?.ipFamilies ?? []
-  const ip = podIps(pod).find((each) => family === undefined || familyOf(each) === family)
+  const ip = podIps(pod).find((each) => family === undefined || ipFamilyOf(each) === family)
   if (ip === undefined) return undefined
   const { namespace, name, uid } = pod.metadata
   const hostname = hostnameIn(service, pod)

@@ -1,11 +1,12 @@
 /** Computes the EndpointSlices that mirror an Endpoints object, one for each set of ports and IP family. */
+import type { IpFamily } from '../../api/ip.js'
+import { ipFamilyOf } from '../../api/ip-families.js'
 import type { EndpointAddress, EndpointPort as OldPort, Endpoints } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { controllerReference } from '../../api/owner.js'
 import { sameJson } from '../../api/same-json.js'
 import { serviceNameLabel, triggerTimeAnnotation } from '../../api/well-known.js'
 import { orderSlicePorts } from '../common/port-order.js'
-import { familyOf, type Family } from '../common/service-pods.js'
 import { identityOf, portMapKey } from '../endpointslice/endpoints.js'
 import { managedByLabel, type SliceChanges } from '../endpointslice/slices.js'
 
@@ -21,7 +22,7 @@ export interface Mirrored {
 }
 
 interface Group {
-  readonly family: Family
+  readonly family: IpFamily
   readonly ports: EndpointPort[]
   readonly endpoints: Map<string, Endpoint>
 }
@@ -40,7 +41,7 @@ export function mirror(endpoints: Endpoints, present: readonly EndpointSlice[], 
       else if (!isIp(address.ip)) counts.invalid++
       else {
         const endpoint = endpointOf(address, ready)
-        groupOf(groups, familyOf(address.ip), ports).endpoints.set(identityOf(endpoint), endpoint)
+        groupOf(groups, ipFamilyOf(address.ip), ports).endpoints.set(identityOf(endpoint), endpoint)
         added++
       }
     }
@@ -54,7 +55,7 @@ export function mirror(endpoints: Endpoints, present: readonly EndpointSlice[], 
 
 const groupKey = (family: string, ports: readonly EndpointPort[] | undefined): string => `${family}\n${portMapKey(ports)}`
 
-function groupOf(groups: Map<string, Group>, family: Family, oldPorts: readonly OldPort[]): Group {
+function groupOf(groups: Map<string, Group>, family: IpFamily, oldPorts: readonly OldPort[]): Group {
   const ports = oldPorts.map(({ name = '', port, protocol = 'TCP', appProtocol }) => ({
     name,
     port,

@@ -1,22 +1,24 @@
 /** Converts pods to EndpointSlice endpoints and ports. */
+import type { IpFamily } from '../../api/ip.js'
+import { ipFamilyOf } from '../../api/ip-families.js'
 import { isReady } from '../../api/conditions.js'
 import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort } from '../../api/types/discovery-v1.js'
 import { zoneLabel } from '../../api/well-known.js'
-import { familyOf, hostnameIn, isHeadless, podIps, targetPort, type Family } from '../common/service-pods.js'
+import { hostnameIn, isHeadless, podIps, targetPort } from '../common/service-pods.js'
 
 /**
  * Builds a pod's endpoint. Unless publishNotReadyAddresses is set, a terminating pod is never `ready`, so clients that check only that
  * condition avoid it. `serving` reports its actual readiness (KEP-1672).
  */
-export function endpointOf(service: Service, pod: Pod, node: Node | undefined, family: Family): Endpoint {
+export function endpointOf(service: Service, pod: Pod, node: Node | undefined, family: IpFamily): Endpoint {
   const serving = isReady(pod)
   const terminating = Boolean(pod.metadata.deletionTimestamp)
   const { namespace, name, uid } = pod.metadata
   const hostname = hostnameIn(service, pod)
   const zone = node?.metadata.labels?.[zoneLabel]
   return {
-    addresses: podIps(pod).filter((ip) => familyOf(ip) === family),
+    addresses: podIps(pod).filter((ip) => ipFamilyOf(ip) === family),
     conditions: { ready: Boolean(service.spec?.publishNotReadyAddresses) || (serving && !terminating), serving, terminating },
     ...(hostname ? { hostname } : {}),
     ...(pod.spec?.nodeName ? { nodeName: pod.spec.nodeName } : {}),
@@ -51,9 +53,9 @@ export function identityOf({ addresses, hostname, targetRef }: Endpoint): string
 }
 
 /** Returns the IP families of a Service's slices. A Service without ipFamilies predates dual-stack. */
-export function familiesOf(service: Service): readonly Family[] {
+export function familiesOf(service: Service): readonly IpFamily[] {
   const { ipFamilies, clusterIP } = service.spec ?? {}
-  if (ipFamilies?.length) return ipFamilies as Family[]
-  if (clusterIP && !isHeadless(service)) return [familyOf(clusterIP)]
+  if (ipFamilies?.length) return ipFamilies as IpFamily[]
+  if (clusterIP && !isHeadless(service)) return [ipFamilyOf(clusterIP)]
   return isHeadless(service) ? ['IPv4', 'IPv6'] : ['IPv4']
 }

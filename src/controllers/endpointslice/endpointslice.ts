@@ -2,6 +2,7 @@
  * Maintains the EndpointSlices of every Service that has a selector, with separate slices for each IP family and set of ports. The garbage
  * collector deletes them with their Service.
  */
+import type { IpFamily } from '../../api/ip.js'
 import { findCondition } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
@@ -11,7 +12,7 @@ import { serviceNameLabel } from '../../api/well-known.js'
 import { assert, messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { OwnWrites } from '../common/own-writes.js'
-import { batched, changesEndpoints, type Family, isEndpoint } from '../common/service-pods.js'
+import { batched, changesEndpoints, isEndpoint } from '../common/service-pods.js'
 import { Pace } from '../common/pace.js'
 import { sameJson } from '../../api/same-json.js'
 import { ServiceMembers } from '../common/service-members.js'
@@ -117,7 +118,7 @@ async function syncService(key: string, { service, pods, view, memory, max }: Sy
   const total: SliceChanges = {
     create: [],
     update: [],
-    remove: slices.filter(({ addressType }) => !families.includes(addressType as Family)),
+    remove: slices.filter(({ addressType }) => !families.includes(addressType as IpFamily)),
   }
   for (const family of families) {
     const present = slices.filter(({ addressType }) => addressType === family)
@@ -148,7 +149,7 @@ async function syncService(key: string, { service, pods, view, memory, max }: Sy
 const capacity = ({ metadata, status }: Node) => [metadata.labels, status?.allocatable?.cpu, findCondition({ status }, 'Ready')?.status]
 
 interface Grouped {
-  groupsOf(family: Family): PortGroup[]
+  groupsOf(family: IpFamily): PortGroup[]
   /** The nodes that are not in the cache. Their pods were omitted. */
   readonly missingNodes: ReadonlySet<string>
 }

@@ -2,11 +2,12 @@
  * Distributes a Service's endpoints over its slices with as few writes as possible, at the cost of partly filled slices. Existing endpoints
  * never move. New ones go to slices that need an update anyway, then to the fullest slice with room for all of them, then to new slices.
  */
+import type { IpFamily } from '../../api/ip.js'
 import type { Service } from '../../api/types/core-v1.js'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../api/types/discovery-v1.js'
 import { controllerReference, isControlledBy } from '../../api/owner.js'
 import { serviceNameLabel } from '../../api/well-known.js'
-import { hasClusterIp, headlessLabel, type Family } from '../common/service-pods.js'
+import { hasClusterIp, headlessLabel } from '../common/service-pods.js'
 import { sameJson } from '../../api/same-json.js'
 import { identityOf, portMapKey } from './endpoints.js'
 
@@ -29,7 +30,7 @@ export interface SliceChanges {
 
 export interface Layout {
   readonly service: Service
-  readonly family: Family
+  readonly family: IpFamily
   /** The existing slices of this IP family that are not being deleted. */
   readonly present: readonly EndpointSlice[]
   readonly groups: readonly PortGroup[]
@@ -57,7 +58,7 @@ export function planSlices({ service, family, present, groups, max }: Layout): S
 
 interface Filling {
   readonly service: Service
-  readonly family: Family
+  readonly family: IpFamily
   readonly ports: EndpointPort[]
   readonly endpoints: readonly Endpoint[]
   readonly slices: readonly EndpointSlice[]
@@ -125,7 +126,7 @@ function fullestWithRoom(slices: readonly EndpointSlice[], count: number, max: n
 }
 
 /** Keeps an empty placeholder slice, so that clients can see that the Service has no endpoints. */
-function ensurePlaceholder(service: Service, family: Family, changes: SliceChanges): void {
+function ensurePlaceholder(service: Service, family: IpFamily, changes: SliceChanges): void {
   const placeholder = newSlice(service, family, [])
   const [only, ...others] = changes.remove
   if (
@@ -161,7 +162,7 @@ export function labelsFor(service: Service): Record<string, string> {
   return labels
 }
 
-function newSlice(service: Service, addressType: Family, ports: EndpointPort[]): EndpointSlice {
+function newSlice(service: Service, addressType: IpFamily, ports: EndpointPort[]): EndpointSlice {
   const { namespace, name = '' } = service.metadata
   return {
     metadata: {

@@ -1,7 +1,7 @@
+import type { IpFamily } from '../../api/ip.js'
 import type { Node, Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import { resources } from '../../client/resources.js'
-import type { Family } from '../common/service-pods.js'
 import type { View } from '../controller.js'
 import { withHints } from './hints.js'
 import type { SliceChanges } from './slices.js'
@@ -11,7 +11,7 @@ const annotations = ['service.kubernetes.io/topology-mode', 'service.kubernetes.
 
 interface Routing {
   readonly service: Service
-  readonly family: Family
+  readonly family: IpFamily
   readonly changes: SliceChanges
   readonly unchanged: readonly EndpointSlice[]
 }
@@ -50,7 +50,7 @@ export class TopologyRouting {
   }
 
   /** Records one event when hints are enabled. While they are disabled, it records one on every sync, to show that the problem persists. */
-  #recordEvent(key: string, service: Service, family: Family, off: string | undefined): void {
+  #recordEvent(key: string, service: Service, family: IpFamily, off: string | undefined): void {
     const isOn = off === undefined
     const wasOn = this.#isOn.get(key)
     this.#isOn.set(key, isOn)

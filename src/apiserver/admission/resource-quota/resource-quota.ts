@@ -1,3 +1,4 @@
+import { Turns } from '../../../base/turns.js'
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import { hasReason, ignoreNotFound, internalError } from '../../../api/status.js'
 import type { Pod, ResourceQuota } from '../../../api/types/core-v1.js'
@@ -29,7 +30,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
   }
   const usageOf = (resource: GroupVersionResource, object: KubeObject) => objectUsage(resource, object, clock.now(), around)
   /** Serializes the charges in each namespace, which would otherwise conflict with each other. */
-  const queues = new Map<string, Promise<void>>()
+  const turns = new Turns()
 
   /** Returns the latest cached quota, because earlier requests in the queue may have changed it. */
   const current = (quota: ResourceQuota) => lister.get(`${quota.metadata.namespace}/${quota.metadata.name}`) ?? quota
@@ -51,16 +52,6 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
       quota = current
     }
     throw internalError(`cannot update the usage of ResourceQuota "${first.metadata.name}": too many concurrent updates`)
-  }
-  const inTurn = async (namespace: string, work: () => Promise<void>): Promise<void> => {
-    const result = (queues.get(namespace) ?? Promise.resolve()).then(work, work)
-    const settled = result.catch(() => undefined)
-    queues.set(namespace, settled)
-    try {
-      await result
-    } finally {
-      if (queues.get(namespace) === settled) queues.delete(namespace)
-    }
   }
   return {
     name: 'ResourceQuota',
@@ -85,7 +76,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
         .map((quota) => ({ quota, delta: wasCovered(request, quota) ? grown : usage }))
         .filter(({ quota, delta }) => Object.keys(quota.status?.hard ?? {}).some((name) => delta.has(name)))
       if (charges.length === 0) return undefined
-      return inTurn(request.namespace, async () => {
+      return turns.take(request.namespace, async () => {
         // Check all quotas first, so that none is charged if one is exceeded.
         for (const { quota, delta } of charges) chargeQuota(request, current(quota), delta)
         for (const { quota, delta } of charges) await charge(request, current(quota), delta)

@@ -1,7 +1,7 @@
 import { mkdir, stat } from 'node:fs/promises'
 import { setOwnership } from '../files/ownership.js'
 import type { Mounter } from '../mounter.js'
-import { Turns } from '../../turns.js'
+import { Turns } from '../../../base/turns.js'
 import type { VolumeType } from '../volume-type.js'
 import { formatIfBlank, growFileSystem } from './file-systems.js'
 

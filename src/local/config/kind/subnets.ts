@@ -1,5 +1,5 @@
 /** Converts the IP family and the pod and Service subnets of a kind configuration. */
-import { type Cidr, type IpFamily, parseCidr } from '../../../api/ip.js'
+import { type Cidr, type IpFamily, overlap, parseCidr } from '../../../api/ip.js'
 import { clusterIpFamilies, ipFamiliesOf, ipFamilyOf, kindPodCidrs, kindServiceCidrs, type PerFamily } from '../../../api/ip-families.js'
 import { fabricNetworks } from '../../linux/namespaces/fabric.js'
 import type { Subnets } from '../layout/subnets.js'
@@ -75,8 +75,4 @@ function reviewRanges({ podSubnet, serviceSubnet }: Subnets, nodeCount: number, 
   for (const reserved of [(review.capabilities.hosts ? fabricNetworks : nodeNetworks)[family], loopback])
     for (const [field, cidr] of Object.entries({ podSubnet: pods, serviceSubnet: services }))
       if (overlap(cidr, parseCidr(reserved) as Cidr)) review.reject(`networking.${field}`, `overlaps ${reserved}, which the nodes use`)
-}
-
-function overlap(one: Cidr, other: Cidr): boolean {
-  return one.first <= other.last && other.first <= one.last
 }
