@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { JsonValue } from '../../../src/api/object.js'
 import { compare, type Difference, type Outcome } from './compare.js'
+import { knownDifferences } from './known-differences.js'
 import { entryFor, groupOf, type KnownDifference } from './ledger.js'
 import type { Step } from './step.js'
 
@@ -29,6 +30,11 @@ describe('the ledger', () => {
     const later = { ...step, body: {} }
     expect(entryFor([stored], [step, later], difference)).toBe(stored)
     expect(entryFor([stored], [later], difference)).toBeUndefined()
+  })
+
+  it('lists a forbidden field only if the request has that field empty', () => {
+    expect(entryFor(knownDifferences, [step], difference)?.reason).toMatch(/empty list/)
+    expect(entryFor(knownDifferences, [{ ...step, body: { claims: ['a'], ports: [] } }], difference)).toBeUndefined()
   })
 
   it('groups a difference in a pod template with the same difference in a pod, but not other kinds', () => {

@@ -12,6 +12,8 @@ export interface KnownDifference {
   readonly request?: RegExp
   /** Matches that request or an earlier one of the sequence, for a difference that stored content can cause. */
   readonly history?: RegExp
+  /** Checks a relation between the request and the difference, which no pattern can express. */
+  readonly when?: (step: Step, difference: Difference) => boolean
   readonly reason: string
 }
 
@@ -19,12 +21,13 @@ export interface KnownDifference {
 export function entryFor(ledger: readonly KnownDifference[], steps: readonly Step[], difference: Difference): KnownDifference | undefined {
   const step = steps.at(-1)
   return ledger.find(
-    ({ resource, summary, detail, request, history }) =>
+    ({ resource, summary, detail, request, history, when }) =>
       step &&
       resource.test(step.resource) &&
       summary.test(difference.summary) &&
       (detail?.test(difference.detail) ?? true) &&
       (request?.test(describeStep(step)) ?? true) &&
+      (when?.(step, difference) ?? true) &&
       (!history || steps.some((each) => history.test(describeStep(each)))),
   )
 }

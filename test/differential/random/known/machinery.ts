@@ -1,0 +1,177 @@
+/** The known differences in behavior that all kinds share, and in the kinds that extend the API. */
+import type { KnownDifference } from '../ledger.js'
+
+export const inMachinery: readonly KnownDifference[] = [
+  {
+    resource: /./,
+    summary: /^code 500 is \d+: /,
+    detail: /^Kubernetes: "(map: .* does not contain declared merge key|no elements in any of the given slices)/,
+    request: /\{"\$patch":"replace"\}|"\$setElementOrder\/\w+":\[\]/,
+    reason:
+      'Kubernetes returns 500 if a strategic merge patch replaces a list with keyless items or orders an empty list. Quorate merges it.',
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^status differs \.kind of 409$/,
+    request: /^DELETE \S*\/customresourcedefinitions[? ].*"preconditions"/,
+    reason:
+      'A failed precondition names the kind in a deletecollection of CRDs, and the resource in a delete. Quorate always names the latter.',
+  },
+  {
+    resource: /./,
+    summary: /^new version of (same|unknown) content is same version of \1 content$/,
+    reason: 'If an update sets only empty or ignored fields, Kubernetes can store a new time in managedFields. Quorate writes nothing.',
+  },
+  {
+    resource: /webhookconfigurations$/,
+    summary: /^body differs \.metadata\.generation$/,
+    history: /caBundle"(,"value")?:""/,
+    reason: 'Kubernetes counts an empty caBundle as a change from an omitted one, and increases the generation.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\/.*\/scale$/,
+    summary: /^code 500 is (200|400|409): failed to (convert (new|live) object|create manager for existing fields)/,
+    request: /apply-patch/,
+    reason: "Kubernetes returns 500 for most server-side applies to a custom resource's scale. Quorate returns 400 if the replicas change.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^cause extra FieldValueInvalid .*x-kubernetes-validations\[\]\.fieldPath$/,
+    request: /"(id|\$schema|\$ref|additionalItems|patternProperties|definitions|dependencies)":|"items":\[|unknown-fields":false/,
+    reason: "Kubernetes does not check a rule's fieldPath in a schema that it rejects for an unsupported keyword.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^body differs \.pages\[\]\.rows$/,
+    detail: /Kubernetes: null, Quorate: \[\]$/,
+    reason: 'The rows of an empty Table of CRDs are null in Kubernetes, and an empty list in Quorate.',
+  },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
+    summary: /^cause \w+ \w+ status\.conditions\[\]|^code (200 is 422|422 is 200): the server rejected our request/,
+    history: /\/status\b.*conditions/,
+    reason: "The API server's own controller restores the conditions of these kinds, at a different time in each server.",
+  },
+  {
+    resource: /^differential\.quorate\.dev\/.*\/scale$/,
+    summary: /^body differs \.rows\[\]\.cells\[\]$/,
+    detail: /cells\[1\]: Kubernetes: null, Quorate: 0$/,
+    reason: "The Table of a custom resource's Scale shows zero replicas as null in Kubernetes.",
+  },
+  {
+    resource: /./,
+    summary: /^warning (missing|extra) \.metadata\.ownerReferences contains duplicate entries/,
+    detail: /entries(, which are dropped| after mutating admission happens|; API server dedups)/,
+    reason: 'Quorate words the warning about duplicate ownerReferences differently.',
+  },
+  {
+    resource: /./,
+    summary: /^warning (missing|extra) unknown field/,
+    detail: /\.\$(setElementOrder\/|deleteFromPrimitiveList\/|patch\b|retainKeys\b)/,
+    reason: 'The warning about a strategic merge directive inside a replaced list has another path, or is missing.',
+  },
+  {
+    resource: /\/(validatingadmissionpolicies|services)\/status$|^v1\/namespaces\/(status|finalize)$/,
+    summary: /^code (201|4\d\d|500) is 404: /,
+    request: /^PUT |apply-patch/,
+    reason: 'For a few kinds, Kubernetes lets a write to the status of a missing object create the object. Quorate returns 404.',
+  },
+  {
+    resource: /\/(status|scale|resize|ephemeralcontainers|approval)$/,
+    summary: /^code 404 is 400: /,
+    detail: /Quorate: "metadata\.managedFields must be nil"$/,
+    reason:
+      'If an apply to a subresource has managedFields and its object is missing, each server reports a different one of the two errors.',
+  },
+  {
+    resource: /./,
+    summary: /^code 0 is 4\d\d: /,
+    reason: 'A few invalid requests make kube-apiserver panic and close the connection. Quorate rejects them.',
+  },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\b/,
+    summary: /^code (409 is \d+|\d+ is 409): /,
+    detail: /the object has been modified/,
+    request: /the current object, merged with (?!.*"resourceVersion")/,
+    reason: "The API server's own controller can write the status of these kinds between a client's read and its update.",
+  },
+  {
+    resource: /./,
+    summary: /^body extra \./,
+    request: /^DELETE (?=.*dryRun)(?=.*("Background"|"orphanDependents":false))/,
+    history: /"(orphan|foregroundDeletion)"/,
+    reason: "Kubernetes returns an empty object for a dry-run deletion whose propagation policy removes the object's last finalizer.",
+  },
+  {
+    resource: /\/(customresourcedefinitions|resourceslices)\b/,
+    summary: /^warning (missing|extra) unknown field/,
+    detail: /\.(properties|patternProperties|definitions|capacity|attributes|counters|nodeAllocatableResources)\./,
+    request: /strategic-merge-patch/,
+    reason: 'For a strategic merge patch, Kubernetes omits map keys from the path of an unknown field.',
+  },
+  {
+    resource: /\/apiservices\/status$/,
+    summary: /^(code 422 is 200:|cause missing) FieldValueInvalid metadata\.deletionTimestamp$/,
+    reason: 'Quorate ignores a deletionTimestamp in a status update of an APIService, as for similar kinds. Kubernetes rejects it.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\//,
+    summary: /^body (missing|extra) \.metadata\.managedFields(\.\[\])?$/,
+    request: /"managedFields":\[\{[^}]*"apiVersion":"(?!differential)/,
+    reason:
+      'Kubernetes does not track a write of a custom resource that sends managedFields of another group. Quorate drops those entries.',
+  },
+  {
+    resource: /./,
+    summary: /^cause (missing FieldValueForbidden .*\.metadata\.uID|extra FieldValueForbidden .*\.metadata\.uid)$/,
+    reason: 'In the metadata of a claim template, Kubernetes misspells the forbidden field uid as uID.',
+  },
+  {
+    resource: /./,
+    summary: /^code 400 is 422: /,
+    detail: /field label|field selector|unable to parse requirement.*Quorate: "DeleteOptions/,
+    request: /^DELETE .*Selector=.*("Unknown"|orphanDependents)/,
+    reason: 'If both the selector and the options of a deletecollection are invalid, Kubernetes reports the former and Quorate the latter.',
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^cause missing FieldValueInvalid spec\.(versions\[\]\.)?schema\.openAPIV3Schema$/,
+    detail: /OpenAPIV3Schema '.*' is not supported$/,
+    request: /"selectableFields":\[\{/,
+    reason: 'If a version has selectableFields, Kubernetes reports an unsupported keyword of its schema a second time.',
+  },
+  {
+    resource: /./,
+    summary: /^(cause missing|code 422 is 200:) FieldValueInvalid metadata\.generateName$/,
+    history: /^(PUT|PATCH) \S*\/(status|finalize|resize|ephemeralcontainers)\b.*generateName/,
+    reason: 'If a subresource has stored an invalid generateName, Kubernetes rejects later updates that keep it. Quorate accepts them.',
+  },
+  {
+    resource: /^differential\.quorate\.dev\/v\d\/widgets$/,
+    summary: /^code 500 is \d+: failed to prune fields/,
+    detail: /missing metadata in converted object", Quorate: (?!"failed to prune)/,
+    reason: 'Kubernetes returns 500 if an apply prunes all metadata from an object that a webhook must then convert. Quorate continues.',
+  },
+  {
+    resource: /./,
+    summary: /^body differs /,
+    detail: /: Kubernetes: \[\], Quorate: null$/,
+    request: /^(PUT|PATCH) .*\[\]/,
+    history: /^DELETE /,
+    reason:
+      'If an update completes a deletion, Kubernetes returns an empty list as it was sent. Quorate returns null, as it would be stored.',
+  },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
+    summary: /^status differs \.(name|group|kind) of 422$/,
+    detail: /"the server rejected our request/,
+    request: /"path":"\/status\/conditions\//,
+    reason: "Whether a JSON patch finds a condition depends on when the API server's own controller restores it.",
+  },
+  {
+    resource: /./,
+    summary: /^body \w+ \.(metadata\.(generation|managedFields)|spec\..*ports)|^warning missing .*duplicate port definition/,
+    request: /apply-patch.*"ports":\[[^\]]*"protocol":null/,
+    reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
+  },
+]

@@ -1,0 +1,101 @@
+/** The known differences in the kinds that are neither workloads nor extensions of the API. */
+import type { KnownDifference } from '../ledger.js'
+import { zeroQuantityReason } from './workloads.js'
+
+const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\b/
+
+export const inOtherKinds: readonly KnownDifference[] = [
+  {
+    resource: /^v1\/(configmaps|secrets)$/,
+    summary: /^(cause missing|code 422 is 200:) FieldValueForbidden (binaryData|data)$/,
+    request: /"(binaryData|data)":\{[^}]*:null/,
+    reason: 'Kubernetes counts null as a change from empty binary data in an immutable object. Quorate does not.',
+  },
+  {
+    resource: /^v1\/services$/,
+    summary: /^code 500 is 422: duplicate nodePort/,
+    reason: 'Kubernetes returns 500 for an update that repeats a nodePort. Quorate returns 422.',
+  },
+  {
+    resource: /\/(endpointslices|resourceslices)$/,
+    summary: /^(body differs \.metadata\.generation|new version of new content is same version of same content)$/,
+    request:
+      /deprecatedTopology|partitionTypeAttribute|skipNodeOperations|compatibilityGroups|nodeAllocatableResources|\b(bools|ints|strings|versions)\b/,
+    reason: 'Kubernetes increases the generation for a field that it then drops, because the field is read-only or its feature is off.',
+  },
+  {
+    resource: /\/(devicetaintrules|resourceslices)\b/,
+    summary: /^body missing .*\.f:taint(\.f:timeAdded)?$/,
+    detail: /f:timeAdded: |f:taint: Kubernetes: \{"f:timeAdded":\{\}\}, /,
+    reason: 'In Kubernetes, the writer of a device taint owns its default timeAdded. In Quorate, nobody does.',
+  },
+  {
+    resource: /\/resourceclaim(template)?s$/,
+    summary: /^(cause missing|code 422 is 403:) FieldValueForbidden spec\.devices\.requests\[\]\.adminAccess$/,
+    detail: /requires the `resource\.kubernetes\.io\/admin-access: true` label|Quorate: ".* is invalid/,
+    reason: 'Quorate checks the namespace label for adminAccess only if the claim has no other errors.',
+  },
+  {
+    resource: /\/resourceclaim(template)?s$/,
+    summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])/,
+    request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":|"path":"[^"]*\/(exactly|firstAvailable)"/,
+    detail: /: Required value$|: Unsupported value|: Too many|: a lowercase RFC 1123|: Duplicate value|: must be no more than \d+ bytes$/,
+    reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
+  },
+  {
+    resource: /^v1\/serviceaccounts$/,
+    summary:
+      /^body \w+ \.metadata\.managedFields|^status \w+ \.reason of 500$|^cause extra {2}$|^code 500 is \d+: failed to create manager/,
+    history: namelessSecret,
+    reason: 'Kubernetes stops tracking the fields of a ServiceAccount that lists a secret without a name. Quorate tracks the other fields.',
+  },
+  {
+    resource: /^v1\/namespaces$/,
+    summary: /^body (differs|missing) \.metadata\.finalizers(\[\])?$/,
+    request: /^DELETE .*(propagationPolicy|orphanDependents)/,
+    reason: 'When a deletion adds a finalizer to a Namespace, Kubernetes reorders the finalizers randomly.',
+  },
+  {
+    resource: /^v1\/serviceaccounts$/,
+    summary: /^code 500 is \d+: map: .* does not contain declared merge key/,
+    history: namelessSecret,
+    reason: 'Kubernetes returns 500 for some strategic merge patches of a ServiceAccount that lists a secret without a name.',
+  },
+  {
+    resource: /\/prioritylevelconfigurations$/,
+    summary: /^cause missing FieldValue(Forbidden|Required) spec\.limited\.limitResponse\.(queuing|type)$/,
+    request: /^(?!.*"Limited")/,
+    reason: 'If spec.limited is forbidden for the type of a priority level, Kubernetes also reports some errors inside it.',
+  },
+  {
+    resource: /\/resourceslices$/,
+    summary: /^body (missing|extra) \.metadata\.managedFields\.\[\](\.fieldsV1\.f:spec(\.f:(sharedCounters|devices))?)?$/,
+    request: /^(?!.*apply-patch).*"(counters|capacity)":\{.*:\{\}/,
+    reason: zeroQuantityReason,
+  },
+  {
+    resource: /^v1\/(configmaps|secrets)$/,
+    summary: /^body (missing|extra) \.metadata\.managedFields/,
+    history: /"(binaryData|data)":\{[^}]*:null/,
+    request: /^PUT /,
+    reason: 'Kubernetes distinguishes null from empty binary data when it assigns the owner of a key. Quorate does not.',
+  },
+  {
+    resource: /^v1\/services\/proxy$/,
+    summary: /^code 503 is 404: no endpoints available for service/,
+    request: /\/missing\//,
+    reason: 'Kubernetes returns 503 for a proxy request to a Service that does not exist. Quorate returns 404.',
+  },
+  {
+    resource: /^v1\/nodes$/,
+    summary: /^(cause missing|code 422 is 200:) FieldValue(Duplicate status\.addresses\[\]|Invalid metadata\.nodeSwapStatus\.capacity)$/,
+    request: /^(PUT|PATCH) /,
+    reason: 'Quorate lets a Node be updated although its stored status is invalid, because such an update cannot change the status.',
+  },
+  {
+    resource: /^v1\/nodes\b/,
+    summary: /^body extra \.metadata\.managedFields\.\[\]\.fieldsV1\.f:status\.f:allocatable$/,
+    request: /allocatable"(,"value")?:\{\}/,
+    reason: "Both servers default a Node's empty allocatable to its capacity. Only in Quorate does the writer own that default.",
+  },
+]

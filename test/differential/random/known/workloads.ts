@@ -1,0 +1,53 @@
+/** The known differences in pods and in the kinds that create, scale or configure them. */
+import type { KnownDifference } from '../ledger.js'
+
+export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
+export const zeroQuantityReason =
+  'In an atomic list, Kubernetes counts an omitted quantity as a change from a stored zero, so its writer takes the list.'
+
+export const inWorkloads: readonly KnownDifference[] = [
+  {
+    resource: /\/(horizontalpodautoscalers|events)\b/,
+    summary: /^body \w+ \.metadata\.managedFields/,
+    history: /ownerReferences"(,"value")?:\[.*("uid":"[^"]*").*\2/,
+    reason: 'Kubernetes does not track an update across API versions if two ownerReferences have the same UID.',
+  },
+  {
+    resource: /^v1\/(bindings|pods\/binding)$/,
+    summary: /^code 500 is (422|404): /,
+    detail: /^Kubernetes: "\[?target\.(kind|name): /,
+    reason: 'Kubernetes returns 500 for a Binding with an invalid target. Quorate returns 422.',
+  },
+  {
+    resource: /\/statefulsets$/,
+    summary: /^cause (missing|extra) \w+ spec\.template\.spec\.volumes\[\]\.(name|persistentVolumeClaim\.claimName)$/,
+    history: /"volumeClaimTemplates":\[.*\},\{/,
+    reason: 'Kubernetes validates the claim templates of a StatefulSet as volumes in a random order, so the index of an error varies.',
+  },
+  {
+    resource: withPodSpec,
+    summary: /^body (missing|extra) \.metadata\.managedFields/,
+    detail: /f:downwardAPI|f:projected/,
+    request: /^(?!.*apply-patch).*"resourceFieldRef":\{(?![^}]*"divisor")/,
+    reason: zeroQuantityReason,
+  },
+  {
+    resource: /^autoscaling\/v1\/horizontalpodautoscalers$/,
+    summary: /^body differs \.metadata\.generation$/,
+    request: /apply-patch/,
+    history: /autoscaling\/v2\/.*"metrics"/,
+    reason: 'In Quorate, even an apply in autoscaling/v1 that changes nothing moves the CPU metric to the end, as any update in v1 does.',
+  },
+  {
+    resource: /^v1\/pods$/,
+    summary: /^code 500 is 4\d\d: invalid resource name/,
+    request: /"runtimeClassName":"(\.\.?|[^"]*[/%][^"]*)"/,
+    reason: 'Kubernetes returns 500 for a runtimeClassName that cannot be part of a URL. Quorate rejects it as a client error.',
+  },
+  {
+    resource: /^v1\/(bindings|pods\/binding)$/,
+    summary: /^code 201 is 422: FieldValue(Invalid|TooLong) metadata\.(labels|annotations)$/,
+    reason:
+      "Kubernetes copies a Binding's invalid labels and annotations to the pod. Quorate deliberately refuses to store an invalid pod.",
+  },
+]
