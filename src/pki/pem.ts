@@ -21,6 +21,20 @@ export function requireCertificates(pem: string): void {
   }
 }
 
+/** Returns true if at least one block of the text is a valid certificate. */
+export function hasCertificate(pem: string): boolean {
+  return pemBlocks(pem).some(({ type, hasHeaders, der }) => type === 'CERTIFICATE' && !hasHeaders && isCertificate(der))
+}
+
+function isCertificate(der: Uint8Array): boolean {
+  try {
+    new X509Certificate(der)
+    return true
+  } catch {
+    return false
+  }
+}
+
 /** Throws a TypeError unless the text has only CA certificates, each of them once. */
 export function requireTrustAnchors(pem: string): void {
   requireCertificates(pem)

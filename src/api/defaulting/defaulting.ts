@@ -307,6 +307,8 @@ function defaultCustomResourceDefinition({ spec, status }: CustomResourceDefinit
   if (!spec.names.singular) spec.names.singular = (spec.names.kind ?? '').toLowerCase()
   if (!spec.names.listKind && spec.names.kind) spec.names.listKind = `${spec.names.kind}List`
   spec.conversion ??= { strategy: 'None' }
+  // Kubernetes stores only the fields of `webhook`, so an empty one is lost.
+  if (Object.values(spec.conversion.webhook ?? {}).every((value) => value === null)) delete spec.conversion.webhook
   const service = spec.conversion.webhook?.clientConfig?.service
   if (service) service.port ??= 443
 }

@@ -1,7 +1,7 @@
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Strategy } from '../strategy.js'
-import { unknownFormats } from './schema-validation.js'
+import { nonScalarSetTypes, unknownFormats } from './schema-validation.js'
 import { validateCustomResourceDefinition, validateCustomResourceDefinitionStatus } from './definition-validation.js'
 
 /** Blocks a CRD's deletion until its custom resources are deleted. */
@@ -29,8 +29,8 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
   validate: validateCustomResourceDefinition,
   validateStatus: validateCustomResourceDefinitionStatus,
   warnings(definition, old) {
-    const known = new Set(old && unrecognizedFormats(old))
-    return unrecognizedFormats(definition).flatMap((format) => (known.has(format) ? [] : [`unrecognized format ${JSON.stringify(format)}`]))
+    const known = new Set(old && schemaWarnings(old))
+    return schemaWarnings(definition).filter((warning) => !known.has(warning))
   },
   countsDeletion: false,
   ignoresFirstPolicy: true,
@@ -52,8 +52,15 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
   },
 }
 
-function unrecognizedFormats({ spec }: Definition): string[] {
-  return (spec.versions ?? []).flatMap(({ schema }) => unknownFormats(schema?.openAPIV3Schema ?? {}))
+function schemaWarnings({ spec }: Definition): string[] {
+  const schemas = (spec.versions ?? []).map(({ schema }) => schema?.openAPIV3Schema ?? {})
+  const setTypes = [...new Set(schemas.flatMap(nonScalarSetTypes))].sort()
+  return [
+    ...schemas.flatMap(unknownFormats).map((format) => `unrecognized format ${JSON.stringify(format)}`),
+    ...setTypes.map(
+      (type) => `x-kubernetes-list-type: set for items of type "${type}" is not supported by server-side apply or CEL validation rules`,
+    ),
+  ]
 }
 
 /** Adds the storage version to status.storedVersions. Only an administrator removes entries, through the status subresource. */

@@ -32,6 +32,16 @@ describe('a CRD is rejected', () => {
       ['additionalItems', '$ref'].map((word) => `Forbidden spec.validation.openAPIV3Schema.properties[spec].${word}`),
     ],
     [
+      'for an empty $ref, in addition to its structural errors',
+      definition({ schema: { openAPIV3Schema: schemaOf({ $ref: '' }) } }),
+      ['Required spec.validation.openAPIV3Schema.properties[spec].type', 'Forbidden spec.validation.openAPIV3Schema.properties[spec].$ref'],
+    ],
+    [
+      'only for preserve-unknown-fields: false, which prevents the structural checks',
+      definition({ schema: { openAPIV3Schema: schemaOf({ 'x-kubernetes-preserve-unknown-fields': false }) } }),
+      ['Invalid spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-preserve-unknown-fields'],
+    ],
+    [
       'for what stands below a word that it may not have',
       definition({ schema: { openAPIV3Schema: { type: 'object', definitions: { a: { type: 'text' } } } } }),
       ['Forbidden spec.validation.openAPIV3Schema.definitions', 'NotSupported spec.validation.openAPIV3Schema.definitions[a].type'],
@@ -177,6 +187,24 @@ describe('an update', () => {
   it('can keep an invalid schema that an earlier release accepted', () => {
     const loose = { openAPIV3Schema: schemaOf({ type: 'array', 'x-kubernetes-list-type': 'set', items: { type: 'object' } }) }
     expect(causes(definition({ schema: loose, additionalPrinterColumns: [] }), definition({ schema: loose }))).toEqual([])
+  })
+
+  it('cannot add an unusable caBundle once the CRD is established', () => {
+    const withBundle = (caBundle: string, status = 'True') => {
+      const clientConfig = { url: 'https://webhook.invalid', caBundle }
+      const made = definition({}, { conversion: { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig } } })
+      return { ...made, status: { ...made.status, conditions: [{ type: 'Established', status }] } } as CustomResourceDefinition
+    }
+    expect(causes(withBundle('YQ=='), withBundle(''))).toEqual(['Invalid spec.conversion.webhookClientConfig.caBundle'])
+    expect(causes(withBundle('YQ=='), withBundle('Cg=='))).toEqual([])
+    expect(causes(withBundle('YQ=='), withBundle('', 'False'))).toEqual([])
+  })
+
+  it('warns only about a newly added set of objects', () => {
+    const items: JSONSchemaProps = { type: 'object', 'x-kubernetes-map-type': 'atomic' }
+    const set = definition({ schema: { openAPIV3Schema: schemaOf({ type: 'array', 'x-kubernetes-list-type': 'set', items }) } })
+    expect(customResourceDefinitionStrategy.warnings?.(set, definition())).toEqual([expect.stringContaining('items of type "object"')])
+    expect(customResourceDefinitionStrategy.warnings?.(set, set)).toEqual([])
   })
 
   it('warns only about newly added unrecognized formats', () => {

@@ -2,6 +2,7 @@
  * Validates a CRD. Error paths follow upstream's internal type, which moves the schema, columns, subresources and selectable fields to the
  * top of the spec if all versions share them.
  */
+import { isConditionTrue } from '../../../api/conditions.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { FieldError } from '../../../api/status.js'
 import { innerSchemas } from '../../../api/structural/members.js'
@@ -123,11 +124,12 @@ function validateDeprecation(errors: FieldErrors, path: string, deprecated = fal
 }
 
 /** Rejects changes to the fields that locate or identify stored objects. Scope and kind become immutable once the CRD is established. */
-function validateImmutable(errors: FieldErrors, { spec }: Definition, { spec: before, status }: Definition): void {
+function validateImmutable(errors: FieldErrors, { spec }: Definition, old: Definition): void {
+  const before = old.spec
   const keep = (path: string, value: unknown, was: unknown) => {
     if (value !== was) errors.invalid(path, value, immutable)
   }
-  if (status?.conditions?.some((condition) => condition.type === 'Established' && condition.status === 'True')) {
+  if (isConditionTrue(old, 'Established')) {
     keep('spec.scope', spec.scope, before.scope)
     keep('spec.names.kind', spec.names.kind, before.names.kind)
   }

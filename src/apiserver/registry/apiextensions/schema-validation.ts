@@ -69,10 +69,11 @@ function validateKeywords(schema: Schema, path: string, { noDefaults, inMetadata
   return errors
 }
 
-/** Returns the first keyword in the schema tree that structural schemas do not support. */
+/** Returns the first keyword in the schema tree that prevents reading it as a structural schema. An empty $ref does not. */
 export function unsupportedKeyword(schema: Schema): string | undefined {
   if (schema.$schema) return 'schema'
-  const own = unserved.find((word) => isSet(word, schema[word]))
+  if (schema['x-kubernetes-preserve-unknown-fields'] === false) return 'x-kubernetes-preserve-unknown-fields'
+  const own = unserved.find((word) => schema[word] !== '' && isSet(word, schema[word]))
   if (own ?? Array.isArray(schema.items)) return own ?? 'items'
   for (const [child] of childrenOf(schema, '', { root: false })) {
     const word = unsupportedKeyword(child)
@@ -224,4 +225,11 @@ export function unknownFormats(schema: Schema): string[] {
   const { format } = schema
   const inner = innerSchemas(schema).flatMap(unknownFormats)
   return format && !checkedFormat(schema) ? [format, ...inner] : inner
+}
+
+/** Returns the item types of the sets in a schema tree whose items are not scalars. */
+export function nonScalarSetTypes(schema: Schema): string[] {
+  const type = schema['x-kubernetes-list-type'] === 'set' ? itemsOf(schema)?.type : undefined
+  const inner = innerSchemas(schema).flatMap(nonScalarSetTypes)
+  return type === 'object' || type === 'array' ? [type, ...inner] : inner
 }
