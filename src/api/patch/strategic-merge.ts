@@ -128,15 +128,17 @@ function mergeMember(shape: Shape, result: JsonObject, key: string, value: JsonV
   }
 }
 
-/** Strips the directives from a value that has nothing to merge with. Returns undefined if the value is a $patch directive. */
+/**
+ * Strips nulls and $patch directives from a value that has nothing to merge with. Returns undefined if the value itself is a directive. As
+ * upstream, the other directives stay, and decoding reports them as unknown fields.
+ */
 function withoutDirectives(value: JsonValue): JsonValue | undefined {
   if (Array.isArray(value)) return value.map(withoutDirectives).filter((item) => item !== undefined)
   if (!isObject(value)) return value
   if (directive in value) return undefined
   const result: JsonObject = {}
   for (const key of Object.keys(value)) {
-    const isDirective = key === retainKeys || key.startsWith(orderPrefix) || key.startsWith(deletePrefix)
-    const member = isDirective || value[key] === null ? undefined : withoutDirectives(value[key] as JsonValue)
+    const member = value[key] === null ? undefined : withoutDirectives(value[key] as JsonValue)
     if (member !== undefined) setMember(result, key, member)
   }
   return result

@@ -45,3 +45,15 @@ it("repeats an update's errors as often as the kind revalidates its metadata", (
   expect(errorsOf('/configmaps', updated, { name: 'a' })).toEqual([...shared, deletion, labels, labels])
   expect(errorsOf('/namespaces', updated, { name: 'a' })).toEqual([...shared, labels, deletion, labels])
 })
+
+it('reserves the names of static admission manifests, except for existing objects', () => {
+  const [kind, metadata] = ['admissionregistration.k8s.io/validatingadmissionpolicies', { name: 'a.static.k8s.io' }]
+  expect(errorsOf(kind, metadata)).toEqual(['FieldValueInvalid metadata.name'])
+  expect(errorsOf(kind, metadata, metadata)).toEqual([])
+})
+
+it('limits the length of a new field manager name', () => {
+  const metadata = { name: 'a', managedFields: [{ manager: 'm'.repeat(129) }] }
+  expect(errorsOf('/configmaps', metadata)).toEqual(['FieldValueTooLong metadata.managedFields[0].manager'])
+  expect(errorsOf('/configmaps', metadata, metadata)).toEqual([])
+})

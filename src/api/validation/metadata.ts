@@ -1,7 +1,8 @@
 /** Validates the metadata that all kinds share, such as names, labels, owner references and finalizers. */
 import { lazily } from '../../base/lazily.js'
-import type { ObjectMeta, OwnerReference } from '../types/meta-v1.js'
+import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from '../types/meta-v1.js'
 import { type UnknownObject, versionKind } from '../object.js'
+import { validateUnreservedName } from './admissionregistration/reserved-name.js'
 import { FieldErrors, immutable } from './field-errors.js'
 import { pathSegmentErrors } from './name-errors.js'
 import {
@@ -12,6 +13,7 @@ import {
   mustBePathSegment,
   mustBeQualified,
   mustBeSubdomain,
+  utf8Length,
 } from './names.js'
 
 export interface NamedKind {
@@ -131,6 +133,7 @@ export function validateObjectMeta(errors: FieldErrors, of: NamedKind, object: U
   const rule = nameRules[`${of.group}/${of.resource}`] ?? mustBeSubdomain
   if (!update) {
     validateNewMetadata(errors, of, metadata, rule)
+    if (of.group === 'admissionregistration.k8s.io') validateUnreservedName(errors, metadata.name)
     return
   }
   const lax: NamedKind = { ...of, typeId: 'custom' }
@@ -163,10 +166,27 @@ function validateChange(errors: FieldErrors, of: NamedKind, metadata: ObjectMeta
   validateDomains(errors, of, metadata.finalizers)
 }
 
-function validateCommon(errors: FieldErrors, { labels, annotations, ownerReferences }: ObjectMeta, old: ObjectMeta | undefined): void {
+function validateCommon(errors: FieldErrors, metadata: ObjectMeta, old: ObjectMeta | undefined): void {
+  const { labels, annotations, ownerReferences, managedFields } = metadata
   mustBeLabels(errors, 'metadata.labels', labels)
   mustBeAnnotations(errors, 'metadata.annotations', annotations)
   if (ownerReferences) validateOwners(errors, ownerReferences, old?.ownerReferences)
+  if (managedFields) validateManagedFields(errors, managedFields, old?.managedFields)
+}
+
+const managerBytesMax = 128
+const subresourceBytesMax = 256
+
+/** Field tracking has already replaced entries that it cannot read. A name that an earlier release stored can stay. */
+function validateManagedFields(errors: FieldErrors, entries: readonly ManagedFieldsEntry[], old: readonly ManagedFieldsEntry[] = []): void {
+  for (const [index, { manager = '', subresource = '' }] of entries.entries()) {
+    const isManagerTooLong = utf8Length(manager) > managerBytesMax
+    const isSubresourceTooLong = utf8Length(subresource) > subresourceBytesMax
+    if (!isManagerTooLong && !isSubresourceTooLong) continue
+    if (old.some((entry) => (entry.manager ?? '') === manager && (entry.subresource ?? '') === subresource)) continue
+    if (isManagerTooLong) errors.tooLong(`metadata.managedFields[${index}].manager`, managerBytesMax)
+    if (isSubresourceTooLong) errors.tooLong(`metadata.managedFields[${index}].subresource`, subresourceBytesMax)
+  }
 }
 
 /** A prefix may end in a dash. For validation, the dash and the character before it are replaced with a letter. */

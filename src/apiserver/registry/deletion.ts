@@ -30,6 +30,9 @@ function setDeletionFinalizers({ metadata }: UnknownObject, policy: DeletionOpti
   const others = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== 'orphan' && finalizer !== 'foregroundDeletion')
   const wanted = policy === 'Orphan' ? ['orphan'] : policy === 'Foreground' ? ['foregroundDeletion'] : []
   const finalizers = [...others, ...wanted]
+  // If the same finalizers remain, they keep their order.
+  const before = new Set(metadata.finalizers)
+  if (new Set(finalizers).size === before.size && finalizers.every((finalizer) => before.has(finalizer))) return
   if (finalizers.length > 0) metadata.finalizers = finalizers
   else delete metadata.finalizers
 }

@@ -29,9 +29,15 @@ export function writesStatusAlone({ group, resource, typeId }: Kind): boolean {
   return typeId === 'custom' || metadataKept.has(`${group}/${resource}`)
 }
 
+const userFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const
+
 /** Restores the metadata that a subresource cannot change, like ResetObjectMetaForStatus upstream. */
-export function resetMetadata({ metadata }: KubeObject, old: KubeObject): void {
-  for (const name of ['deletionTimestamp', 'selfLink', 'labels', 'annotations', 'finalizers', 'ownerReferences'] as const) {
+export function resetMetadata(object: KubeObject, old: KubeObject): void {
+  restoreFields(object, old, ['deletionTimestamp', 'selfLink', ...userFields])
+}
+
+function restoreFields({ metadata }: KubeObject, old: KubeObject, names: readonly (keyof KubeObject['metadata'])[]): void {
+  for (const name of names) {
     if (old.metadata[name] === undefined) delete metadata[name]
     else Object.assign(metadata, { [name]: cloneJson(old.metadata[name]) })
   }
@@ -45,6 +51,7 @@ export function ignoresMetadata({ typeId, group }: Kind): boolean {
 /** Restores the stored metadata if a status update cannot change it. */
 export function keepMetadata(kind: Kind, object: UnknownObject, old: UnknownObject): void {
   if (!writesStatusAlone(kind)) return
+  if (kind.group === 'apiregistration.k8s.io') return restoreFields(object, old, userFields)
   if (!ignoresMetadata(kind)) return resetMetadata(object, old)
   const { managedFields } = object.metadata
   object.metadata = cloneJson(old.metadata)

@@ -124,14 +124,14 @@ async function commitUpdate(
   const { stored, info } = request.served
   object.metadata.resourceVersion = old.metadata.resourceVersion
   const kept = asStored(request.served, object)
-  // Upstream clears selfLink in its storage layer, so a dry run keeps it.
-  if (!request.dryRun) delete kept.metadata.selfLink
+  const gone = isReadyForRemoval(request, object)
+  // Upstream clears selfLink when it stores an object, so a dry run and an update that completes a deletion keep it.
+  if (!request.dryRun && !gone) delete kept.metadata.selfLink
   const key = stored.prefix + objectKey(info, old.metadata.namespace ?? '', old.metadata.name ?? '')
   const expect = Number(old.metadata.resourceVersion)
   // As upstream, applying empty labels to a custom resource counts as a change, even if only a managedFields time differs.
   const hasEmptiedMetadata = info.typeId === 'custom' && holdsEmptied(object.metadata)
   const equals = hasEmptiedMetadata ? sameJson : isSame
-  const gone = isReadyForRemoval(request, object)
   const trip = stored.webhook && !gone ? await stored.webhook.roundTrip(kept) : undefined
   if (equals(trip?.read ?? kept, old) && !(await stored.store.isStale?.(key))) {
     // The write can still change fields that only the storage version has.

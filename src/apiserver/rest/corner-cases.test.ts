@@ -43,6 +43,24 @@ it('lets a resize omit pod-level resources, but not add claims or empty resource
   expect(await resize('unsized', {})).toContain('only cpu and memory resources are mutable')
 })
 
+it('keeps the order of finalizers in a deletion, and the selfLink of the update that completes it', async () => {
+  const path = `${core}/configmaps/finalized`
+  const finalizers = ['orphan', 'example.com/a']
+  await send('POST', `${core}/configmaps`, { metadata: { name: 'finalized', finalizers } })
+  expect((await send('DELETE', path, { propagationPolicy: 'Orphan' })).body).toHaveProperty('metadata.finalizers', finalizers)
+  const { body } = await send('PATCH', path, { metadata: { finalizers: null, selfLink: '/a' } }, merge)
+  expect(body).toHaveProperty('metadata.selfLink', '/a')
+})
+
+it('reports a $retainKeys directive that has nothing to merge with as an unknown field', async () => {
+  await send('POST', `${core}/podtemplates`, { metadata: { name: 'retained' }, template: { spec } })
+  const patch = { template: { spec: { volumes: [{ name: 'v', $retainKeys: ['name'] }] } } }
+  const { warnings } = await send('PATCH', `${core}/podtemplates/retained`, patch, {
+    'content-type': 'application/strategic-merge-patch+json',
+  })
+  expect(warnings).toContain('template.spec.volumes[0].$retainKeys')
+})
+
 it('honors orphanDependents in an eviction', async () => {
   await send('POST', `${core}/pods`, { metadata: { name: 'evicted' }, spec })
   await send('POST', `${core}/pods/evicted/eviction`, { metadata: { name: 'evicted' }, deleteOptions: { orphanDependents: true } })

@@ -27,10 +27,10 @@ function validateNamedRule(errors: FieldErrors, path: string, rule: NamedRuleWit
     if (seen.has(name)) errors.duplicate(`${path}.resourceNames[${i}]`, name)
     seen.add(name)
   }
-  validateRule(errors, path, rule, true)
+  validateRule(errors, path, rule)
 }
 
-export function validateRule(errors: FieldErrors, path: string, rule: NamedRuleWithOperations, allowSubresources: boolean): void {
+export function validateRule(errors: FieldErrors, path: string, rule: NamedRuleWithOperations): void {
   const { operations: wanted = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule
   if (wanted.length === 0) errors.required(`${path}.operations`)
   if (hasWildcardAmongOthers(wanted)) errors.invalid(`${path}.operations`, wanted, "if '*' is present, must not specify other operations")
@@ -43,7 +43,7 @@ export function validateRule(errors: FieldErrors, path: string, rule: NamedRuleW
   if (hasWildcardAmongOthers(apiVersions))
     errors.invalid(`${path}.apiVersions`, apiVersions, "if '*' is present, must not specify other API versions")
   for (const [i, version] of apiVersions.entries()) if (version === '') errors.required(`${path}.apiVersions[${i}]`)
-  validateResource(errors, `${path}.resources`, resources, allowSubresources)
+  validateResource(errors, `${path}.resources`, resources)
   if (scope !== undefined && !scopes.has(scope)) errors.notSupported(`${path}.scope`, scope, scopes)
 }
 
@@ -52,7 +52,7 @@ function hasWildcardAmongOthers(values: readonly string[]): boolean {
 }
 
 /** Rejects resources that a wildcard in the list already covers, such as "pods" next to "*". */
-function validateResource(errors: FieldErrors, path: string, resources: readonly string[], allowSubresources: boolean): void {
+function validateResource(errors: FieldErrors, path: string, resources: readonly string[]): void {
   if (resources.length === 0) errors.required(path)
   const wholes = new Set<string>()
   const subresources = new Set<string>()
@@ -61,11 +61,10 @@ function validateResource(errors: FieldErrors, path: string, resources: readonly
       errors.required(`${path}[${i}]`)
       continue
     }
-    const [resource = '', sub] = text.split('/', 2)
+    const [resource = '', sub] = text.split(/\/(.*)/s)
     if (resource === '*' && sub === '*' && resources.length > 1)
       errors.invalid(path, resources, "if '*/*' is present, must not specify other resources")
     if (sub === undefined) continue
-    if (!allowSubresources) errors.invalid(`${path}[${i}]`, text, 'must not specify subresources')
     if (wholes.has(resource)) errors.invalid(`${path}[${i}]`, text, `if '${resource}/*' is present, must not specify ${text}`)
     if (subresources.has(sub)) errors.invalid(`${path}[${i}]`, text, `if '*/${sub}' is present, must not specify ${text}`)
     if (sub === '*') wholes.add(resource)

@@ -51,7 +51,7 @@ function validateWebhooks(errors: FieldErrors, webhooks: readonly Webhook[], len
 }
 
 function validateWebhook(errors: FieldErrors, path: string, webhook: Webhook, { anyEffects, anyReviews }: Leniency): void {
-  for (const [i, rule] of (webhook.rules ?? []).entries()) validateRule(errors, `${path}.rules[${i}]`, rule, true)
+  for (const [i, rule] of (webhook.rules ?? []).entries()) validateRule(errors, `${path}.rules[${i}]`, rule)
   errors.optionalWord(`${path}.failurePolicy`, webhook.failurePolicy, failurePolicies)
   errors.optionalWord(`${path}.matchPolicy`, webhook.matchPolicy, matchPolicies)
   const effects = anyEffects ? knownEffects : harmless

@@ -5,10 +5,10 @@ export const inMachinery: readonly KnownDifference[] = [
   {
     resource: /./,
     summary: /^code 500 is \d+: /,
-    detail: /^Kubernetes: "(map: .* does not contain declared merge key|no elements in any of the given slices)/,
-    request: /\{"\$patch":"replace"\}|"\$setElementOrder\/\w+":\[\]/,
+    detail: /^Kubernetes: "(map: .* does not contain declared merge key|no elements in any of the given slices|unable to find api field)/,
+    request: /strategic-merge-patch/,
     reason:
-      'Kubernetes returns 500 if a strategic merge patch replaces a list with keyless items or orders an empty list. Quorate merges it.',
+      'Kubernetes returns 500 for a strategic merge into a list with keyless items, an empty list or free-form JSON. Quorate merges it.',
   },
   {
     resource: /\/customresourcedefinitions$/,
@@ -65,12 +65,6 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'Quorate words the warning about duplicate ownerReferences differently.',
   },
   {
-    resource: /./,
-    summary: /^warning (missing|extra) unknown field/,
-    detail: /\.\$(setElementOrder\/|deleteFromPrimitiveList\/|patch\b|retainKeys\b)/,
-    reason: 'The warning about a strategic merge directive inside a replaced list has another path, or is missing.',
-  },
-  {
     resource: /\/(validatingadmissionpolicies|services)\/status$|^v1\/namespaces\/(status|finalize)$/,
     summary: /^code (201|4\d\d|500) is 404: /,
     request: /^PUT |apply-patch/,
@@ -108,11 +102,6 @@ export const inMachinery: readonly KnownDifference[] = [
     detail: /\.(properties|patternProperties|definitions|capacity|attributes|counters|nodeAllocatableResources)\./,
     request: /strategic-merge-patch/,
     reason: 'For a strategic merge patch, Kubernetes omits map keys from the path of an unknown field.',
-  },
-  {
-    resource: /\/apiservices\/status$/,
-    summary: /^(code 422 is 200:|cause missing) FieldValueInvalid metadata\.deletionTimestamp$/,
-    reason: 'Quorate ignores a deletionTimestamp in a status update of an APIService, as for similar kinds. Kubernetes rejects it.',
   },
   {
     resource: /^differential\.quorate\.dev\//,
