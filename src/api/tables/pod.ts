@@ -90,7 +90,7 @@ function runningText(pod: Pod, start: string): string {
   }
   if (text !== 'Completed') return text
   const isUp = containers.some(isRunning)
-  if (isUp && isConditionTrue(pod, 'Ready')) return 'Running'
+  if (isUp && pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True')) return 'Running'
   return failure || (isUp ? 'NotReady' : text)
 }
 
@@ -102,5 +102,5 @@ function terminatedText({ reason, signal, exitCode }: { reason?: string; signal?
 function restartsText(containers: readonly ContainerStatus[]): TimedCell | string {
   const restarts = containers.reduce((sum, each) => sum + each.restartCount, 0)
   const last = Math.max(0, ...containers.map(({ lastState }) => Date.parse(lastState?.terminated?.finishedAt ?? '') || 0))
-  return restarts > 0 && last > 0 ? (nowMs) => `${restarts} (${humanDuration(nowMs - last)} ago)` : String(restarts)
+  return restarts !== 0 && last > 0 ? (nowMs) => `${restarts} (${humanDuration(nowMs - last)} ago)` : String(restarts)
 }

@@ -167,7 +167,9 @@ export const printers: Readonly<Record<string, Printer>> = {
     const owner = object.metadata.ownerReferences?.find(({ controller }) => controller)
     return [
       name(object),
-      owner ? `${[owner.kind, ...owner.apiVersion.split('/').slice(0, -1)].join('.').toLowerCase()}/${owner.name}` : '<none>',
+      owner
+        ? `${[owner.kind, ...owner.apiVersion.split('/').slice(0, -1)].filter(Boolean).join('.').toLowerCase()}/${owner.name}`
+        : '<none>',
       object.revision ?? 0,
       age(object),
     ]

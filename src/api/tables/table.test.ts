@@ -107,3 +107,10 @@ it('lists FlowSchemas by matching precedence', () => {
   const schemas = [500, 100].map((matchingPrecedence) => ({ spec: { matchingPrecedence } }))
   expect(cells('flowschemas', ['Name'], schemas)).toEqual([['o1'], ['o0']])
 })
+
+it('shows the current value of a metric only from a status of the same source', () => {
+  const spec = { metrics: [{ type: 'Object', object: { target: { value: '2' } } }] }
+  const statuses = [{ external: { current: { value: '1' } } }, { object: { current: {} } }, { object: { current: { value: '1' } } }]
+  const autoscalers = statuses.map((status) => ({ apiVersion: 'autoscaling/v2', spec, status: { currentMetrics: [status] } }))
+  expect(cells('horizontalpodautoscalers', ['Targets'], autoscalers).flat()).toEqual(['<unknown>/2', '<nil>/2', '1/2'])
+})

@@ -1,7 +1,7 @@
 /** Cells of apps/v1, batch/v1 and their relatives. */
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps-v1.js'
 import type { CronJob, Job } from '../types/batch-v1.js'
-import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
+import type { HorizontalPodAutoscaler, MetricValueStatus } from '../types/autoscaling-v2.js'
 import type { PodDisruptionBudget } from '../types/policy-v1.js'
 import type { PodSpec, ReplicationController } from '../types/core-v1.js'
 import { labelSelectorOf } from '../selectors/label.js'
@@ -137,21 +137,27 @@ export function cronJobCells({ metadata, spec, status }: CronJob): unknown[] {
 type Metric = NonNullable<NonNullable<HorizontalPodAutoscaler['spec']>['metrics']>[number]
 type CurrentMetric = NonNullable<NonNullable<HorizontalPodAutoscaler['status']>['currentMetrics']>[number]
 
-/** Formats a metric as "current/target". */
+/** Formats a metric as "current/target". Only a status of the same source counts. */
 function metricText(metric: Metric, now: CurrentMetric | undefined): string {
-  const ofContainers = metric.resource ?? metric.containerResource
+  const resourceSource = metric.resource ? 'resource' : 'containerResource'
+  const ofContainers = metric[resourceSource]
   if (ofContainers) {
     const { averageValue, averageUtilization } = ofContainers.target
-    const current = (now?.resource ?? now?.containerResource)?.current
-    if (averageValue !== undefined) return `${ofContainers.name}: ${current?.averageValue ?? '<unknown>'}/${averageValue}`
+    const current = now?.[resourceSource]?.current
+    if (averageValue !== undefined) return `${ofContainers.name}: ${currentText(current, 'averageValue')}/${averageValue}`
     return `${ofContainers.name}: ${percent(current?.averageUtilization, '<unknown>')}/${percent(averageUtilization, '<auto>')}`
   }
-  if (metric.pods) return `${now?.pods?.current.averageValue ?? '<unknown>'}/${metric.pods.target.averageValue}`
-  const target = (metric.object ?? metric.external)?.target
-  const current = (now?.object ?? now?.external)?.current
+  if (metric.pods) return `${currentText(now?.pods?.current, 'averageValue')}/${metric.pods.target.averageValue}`
+  const source = metric.object ? 'object' : 'external'
+  const [target, current] = [metric[source]?.target, now?.[source]?.current]
   if (!target) return '<unknown type>'
   if (target.averageValue !== undefined) return `${current?.averageValue ?? '<unknown>'}/${target.averageValue} (avg)`
-  return `${current?.value ?? '<unknown>'}/${target.value}`
+  return `${currentText(current, 'value')}/${target.value}`
+}
+
+/** Upstream prints a nil pointer if the status lacks the quantity. */
+function currentText(current: MetricValueStatus | undefined, quantity: 'value' | 'averageValue'): string {
+  return current ? (current[quantity] ?? '<nil>') : '<unknown>'
 }
 
 const percent = (value: number | undefined, otherwise: string) => (value === undefined ? otherwise : `${value}%`)
