@@ -2,7 +2,7 @@
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps-v1.js'
 import type { CronJob, Job, JobSpec } from '../types/batch-v1.js'
 import type { PersistentVolumeClaim, PodTemplateSpec, ReplicationController } from '../types/core-v1.js'
-import { roundRequirements } from './amounts.js'
+import { roundAmounts, roundRequirements } from './amounts.js'
 import { defaultPodSpec } from './pod.js'
 
 export function defaultTemplate(template: PodTemplateSpec | undefined): void {
@@ -70,6 +70,8 @@ function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
   if (claim.spec) claim.spec.volumeMode ??= 'Filesystem'
   roundRequirements(claim.spec?.resources)
   claim.status = { phase: 'Pending', ...claim.status }
+  roundAmounts(claim.status.capacity)
+  roundAmounts(claim.status.allocatedResources)
 }
 
 const templateGeneration = 'deprecated.daemonset.template.generation'

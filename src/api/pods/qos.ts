@@ -3,6 +3,8 @@ import type { Pod, PodStatus, ResourceRequirements } from '../types/core-v1.js'
 
 type QosClass = NonNullable<PodStatus['qosClass']>
 
+const podLevelResource = /^(cpu$|memory$|hugepages-)/
+
 /**
  * Returns the QoS class. A pod is Guaranteed if every container's CPU and memory requests equal its limits, BestEffort if none has requests
  * or limits, and Burstable otherwise. Pod-level resources take precedence over the containers' (KEP-2837).
@@ -10,26 +12,17 @@ type QosClass = NonNullable<PodStatus['qosClass']>
 export function qosClassOf(pod: Pod): QosClass {
   const { spec } = pod
   const own = spec?.resources
-  const hasOwn = own && Object.keys({ ...own.requests, ...own.limits }).length > 0
-  const parts: (ResourceRequirements | undefined)[] = hasOwn ? [own] : containersOf(pod)
-  const cpu = classBy('cpu', parts)
-  return cpu !== 'Burstable' && cpu === classBy('memory', parts) ? cpu : 'Burstable'
+  const hasOwn = Object.keys({ ...own?.requests, ...own?.limits }).some((name) => podLevelResource.test(name))
+  const parts = hasOwn ? [own] : containersOf(pod)
+  const [first = 'BestEffort', ...others] = parts.flatMap((part) => [classBy('cpu', part), classBy('memory', part)])
+  return others.every((other) => other === first) ? first : 'Burstable'
 }
 
 /** Returns the QoS class based on a single resource. */
-function classBy(name: string, parts: readonly (ResourceRequirements | undefined)[]): QosClass {
-  let requests = 0n
-  let limits = 0n
-  let isLimited = true
-  for (const part of parts) {
-    const request = amountOf(part?.requests?.[name]).nanos
-    const limit = amountOf(part?.limits?.[name]).nanos
-    if (request > 0n) requests += request
-    if (limit > 0n) limits += limit
-    else isLimited = false
-  }
-  if (requests === 0n && limits === 0n) return 'BestEffort'
-  return isLimited && requests === limits ? 'Guaranteed' : 'Burstable'
+function classBy(name: string, resources: ResourceRequirements | undefined): QosClass {
+  const request = amountOf(resources?.requests?.[name]).nanos
+  if (request !== amountOf(resources?.limits?.[name]).nanos) return 'Burstable'
+  return request === 0n ? 'BestEffort' : 'Guaranteed'
 }
 
 function containersOf({ spec }: Pod): (ResourceRequirements | undefined)[] {

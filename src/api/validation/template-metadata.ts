@@ -9,5 +9,7 @@ export function validateTemplateMetadata(errors: FieldErrors, path: string, meta
   mustBeAnnotations(errors, `${path}.annotations`, metadata.annotations)
   mustBeLabels(errors, `${path}.labels`, metadata.labels)
   for (const [name, value] of Object.entries(metadata))
-    if (!copied.has(name) && value !== undefined && value !== null && value !== '') errors.forbidden(`${path}.${name}`, 'cannot be set')
+    if (!copied.has(name) && value !== undefined && value !== null && value !== '')
+      // Upstream lowers only the first letter of the Go field name.
+      errors.forbidden(`${path}.${name === 'uid' ? 'uID' : name}`, 'cannot be set')
 }

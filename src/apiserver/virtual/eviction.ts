@@ -2,13 +2,14 @@ import { cloneJson } from '../../api/clone-json.js'
 import { findCondition, isReady } from '../../api/conditions.js'
 import type { UnknownObject } from '../../api/object.js'
 import { badRequest, conflict, forbidden, hasReason, ignoreNotFound, invalid, StatusError, tooManyRequests } from '../../api/status.js'
-import type { Pod, PodCondition } from '../../api/types/core-v1.js'
+import type { Pod } from '../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
 import type { DeleteOptions } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
+import { setPodCondition } from '../registry/core/pod-conditions.js'
 import { assertDeleteOptions, policyOfOrphaning, unsafeOptionError } from '../rest/deletion-options.js'
 import type { VirtualResource } from './virtual-resource.js'
 
@@ -93,15 +94,8 @@ function assertPreconditions({ metadata }: Pod, { preconditions = {} }: DeleteOp
 /** Adds the DisruptionTarget condition, which lets controllers distinguish an eviction from a failure (KEP-3329). */
 function markEvicted(old: Pod, now: string): Pod {
   const pod = cloneJson(old)
-  const status = (pod.status ??= {})
-  const type = 'DisruptionTarget'
-  const condition = { type, status: 'True', reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' }
-  const others = (status.conditions ?? []).filter((each) => each.type !== type)
-  const before = status.conditions?.find((each) => each.type === type && each.status === 'True')
-  status.conditions = [
-    ...others,
-    { ...condition, lastProbeTime: null, lastTransitionTime: before?.lastTransitionTime ?? now } as unknown as PodCondition,
-  ]
+  const condition = { type: 'DisruptionTarget', status: 'True', reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' }
+  setPodCondition((pod.status ??= {}), condition, now)
   return pod
 }
 

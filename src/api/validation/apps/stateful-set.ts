@@ -88,7 +88,8 @@ export const statefulSetRules: KindRules<StatefulSet> = {
     const { revisionHistoryLimit = 0, volumeClaimTemplates = [] } = set.spec ?? {}
     return [
       ...templateChangeWarnings(set, old),
-      ...volumeClaimTemplates.flatMap(({ spec }, i) => claimWarnings(`spec.volumeClaimTemplates[${i}]`, spec)),
+      // Upstream spells this path differently on update.
+      ...volumeClaimTemplates.flatMap(({ spec }, i) => claimWarnings(`spec.volumeClaimTemplates[${i}]${old ? '.Spec' : ''}`, spec)),
       ...(revisionHistoryLimit < 0
         ? ['spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended']
         : []),

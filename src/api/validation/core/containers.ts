@@ -223,15 +223,22 @@ function validateHostPort(errors: FieldErrors, path: string, containers: readonl
   }
 }
 
+interface VolumeUses {
+  readonly names: ReadonlySet<string>
+  readonly paths: ReadonlySet<string>
+}
+
+/** If a volume is used at several paths, upstream checks only the last one for a conflict between mounts and devices. */
+function volumeUses(uses: readonly (readonly [name: string, path: string])[]): VolumeUses {
+  const pathsByName = new Map(uses)
+  return { names: new Set(pathsByName.keys()), paths: new Set(pathsByName.values()) }
+}
+
 function validateMounts(errors: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const mounts = container.volumeMounts
   if (!mounts) return
   const points = new Set<string>()
-  const { volumeDevices } = container
-  const devices = volumeDevices && {
-    names: new Set(volumeDevices.map(({ name }) => name)),
-    paths: new Set(volumeDevices.map(({ devicePath }) => devicePath)),
-  }
+  const devices = container.volumeDevices && volumeUses(container.volumeDevices.map(({ name, devicePath }) => [name, devicePath]))
   for (let i = 0; i < mounts.length; i++) {
     const mount = mounts[i] as VolumeMount
     const { name = '', mountPath = '', subPath, subPathExpr } = mount
@@ -271,8 +278,7 @@ function validatePropagation(errors: FieldErrors, path: string, mount: VolumeMou
 function validateDevices(errors: FieldErrors, path: string, container: Common, volumes: ReadonlyMap<string, Volume>): void {
   const devices = container.volumeDevices
   if (!devices) return
-  const mountNames = new Set(container.volumeMounts?.map(({ name }) => name))
-  const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath))
+  const mounts = volumeUses((container.volumeMounts ?? []).map(({ name, mountPath }) => [name, mountPath]))
   const paths = new Set<string>()
   const names = new Set<string>()
   for (let i = 0; i < devices.length; i++) {
@@ -288,8 +294,8 @@ function validateDevices(errors: FieldErrors, path: string, container: Common, v
     if (paths.has(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, 'must be unique')
     if (stepsBack(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')")
     else paths.add(devicePath)
-    if (mountNames.has(name)) errors.invalid(`${at}.name`, name, 'must not already exist in volumeMounts')
-    if (mountPaths.has(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, 'must not already exist as a path in volumeMounts')
+    if (mounts.names.has(name)) errors.invalid(`${at}.name`, name, 'must not already exist in volumeMounts')
+    if (mounts.paths.has(devicePath)) errors.invalid(`${at}.devicePath`, devicePath, 'must not already exist as a path in volumeMounts')
     if (name) names.add(name)
   }
 }

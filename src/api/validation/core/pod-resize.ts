@@ -13,7 +13,9 @@ export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void
     errors.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')
   const running = old.status?.containerStatuses?.find(({ state }) => state?.running)
   if (running && !running.resources) errors.forbidden('spec', 'Pod running on node without support for resize')
-  validatePodLevel(errors, pod.spec?.resources, old.spec?.resources)
+  const [now, before] = [pod.spec?.resources, old.spec?.resources]
+  const hasPodLevel = hasAmounts(now) || hasAmounts(before)
+  if (hasPodLevel) validatePodLevel(errors, now, before)
   if (!sameOrder(errors, pod, old)) return
   for (const kind of ['initContainers', 'containers'] as const)
     for (const [i, container] of (old.spec?.[kind] ?? []).entries()) {
@@ -27,14 +29,11 @@ export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void
       if (runsOnce && next.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') && !sameJson(next, container))
         errors.forbidden(`spec.${kind}[${i}]`, 'cannot resize a non-sidecar init container that has the resize policy RestartContainer')
     }
+  if (errors.count === 0 && !hasPodLevel && !sameJson(now, before)) errors.forbidden('spec', 'only cpu and memory resources are mutable')
 }
 
 /** Validates a resize of pod-level resources (KEP-5419). */
 function validatePodLevel(errors: FieldErrors, now: ResourceRequirements | undefined, before: ResourceRequirements | undefined): void {
-  if (!hasAmounts(now) && !hasAmounts(before)) {
-    if (errors.count === 0 && !sameJson(now, before)) errors.forbidden('spec', 'only cpu and memory resources are mutable')
-    return
-  }
   if (before && !now) return errors.forbidden('spec.resources', 'pod-level resources cannot be removed')
   validateRemoved(errors, 'spec.resources', now, before)
   const others = ({ requests, limits, claims = [] }: ResourceRequirements = {}) => [

@@ -238,7 +238,7 @@ function validateFileVolumes(errors: FieldErrors, path: string, spec: PodSpec): 
       const file = variable.valueFrom?.fileKeyRef
       if (!file) continue
       const name = file.volumeName ?? ''
-      const volume = volumes.get(name)?.[0]
+      const volume = volumes.get(name)?.at(-1)
       const place = `${at}.env[${i}].valueFrom.fileKeyRef.volumeName`
       if (!volume) errors.notFound(place, name)
       else if (!volume.emptyDir) errors.invalid(place, name, 'referenced volume must be of type emptyDir')

@@ -1,8 +1,9 @@
 /** Validates pod status updates (core/v1). */
 import { lazily } from '../../../base/lazily.js'
 import { groupBy } from '../../lists.js'
-import type { Container, ContainerStatus, Pod } from '../../types/core-v1.js'
+import type { Container, ContainerStatus, Pod, PodExtendedResourceClaimStatus } from '../../types/core-v1.js'
 import { isRestarted, mayRestartAll } from '../../pods/restart.js'
+import { amountOf } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeQualified, mustBeSubdomain, mustDifferInFamily, utf8Length } from '../names.js'
 
@@ -39,7 +40,7 @@ export function validatePodStatus(errors: FieldErrors, pod: Pod, old: Pod): void
     ['status.initContainerStatuses', status.initContainerStatuses, spec?.initContainers],
     ['status.ephemeralContainerStatuses', status.ephemeralContainerStatuses, 'none'],
   ] as const) {
-    const requested = lazily(() => requestedNames(containers === 'none' ? [] : containers))
+    const requested = lazily(() => requestedNames(containers === 'none' ? [] : containers, status.extendedResourceClaimStatus))
     for (const [i, one] of (statuses ?? []).entries()) {
       validateUser(errors, `${path}[${i}].user.linux`, one, spec?.os?.name === 'windows')
       const at = `${path}[${i}].allocatedResourcesStatus`
@@ -49,6 +50,8 @@ export function validatePodStatus(errors: FieldErrors, pod: Pod, old: Pod): void
     }
   }
   validateAddresses(errors, 'status.podIPs', status.podIPs)
+  if (status.podIPs?.length && !status.podIP)
+    errors.invalid('status.podIPs', status.podIPs, 'podIP and podIPs must either both be set or both be unset')
   if (status.hostIPs?.length) {
     const [first] = status.hostIPs
     if ((first?.ip ?? '') !== (status.hostIP ?? '')) errors.invalid('status.hostIPs[0].ip', first?.ip, 'must be equal to `hostIP`')
@@ -67,27 +70,35 @@ function validateNomination(errors: FieldErrors, nominated: string | undefined, 
   if (spec?.nodeName) errors.forbidden('status.nominatedNodeName', 'may not be set on pods that are already bound to a node')
 }
 
-const idMax = 2 ** 31 - 1
+const uidMax = 2 ** 32 - 1
+const gidMax = 2 ** 31 - 1
 
 /** Validates the reported user of a container's first process (KEP-3619). */
 function validateUser(errors: FieldErrors, path: string, { user }: ContainerStatus, isWindows: boolean): void {
   if (!user?.linux) return
   if (isWindows) return errors.forbidden(path, 'cannot be set for a windows pod')
   const { uid, gid, supplementalGroups = [] } = user.linux
-  errors.between(`${path}.uid`, uid, 0, idMax)
-  errors.between(`${path}.gid`, gid, 0, idMax)
-  for (const [i, group] of supplementalGroups.entries()) errors.between(`${path}.supplementalGroups[${i}]`, group, 0, idMax)
+  errors.between(`${path}.uid`, uid, 0, uidMax)
+  errors.between(`${path}.gid`, gid, 0, gidMax)
+  for (const [i, group] of supplementalGroups.entries()) errors.between(`${path}.supplementalGroups[${i}]`, group, 0, gidMax)
 }
 
 const messageBytesMax = 1024
 const healths = new Set(['Healthy', 'Unhealthy', 'Unknown'])
 
 /** Returns the names of the resources and claims that each container requests, by container name. */
-function requestedNames(containers: readonly Container[] = []): Map<string, ReadonlySet<string>> {
+function requestedNames(
+  containers: readonly Container[] = [],
+  extended?: PodExtendedResourceClaimStatus,
+): Map<string, ReadonlySet<string>> {
+  const mappings = groupBy(extended?.requestMappings ?? [], ({ containerName }) => containerName)
   return new Map(
     containers.map(({ name, resources }) => {
       const claims = (resources?.claims ?? []).map((claim) => `claim:${claim.name}${claim.request ? `/${claim.request}` : ''}`)
-      return [name, new Set([...Object.keys(resources?.requests ?? {}), ...claims])]
+      const extendedClaims = (mappings.get(name) ?? [])
+        .filter(({ resourceName }) => amountOf(resources?.requests?.[resourceName]).nanos !== 0n)
+        .map(({ requestName }) => `claim:${extended?.resourceClaimName}/${requestName}`)
+      return [name, new Set([...Object.keys(resources?.requests ?? {}), ...claims, ...extendedClaims])]
     }),
   )
 }

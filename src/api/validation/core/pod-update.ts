@@ -89,6 +89,7 @@ function gatedMask(errors: FieldErrors, spec: PodSpec, old: PodSpec): Partial<Po
       for (const [i, term] of before.entries())
         if (!narrows(now[i] ?? {}, term)) errors.invalid(`${at}[${i}]`, now[i], 'only additions are allowed (no mutations or deletions)')
   }
+  if (sameJson(spec.affinity?.nodeAffinity, old.affinity?.nodeAffinity)) return { nodeSelector: old.nodeSelector } as Partial<PodSpec>
   const { nodeAffinity: _, ...rest } = spec.affinity ?? {}
   const affinity = old.affinity?.nodeAffinity ? { ...rest, nodeAffinity: old.affinity.nodeAffinity } : rest
   const isEmpty = Object.keys(affinity).length === 0 && !old.affinity

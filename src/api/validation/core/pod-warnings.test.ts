@@ -35,3 +35,10 @@ it('warns about deprecated node labels and names their replacements', () => {
     'spec.nodeSelector[beta.kubernetes.io/os]: deprecated since v1.14; use "kubernetes.io/os" instead',
   ])
 })
+
+it('warns about overlapping paths of a pod certificate', () => {
+  const sources = [{ podCertificate: { certificateChainPath: 'a', keyPath: 'a/b' } }]
+  expect(warningsOf({ volumes: [{ name: 'v', projected: { sources } }] })).toEqual([
+    'volume "v" (Projected): overlapping paths: "a/b" (PodCertificate key) with "a" (PodCertificate chain)',
+  ])
+})

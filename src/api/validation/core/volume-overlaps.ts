@@ -10,7 +10,7 @@ interface Place {
   readonly source: string
 }
 
-type Items = readonly { readonly path?: string }[] | undefined
+type Items = readonly { readonly path?: string | undefined }[] | undefined
 
 const textOf = ({ path, source }: Place) => (source ? `"${path}" (${source})` : `"${path}"`)
 
@@ -34,12 +34,17 @@ export function overlapWarnings(warnings: string[], { name, configMap, secret, d
 
 function addProjected(
   places: Place[],
-  { configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle }: VolumeProjection,
+  { configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle, podCertificate }: VolumeProjection,
 ): Place[] {
   if (configMap?.items) return addPlaces(places, configMap.items, `ConfigMap "${configMap.name ?? ''}"`)
   if (secret?.items) return addPlaces(places, secret.items, `Secret "${secret.name ?? ''}"`)
   if (downwardAPI?.items) return addPlaces(places, downwardAPI.items, 'DownwardAPI')
   if (serviceAccountToken) return addPlaces(places, [serviceAccountToken], 'ServiceAccountToken')
+  if (podCertificate) {
+    addPlaces(places, [{ path: podCertificate.certificateChainPath }], 'PodCertificate chain')
+    addPlaces(places, [{ path: podCertificate.keyPath }], 'PodCertificate key')
+    return addPlaces(places, [{ path: podCertificate.credentialBundlePath }], 'PodCertificate credential bundle')
+  }
   if (!clusterTrustBundle) return places
   return addPlaces(places, [clusterTrustBundle], `ClusterTrustBundle "${clusterTrustBundle.name ?? clusterTrustBundle.signerName ?? ''}"`)
 }

@@ -211,7 +211,7 @@ function validateProjected(errors: FieldErrors, path: string, { defaultMode, sou
   validateMode(errors, `${path}.defaultMode`, defaultMode)
   const taken = new Set<string>()
   const take = (file: string | undefined, value: unknown) => {
-    if (!file) return
+    if (file === undefined) return
     if (taken.has(file)) errors.invalid(path, value, 'conflicting duplicate paths')
     taken.add(file)
   }
@@ -231,7 +231,7 @@ function validateProjection(
     errors.text(`${at}.name`, name)
     items?.forEach((item, i) => {
       validateKeyToPath(errors, `${at}.items[${i}]`, item)
-      take(item.path, name)
+      take(item.path || undefined, name)
     })
   }
   if (source.secret) validateKeys(`${path}.secret`, source.secret)
@@ -240,7 +240,7 @@ function validateProjection(
     found++
     for (const file of source.downwardAPI.items ?? []) {
       validateFileOfApi(errors, `${path}.downwardAPI`, file)
-      take(file.path, file.path)
+      take(file.path || undefined, file.path)
     }
   }
   if (source.serviceAccountToken) {

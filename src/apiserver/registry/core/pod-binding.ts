@@ -1,9 +1,10 @@
 import { conflict, type FieldError, invalid } from '../../../api/status.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { timestamp } from '../../../base/clock.js'
-import type { Binding, Pod, PodCondition } from '../../../api/types/core-v1.js'
+import type { Binding, Pod } from '../../../api/types/core-v1.js'
 import { subdomainErrors } from '../../../api/validation/name-errors.js'
 import type { StrategyContext } from '../strategy.js'
+import { setPodCondition } from './pod-conditions.js'
 
 /** Applies a Binding to a pod. The pod must not be bound, terminating or gated. */
 export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContext): void {
@@ -30,11 +31,7 @@ export function bindPod(pod: Pod, body: UnknownObject, { clock }: StrategyContex
   const status = (pod.status ??= {})
   // A nomination is obsolete once the pod is bound.
   delete status.nominatedNodeName
-  const scheduled = { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: timestamp(clock.now()) }
-  const conditions = [...(status.conditions ?? [])]
-  const at = conditions.findIndex(({ type }) => type === 'PodScheduled')
-  conditions.splice(at < 0 ? conditions.length : at, 1, scheduled as unknown as PodCondition)
-  status.conditions = conditions
+  setPodCondition(status, { type: 'PodScheduled', status: 'True' }, timestamp(clock.now()))
 }
 
 function validateTarget({ target }: Binding): FieldError[] {

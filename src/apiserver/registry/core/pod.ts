@@ -42,8 +42,7 @@ export const podStrategy: Strategy<Pod> = {
   prepareForUpdate(pod, old) {
     // This keeps the SchedulingGated condition after the gates are removed, until the scheduler replaces it.
     pod.status = cloneJson(old.status ?? {})
-    // A client that predates pod-level resources drops them.
-    if (pod.spec && old.spec?.resources) pod.spec.resources ??= cloneJson(old.spec.resources)
+    if (pod.spec) keepPodResources(pod.spec, old)
   },
   prepareForStatusUpdate(pod, old) {
     if (old.metadata.ownerReferences) pod.metadata.ownerReferences = cloneJson(old.metadata.ownerReferences)
@@ -75,17 +74,10 @@ export const podStrategy: Strategy<Pod> = {
     },
     resize: {
       prepareForUpdate(pod, old) {
-        const asked = pod.spec
         // Leave a changed container list for validation to reject.
-        if (containerLists.some((list) => asked?.[list]?.length !== old.spec?.[list]?.length)) return
-        restore(pod, old)
-        if (!pod.spec || !asked) return
-        for (const list of containerLists) {
-          if (namesOf(asked[list]) === namesOf(pod.spec[list])) takeResources(pod.spec[list], asked[list])
-          else Object.assign(pod.spec, { [list]: asked[list] })
-        }
-        // An older client may have dropped the pod-level resources, so their absence changes nothing.
-        if (asked.resources) pod.spec.resources = asked.resources
+        if (containerLists.every((list) => pod.spec?.[list]?.length === old.spec?.[list]?.length)) keepOnlyResize(pod, old)
+        if (!pod.spec) return
+        keepPodResources(pod.spec, old)
         defaultPodResources(pod.spec)
       },
     },
@@ -114,6 +106,22 @@ function restore(pod: Pod, old: Pod): void {
 
 const containerLists = ['containers', 'initContainers'] as const
 const namesOf = (containers: readonly Container[] = []) => JSON.stringify(containers.map(({ name }) => name))
+
+/** A client that predates pod-level resources drops them, so their absence changes nothing. */
+function keepPodResources(spec: PodSpec, old: Pod): void {
+  if (old.spec?.resources) spec.resources ??= cloneJson(old.spec.resources)
+}
+
+function keepOnlyResize(pod: Pod, old: Pod): void {
+  const requested = pod.spec
+  restore(pod, old)
+  if (!pod.spec || !requested) return
+  for (const list of containerLists) {
+    if (namesOf(requested[list]) === namesOf(pod.spec[list])) takeResources(pod.spec[list], requested[list])
+    else Object.assign(pod.spec, { [list]: requested[list] })
+  }
+  if (requested.resources) pod.spec.resources = requested.resources
+}
 
 function takeResources(into: readonly Container[] = [], from: readonly Container[] = []): void {
   for (const [i, container] of into.entries())

@@ -40,8 +40,8 @@ export const inWorkloads: readonly KnownDifference[] = [
   },
   {
     resource: /^v1\/pods$/,
-    summary: /^code 500 is 4\d\d: invalid resource name/,
-    request: /"runtimeClassName":"(\.\.?|[^"]*[/%][^"]*)"/,
+    summary: /^code 500 is 4\d\d: (invalid resource name|resource name may not be empty)/,
+    request: /"runtimeClassName":"(\.{0,2}|[^"]*[/%][^"]*)"/,
     reason: 'Kubernetes returns 500 for a runtimeClassName that cannot be part of a URL. Quorate rejects it as a client error.',
   },
   {
