@@ -97,6 +97,19 @@ describe('cluster IPs', () => {
     expect(new Set(given).size).toBe(12)
   })
 
+  it('come from a ServiceCIDR unless its Ready condition is false', async () => {
+    const { access, addresses } = setUp()
+    const owner = { namespace: 'ns', name: 's' }
+    const range = (cidr: string, conditions: object[]) => ({
+      metadata: { name: cidr.slice(0, 4) },
+      spec: { cidrs: [cidr] },
+      status: { conditions },
+    })
+    access.add(resources.serviceCidrs, range('10.1.0.0/24', []), range('10.2.0.0/24', [{ type: 'Ready', status: 'False' }]))
+    await addresses.take('10.1.0.1', owner, true)
+    await expect(addresses.take('10.2.0.1', owner, true)).rejects.toThrow('does not match')
+  })
+
   it('are released only by their owner', async () => {
     const { access, addresses } = setUp()
     await addresses.take('10.96.0.9', { namespace: 'ns', name: 'a' }, true)
@@ -138,6 +151,18 @@ describe('Services', () => {
     await (await services.allocate(now, old, true)).done()
     expect(access.lister(resources.ipAddresses).list()).toEqual([])
     await ports.take([first?.nodePort ?? 0], true)
+  })
+
+  it('cannot use their health check node port for another port', async () => {
+    const { services } = setUp()
+    const old = service('web', { type: 'LoadBalancer', externalTrafficPolicy: 'Local', ports: [{ port: 80 }] })
+    await services.allocate(old, undefined, true)
+    const now = service('web', { ...old.spec, ports: [{ port: 80, nodePort: old.spec?.healthCheckNodePort }] })
+    expect(await causes(services.allocate(now, old, true))).toEqual(['FieldValueInvalid spec.ports[0].nodePort'])
+  })
+
+  it('get no cluster IP if an IPAddress cannot refer to their name', async () => {
+    expect(await causes(setUp().services.allocate(service('a/b', {}), undefined, true))).toEqual(['FieldValueInvalid spec.clusterIPs'])
   })
 
   it('leave nothing behind when a later part fails', async () => {

@@ -1,4 +1,4 @@
-import { isReady } from '../../api/conditions.js'
+import { findCondition } from '../../api/conditions.js'
 import type { IPAddress, ServiceCIDR } from '../../api/types/networking-v1.js'
 import { hasReason } from '../../api/status.js'
 import type { Random } from '../../base/random.js'
@@ -47,7 +47,7 @@ export function clusterIpAllocator(
   const rangesOf = (family: IpFamily): Cidr[] => {
     const added = serviceCidrs
       .list()
-      .filter((cidr) => !cidr.metadata.deletionTimestamp && isReady(cidr))
+      .filter(isInService)
       .flatMap((cidr) => cidr.spec?.cidrs ?? [])
       .flatMap((text) => parseCidr(text) ?? [])
     const all = [...own, ...added].filter((range) => range.family === family)
@@ -102,6 +102,11 @@ export function clusterIpAllocator(
       }
     },
   }
+}
+
+/** A ServiceCIDR without a Ready condition counts as ready, because no controller manager may be running to set one. */
+function isInService(cidr: ServiceCIDR): boolean {
+  return !cidr.metadata.deletionTimestamp && (findCondition(cidr, 'Ready')?.status ?? 'True') === 'True'
 }
 
 function isOwner(address: IPAddress | undefined, owner: Owner): boolean {

@@ -3,6 +3,7 @@ import { type FieldError, internalError, invalid } from '../../api/status.js'
 import type { Service, ServiceSpec } from '../../api/types/core-v1.js'
 import { isHeadless, mayHaveNodePorts, needsClusterIp, needsHealthCheckPort, wantsNodePorts } from '../registry/core/service-fields.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
+import { pathSegmentErrors } from '../../api/validation/name-errors.js'
 import { AddressUnavailable, type ClusterIpAllocator, type Owner } from './cluster-ip.js'
 import type { IpFamily } from '../../api/ip.js'
 import { type NodePortAllocator, PortUnavailable } from './node-port.js'
@@ -109,7 +110,9 @@ async function allocateAddresses(
   const refused = (detail: string): FieldError[] => [
     { path: 'spec.clusterIPs', reason: 'FieldValueInvalid', value: spec.clusterIPs ?? [], detail },
   ]
-  if (!owner.name && reserve) return refused('failed to allocate IP: the Service has no name')
+  // The IPAddress must be able to refer to the Service.
+  if (reserve && (!owner.name || pathSegmentErrors(owner.name).length > 0))
+    return refused('failed to allocate IP: the Service has no valid name')
   const chosen: string[] = []
   for (const [index, family] of ((spec.ipFamilies ?? []) as IpFamily[]).entries()) {
     const asked = spec.clusterIPs?.[index] ?? ''
@@ -144,11 +147,12 @@ interface PortDeps {
 
 /** A dry run gets ports outside the default range, so that clients cannot rely on them. */
 const dryRunPortFirst = 32769
-const dryRunPort = ({ highest }: PortDeps['taken']) => (highest > 0 ? highest + 1 : dryRunPortFirst)
+const dryRunPort = ({ ports, highest }: PortDeps['taken']) => (ports.size > 0 ? highest + 1 : dryRunPortFirst)
 
 async function allocatePorts(spec: ServiceSpec, old: ServiceSpec | undefined, deps: PortDeps): Promise<FieldError[]> {
   if (mayHaveNodePorts(spec)) {
-    const error = old ? await changePorts(spec, new Set(portsOf(old)), deps) : await firstPorts(spec, deps)
+    const held = new Set(portsOf(old).filter((port) => port !== old?.healthCheckNodePort))
+    const error = old ? await changePorts(spec, held, deps) : await firstPorts(spec, deps)
     if (error) return [error]
   }
   // Validation ensures that an existing health check node port does not change.

@@ -13,8 +13,9 @@ export const inOtherKinds: readonly KnownDifference[] = [
   },
   {
     resource: /^v1\/services$/,
-    summary: /^code 500 is 422: duplicate nodePort/,
-    reason: 'Kubernetes returns 500 for an update that repeats a nodePort. Quorate returns 422.',
+    summary: /^code 500 is 422: (duplicate nodePort|.*failed to allocate requested HealthCheck NodePort)/,
+    reason:
+      'Kubernetes returns 500 for an update that repeats a nodePort, and for an unavailable healthCheckNodePort. Quorate returns 422.',
   },
   {
     resource: /\/(endpointslices|resourceslices)$/,
