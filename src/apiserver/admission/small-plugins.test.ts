@@ -31,6 +31,16 @@ describe('the storage, node, namespace and priority plugins', () => {
     expect(await rejection(grow(claim('1Gi')))).toMatch(/only dynamically provisioned/)
     access.add(resources.storageClasses, { metadata: { name: 'fast' }, allowVolumeExpansion: true } as KubeObject)
     await grow(claim('1Gi'))
+    const classless = { ...claim('1Gi'), spec: { resources: claim('1Gi').spec.resources } }
+    expect(await rejection(grow(classless))).toMatch(/only dynamically provisioned/)
+  })
+
+  it('check the namespace label only when a ResourceClaim first gets admin access', async () => {
+    const { admit } = setUp()
+    const object = { metadata: { name: 'c' }, status: { allocation: { devices: { results: [{ adminAccess: true }] } } } }
+    const update = (old: object) => admit({ operation: 'UPDATE', resource: resources.resourceClaims, subresource: 'status', object, old })
+    expect(await rejection(update({ metadata: { name: 'c' } }))).toMatch(/^422 .*admin-access/)
+    await update(object)
   })
 
   it('protect the system namespaces from deletion', async () => {

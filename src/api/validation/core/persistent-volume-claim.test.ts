@@ -30,3 +30,25 @@ testValidation(
   ],
   bound(),
 )
+
+const annotated = (value: string) => ({ name: 'a', annotations: { 'volume.beta.kubernetes.io/storage-class': value } })
+testValidation(
+  '/persistentvolumeclaims',
+  [
+    ['an unbound PVC may write its size in another unit', { spec: { ...spec, resources: { requests: { storage: '1073741824' } } } }],
+    ['an empty class annotation equals a missing one', { metadata: annotated(''), spec }],
+  ],
+  { spec },
+)
+testValidation(
+  '/persistentvolumeclaims',
+  [
+    ['the class may move from the annotation to the field', { spec: { ...spec, storageClassName: 'gold' } }],
+    [
+      'the annotation may not change in that move',
+      { metadata: annotated('silver'), spec: { ...spec, storageClassName: 'gold' } },
+      'Invalid metadata.annotations.volume.beta.kubernetes.io/storage-class',
+    ],
+  ],
+  { metadata: annotated('gold'), spec },
+)

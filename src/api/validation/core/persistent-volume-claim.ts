@@ -26,8 +26,10 @@ function claimUpdate(errors: FieldErrors, claim: PersistentVolumeClaim, old: Per
     claim.metadata.annotations?.[betaStorageClassAnnotation],
     old.metadata.annotations?.[betaStorageClassAnnotation],
   ]
-  const upgraded = had !== undefined && before.storageClassName === undefined && spec.storageClassName === had
-  if (!upgraded && annotation !== had) errors.invalid(`metadata.annotations.${betaStorageClassAnnotation}`, annotation ?? '', immutable)
+  const upgraded =
+    had !== undefined && before.storageClassName === undefined && spec.storageClassName === had && (annotation ?? had) === had
+  if (!upgraded && (annotation ?? '') !== (had ?? ''))
+    errors.invalid(`metadata.annotations.${betaStorageClassAnnotation}`, annotation ?? '', immutable)
   const bound = claim.status?.phase === 'Bound'
   if (!sameJson(masked(spec, before, { bound, had }), masked(before, before, { bound, had })))
     errors.forbidden('spec', 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n')
@@ -55,12 +57,18 @@ function masked(
   const copy: Record<string, unknown> = { ...spec }
   if (!old.volumeName) delete copy['volumeName']
   if (old.storageClassName === undefined && (had === undefined || spec.storageClassName === had)) delete copy['storageClassName']
-  if (bound && spec.resources?.requests) {
-    const { storage: _, ...requests } = spec.resources.requests
-    copy['resources'] = { ...spec.resources, requests }
+  const requests = byValue(spec.resources?.requests)
+  copy['resources'] = { limits: byValue(spec.resources?.limits), requests }
+  if (bound) {
+    delete requests?.['storage']
+    delete copy['volumeAttributesClassName']
   }
-  if (bound) delete copy['volumeAttributesClassName']
   return copy
+}
+
+/** Returns the quantities in a form that compares equal for 1Gi and 1073741824. */
+function byValue(amounts: Readonly<Record<string, string>> | undefined): Record<string, bigint> | undefined {
+  return amounts && Object.fromEntries(Object.entries(amounts).map(([name, text]) => [name, amountOf(text).nanos]))
 }
 
 function validateStatus(errors: FieldErrors, { status = {} }: PersistentVolumeClaim): void {

@@ -33,15 +33,19 @@ export function deviceAdminAccess(access: ServerAccess): AdmissionPlugin {
 }
 
 /** Returns the path of the first field that requests admin access. The spec is checked only on creation. */
-function fieldOf({ object, subresource, operation, resource }: AdmissionRequest): string | undefined {
+function fieldOf({ object, oldObject, subresource, operation, resource }: AdmissionRequest): string | undefined {
   if (subresource === 'status') {
-    const results = (object as unknown as ResourceClaim).status?.allocation?.devices?.results ?? []
-    const index = results.findIndex(({ adminAccess }) => adminAccess)
-    return index < 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`
+    const index = adminResultIndex(object)
+    // An allocated claim must stay updatable after the namespace loses the label.
+    return index < 0 || adminResultIndex(oldObject) >= 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`
   }
   if (operation !== 'CREATE') return undefined
   const isTemplate = resource.resource === 'resourceclaimtemplates'
   const spec = isTemplate ? (object as unknown as ResourceClaimTemplate).spec?.spec : (object as unknown as ResourceClaim).spec
   const index = (spec?.devices?.requests ?? []).findIndex(({ exactly }) => exactly?.adminAccess)
   return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`
+}
+
+function adminResultIndex(claim: unknown): number {
+  return ((claim as ResourceClaim).status?.allocation?.devices?.results ?? []).findIndex(({ adminAccess }) => adminAccess)
 }

@@ -18,12 +18,16 @@ export function persistentVolumeClaimResize({ access }: AdmissionDeps): Admissio
       const old = request.oldObject as unknown as PersistentVolumeClaim
       if (compareAmounts(sizeOf(claim), sizeOf(old)) <= 0) return
       if (old.status?.phase !== 'Bound') throw admissionForbidden(request, 'Only bound persistent volume claims can be expanded')
-      const name = claim.metadata.annotations?.[betaStorageClassAnnotation] ?? claim.spec?.storageClassName ?? ''
-      if (name === '' || classes.get(name)?.allowVolumeExpansion !== true)
+      const name = classOf(claim)
+      if (name === '' || name !== classOf(old) || classes.get(name)?.allowVolumeExpansion !== true)
         throw admissionForbidden(
           request,
           'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize',
         )
     },
   }
+}
+
+function classOf({ metadata, spec }: PersistentVolumeClaim): string {
+  return metadata.annotations?.[betaStorageClassAnnotation] ?? spec?.storageClassName ?? ''
 }
