@@ -1,5 +1,6 @@
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
-import { ignoreNotFound } from '../api/status.js'
+import { badRequest, ignoreNotFound } from '../api/status.js'
+import { pathSegmentErrors } from '../api/validation/name-errors.js'
 import type { ServerAccess } from './access.js'
 
 /**
@@ -17,4 +18,11 @@ export function liveObject<T extends KubeObject>(
     if (cached) return cached
     return ignoreNotFound(client.get(namespace, name))
   }
+}
+
+/** Throws BadRequest if a request refers to an object by a name that no object can have. */
+export function assertObjectName(name: string | undefined): void {
+  if (!name) throw badRequest('Name parameter required.')
+  const [error] = pathSegmentErrors(name)
+  if (error) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${error}`)
 }

@@ -1,6 +1,5 @@
 /** The table cells of most core/v1 kinds and of the networking kinds. */
 import { joinHostPort } from '../../base/host-port.js'
-import { findCondition } from '../conditions.js'
 import type {
   ComponentStatus,
   ConfigMap,
@@ -44,7 +43,7 @@ export function secretCells({ metadata, type, data }: Secret): unknown[] {
 
 const rolePrefix = 'node-role.kubernetes.io/'
 export function nodeCells({ metadata, spec, status }: Node): unknown[] {
-  const ready = findCondition({ status }, 'Ready')?.status
+  const ready = status?.conditions?.findLast(({ type }) => type === 'Ready')?.status
   const words = [
     ready === 'True' ? 'Ready' : ready === undefined ? 'Unknown' : 'NotReady',
     ...(spec?.unschedulable ? ['SchedulingDisabled'] : []),

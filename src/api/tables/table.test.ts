@@ -76,6 +76,7 @@ it.each([
   ['ingresses', 'Hosts', { spec: { rules: [{ host: 'a' }, {}, { host: 'b' }, { host: 'c' }, { host: 'd' }] } }, 'a,b,c + 2 more...'],
   ['endpoints', 'Endpoints', { subsets: [{ addresses: [{ ip: 'fd00::1' }], ports: [{ port: 80 }] }] }, '[fd00::1]:80'],
   ['certificatesigningrequests', 'Condition', { status: { conditions: [{ type: 'Failed' }] } }, 'Pending,Failed'],
+  ['nodes', 'Status', { status: { conditions: ['True', 'False'].map((status) => ({ type: 'Ready', status })) } }, 'NotReady'],
   [
     'nodes',
     'Roles',

@@ -205,3 +205,14 @@ it('compares topology terms by the last expression of each key', () => {
   const errors = validationErrors('storage.k8s.io/storageclasses', { provisioner: 'a', allowedTopologies })
   expect(errors).toContain('Duplicate allowedTopologies[1].matchLabelExpressions')
 })
+
+describe('LimitRanges', () => {
+  const limits = (min: string, max: string) => ({
+    spec: { limits: [{ type: 'Pod', min: { cpu: min }, max: { cpu: max }, maxLimitRequestRatio: { cpu: '2' } }] },
+  })
+  testValidation('/limitranges', [
+    ['the ratio may equal max/min', limits('100m', '200m')],
+    ['a zero minimum allows any ratio', limits('0', '1')],
+    ['a negative minimum allows no ratio', limits('-1', '1'), 'Invalid spec.limits[0].maxLimitRequestRatio[cpu]'],
+  ])
+})

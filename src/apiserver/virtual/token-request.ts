@@ -6,7 +6,7 @@ import { type Clock, timestamp } from '../../base/clock.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import type { TokenIssuer, TokenSpec } from '../authn/service-account/issuer.js'
-import { liveObject } from '../live-objects.js'
+import { assertObjectName, liveObject } from '../live-objects.js'
 import type { VirtualResource } from './virtual-resource.js'
 
 const kind = { group: 'authentication.k8s.io', kind: 'TokenRequest' }
@@ -46,12 +46,12 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
         // The field is always written, empty or not.
         boundObjectRef: asked.boundObjectRef ?? null,
       }
-      throwIfInvalid(validateExpiration(spec.expirationSeconds))
-      await validateAdmission()
       if (asked.attestations) {
         const detail = 'attestations may only be specified with a webhook bound object reference'
         throwIfInvalid([{ path: 'spec.attestations', reason: 'FieldValueInvalid', value: asked.attestations, detail }])
       }
+      throwIfInvalid(validateExpiration(spec.expirationSeconds))
+      await validateAdmission()
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
       // Tokens are not stored, so a dry run issues one too.
       const { token, expirationTimestamp, id } = await issuer.issue({
@@ -102,8 +102,9 @@ function boundObjects(access: ServerAccess): (ref: BoundObjectReference, account
   return async (ref, account) => {
     const namespace = account.metadata.namespace ?? ''
     const name = ref.name ?? ''
+    assertObjectName(name)
     // Any version of the core group is accepted.
-    const isCore = !ref.apiVersion?.includes('/')
+    const isCore = !/^[^/]+\/[^/]*$/.test(ref.apiVersion ?? '')
     switch (isCore ? ref.kind : '') {
       case 'Pod': {
         const pod = found(await pods(namespace, name), resources.pods, ref)

@@ -158,6 +158,8 @@ describe('token reviews and requests', () => {
     } as KubeObject)
     const ask = (spec: object) => create(request, { spec })
     expect(await rejection(ask({ expirationSeconds: 30 }))).toMatchObject({ code: 422, causes: ['spec.expirationSeconds'] })
+    expect(await rejection(ask({ expirationSeconds: 30, attestations: { a: ['b'] } }))).toMatchObject({ causes: ['spec.attestations'] })
+    for (const name of ['', 'a/b']) expect(await rejection(ask({ boundObjectRef: { kind: 'Pod', name } }))).toMatchObject({ code: 400 })
     expect(await rejection(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'ConfigMap', name: 'a' } }))).toMatchObject({ code: 400 })
     expect(await rejection(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'none' } }))).toMatchObject({ code: 404 })
     expect(await rejection(ask({ boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'other' } }))).toMatchObject({

@@ -63,8 +63,9 @@ function validateBounds(errors: FieldErrors, path: string, name: string, item: O
   if (above(byDefault, max)) reject('default', `default value ${text('default')} is greater than max value ${text('max')}`, text('max'))
   const ratioText = `ratio ${text('maxLimitRequestRatio')} is`
   if (ratio !== undefined && ratio < unit) reject('maxLimitRequestRatio', `${ratioText} less than 1`)
-  if (ratio !== undefined && min !== undefined && max !== undefined && ratio * min > max * unit)
-    reject('maxLimitRequestRatio', `${ratioText} greater than max/min = ${(Number(max) / Number(min)).toFixed(6)}`)
+  // An unset value is NaN here, so the comparison is false.
+  const ratioMax = Number(max) / Number(min)
+  if (Number(ratio) / Number(unit) > ratioMax) reject('maxLimitRequestRatio', `${ratioText} greater than max/min = ${ratioMax.toFixed(6)}`)
   const fixed = isHugePages(name) || !isNativeResource(name)
   if (fixed && byDefault !== undefined && request !== undefined && byDefault !== request)
     reject('defaultRequest', `default value ${text('default')} must equal to defaultRequest value ${text('defaultRequest')} in ${name}`)

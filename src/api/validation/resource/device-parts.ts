@@ -35,8 +35,11 @@ export function validateAttributeName(errors: FieldErrors, path: string, name: s
   if (parts.length > 2) return
   const identifier = parts.at(-1) ?? ''
   if (parts.length === 2) {
-    if (parts[0]) validateDriverName(errors, path, parts[0])
-    else errors.invalid(path, '', 'the domain must not be empty')
+    const [domain = ''] = parts
+    if (!domain) errors.invalid(path, '', 'the domain must not be empty')
+    // Unlike a driver name, the domain in a constraint must be lowercase.
+    else if (needsDomain && domain !== domain.toLowerCase()) mustBeSubdomain(errors, path, domain)
+    else validateDriverName(errors, path, domain)
     if (!identifier) return errors.invalid(path, '', 'the name must not be empty')
   }
   if (identifier.length > identifierLengthMax) errors.tooLong(path, identifierLengthMax)

@@ -36,6 +36,11 @@ describe('resource.k8s.io', () => {
       'Invalid spec.devices.constraints[0].matchAttribute',
       'Required spec.devices.constraints[1]',
     ],
+    [
+      'the domain in a constraint is lowercase',
+      claim({ constraints: [{ distinctAttribute: 'Example.com/a' }] }),
+      'Invalid spec.devices.constraints[0].distinctAttribute',
+    ],
     ['configuration is for a driver', claim({ config: [{}] }), 'Required spec.devices.config[0].opaque'],
   ])
   const template = (metadata: object, more: object = {}) => ({ spec: { metadata, spec: { ...claim({}).spec, ...more } } })

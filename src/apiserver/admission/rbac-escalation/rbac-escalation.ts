@@ -1,8 +1,8 @@
 import { lengthMax } from '../../../api/error-limits.js'
 import type { UnknownObject } from '../../../api/object.js'
-import { badRequest, notFound } from '../../../api/status.js'
+import { notFound } from '../../../api/status.js'
 import type { ClusterRole, PolicyRule, RoleBinding } from '../../../api/types/rbac-v1.js'
-import { pathSegmentErrors } from '../../../api/validation/name-errors.js'
+import { assertObjectName } from '../../live-objects.js'
 import type { Authorizer, Decision } from '../../authz/authorizer.js'
 import { describeRules, missingPermissions } from '../../authz/rbac/covers.js'
 import type { RbacAuthorizer } from '../../authz/rbac/rbac.js'
@@ -49,20 +49,13 @@ export function rbacEscalation(rbac: RbacAuthorizer, authorizer: Authorizer): Ad
       const { roleRef } = object as unknown as RoleBinding
       const roleResource = roleRef.kind === 'ClusterRole' ? 'clusterroles' : 'roles'
       if (await allowed(request, 'bind', roleResource, roleRef.name)) return
-      assertRoleName(roleRef.name)
+      assertObjectName(roleRef.name)
       const rules = rbac.rulesOfRole(roleRef, namespace)
       // As upstream, the error names the requested resource instead of the role's resource.
       if (!rules) throw notFound(resource, roleRef.name)
       confirmNoEscalation(request, rbac, rules)
     },
   }
-}
-
-/** Checks the role's name, because the lookup happens before validation. */
-function assertRoleName(name: string | undefined): void {
-  if (!name) throw badRequest('Name parameter required.')
-  const [error] = pathSegmentErrors(name)
-  if (error) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${error}`)
 }
 
 const everything: readonly PolicyRule[] = [
