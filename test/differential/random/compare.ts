@@ -40,11 +40,10 @@ const chosen = new RegExp(
   'g',
 )
 
-function masked(value: JsonValue | undefined, key: string, parent: JsonObject): JsonValue | undefined {
+function masked(value: JsonValue | undefined, key: string): JsonValue | undefined {
   if (typeof value === 'number') return /nodePort$/i.test(key) && value >= 30000 && value <= 32767 ? '<port>' : value
   if (typeof value !== 'string') return value
   if (key === 'resourceVersion' && /^\d+$/.test(value)) return '<version>'
-  if (key === 'name' && parent['generateName']) return value.replace(/\w{5}$/, '<suffix>')
   const text = value.replace(chosen, '<chosen>')
   return key === 'cells' ? text.replace(/\b(\d+[smh])+\b/g, '<age>').replace(/:3\d{4}\//g, ':<port>/') : text
 }
@@ -62,7 +61,7 @@ function normalized(value: JsonValue, ignoresStatus: boolean, key = '', parent: 
     const kept = items.filter((entry) => !(ignoresStatus && isObject(entry) && entry['subresource'] === 'status'))
     return Object.fromEntries(kept.map((entry) => [`[${managerKey(entry).replace(/[[\]]/g, '')}]`, entry]))
   }
-  if (!isObject(value)) return masked(value, key, parent) ?? null
+  if (!isObject(value)) return masked(value, key) ?? null
   // A Table's cells show parts of the status.
   const isIgnored = (name: string): boolean =>
     (ignoresStatus && name === 'cells') ||

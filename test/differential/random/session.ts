@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises'
 import { parseJson, stringifyJson } from '../../../src/api/codec/exact-json.js'
 import type { JsonObject, JsonValue } from '../../../src/api/object.js'
 import { mergePatch } from '../../../src/api/patch/merge-patch.js'
-import type { ObjectMeta } from '../../../src/api/types/meta-v1.js'
+import type { ObjectMeta, Status } from '../../../src/api/types/meta-v1.js'
 import type { ControlPlane } from '../../upstream/control-plane.js'
 import { type Call, open } from '../client.js'
 import { hasServerStatus, type Outcome } from './compare.js'
@@ -16,12 +16,25 @@ const metadataOf = ({ body }: Outcome): ObjectMeta & { continue?: string } => (b
 const contentOf = ({ body }: Outcome): string => jsonKey(body).replace(/"(resourceVersion|time)":"[^"]*"/g, '')
 const settleAttempts = 40
 
+/** Returns the name that the server chose for a new object. An error has it too. */
+function generatedName(step: Step, outcome: Outcome): string | undefined {
+  const { name, generateName } = (step.body as { metadata?: ObjectMeta | null } | undefined)?.metadata ?? {}
+  if (step.method !== 'POST' || name || !generateName) return undefined
+  return metadataOf(outcome).name ?? (outcome.body as Status | null)?.details?.name
+}
+
+/** Hides the random end of a generated name wherever a response has it. */
+function withoutSuffix(outcome: Outcome, name: string): Outcome {
+  return parseJson(stringifyJson(outcome).replaceAll(name, name.replace(/\w{5}$/, '<suffix>'))) as Outcome
+}
+
 export class Session {
   readonly #plane: ControlPlane
   readonly #id: string
   readonly #created = new Set<string>()
   /** The last resourceVersion and content of each object, by its UID. */
   readonly #written = new Map<string, { resourceVersion: string; content: string; type: string }>()
+  readonly #generatedNames: string[] = []
   #firstVersion: string | undefined
 
   /** `id` replaces the run mark in every request. */
@@ -32,6 +45,13 @@ export class Session {
 
   async send(marked: Step): Promise<Outcome> {
     const step = parseJson(stringifyJson(marked).replaceAll(runMark, this.#id)) as Step
+    const outcome = await this.#perform(step)
+    const name = generatedName(step, outcome)
+    if (name) this.#generatedNames.push(name)
+    return this.#generatedNames.reduce(withoutSuffix, outcome)
+  }
+
+  async #perform(step: Step): Promise<Outcome> {
     const query = { ...step.query }
     // This selector is not part of the step, so that no shrunk or edited step can delete the server's own objects.
     if (['list', 'watch', 'deletecollection'].includes(step.verb))
