@@ -139,7 +139,8 @@ function itemOperations(info: ResourceInfo, names: Names, schemas: OperationSche
   const object = schemas.of(info) ?? {}
   const all = readAndWrite(info.verbs, (verb) => names.object(verb), object, schemas)
   if (info.verbs.includes('delete')) {
-    const answer = returnsDeleted(info) ? object : schemas.meta('Status')
+    // Kubernetes documents a Status for a Namespace, although it returns the object.
+    const answer = returnsDeleted(info) && info.resource !== 'namespaces' ? object : schemas.meta('Status')
     const [id, body] = [names.object('delete'), schemas.meta('DeleteOptions')]
     all.push(operation({ method: 'delete', action: 'delete', id, query: deleteParameters, body, answer, codes: [200, 202] }))
   }

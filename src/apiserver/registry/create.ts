@@ -53,7 +53,7 @@ export async function create(deps: ObjectStoreDeps, request: WriteRequest, objec
       return await commitNew(deps, request, kept, generateName)
     }
     // As upstream, a dry run also checks that the name is unused.
-    if (await readObject({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served.info, metadata)
+    if (await readObject({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served, metadata)
     const trip = await request.served.stored.webhook?.roundTrip(kept)
     encodeWithinLimit(trip?.stored ?? kept)
     if (pacer.isDue()) await pacer.pause()
@@ -80,13 +80,14 @@ async function commitNew(
     const value = encodeWithinLimit(trip?.stored ?? object)
     const result = await stored.store.commit({ key, expect: 'absent', value, lease })
     if (result.ok) return written(request, { object, value, created: true, ...readBack(trip) }, result.revision)
-    if (!generateName || tries >= nameTriesMax) throw nameTaken(info, object.metadata)
+    if (!generateName || tries >= nameTriesMax) throw nameTaken(request.served, object.metadata)
     object.metadata.name = generatedName(generateName, deps.random)
   }
 }
 
-function nameTaken(of: { group: string; resource: string }, { name = '', generateName }: UnknownObject['metadata']): Error {
-  return generateName ? generatedNameTaken(of, name) : alreadyExists(of, name)
+function nameTaken({ info, stored }: ServedResource, { name = '', generateName }: UnknownObject['metadata']): Error {
+  // For events.k8s.io, only the first error names the core Event.
+  return generateName ? generatedNameTaken(stored.info, name) : alreadyExists(info, name)
 }
 
 function dropCustomStatus({ stored, codec }: ServedResource, object: UnknownObject): void {

@@ -21,6 +21,8 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   prepareForCreate?(object: T, context: StrategyContext): void
   /** Does the same as `prepareForCreate` for an update of the main resource or its scale. */
   prepareForUpdate?(object: T, old: T, context: StrategyContext): void
+  /** Sets the defaults that depend on the clock. It runs before field tracking, so the writer owns them like any other default. */
+  defaultTimes?(object: T, nowMs: number): void
   /** Holds the kind's validation rules. If they are set, they replace the generic validation against the schema. */
   readonly rules?: KindRules<T>
   /** Returns the field errors that `rules` does not cover. `old` is undefined for a create. */

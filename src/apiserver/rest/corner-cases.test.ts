@@ -197,3 +197,17 @@ it('words the warning about a finalizer by its dots, and rejects an applied null
   expect(warnings).toMatch(/"a\\": [\w -]+ name to avoid.*"b\.c\\": [\w -]+ name including a path/)
   expect((await send('PATCH', `${things}/a?fieldManager=a`, thing({}), apply)).code).toBe(422)
 })
+
+it('lets the writer of a device taint own its default timeAdded', async () => {
+  const rule = { metadata: { name: 'a' }, spec: { taint: { key: 'a', effect: 'None' } } }
+  const { body } = await send('POST', '/apis/resource.k8s.io/v1/devicetaintrules', rule)
+  expect(body).toMatchObject({ metadata: { managedFields: [{ fieldsV1: { 'f:spec': { 'f:taint': { 'f:timeAdded': {} } } } }] } })
+})
+
+it('returns the Namespace from the deletion that removes it', async () => {
+  const path = '/api/v1/namespaces'
+  await send('POST', path, { metadata: { name: 'bare' } })
+  await send('PUT', `${path}/bare/finalize`, { metadata: { name: 'bare' } })
+  await send('DELETE', `${path}/bare`, {})
+  expect((await send('DELETE', `${path}/bare`, {})).body).toMatchObject({ kind: 'Namespace' })
+})

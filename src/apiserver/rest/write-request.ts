@@ -89,6 +89,7 @@ export function toTracked(
   old: UnknownObject | undefined,
   writer: FieldWriter,
 ): UnknownObject | Promise<UnknownObject> {
+  served.stored.strategy.defaultTimes?.(object, writer.nowMs)
   const tracked = trackFields(served, object, old, writer)
   return tracked instanceof Promise ? tracked.then((result) => toStored(served, result)) : toStored(served, tracked)
 }

@@ -5,6 +5,7 @@ import type { Strategy, StrategyContext } from '../strategy.js'
 /** Defaults the times of taints, and drops list attributes, whose feature is off by default. */
 export const resourceSliceStrategy: Strategy<ResourceSlice> = {
   resource: { group: 'resource.k8s.io', resource: 'resourceslices' },
+  defaultTimes,
   prepareForCreate: prepare,
   prepareForUpdate: (slice, _old, context) => prepare(slice, context),
   selectableFields: {
@@ -14,10 +15,13 @@ export const resourceSliceStrategy: Strategy<ResourceSlice> = {
   },
 }
 
-function prepare({ spec }: ResourceSlice, { clock }: StrategyContext): void {
-  for (const device of spec?.devices ?? []) {
+function defaultTimes({ spec }: ResourceSlice, nowMs: number): void {
+  for (const device of spec?.devices ?? []) for (const taint of device.taints ?? []) taint.timeAdded ??= timestamp(nowMs)
+}
+
+function prepare(slice: ResourceSlice, { clock }: StrategyContext): void {
+  defaultTimes(slice, clock.now())
+  for (const device of slice.spec?.devices ?? [])
     for (const attribute of Object.values(device.attributes ?? {}))
       for (const list of ['bools', 'ints', 'strings', 'versions'] as const) delete attribute[list]
-    for (const taint of device.taints ?? []) taint.timeAdded ??= timestamp(clock.now())
-  }
 }

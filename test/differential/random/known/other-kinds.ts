@@ -25,14 +25,9 @@ export const inOtherKinds: readonly KnownDifference[] = [
     reason: 'Kubernetes increases the generation for a field that it then drops, because the field is read-only or its feature is off.',
   },
   {
-    resource: /\/(devicetaintrules|resourceslices)\b/,
-    summary: /^body missing .*\.f:taint(\.f:timeAdded)?$/,
-    detail: /f:timeAdded: |f:taint: Kubernetes: \{"f:timeAdded":\{\}\}, /,
-    reason: 'In Kubernetes, the writer of a device taint owns its default timeAdded. In Quorate, nobody does.',
-  },
-  {
-    resource: /\/resourceclaim(template)?s$/,
-    summary: /^(cause missing|code 422 is 403:) FieldValueForbidden spec\.devices\.requests\[\]\.adminAccess$/,
+    resource: /\/resourceclaim(template)?s\b/,
+    summary:
+      /^(cause missing|code 422 is 403:) FieldValueForbidden (spec\.devices\.requests|status\.allocation\.devices\.results)\[\]\.adminAccess$/,
     detail: /requires the `resource\.kubernetes\.io\/admin-access: true` label|Quorate: ".* is invalid/,
     reason: 'Quorate checks the namespace label for adminAccess only if the claim has no other errors.',
   },
