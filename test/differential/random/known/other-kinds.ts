@@ -1,5 +1,6 @@
 /** The known differences in the kinds that are neither workloads nor extensions of the API. */
 import type { KnownDifference } from '../ledger.js'
+import { describeStep } from '../step.js'
 import { zeroQuantityReason } from './workloads.js'
 
 const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\b/
@@ -16,6 +17,13 @@ export const inOtherKinds: readonly KnownDifference[] = [
     summary: /^code 500 is 422: (duplicate nodePort|.*failed to allocate requested HealthCheck NodePort)/,
     reason:
       'Kubernetes returns 500 for an update that repeats a nodePort, and for an unavailable healthCheckNodePort. Quorate returns 422.',
+  },
+  {
+    resource: /^v1\/services\b/,
+    summary: /^body \w+ .*(managedFields|internalTrafficPolicy)|^code (409 is \d+|\d+ is 409): |^cause \w+ FieldManagerConflict/,
+    history: /"ExternalName"/,
+    when: (step, { detail }) => (detail + describeStep(step)).includes('internalTrafficPolicy'),
+    reason: 'Kubernetes stores the internalTrafficPolicy of an ExternalName Service and hides it from most responses. Quorate drops it.',
   },
   {
     resource: /\/(endpointslices|resourceslices)$/,
