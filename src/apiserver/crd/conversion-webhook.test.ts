@@ -129,6 +129,14 @@ describe('versions that a webhook converts', () => {
     expect(metadata.finalizers).toBeUndefined()
   })
 
+  it('reports an invalid label that the webhook only passed on as a validation error', async () => {
+    await gadgets(v1).create(gadget('a', { hostPort: 'here:1' }))
+    const headers = { 'content-type': 'application/apply-patch+yaml' }
+    const body = new TextEncoder().encode('{"apiVersion":"example.com/v2","kind":"Gadget","metadata":{"labels":{"a b":""}}}')
+    const path = '/apis/example.com/v2/namespaces/default/gadgets/a?fieldManager=m'
+    expect((await api.transport.request({ method: 'PATCH', path, headers, body })).status).toBe(422)
+  })
+
   it.each<[string, (review: Review) => object]>([
     ['says no', ({ request: { uid } }) => ({ uid, result: { status: 'Failed', message: 'says no' } })],
     ['expected response.uid', () => ({ uid: 'x', result: { status: 'Success' } })],

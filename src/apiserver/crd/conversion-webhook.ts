@@ -3,6 +3,7 @@
  */
 import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
+import { sameJson } from '../../api/same-json.js'
 import { type StatusError, unexplained } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
 import { mustBeAnnotations, mustBeLabels } from '../../api/validation/names.js'
@@ -78,8 +79,9 @@ function checked(answer: unknown, sent: UnknownObject, apiVersion: string, index
       throw invalidObject(`must have the same ${name}: ${sent.metadata[name] ?? ''} != ${metadata[name] ?? ''}`)
   const { labels, annotations } = metadata
   const errors = new FieldErrors()
-  mustBeLabels(errors, 'metadata.labels', labels)
-  mustBeAnnotations(errors, 'metadata.annotations', annotations)
+  // The webhook is not at fault for invalid values that it received. Validation reports those to the client.
+  if (!sameJson(labels, sent.metadata.labels)) mustBeLabels(errors, 'metadata.labels', labels)
+  if (!sameJson(annotations, sent.metadata.annotations)) mustBeAnnotations(errors, 'metadata.annotations', annotations)
   const [error] = errors.list
   if (error) throw invalidObject(`${error.path}: ${error.detail}`)
   const { labels: _, annotations: __, ...rest } = sent.metadata
