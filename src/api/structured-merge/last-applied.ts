@@ -3,6 +3,7 @@
  * also keeps an existing annotation up to date.
  */
 import { parseJson, stringifyJson } from '../codec/exact-json.js'
+import { withGoEscapes } from '../codec/go-escapes.js'
 import type { JsonObject, UnknownObject } from '../object.js'
 import { sortedMembers } from '../sorted-members.js'
 import { compareObjects } from './compare.js'
@@ -45,18 +46,19 @@ export function conflictsBeyond(conflicts: readonly Conflict[], allowed: FieldTr
 export function renewLastApplied(object: UnknownObject, configuration: JsonObject): void {
   const { annotations } = object.metadata
   if (!annotations?.[lastAppliedAnnotation]) return
-  const text = `${stringifyJson(sortedMembers(withoutAnnotation(configuration)))}\n`
+  const text = `${withGoEscapes(stringifyJson(sortedMembers(withoutAnnotation(configuration))))}\n`
   const renewed: Record<string, string> = { ...annotations, [lastAppliedAnnotation]: text }
   let size = 0
-  for (const key of Object.keys(renewed)) size += key.length + (renewed[key] as string).length
+  for (const key of Object.keys(renewed)) size += key.length + (renewed[key]?.length ?? 0)
   if (size > annotationBytesMax) delete renewed[lastAppliedAnnotation]
   object.metadata.annotations = renewed
 }
 
 function withoutAnnotation(configuration: JsonObject): JsonObject {
   const metadata = configuration.metadata as JsonObject | undefined
-  const annotations = metadata?.annotations as JsonObject | null | undefined
-  if (!annotations) return configuration
-  const { [lastAppliedAnnotation]: _, ...others } = annotations
-  return { ...configuration, metadata: { ...metadata, annotations: others } }
+  if (metadata?.annotations === undefined) return configuration
+  const { annotations, ...rest } = metadata
+  if (annotations === null) return { ...configuration, metadata: rest }
+  const others = Object.entries(annotations).flatMap(([key, value]) => (key === lastAppliedAnnotation ? [] : [[key, value ?? '']]))
+  return { ...configuration, metadata: { ...rest, annotations: Object.fromEntries(others) as JsonObject } }
 }

@@ -67,7 +67,7 @@ export function afterUpdate(
     const fields = remaining(entry, comparisons)
     if (changed && isWriter(entry, writer)) own = fields
     else if (fields) kept.push(fields === entry.fieldsV1 ? entry : { ...entry, fieldsV1: fields })
-    if (fields !== entry.fieldsV1) isSame = false
+    if (!fields || fields !== entry.fieldsV1) isSame = false
   }
   if (isSame) return entries
   if (changed) kept.push(entryOf(writer, 'Update', own ? union(own, changed) : changed))

@@ -159,6 +159,8 @@ describe('custom resources', () => {
     const body = { metadata: { uid: 'ignored' }, spec: { replicas: 3 } }
     const scaled = await resource.patch('default', 'a', { type: 'merge', body }, { subresource: 'scale' })
     expect(scaled).toMatchObject({ kind: 'Scale', spec: { replicas: 3 }, status: { replicas: 1, selector: 'app=a' } })
+    const unconditional = { type: 'merge', body: { metadata: { resourceVersion: '0' } } } as const
+    await expect(resource.patch('default', 'a', unconditional, { subresource: 'scale' })).rejects.toThrow('must be specified')
     expect(await resource.get('default', 'a')).toMatchObject({ spec: { replicas: 3 }, metadata: { generation: 2 } })
   })
 

@@ -74,8 +74,9 @@ export function readBack(trip: RoundTrip | undefined): Pick<Write, 'object' | 'v
 
 /** Returns the result of a commit and hands its objects to the watch cache. They must not be modified afterward. */
 export function written({ served }: WriteRequest, { object, old, value, created }: Write, revision: number): Stored {
-  object.metadata.resourceVersion = String(revision)
+  // As upstream, the response to an update that completes a deletion has the last stored resourceVersion.
   if (!value) return { object, revision, written: true }
+  object.metadata.resourceVersion = String(revision)
   const { namespace = '', name = '' } = object.metadata
   const { cacher } = served.stored
   const bytes = withRevision(cacher.layout, value, revision)

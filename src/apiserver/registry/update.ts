@@ -68,7 +68,7 @@ async function tryUpdate(
   const otherUid = request.isPatch && uid && uid !== old.metadata.uid ? uid : undefined
   if (otherUid !== undefined) object.metadata.uid = old.metadata.uid as string
   assertVersion(served.info, object, old)
-  if (!object.metadata.resourceVersion && strategy.allowUnconditionalUpdate === false && subresource !== 'scale') {
+  if (!object.metadata.resourceVersion && strategy.allowUnconditionalUpdate === false) {
     // This upstream error names the resource instead of the kind.
     throw invalid({ group: served.info.group, kind: served.info.resource }, object.metadata.name ?? '', [
       { path: 'metadata.resourceVersion', reason: 'FieldValueInvalid', value: 0, detail: 'must be specified for an update' },

@@ -1,5 +1,6 @@
 /** Tests responses that were established by comparison with kube-apiserver (`make differential`). */
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { UnknownObject } from '../../api/object.js'
 import type { TransportRequest } from '../../client/client.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 
@@ -43,13 +44,31 @@ it('lets a resize omit pod-level resources, but not add claims or empty resource
   expect(await resize('unsized', {})).toContain('only cpu and memory resources are mutable')
 })
 
-it('keeps the order of finalizers in a deletion, and the selfLink of the update that completes it', async () => {
+it('keeps the order of finalizers in a deletion, and the selfLink and resourceVersion in the update that completes it', async () => {
   const path = `${core}/configmaps/finalized`
   const finalizers = ['orphan', 'example.com/a']
   await send('POST', `${core}/configmaps`, { metadata: { name: 'finalized', finalizers } })
-  expect((await send('DELETE', path, { propagationPolicy: 'Orphan' })).body).toHaveProperty('metadata.finalizers', finalizers)
+  const { metadata } = (await send('DELETE', path, { propagationPolicy: 'Orphan' })).body as UnknownObject
+  expect(metadata.finalizers).toEqual(finalizers)
   const { body } = await send('PATCH', path, { metadata: { finalizers: null, selfLink: '/a' } }, merge)
-  expect(body).toHaveProperty('metadata.selfLink', '/a')
+  expect(body).toMatchObject({ metadata: { selfLink: '/a', resourceVersion: metadata.resourceVersion } })
+})
+
+it('drops a managedFields entry that owns nothing', async () => {
+  await send('POST', `${core}/configmaps`, { metadata: { name: 'unowned' } })
+  const managedFields = [{ manager: 'a', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' }]
+  expect((await send('PATCH', `${core}/configmaps/unowned`, { metadata: { managedFields } }, merge)).text).not.toContain('managedFields')
+})
+
+it.each([
+  [null, '{"name":"applied"}'],
+  [{ a: null, b: '<' }, '{"annotations":{"a":"","b":"\\u003c"},"name":"applied"}'],
+])('renews the last-applied annotation for the annotations %o', async (annotations, recorded) => {
+  const [key, type] = ['kubectl.kubernetes.io/last-applied-configuration', { apiVersion: 'v1', kind: 'ConfigMap' }]
+  await send('POST', `${core}/configmaps`, { metadata: { name: 'applied', annotations: { [key]: '{}' } } })
+  const configuration = { ...type, metadata: { name: 'applied', annotations } }
+  const { body } = await send('PATCH', `${core}/configmaps/applied?fieldManager=kubectl&dryRun=All`, configuration, apply)
+  expect(body).toHaveProperty(['metadata', 'annotations', key], `{"apiVersion":"v1","kind":"ConfigMap","metadata":${recorded}}\n`)
 })
 
 it('reports a $retainKeys directive that has nothing to merge with as an unknown field', async () => {

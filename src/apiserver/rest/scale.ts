@@ -191,7 +191,9 @@ function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, 
   // The parent of the replicas can be new and have defaults. With several versions, the storage version's defaults are applied later.
   if (stored.defined?.size === 1) codec.applyDefaults(object)
   const { uid, resourceVersion } = scale.metadata
-  object.metadata = { ...object.metadata, ...(uid ? { uid } : {}), resourceVersion: resourceVersion ?? '' }
+  // A custom resource allows no unconditional update, but its Scale can omit the resourceVersion.
+  const fallback = info.typeId === 'custom' ? old.metadata.resourceVersion : ''
+  object.metadata = { ...object.metadata, ...(uid ? { uid } : {}), resourceVersion: resourceVersion || fallback }
   return object
 }
 

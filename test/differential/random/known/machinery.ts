@@ -48,9 +48,9 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
-    summary: /^cause \w+ \w+ status\.conditions\[\]|^code (200 is 422|422 is 200): the server rejected our request/,
-    history: /\/status\b.*conditions/,
-    reason: "The API server's own controller restores the conditions of these kinds, at a different time in each server.",
+    summary: /^(cause \w+|code \d+ is \d+:) \w+ \.?status\.|^code \d+ is \d+: (the server rejected our request|Apply failed with)/,
+    history: /\/status\b.*(conditions|acceptedNames|"status":null|"\/status"|"\$patch")|^PUT \S*\/status\b/,
+    reason: "The API server's own controller restores the status of these kinds, at a different time in each server.",
   },
   {
     resource: /^differential\.quorate\.dev\/.*\/scale$/,
@@ -91,9 +91,10 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary: /^body extra \./,
-    request: /^DELETE (?=.*dryRun)(?=.*("Background"|"orphanDependents":false))/,
-    history: /"(orphan|foregroundDeletion)"/,
+    summary: /^body /,
+    request: /^DELETE (?=.*dryRun)(?=.*("Background"|"orphanDependents":false|\/events\/))/,
+    history:
+      /"(orphan|foregroundDeletion|Orphan|Foreground)"|"orphanDependents":true|^DELETE \S*\/(jobs|replicationcontrollers)\b(?!.*dryRun)/,
     reason: "Kubernetes returns an empty object for a dry-run deletion whose propagation policy removes the object's last finalizer.",
   },
   {
@@ -105,8 +106,8 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /^differential\.quorate\.dev\//,
-    summary: /^body (missing|extra) \.metadata\.managedFields(\.\[\])?$/,
-    request: /"managedFields":\[\{[^}]*"apiVersion":"(?!differential)/,
+    summary: /^body \w+ \.metadata\.managedFields/,
+    request: /managedFields.*apiVersion"(,"value")?:"(?!differential)/,
     reason:
       'Kubernetes does not track a write of a custom resource that sends managedFields of another group. Quorate drops those entries.',
   },
@@ -162,5 +163,12 @@ export const inMachinery: readonly KnownDifference[] = [
     summary: /^body \w+ \.(metadata\.(generation|managedFields)|spec\..*ports)|^warning missing .*duplicate port definition/,
     request: /apply-patch.*"ports":\[[^\]]*"protocol":null/,
     reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
+  },
+  {
+    resource: /\/(apiservices|flowschemas|customresourcedefinitions)$/,
+    summary: /^body differs \.events$/,
+    request: /^GET (?!.*sendInitialEvents)/,
+    history: /^(PUT|PATCH) /,
+    reason: "A watch can see the API server's own controller write the status of these kinds after an update.",
   },
 ]
