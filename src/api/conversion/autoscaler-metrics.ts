@@ -1,11 +1,14 @@
 /** The metrics annotations of autoscaling/v1. They use the format from before v2, with one field for each target type. */
+import { sortedMembers } from '../sorted-members.js'
 import type {
+  CrossVersionObjectReference,
   HorizontalPodAutoscalerCondition,
   MetricSpec,
   MetricStatus,
   MetricTarget,
   ResourceMetricStatus,
 } from '../types/autoscaling-v2.js'
+import type { LabelSelector } from '../types/meta-v1.js'
 
 interface Annotated {
   readonly type: MetricSpec['type']
@@ -35,6 +38,19 @@ interface Targets {
 const present = <T extends object>(object: T): T =>
   Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as T
 
+/** An annotation is compared as a string, so its keys need Go's order instead of the order in which a client sent them. */
+function orderedReference({ kind, name, apiVersion }: CrossVersionObjectReference): object {
+  return { kind, name, apiVersion }
+}
+
+function orderedSelector(selector: LabelSelector | undefined): object | undefined {
+  if (!selector) return undefined
+  return {
+    matchLabels: selector.matchLabels && sortedMembers(selector.matchLabels),
+    matchExpressions: selector.matchExpressions?.map(({ key, operator, values }) => ({ key, operator, values })),
+  }
+}
+
 export function annotatedMetric(metric: MetricSpec): Annotated {
   const { type, resource, containerResource, pods, object, external } = metric
   const targets = (target: MetricTarget | undefined): Targets =>
@@ -47,15 +63,19 @@ export function annotatedMetric(metric: MetricSpec): Annotated {
     object:
       object &&
       present({
-        target: object.describedObject,
+        target: orderedReference(object.describedObject),
         metricName: object.metric.name,
         targetValue: object.target.value ?? '0',
-        selector: object.metric.selector,
+        selector: orderedSelector(object.metric.selector),
         averageValue: object.target.averageValue,
       }),
     pods:
       pods &&
-      present({ metricName: pods.metric.name, targetAverageValue: pods.target.averageValue ?? '0', selector: pods.metric.selector }),
+      present({
+        metricName: pods.metric.name,
+        targetAverageValue: pods.target.averageValue ?? '0',
+        selector: orderedSelector(pods.metric.selector),
+      }),
     resource: resource && present({ name: resource.name, ...targets(resource.target) }),
     containerResource:
       containerResource &&
@@ -64,7 +84,7 @@ export function annotatedMetric(metric: MetricSpec): Annotated {
       external &&
       present({
         metricName: external.metric.name,
-        metricSelector: external.metric.selector,
+        metricSelector: orderedSelector(external.metric.selector),
         targetValue: external.target.value,
         targetAverageValue: external.target.averageValue,
       }),
@@ -164,22 +184,26 @@ export function annotatedStatus({ type, object, resource, containerResource, pod
     object:
       object &&
       present({
-        target: object.describedObject,
+        target: orderedReference(object.describedObject),
         metricName: object.metric.name,
         currentValue: object.current.value ?? '0',
-        selector: object.metric.selector,
+        selector: orderedSelector(object.metric.selector),
         averageValue: object.current.averageValue,
       }),
     pods:
       pods &&
-      present({ metricName: pods.metric.name, currentAverageValue: pods.current.averageValue ?? '0', selector: pods.metric.selector }),
+      present({
+        metricName: pods.metric.name,
+        currentAverageValue: pods.current.averageValue ?? '0',
+        selector: orderedSelector(pods.metric.selector),
+      }),
     resource: resource && annotatedUsage(resource),
     containerResource: containerResource && { ...annotatedUsage(containerResource), container: containerResource.container },
     external:
       external &&
       present({
         metricName: external.metric.name,
-        metricSelector: external.metric.selector,
+        metricSelector: orderedSelector(external.metric.selector),
         currentValue: external.current.value ?? '0',
         currentAverageValue: external.current.averageValue,
       }),

@@ -65,3 +65,13 @@ it('a v2 autoscaler drops the round-trip annotations of v1', () => {
   expect(left({ [kept]: '[]', a: 'b' })).toEqual({ a: 'b' })
   expect(left({ [kept]: '[]' })).toBeUndefined()
 })
+
+it("writes the keys of an annotation in Go's order", () => {
+  const selector = { matchExpressions: [{ operator: 'Exists', key: 'k' }], matchLabels: { b: '1', a: '2' } }
+  const object = { describedObject: { apiVersion: 'v1', name: 'n', kind: 'K' }, metric: { name: 'm', selector }, target: { value: '1' } }
+  const { metadata } = autoscalerFromV2({ metadata: {}, spec: { metrics: [{ type: 'Object', object }] } })
+  expect(metadata.annotations?.['autoscaling.alpha.kubernetes.io/metrics']).toBe(
+    '[{"type":"Object","object":{"target":{"kind":"K","name":"n","apiVersion":"v1"},"metricName":"m","targetValue":"1",' +
+      '"selector":{"matchLabels":{"a":"2","b":"1"},"matchExpressions":[{"key":"k","operator":"Exists"}]}}}]',
+  )
+})

@@ -5,12 +5,20 @@ export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonse
 export const zeroQuantityReason =
   'In an atomic list, Kubernetes counts an omitted quantity as a change from a stored zero, so its writer takes the list.'
 
+/** Each pattern matches a request that can repeat the key of a list item. A JSON patch does not show the other items. */
+const repeatedItems = [
+  /ownerReferences"(?:,"value")?:\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
+  /finalizers"(?:,"value")?:\[(?:[^\]]*,)?(?<finalizer>"[^"]*"),(?:[^\]]*,)?\k<finalizer>/,
+  /conditions"(?:,"value")?:\[[^\]]*(?<type>"type":"[^"]*")[^\]]*\k<type>/,
+  /"path":"\/(?:metadata\/(?:finalizers|ownerReferences)|status\/conditions)\/[-\d]/,
+]
+
 export const inWorkloads: readonly KnownDifference[] = [
   {
     resource: /\/(horizontalpodautoscalers|events)\b/,
     summary: /^body \w+ \.metadata\.managedFields/,
-    history: /ownerReferences"(,"value")?:\[.*("uid":"[^"]*").*\2/,
-    reason: 'Kubernetes does not track an update across API versions if two ownerReferences have the same UID.',
+    history: new RegExp(repeatedItems.map(({ source }) => source).join('|')),
+    reason: 'Kubernetes does not track an update across API versions if two items of a list have the same key.',
   },
   {
     resource: /^v1\/(bindings|pods\/binding)$/,
