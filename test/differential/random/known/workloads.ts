@@ -5,6 +5,12 @@ export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonse
 export const zeroQuantityReason =
   'In an atomic list, Kubernetes counts an omitted quantity as a change from a stored zero, so its writer takes the list.'
 
+/** Matches a quantity that Go can represent in several ways: with a fraction, an exponent or a larger unit, or as an omitted divisor. */
+const ambiguousQuantity = /"(\d+(\.\d+|e\d+|000)[a-zA-Z]*|\d*[02468][KMGT]i)"|"resourceFieldRef"|\/resourceFieldRef\b/
+const atomicWithQuantities = /(f:|\.)(\w*[cC]ontainerStatuses|currentMetrics|metrics|volumeClaimTemplates|downwardAPI|projected)\b/
+const sameQuantityReason =
+  'In an atomic list, Kubernetes counts another representation of the same quantity as a change, so its writer takes the list.'
+
 /** Each pattern matches a request that can repeat the key of a list item. A JSON patch does not show the other items. */
 const repeatedItems = [
   /ownerReferences"(?:,"value")?:\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
@@ -16,9 +22,9 @@ const repeatedItems = [
 export const inWorkloads: readonly KnownDifference[] = [
   {
     resource: /\/(horizontalpodautoscalers|events)\b/,
-    summary: /^body \w+ \.metadata\.managedFields/,
+    summary: /^(body \w+ \.metadata\.managedFields|code 500 is \d+: .*duplicate entries for key)/,
     history: new RegExp(repeatedItems.map(({ source }) => source).join('|')),
-    reason: 'Kubernetes does not track an update across API versions if two items of a list have the same key.',
+    reason: 'If two items of a list have the same key, Kubernetes cannot track an update or run an apply across API versions.',
   },
   {
     resource: /^v1\/(bindings|pods\/binding)$/,
@@ -33,11 +39,11 @@ export const inWorkloads: readonly KnownDifference[] = [
     reason: 'Kubernetes validates the claim templates of a StatefulSet as volumes in a random order, so the index of an error varies.',
   },
   {
-    resource: withPodSpec,
-    summary: /^body (missing|extra) \.metadata\.managedFields/,
-    detail: /f:downwardAPI|f:projected/,
-    request: /^(?!.*apply-patch).*"resourceFieldRef":\{(?![^}]*"divisor")/,
-    reason: zeroQuantityReason,
+    resource: new RegExp(`${withPodSpec.source}|/horizontalpodautoscalers`),
+    summary: /^(body (missing|extra) \.metadata\.managedFields|cause missing FieldManagerConflict|code 409 is \d+: Apply failed)/,
+    detail: atomicWithQuantities,
+    history: ambiguousQuantity,
+    reason: sameQuantityReason,
   },
   {
     resource: /^autoscaling\/v1\/horizontalpodautoscalers$/,
@@ -57,5 +63,12 @@ export const inWorkloads: readonly KnownDifference[] = [
     summary: /^code 201 is 422: FieldValue(Invalid|TooLong) metadata\.(labels|annotations)$/,
     reason:
       "Kubernetes copies a Binding's invalid labels and annotations to the pod. Quorate deliberately refuses to store an invalid pod.",
+  },
+  {
+    resource: /^v1\/pods\/eviction$/,
+    summary: /^code (404|409|500) is 422: /,
+    detail: /Quorate: "DeleteOptions\.meta\.k8s\.io /,
+    reason:
+      "Kubernetes validates an eviction's deleteOptions last, after it has changed the pod. Quorate deliberately validates them first.",
   },
 ]
