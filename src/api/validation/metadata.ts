@@ -118,6 +118,7 @@ const looksOfStatus: Readonly<Record<string, readonly MetadataPass[]>> = {
 function passesOf(of: NamedKind, subresource: string | undefined): readonly MetadataPass[] {
   const kind = `${of.group}/${of.resource}`
   if (subresource === 'status') return looksOfStatus[kind] ?? ['change']
+  if (subresource === 'finalize') return ['change']
   return passesOfUpdate.find(([, kinds]) => kinds.has(kind) || kinds.has(of.group))?.[0] ?? ['change']
 }
 

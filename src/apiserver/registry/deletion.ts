@@ -65,7 +65,11 @@ export function markDeletion(object: UnknownObject, strategy: Strategy, options:
   // A repeated delete has no effect, even on the propagation policy, unless it shortens the grace period.
   if (isTerminating && period >= before) return
   if (metadata.deletionTimestamp || !strategy.ignoresFirstPolicy) setDeletionFinalizers(object, policyOf(object, strategy, options))
-  if (metadata.deletionTimestamp && period >= before) return
+  if (metadata.deletionTimestamp && period >= before) {
+    // The first deletion of a Namespace sets no grace period.
+    if (metadata.finalizers?.length) metadata.deletionGracePeriodSeconds ??= 0
+    return
+  }
   const now = context.clock.now()
   const from = metadata.deletionTimestamp ? Date.parse(metadata.deletionTimestamp) - before * 1000 : now
   const isNew = !metadata.deletionTimestamp

@@ -133,7 +133,7 @@ async function commitUpdate(
   const hasEmptiedMetadata = info.typeId === 'custom' && holdsEmptied(object.metadata)
   const equals = hasEmptiedMetadata ? sameJson : isSame
   const trip = stored.webhook && !gone ? await stored.webhook.roundTrip(kept) : undefined
-  if (equals(trip?.read ?? kept, old) && !(await stored.store.isStale?.(key))) {
+  if (!gone && equals(trip?.read ?? kept, old) && !(await stored.store.isStale?.(key))) {
     // The write can still change fields that only the storage version has.
     const present = trip && (await stored.webhook?.readStored(key))
     if (!trip || (present && equals(trip.stored, present))) return { object: old, revision: expect, written: false }

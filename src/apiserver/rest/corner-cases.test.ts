@@ -223,6 +223,31 @@ it('lets the writer of a device taint own its default timeAdded', async () => {
   expect(body).toMatchObject({ metadata: { managedFields: [{ fieldsV1: { 'f:spec': { 'f:taint': { 'f:timeAdded': {} } } } }] } })
 })
 
+it('converts an Event series without a count', async () => {
+  await send('POST', `${core}/events`, { metadata: { name: 'series' }, series: {} })
+  const path = '/apis/events.k8s.io/v1/namespaces/default/events/series'
+  const { body } = await send('PATCH', path, { metadata: { labels } }, merge)
+  expect(body).toMatchObject({ series: { count: 0 } })
+})
+
+it('removes a terminating Namespace without finalizers on any update', async () => {
+  const path = '/api/v1/namespaces/idle'
+  await send('POST', '/api/v1/namespaces', { metadata: { name: 'idle' } })
+  expect((await send('PUT', `${path}/finalize`, { metadata: { name: 'idle', generateName: 'A' } })).code).toBe(200)
+  await send('DELETE', path, {})
+  await send('PATCH', path, {}, merge)
+  expect((await send('GET', path)).code).toBe(404)
+})
+
+it('sets the grace period of a Namespace in its second deletion', async () => {
+  const path = '/api/v1/namespaces/held'
+  const metadata = { name: 'held', finalizers: ['example.com/a'] }
+  await send('POST', '/api/v1/namespaces', { metadata })
+  await send('PUT', `${path}/finalize`, { metadata })
+  await send('DELETE', path, {})
+  expect((await send('DELETE', path, {})).body).toMatchObject({ metadata: { deletionGracePeriodSeconds: 0 } })
+})
+
 it('returns the Namespace from the deletion that removes it', async () => {
   const path = '/api/v1/namespaces'
   await send('POST', path, { metadata: { name: 'bare' } })

@@ -15,7 +15,7 @@ import { serveScale } from './scale.js'
 import { watchObjects } from './watch.js'
 import { decodeBodyAs, fieldWriter, writeRequest } from './write-request.js'
 import { actOnObject, createObject, deleteCollection, deleteObject, updateObject } from './write.js'
-import { dropSystemMetadata } from '../registry/metadata.js'
+import { dropDuplicateOwners, dropSystemMetadata } from '../registry/metadata.js'
 
 type Handler = (rest: RestRequest, deps: RestDeps) => Promise<void>
 
@@ -128,6 +128,7 @@ async function createVirtual(rest: RestRequest, deps: RestDeps, special: Virtual
   const object = await decodeBodyAs(rest, of, special.formerVersions)
   if (!info.subresource) dropSystemMetadata(object.metadata)
   trackCreated(of, object, fieldWriter(rest, deps))
+  dropDuplicateOwners(object.metadata, write.warnings)
   // Subresources of stored objects pass through admission, but reviews do not.
   const validateAdmission = info.subresource ? await deps.objects.admitAction(write, object, of) : async () => undefined
   const result = await special.create(object, {
