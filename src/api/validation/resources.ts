@@ -177,7 +177,7 @@ function validateClaim(
       if (request && !seen.has(name) && !isLabel(request)) errors.invalid(`${at}.request`, request, 'must be a DNS label')
       if (!known.has(name)) errors.notFound(at, name)
       if (!seen.has(name)) seen.add(key)
-      seenNames.add(name)
+      seenNames.add(key.split('/', 1)[0] ?? '')
     }
   }
 }

@@ -158,8 +158,8 @@ export function validateEnvFrom(errors: FieldErrors, path: string, sources: read
 
 function validateEnvSource(errors: FieldErrors, path: string, { name }: { name?: string }): void {
   if (!name) errors.required(`${path}.name`)
-  // This is validated as a name prefix, so it may end in a dash.
-  else mustBeSubdomain(errors, `${path}.name`, name.length > 1 && name.endsWith('-') ? `${name}a` : name)
+  // This is validated as a name prefix, so a final dash and the character before it are not checked.
+  else mustBeSubdomain(errors, `${path}.name`, name.length > 1 && name.endsWith('-') ? `${name.slice(0, -2)}a` : name)
 }
 
 export type ProbeKind = 'liveness' | 'readiness' | 'startup'

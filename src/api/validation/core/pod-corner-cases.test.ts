@@ -25,6 +25,13 @@ describe('pod specs', () => {
       pod({ volumes: [claimVolume('v'), { name: 'v' }] }, { env }),
       'Duplicate spec.volumes[1].name',
     ],
+    ['the name of an envFrom source is checked as a prefix', pod({}, { envFrom: [{ secretRef: { name: 'a_-' } }] })],
+    [
+      'a claim name with a slash counts as a request of a claim',
+      pod({ resourceClaims: [{ name: 'a', resourceClaimName: 'a' }] }, { resources: { claims: [{ name: 'a/b' }, { name: 'a' }] } }),
+      'NotFound spec.containers[0].resources.claims[0]',
+      'Duplicate spec.containers[0].resources.claims[1]',
+    ],
     [
       'trust bundles without paths conflict',
       pod({ volumes: [{ name: 'v', projected: { sources: [bundle, bundle] } }] }),

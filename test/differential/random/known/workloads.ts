@@ -35,7 +35,7 @@ export const inWorkloads: readonly KnownDifference[] = [
   {
     resource: /\/statefulsets$/,
     summary: /^cause (missing|extra) \w+ spec\.template\.spec\.volumes\[\]\.(name|persistentVolumeClaim\.claimName)$/,
-    history: /"volumeClaimTemplates":\[.*\},\{/,
+    history: /volumeClaimTemplates("(,"value")?:\[.*\},\{|\/1")/,
     reason: 'Kubernetes validates the claim templates of a StatefulSet as volumes in a random order, so the index of an error varies.',
   },
   {
@@ -70,5 +70,12 @@ export const inWorkloads: readonly KnownDifference[] = [
     detail: /Quorate: "DeleteOptions\.meta\.k8s\.io /,
     reason:
       "Kubernetes validates an eviction's deleteOptions last, after it has changed the pod. Quorate deliberately validates them first.",
+  },
+  {
+    resource: /^v1\/pods\b/,
+    summary: /^(body extra \.metadata\.managedFields|cause extra FieldValueForbidden spec(\.ephemeralContainers)?$)/,
+    detail: /f:ephemeralContainers|may not be changed|may not change fields/,
+    request: /ephemeralContainers.*(ports|resizePolicy|restartPolicyRules)"(,"value")?:\[\]/,
+    reason: 'Quorate keeps these empty lists of an ephemeral container in order to reject them, so they also count as a change.',
   },
 ]
