@@ -135,6 +135,7 @@ function structDecoder(schema: StructSchema): Decode {
 /** Lists for which defaulting or validation distinguishes empty, which is an error, from unset. */
 const emptyDiffersFromUnset: ReadonlySet<string> = new Set([
   'HPAScalingRules.policies',
+  'JSONSchemaProps.dependencies',
   ...['ports', 'resizePolicy', 'restartPolicyRules'].map((name) => `EphemeralContainer.${name}`),
 ])
 

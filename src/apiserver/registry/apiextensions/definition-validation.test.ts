@@ -9,6 +9,7 @@ type Version = Spec['versions'][number]
 
 const schemaOf = (spec: JSONSchemaProps): JSONSchemaProps => ({ type: 'object', properties: { spec } })
 const plain = schemaOf({ type: 'object', properties: { size: { type: 'integer' }, tags: { type: 'object' } } })
+const ruled: JSONSchemaProps = { type: 'string', 'x-kubernetes-validations': [{ rule: 'true' }] }
 
 function definition(version: Partial<Version> = {}, spec: Partial<Spec> = {}): CustomResourceDefinition {
   const names = { plural: 'widgets', singular: 'widget', kind: 'Widget', listKind: 'WidgetList' }
@@ -105,6 +106,16 @@ describe('a CRD is rejected', () => {
       ['Invalid spec.validation.openAPIV3Schema'],
     ],
     [
+      'for additionalProperties: false at the root, also as a restriction of the status',
+      definition({ subresources: { status: {} }, schema: { openAPIV3Schema: { type: 'object', additionalProperties: false } } }),
+      ['Invalid spec.validation.openAPIV3Schema', 'Forbidden spec.validation.openAPIV3Schema.additionalProperties'],
+    ],
+    [
+      'for an unsupported keyword, but not for a fieldPath that it makes unresolvable',
+      definition({ schema: { openAPIV3Schema: { id: 'a', 'x-kubernetes-validations': [{ rule: 'true', fieldPath: '.a' }] } } }),
+      ['Forbidden spec.validation.openAPIV3Schema.id'],
+    ],
+    [
       'for a webhook that is reached in two ways',
       definition({}, { conversion: { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig: {} } } }),
       ['Required spec.conversion.webhookClientConfig'],
@@ -164,6 +175,17 @@ describe('a CRD is rejected', () => {
     const size: JSONSchemaProps = { type: 'integer', 'x-kubernetes-validations': [{ rule: 'self >= oldSelf' }] }
     const schema = schemaOf({ type: 'object', 'x-kubernetes-map-type': 'atomic', properties: { size } })
     expect(causes(definition({ schema: { openAPIV3Schema: schema } }))).toEqual([])
+  })
+
+  it.each<[string, JSONSchemaProps]>([
+    ['items', { type: 'string', items: ruled }],
+    ['properties[a]', { 'x-kubernetes-preserve-unknown-fields': true, properties: { a: ruled } }],
+  ])('for a rule in %s that the type of an enclosing rule does not reach', (child, spec) => {
+    expect(causes(definition({ schema: { openAPIV3Schema: schemaOf(spec) } }))).toEqual([])
+    const enclosing = { ...schemaOf(spec), 'x-kubernetes-validations': [{ rule: 'true' }] }
+    expect(causes(definition({ schema: { openAPIV3Schema: enclosing } }))).toEqual([
+      `InternalError spec.validation.openAPIV3Schema.properties[spec].${child}.x-kubernetes-validations`,
+    ])
   })
 
   it('for a rule with an invalid constant conversion', () => {

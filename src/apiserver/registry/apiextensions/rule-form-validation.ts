@@ -8,8 +8,8 @@ const required = (path: string, detail: string): FieldError => ({ path, reason: 
 
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired']
 
-/** A rule that fails these checks is not compiled. */
-export function validateRuleForm(rule: ValidationRule, schema: JSONSchemaProps, path: string): FieldError[] {
+/** A rule that fails these checks is not compiled. Without a structural `schema`, its fieldPath is not resolved. */
+export function validateRuleForm(rule: ValidationRule, schema: JSONSchemaProps | undefined, path: string): FieldError[] {
   const errors: FieldError[] = []
   const text = (rule.rule ?? '').trim()
   const message = (rule.message ?? '').trim()
@@ -31,6 +31,7 @@ export function validateRuleForm(rule: ValidationRule, schema: JSONSchemaProps, 
   if (!rule.fieldPath) return errors
   if (rule.fieldPath.trim() === '') errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be non-empty if specified'))
   if (hasBreaks(rule.fieldPath)) errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must not contain line breaks'))
-  if (ruleFieldPath(rule.fieldPath, schema) === undefined) errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be a valid path'))
+  if (schema && ruleFieldPath(rule.fieldPath, schema) === undefined)
+    errors.push(invalid(`${path}.fieldPath`, rule.fieldPath, 'must be a valid path'))
   return errors
 }

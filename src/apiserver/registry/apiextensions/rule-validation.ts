@@ -20,7 +20,7 @@ const forbidden = (path: string, detail: string): FieldError => ({ path, reason:
 export function validateCelRules(schema: Schema, path: string, isReadable: (path: string) => boolean): FieldError[] {
   if (!hasRules(schema)) return []
   const total: Total = { cost: 0, expensive: [] }
-  const place: Place = { path, type: undefined, cardinality: 1, uncorrelated: undefined, root: true, total }
+  const place: Place = { path, type: undefined, isBelowRule: false, cardinality: 1, uncorrelated: undefined, root: true, total }
   return [...check(schema, place, isReadable), ...validateTotalCost(total, path)]
 }
 
@@ -31,8 +31,9 @@ interface Total {
 
 interface Place {
   readonly path: string
-  /** The value's CEL type, if an ancestor with rules has already computed it. */
-  readonly type: SchemaType | undefined
+  /** The value's CEL type, if an ancestor with rules has already computed it. It is 'none' if the value or an ancestor cannot have one. */
+  readonly type: SchemaType | 'none' | undefined
+  readonly isBelowRule: boolean
   /** The maximum number of occurrences in one object, or undefined if unbounded. */
   readonly cardinality: number | undefined
   /** The path of the ancestor list whose items cannot be correlated with old values. */
@@ -44,8 +45,9 @@ interface Place {
 /** Validates the rules of a schema and its descendants. */
 function check(schema: Schema, place: Place, isReadable: (path: string) => boolean): FieldError[] {
   const own = schema['x-kubernetes-validations'] ?? []
-  const type = place.type ?? (own.length > 0 ? schemaType(schema, 'selfType', place.root) : undefined)
-  const errors = childrenOf(schema, { ...place, type }).flatMap(([child, at]) => check(child, at, isReadable))
+  const isBelowRule = place.isBelowRule || own.length > 0
+  const type = place.type ?? (isBelowRule ? (schemaType(schema, 'selfType', place.root) ?? 'none') : undefined)
+  const errors = childrenOf(schema, { ...place, type, isBelowRule }).flatMap(([child, at]) => check(child, at, isReadable))
   if (own.length > 0 && isReadable(place.path)) append(errors, validateExpression(own, type, place))
   return errors
 }
@@ -54,7 +56,7 @@ function childrenOf(schema: Schema, place: Place): [Schema, Place][] {
   const { path, type, cardinality } = place
   const most = elementsMax(schema)
   const times = cardinality === undefined || most === undefined ? undefined : cardinality * most
-  const below = (at: string, inner: SchemaType | undefined, uncorrelated = false): Place => ({
+  const below = (at: string, inner: Place['type'], uncorrelated = false): Place => ({
     ...place,
     path: at,
     type: inner,
@@ -62,12 +64,16 @@ function childrenOf(schema: Schema, place: Place): [Schema, Place][] {
     root: false,
     uncorrelated: place.uncorrelated ?? (uncorrelated ? path : undefined),
   })
+  const element = typeof type === 'object' ? (type.element ?? 'none') : type
+  const memberType = (name: string) => (typeof type === 'object' ? type.members?.get(name) : type)
+  const hasUnknownMapType = !['atomic', 'granular'].includes(schema['x-kubernetes-map-type'] ?? 'granular')
   const children: [Schema, Place][] = []
   const additional = additionalOf(schema)
-  if (additional) children.push([additional, below(`${path}.additionalProperties`, type?.element)])
-  for (const [name, member] of propertiesOf(schema)) children.push([member, below(`${path}.properties[${name}]`, type?.members?.get(name))])
+  if (additional) children.push([additional, below(`${path}.additionalProperties`, element)])
+  for (const [name, member] of propertiesOf(schema))
+    children.push([member, below(`${path}.properties[${name}]`, memberType(name), hasUnknownMapType)])
   const items = itemsOf(schema)
-  if (items) children.push([items, below(`${path}.items`, type?.element, schema['x-kubernetes-list-type'] !== 'map')])
+  if (items) children.push([items, below(`${path}.items`, element, schema['x-kubernetes-list-type'] !== 'map')])
   return children
 }
 
@@ -78,9 +84,9 @@ function elementsMax({ type, additionalProperties, maxProperties, maxItems }: Sc
   return maxProperties === undefined ? undefined : Math.max(0, maxProperties)
 }
 
-function validateExpression(rules: readonly ValidationRule[], type: SchemaType | undefined, place: Place): FieldError[] {
+function validateExpression(rules: readonly ValidationRule[], type: Place['type'], place: Place): FieldError[] {
   const base = `${place.path}.x-kubernetes-validations`
-  if (!type)
+  if (typeof type !== 'object')
     return [{ path: base, reason: 'InternalError', detail: 'failed to construct type information for x-kubernetes-validations rules' }]
   const environments = ruleEnvironments(type, compatibleMinor)
   return rules.flatMap((rule, i) => validateCompiledRule(compileRule(rule, environments), type, place, `${base}[${i}]`))

@@ -1,4 +1,5 @@
 /** The checks for every node of a CRD schema, such as unsupported keywords and invalid list and map types. */
+import { isUnsetOrEmpty } from '../../../api/codec/emptied.js'
 import { append, repeatedIndexes } from '../../../api/lists.js'
 import { checkedFormat } from '../../../api/structural/formats.js'
 import { additionalOf, innerSchemas, itemsOf, propertiesOf } from '../../../api/structural/members.js'
@@ -44,10 +45,14 @@ function validateSchemaNode(schema: Schema, path: string, place: Place): FieldEr
   for (const [child, at, below] of childrenOf(schema, path, place)) append(errors, validateSchemaNode(child, at, below))
   if (schema['x-kubernetes-preserve-unknown-fields'] === false)
     errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined'))
-  const rules = (schema['x-kubernetes-validations'] ?? []).flatMap((rule, i) =>
-    validateRuleForm(rule, schema, `${path}.x-kubernetes-validations[${i}]`),
-  )
+  const rules = validateRuleForms(schema, path)
   return [...errors, ...validateMapType(schema, path), ...validateListType(schema, path), ...validateListMember(schema, path), ...rules]
+}
+
+function validateRuleForms(schema: Schema, path: string): FieldError[] {
+  const rules = schema['x-kubernetes-validations'] ?? []
+  const structural = rules.some(({ fieldPath }) => fieldPath) && unsupportedKeyword(schema) === undefined ? schema : undefined
+  return rules.flatMap((rule, i) => validateRuleForm(rule, structural, `${path}.x-kubernetes-validations[${i}]`))
 }
 
 const unserved = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const
@@ -69,11 +74,11 @@ function validateKeywords(schema: Schema, path: string, { noDefaults, inMetadata
   return errors
 }
 
-/** Returns the first keyword in the schema tree that prevents reading it as a structural schema. An empty $ref does not. */
+/** Returns the first keyword in the schema tree that prevents reading it as a structural schema. An empty one does not. */
 export function unsupportedKeyword(schema: Schema): string | undefined {
   if (schema.$schema) return 'schema'
   if (schema['x-kubernetes-preserve-unknown-fields'] === false) return 'x-kubernetes-preserve-unknown-fields'
-  const own = unserved.find((word) => schema[word] !== '' && isSet(word, schema[word]))
+  const own = unserved.find((word) => (word === 'additionalItems' ? isSet(word, schema[word]) : hasContent(schema[word])))
   if (own ?? Array.isArray(schema.items)) return own ?? 'items'
   for (const [child] of childrenOf(schema, '', { root: false })) {
     const word = unsupportedKeyword(child)
@@ -84,9 +89,8 @@ export function unsupportedKeyword(schema: Schema): string | undefined {
 
 /** These keywords count as set even if they are empty. */
 const pointers: ReadonlySet<string> = new Set(['additionalItems', 'dependencies', '$ref'])
-const isSet = (word: string, value: unknown) =>
-  value !== undefined && value !== null && (pointers.has(word) || (value !== '' && !isEmptyObject(value)))
-const isEmptyObject = (value: unknown) => typeof value === 'object' && value !== null && Object.keys(value).length === 0
+const isSet = (word: string, value: unknown) => (pointers.has(word) ? value !== undefined && value !== null : hasContent(value))
+const hasContent = (value: unknown) => value !== '' && !isUnsetOrEmpty(value)
 
 function childrenOf(schema: Schema, path: string, place: Place): [Schema, string, Place][] {
   const below: Place = { ...place, root: false }

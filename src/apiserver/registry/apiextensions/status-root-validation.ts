@@ -1,3 +1,4 @@
+import { wasEmptied } from '../../../api/codec/emptied.js'
 import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 
@@ -58,7 +59,7 @@ const atRoot = [
 
 /** Validates the root schema of a CRD that has the status subresource. */
 export function validateStatusRoot(schema: JSONSchemaProps, path: string): FieldError[] {
-  const word = notAtRoot.find((each) => (each === 'type' ? schema.type && schema.type !== 'object' : isSet(schema[each])))
+  const word = notAtRoot.find((each) => (each === 'type' ? schema.type && schema.type !== 'object' : isSet(schema, each)))
   if (word === undefined) return []
   if (word === 'type') {
     const detail = 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled'
@@ -68,4 +69,7 @@ export function validateStatusRoot(schema: JSONSchemaProps, path: string): Field
   return [{ path, reason: 'FieldValueInvalid', value: schema, detail }]
 }
 
-const isSet = (value: unknown) => value !== undefined && value !== null && value !== '' && value !== false
+/** Decoding has dropped the zero values that count as unset. `additionalProperties: false` and an empty list count as set. */
+function isSet(schema: JSONSchemaProps, word: keyof JSONSchemaProps): boolean {
+  return (schema[word] ?? null) !== null || wasEmptied(schema, word)
+}
