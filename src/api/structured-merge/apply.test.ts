@@ -82,6 +82,11 @@ describe('server-side apply (KEP-555)', () => {
     expect(names(applied(live, 'two', containers({ name: 'c' }, { name: 'a' })))).toEqual(['c', 'a', 'b'])
     expect(names(applied(live, 'one', containers({ name: 'b' }, { name: 'a' })))).toEqual(['b', 'a'])
   })
+  it('a null key does not match an empty one', () => {
+    const live = { object: containers({ name: '' }), entries: [] }
+    expect(names(applied(live, 'one', containers({ name: null })))).toEqual(['', null])
+  })
+
   it('rejects schema violations and duplicate items', () => {
     expect(() => applied(blank, 'one', { spec: { flavour: 'mint' } })).toThrow(TypedError)
     expect(() => applied(blank, 'one', { spec: { hostname: 5 } })).toThrow(TypedError)

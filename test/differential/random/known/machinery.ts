@@ -36,12 +36,6 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /\/customresourcedefinitions$/,
-    summary: /^cause extra FieldValueInvalid .*x-kubernetes-validations\[\]\.fieldPath$/,
-    request: /"(id|\$schema|\$ref|additionalItems|patternProperties|definitions|dependencies)":|"items":\[|unknown-fields":false/,
-    reason: "Kubernetes does not check a rule's fieldPath in a schema that it rejects for an unsupported keyword.",
-  },
-  {
-    resource: /\/customresourcedefinitions$/,
     summary: /^body differs \.pages\[\]\.rows$/,
     detail: /Kubernetes: null, Quorate: \[\]$/,
     reason: 'The rows of an empty Table of CRDs are null in Kubernetes, and an empty list in Quorate.',
@@ -160,8 +154,9 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary: /^body \w+ \.(metadata\.(generation|managedFields)|spec\..*ports)|^warning missing .*duplicate port definition/,
-    request: /apply-patch.*"ports":\[[^\]]*"protocol":null/,
+    summary:
+      /^body \w+ \.(metadata\.(generation|managedFields)|.*\.(ports|parts))|duplicate port definition|FieldValueDuplicate|^code \d+ is 409/,
+    request: /apply-patch.*"(ports|parts)":\[[^\]]*"protocol":null/,
     reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
   },
   {
