@@ -16,6 +16,7 @@ const repeatedItems = [
   /ownerReferences"(?:,"value")?:\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
   /finalizers"(?:,"value")?:\[(?:[^\]]*,)?(?<finalizer>"[^"]*"),(?:[^\]]*,)?\k<finalizer>/,
   /conditions"(?:,"value")?:\[[^\]]*(?<type>"type":"[^"]*")[^\]]*\k<type>/,
+  /conditions"(?:,"value")?:\[(?:[^\]]*?\{(?![^}]*"type":"[^"])){2}/,
   /"path":"\/(?:metadata\/(?:finalizers|ownerReferences)|status\/conditions)\/[-\d]/,
 ]
 
