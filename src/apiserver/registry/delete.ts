@@ -26,8 +26,11 @@ export async function deleteOrMark(
       old = fresh
       continue
     }
-    if (outcome !== 'conflict') return outcome
-    old = await readObject(request, true)
+    if (outcome !== 'conflict' && progress.mayHaveWritten) return outcome
+    const fresh = await readObject(request, true)
+    // The cache may be stale, so a dry run or a no-op stands only if `old` is still the stored version.
+    if (outcome !== 'conflict' && fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
+    old = fresh
     // This request began the deletion, and another one completed it.
     if (progress.marked && old?.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
   }

@@ -55,6 +55,19 @@ it('commits a patch that is a no-op only against a stale cache', async () => {
   expect((await patch('tomato')).metadata.resourceVersion).toBe(back.metadata.resourceVersion)
 })
 
+it('does not find a deleted object in a stale cache for a dry-run deletion', async () => {
+  const clock = realClock()
+  const held = delayed(openMemoryStore({ clock }))
+  api = await testApiServer(clock, { store: held.store })
+  const maps = api.client.resource<ConfigMap>(resources.configMaps)
+  await maps.create({ metadata: { namespace: 'default', name: 'menu' } })
+  await maps.get('default', 'menu')
+  held.hold()
+  await maps.delete('default', 'menu')
+  await expect(maps.delete('default', 'menu', { dryRun: true })).rejects.toMatchObject({ code: 404 })
+  held.release()
+})
+
 it('bases warnings on the stored object instead of a stale cache', async () => {
   const clock = realClock()
   const held = delayed(openMemoryStore({ clock }))
