@@ -78,7 +78,9 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
     validateStatus(object, old) {
       const check = status()
       const before = old && new Correlation(held(), object, old).member('status')
-      const errors = check && 'status' in object ? validateWith(check, object.status, before) : []
+      // As upstream, a null that an apply left counts as unchanged if there was no status.
+      const hasStatus = 'status' in object && (object.status !== null || old?.status !== undefined)
+      const errors = check && hasStatus ? validateWith(check, object.status, before) : []
       return [...errors.map((error) => ({ ...error, path: belowStatus(error.path) })), ...duplicatesOf(object, old)]
     },
     get rules() {

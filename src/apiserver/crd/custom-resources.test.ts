@@ -150,6 +150,10 @@ describe('custom resources', () => {
     // A dropped status is not validated. If it violates the schema, the object gets no managedFields.
     const odd = await resource.create({ ...widget('b', { replicas: 1 }), status: 7 as never })
     expect([made.metadata.managedFields?.length, odd.metadata.managedFields]).toEqual([1, undefined])
+    const withoutStatus = { type: 'apply', body: { ...widget('a', {}), status: null } } as const
+    expect(
+      await resource.patch('default', 'a', withoutStatus, { subresource: 'status', fieldManager: 'm', dryRun: true }),
+    ).not.toHaveProperty('status')
     const misfit = '.status.replicas accessor error: x is of the type string, expected int64'
     await expect(resource.updateStatus({ ...made, status: { replicas: 'x' } })).rejects.toMatchObject({
       status: { details: { causes: [{ field: '.status.replicas', message: `Invalid value: 0: ${misfit}` }] } },

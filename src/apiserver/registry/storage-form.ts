@@ -6,7 +6,9 @@ import type { ServedResource } from './resource.js'
 /** The client or a mutator can have used another version, so a custom resource is pruned and defaulted for the storage version. */
 export function asStored({ stored }: ServedResource, object: UnknownObject): UnknownObject {
   clearEmptyLists({ stored }, object)
-  if (!stored.defined || stored.defined.size === 1 || stored.webhook) return object
+  if (!stored.defined || stored.webhook) return object
+  // With one version, only the null status that an apply can leave needs pruning.
+  if (stored.defined.size === 1 && object.status !== null) return object
   return stored.normalize?.(object) ?? object
 }
 
