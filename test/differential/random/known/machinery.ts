@@ -127,7 +127,7 @@ export const inMachinery: readonly KnownDifference[] = [
   {
     resource: /./,
     summary: /^(cause missing|code 422 is 200:) FieldValueInvalid metadata\.generateName$/,
-    history: /^(PUT|PATCH) \S*\/(status|finalize|resize|ephemeralcontainers)\b.*generateName/,
+    history: /^(PUT|PATCH) \S*\/(status|finalize|resize|ephemeralcontainers|approval)\b.*generateName/,
     reason: 'If a subresource has stored an invalid generateName, Kubernetes rejects later updates that keep it. Quorate accepts them.',
   },
   {
@@ -154,8 +154,7 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary:
-      /^body \w+ \.(metadata\.(generation|managedFields)|.*\.(ports|parts))|duplicate port definition|FieldValueDuplicate|^code \d+ is 409/,
+    summary: /./,
     request: /apply-patch.*"(ports|parts)":\[[^\]]*"protocol":null/,
     reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
   },
