@@ -116,6 +116,11 @@ describe('a CRD is rejected', () => {
       ['Forbidden spec.validation.openAPIV3Schema.id'],
     ],
     [
+      'for a null dependency',
+      definition({ schema: { openAPIV3Schema: { type: 'object', dependencies: { a: null as never } } } }),
+      ['Forbidden spec.validation.openAPIV3Schema.dependencies'],
+    ],
+    [
       'for a webhook that is reached in two ways',
       definition({}, { conversion: { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig: {} } } }),
       ['Required spec.conversion.webhookClientConfig'],

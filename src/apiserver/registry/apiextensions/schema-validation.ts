@@ -124,7 +124,7 @@ export function conditionsIn(schema: Schema, path: string): [Schema, string][] {
 
 /** Returns the subschemas under unsupported keywords, which are validated too. */
 function foreignChildren({ definitions = {}, dependencies = {}, items }: Schema, path: string): [Schema, string][] {
-  const dependent = Object.entries(dependencies).filter((each): each is [string, Schema] => !Array.isArray(each[1]))
+  const dependent = Object.entries(dependencies).filter((each): each is [string, Schema] => each[1] !== null && !Array.isArray(each[1]))
   return [
     ...Object.entries(definitions as Record<string, Schema>).map(([name, inner]): [Schema, string] => [
       inner,
