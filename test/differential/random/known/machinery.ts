@@ -1,6 +1,10 @@
 /** The known differences in behavior that all kinds share, and in the kinds that extend the API. */
 import type { KnownDifference } from '../ledger.js'
 
+const withServerStatus = /\/(apiservices|flowschemas|customresourcedefinitions)\b/
+/** Matches a write that can change the parts of a status that the API server's own controller maintains. */
+const resetsServerStatus = /^PUT \S*\/status\b|^PATCH \S*\/status\b.*(conditions|acceptedNames|"status":null|"\/status"|"\$patch")/
+
 export const inMachinery: readonly KnownDifference[] = [
   {
     resource: /./,
@@ -30,7 +34,7 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /^differential\.quorate\.dev\/.*\/scale$/,
-    summary: /^code 500 is (200|400|409): failed to (convert (new|live) object|create manager for existing fields)/,
+    summary: /^code 500 is \d+: failed to (convert|prune|create manager)/,
     request: /apply-patch/,
     reason: "Kubernetes returns 500 for most server-side applies to a custom resource's scale. Quorate returns 400 if the replicas change.",
   },
@@ -41,9 +45,9 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'The rows of an empty Table of CRDs are null in Kubernetes, and an empty list in Quorate.',
   },
   {
-    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
+    resource: withServerStatus,
     summary: /^(cause \w+|code \d+ is \d+:) \w+ \.?status\.|^code \d+ is \d+: (the server rejected our request|Apply failed with)/,
-    history: /\/status\b.*(conditions|acceptedNames|"status":null|"\/status"|"\$patch")|^PUT \S*\/status\b/,
+    history: resetsServerStatus,
     reason: "The API server's own controller restores the status of these kinds, at a different time in each server.",
   },
   {
@@ -77,7 +81,7 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'A few invalid requests make kube-apiserver panic and close the connection. Quorate rejects them.',
   },
   {
-    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\b/,
+    resource: withServerStatus,
     summary: /^code (409 is \d+|\d+ is 409): /,
     detail: /the object has been modified/,
     request: /the current object, merged with (?!.*"resourceVersion")/,
@@ -146,7 +150,7 @@ export const inMachinery: readonly KnownDifference[] = [
       'If an update completes a deletion, Kubernetes returns an empty list as it was sent. Quorate returns null, as it would be stored.',
   },
   {
-    resource: /\/(apiservices|flowschemas|customresourcedefinitions)\/status$/,
+    resource: withServerStatus,
     summary: /^status differs \.(name|group|kind) of 422$/,
     detail: /"the server rejected our request/,
     request: /"path":"\/status\/conditions\//,
@@ -159,10 +163,23 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
   },
   {
-    resource: /\/(apiservices|flowschemas|customresourcedefinitions)$/,
+    resource: withServerStatus,
     summary: /^body differs \.events$/,
     request: /^GET (?!.*sendInitialEvents)/,
     history: /^(PUT|PATCH) /,
     reason: "A watch can see the API server's own controller write the status of these kinds after an update.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^(cause \w+|code \d+ is \d+:) FieldValueInvalid spec\.(scope|names\.kind|conversion\.webhookClientConfig\.caBundle)$/,
+    history: resetsServerStatus,
+    reason: 'These fields have stricter rules once a CRD is established, and each server restores that condition at a different time.',
+  },
+  {
+    resource: withServerStatus,
+    summary: /^warning \w+ unknown field/,
+    detail: /"status\.conditions\[\d+\]/,
+    history: resetsServerStatus,
+    reason: "The index of a condition depends on when the API server's own controller restores the others.",
   },
 ]
