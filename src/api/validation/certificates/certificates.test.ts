@@ -1,4 +1,8 @@
+import { expect, it } from 'vitest'
+import type { PodCertificateRequest } from '../../types/certificates-v1.js'
+import { FieldErrors } from '../field-errors.js'
 import { testValidation } from '../testdata/table.js'
+import { podCertificateRequestRules } from './pod-certificate-request.js'
 
 const key = 'certificates.k8s.io/certificatesigningrequests'
 const request = (spec: object = {}, status: object = {}) => ({
@@ -43,3 +47,11 @@ testValidation(
   approved,
   'status',
 )
+
+it("skips a PodCertificateRequest's status after an error in its metadata", () => {
+  const errors = new FieldErrors()
+  errors.required('metadata.name')
+  const invalid = { metadata: {}, status: { conditions: [{}] } } as PodCertificateRequest
+  podCertificateRequestRules.status?.(errors, invalid, invalid)
+  expect(errors.count).toBe(1)
+})

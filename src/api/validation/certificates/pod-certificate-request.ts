@@ -49,6 +49,8 @@ function validateConditions(errors: FieldErrors, { status }: PodCertificateReque
 }
 
 function validateStatus(errors: FieldErrors, request: PodCertificateRequest, old: PodCertificateRequest): void {
+  // As in Kubernetes, an error in the metadata hides all others.
+  if (errors.count > 0) return
   validateConditions(errors, request)
   if (errors.count > 0 || sameJson(request.status ?? {}, old.status ?? {})) return
   const reject = (detail: string) => errors.invalid('status', undefined, detail)
