@@ -13,6 +13,12 @@ export function noteEmptied(struct: object, member: string): void {
   isKnown = true
 }
 
+/** Forgets fields that Go's defaulting never leaves nil, so that sending them empty is no change. */
+export function forgetEmptied(struct: object, members: readonly string[]): void {
+  const others = emptied.get(struct)?.filter((member) => !members.includes(member))
+  if (others) emptied.set(struct, others)
+}
+
 /** Returns whether the value is unset or an empty list or map. */
 export function isUnsetOrEmpty(value: unknown): boolean {
   return value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)

@@ -1,4 +1,5 @@
 /** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
+import { forgetEmptied } from '../codec/emptied.js'
 import { dropRoundTripAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
 import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
 import type {
@@ -236,6 +237,7 @@ function defaultLimitRange({ spec }: LimitRange): void {
   for (const limit of spec?.limits ?? []) {
     for (const name of ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const) roundAmounts(limit[name])
     if (limit.type !== 'Container') continue
+    forgetEmptied(limit, ['default', 'defaultRequest'])
     const byDefault = { ...limit.max, ...limit.default }
     const byRequest = { ...limit.min, ...byDefault, ...limit.defaultRequest }
     if (Object.keys(byDefault).length) limit.default = byDefault

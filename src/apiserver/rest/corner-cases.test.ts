@@ -152,6 +152,13 @@ it('counts an emptied list inside an atomic struct as a change', async () => {
   expect((await send('PUT', `${core}/resourcequotas/a?fieldManager=bob`, quota({ values: [] }))).text).toContain('"manager":"bob"')
 })
 
+it("does not count a LimitRange's empty defaults for containers as a change", async () => {
+  const range = (more: object) => ({ metadata: { name: 'empty' }, spec: { limits: [{ type: 'Container', ...more }] } })
+  await send('POST', `${core}/limitranges?fieldManager=alice`, range({}))
+  const { text } = await send('PUT', `${core}/limitranges/empty?fieldManager=bob`, range({ default: {} }))
+  expect(text.match(/"manager":"\w+"/g)).toEqual(['"manager":"alice"'])
+})
+
 it.each(['clustertrustbundles', 'podcertificaterequests'])('cannot select %s by namespace', async (resource) => {
   expect((await send('GET', `/apis/certificates.k8s.io/v1/${resource}?fieldSelector=metadata.namespace=a`)).code).toBe(400)
 })

@@ -27,6 +27,12 @@ testValidation(
       'Forbidden spec.resources.requests.storage',
       'Required spec.resources[storage]',
     ],
+    [
+      'empty requests of a bound PVC change only its size',
+      { ...bound(), spec: { ...spec, resources: { requests: {} } } },
+      'Forbidden spec.resources.requests.storage',
+      'Required spec.resources[storage]',
+    ],
   ],
   bound(),
 )

@@ -1,4 +1,5 @@
 /** Validates PersistentVolumeClaims (core/v1). The spec is mostly immutable, but a bound PVC can be resized. */
+import { wasEmptied } from '../../codec/emptied.js'
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
@@ -57,7 +58,7 @@ function masked(
   const copy: Record<string, unknown> = { ...spec }
   if (!old.volumeName) delete copy['volumeName']
   if (old.storageClassName === undefined && (had === undefined || spec.storageClassName === had)) delete copy['storageClassName']
-  const requests = byValue(spec.resources?.requests)
+  const requests = byValue(spec.resources && wasEmptied(spec.resources, 'requests') ? {} : spec.resources?.requests)
   copy['resources'] = { limits: byValue(spec.resources?.limits), requests }
   if (bound) {
     delete requests?.['storage']
