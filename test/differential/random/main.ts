@@ -13,7 +13,7 @@ import { knownDifferences } from './known-differences.js'
 import { entryFor } from './ledger.js'
 import type { Resource } from './resources.js'
 import { fixed, Run } from './run.js'
-import { Sequence } from './sequence.js'
+import { type Intensity, Sequence } from './sequence.js'
 import { newPlanes, start } from './servers.js'
 import { describeStep, type Step } from './step.js'
 import { summarize } from './summary.js'
@@ -42,7 +42,7 @@ function fieldCount(schema: Schema, seen = new Set<Schema>()): number {
   return schema.fields.reduce((sum, field) => sum + 1 + fieldCount(field.schema, seen), 0)
 }
 
-async function explore(run: Run, all: readonly Resource[], seed: number, minutes: number): Promise<boolean> {
+async function explore(run: Run, all: readonly Resource[], seed: number, minutes: number, intensity: Intensity): Promise<boolean> {
   const resources = selected(all)
   const [dice, corpus] = [new Dice(seed), await Corpus.collect(all)]
   const weights = new Map(resources.map((each) => [each, Math.sqrt(Math.max(...each.endpoints.map(({ schema }) => fieldCount(schema))))]))
@@ -56,7 +56,7 @@ async function explore(run: Run, all: readonly Resource[], seed: number, minutes
     const source = { dice: new Dice(dice.below(2 ** 32)), corpus }
     async function play(): Promise<void> {
       let attempts = 0
-      do await run.explore(new Sequence(source, resource, run.coverage).steps())
+      do await run.explore(new Sequence(source, resource, run.coverage, intensity).steps())
       while (++attempts < coverageAttempts && !run.coverage.isComplete(resource))
     }
     return { resource, run: play }
@@ -86,6 +86,7 @@ async function replay(run: Run, file: string): Promise<boolean> {
 
 async function main(): Promise<boolean> {
   const [seed, minutes, shrinkAttempts] = [numberFrom('SEED', randomInt(1e6)), numberFrom('MINUTES', 5), numberFrom('SHRINK', 300)]
+  const intensity = { steps: numberFrom('STEPS', 10), changes: numberFrom('CHANGES', 2) }
   const output = join(upstreamOutput, 'differential', String(seed))
   const planes = newPlanes(process.env['QUORATE'] || undefined)
   const webhooks = await serveWebhooks()
@@ -101,7 +102,7 @@ async function main(): Promise<boolean> {
     if (process.env['REPLAY']) return await replay(run, process.env['REPLAY'])
     mkdirSync(output, { recursive: true })
     console.log(`Comparing with SEED=${seed} MINUTES=${minutes}`)
-    return await explore(run, resources, seed, minutes)
+    return await explore(run, resources, seed, minutes, intensity)
   } catch (error) {
     for (const plane of planes) plane.checkRunning()
     throw error

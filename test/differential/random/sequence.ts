@@ -15,8 +15,15 @@ import type { Source } from './values.js'
 /** Yields steps, and receives whether kube-apiserver accepted each one. */
 export type Steps<Result = void> = Generator<Step, Result, boolean>
 
+/** Longer sequences reach rarer states, and more changes reach more rules, but fewer of those requests are valid. */
+export interface Intensity {
+  /** The number of requests between the creation and the deletion of an object. */
+  readonly steps: number
+  /** The largest number of changes in one write. A dry-run create can have one more. */
+  readonly changes: number
+}
+
 const trialCreates = 4
-const stepsPerObject = 10
 const methods = { create: 'POST', update: 'PUT', patch: 'PATCH', delete: 'DELETE', deletecollection: 'DELETE' } as const
 const verbWeights: Readonly<Record<string, number>> = { create: 1, update: 4, patch: 8, get: 0.7, list: 0.7, watch: 0.3 }
 /** The API server would connect to an address in the object, so these requests name an object that does not exist. */
@@ -56,14 +63,16 @@ export class Sequence {
   readonly #source: Source
   readonly #resource: Resource
   readonly #coverage: Coverage
+  readonly #intensity: Intensity
   /** The last accepted object of each type. A resource with several versions, or with a scale, has several types. */
   readonly #objects = new Map<string, JsonObject>()
   #name = `sample-${runMark}`
 
-  constructor(source: Source, resource: Resource, coverage: Coverage) {
+  constructor(source: Source, resource: Resource, coverage: Coverage, intensity: Intensity) {
     this.#source = source
     this.#resource = resource
     this.#coverage = coverage
+    this.#intensity = intensity
   }
 
   *steps(): Steps {
@@ -72,7 +81,8 @@ export class Sequence {
     const main = dice.pick(endpoints.filter(({ subresource }) => !subresource))
     if (kind === 'ComponentStatus') return yield* this.#componentStatuses(main)
     if (kind === 'Binding') yield this.#podToBind(main)
-    for (let count = 0; count < trialCreates; count++) yield this.#create(main, this.#changed(main, this.#fresh(main), 3), true)
+    for (let count = 0; count < trialCreates; count++)
+      yield this.#create(main, this.#changed(main, this.#fresh(main), this.#intensity.changes + 1), true)
     if (!main.verbs.includes('get')) return void (yield this.#create(main, this.#fresh(main)))
     if (!(yield* this.#createFirst(main))) return
     const operations = endpoints.flatMap((endpoint) => endpoint.verbs.map((verb) => ({ endpoint, verb })))
@@ -84,7 +94,7 @@ export class Sequence {
       return this.#operation(endpoint, verb)
     }
     const others = operations.filter((each) => !isDeletion(each))
-    for (let count = 0; count < stepsPerObject; count++) yield* next(others)
+    for (let count = 0; count < this.#intensity.steps; count++) yield* next(others)
     yield* next(operations.filter(isDeletion))
     // A finalizer or a grace period can keep the object. The API server removes the finalizer of a CRD at a time of its own.
     if (kind !== 'CustomResourceDefinition') yield* next(operations)
@@ -94,7 +104,7 @@ export class Sequence {
     return named(this.#source.corpus.object(this.#source.dice, endpoint))
   }
 
-  #changed({ schema, subresource }: Endpoint, object: JsonObject, countMax = 2): JsonObject {
+  #changed({ schema, subresource }: Endpoint, object: JsonObject, countMax = this.#intensity.changes): JsonObject {
     return mutated(this.#source, schema, object, 1 + this.#source.dice.below(countMax), focusBySubresource[subresource ?? ''])
   }
 

@@ -111,11 +111,6 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary: /^cause (missing FieldValueForbidden .*\.metadata\.uID|extra FieldValueForbidden .*\.metadata\.uid)$/,
-    reason: 'In the metadata of a claim template, Kubernetes misspells the forbidden field uid as uID.',
-  },
-  {
-    resource: /./,
     summary: /^code 400 is 422: /,
     detail: /field label|field selector|unable to parse requirement.*Quorate: "DeleteOptions/,
     request: /^DELETE .*Selector=.*("Unknown"|orphanDependents)/,
