@@ -49,7 +49,7 @@ export function validatesMetadataLast({ group, resource }: NamedKind): boolean {
   return (group === '' && resource === 'events') || (group === 'policy' && resource === 'poddisruptionbudgets')
 }
 
-/** Kinds that validate only the generated name, not generateName itself. */
+/** Kinds that apply their name rule only to the generated name. Their generateName must still be usable in a path. */
 const prefixNotValidated = new Set(['/replicationcontrollers', 'resource.k8s.io/deviceclasses'])
 
 /** A metadata validation pass on update. 'new' applies the create rules, and 'change' applies the update rules. */
@@ -149,8 +149,8 @@ export function validateObjectMeta(errors: FieldErrors, of: NamedKind, object: U
 function validateNewMetadata(errors: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
   // A status update or an earlier release can have stored an invalid prefix, which must not block later updates.
-  if (generateName && generateName !== old?.generateName && !prefixNotValidated.has(`${of.group}/${of.resource}`))
-    validateGeneratedName(errors, rule, generateName)
+  if (generateName && generateName !== old?.generateName)
+    validateGeneratedName(errors, prefixNotValidated.has(`${of.group}/${of.resource}`) ? mustBePathSegment : rule, generateName)
   if (!name) errors.required('metadata.name', 'name or generateName is required')
   else rule(errors, 'metadata.name', name)
   errors.nonNegative('metadata.generation', metadata.generation)

@@ -154,6 +154,8 @@ describe('custom resources', () => {
     expect(
       await resource.patch('default', 'a', withoutStatus, { subresource: 'status', fieldManager: 'm', dryRun: true }),
     ).not.toHaveProperty('status')
+    const emptied = await resource.patch('default', 'a', { type: 'merge', body: { metadata: { managedFields: [] } } })
+    expect(emptied.metadata.managedFields).toEqual(made.metadata.managedFields)
     const misfit = '.status.replicas accessor error: x is of the type string, expected int64'
     await expect(resource.updateStatus({ ...made, status: { replicas: 'x' } })).rejects.toMatchObject({
       status: { details: { causes: [{ field: '.status.replicas', message: `Invalid value: 0: ${misfit}` }] } },

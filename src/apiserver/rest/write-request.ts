@@ -108,10 +108,11 @@ export function bindName({ served, info }: RestRequest, { metadata }: UnknownObj
     throw badRequest(`the name of the object (${metadata.name}) does not match the name on the URL (${info.name})`)
 }
 
-/** Decodes an object but keeps an empty managedFields list, which requests a reset. */
+/** Decodes an object but keeps an empty managedFields list, which requests a reset. As upstream, a custom resource loses that list. */
 export function decodeSent(...sent: Parameters<typeof decodeObject>): UnknownObject {
-  const value = sent[1]
+  const [{ info }, value] = sent
   const object = decodeObject(...sent)
+  if (!kindCodec(info)) return object
   const { metadata } = (value ?? {}) as { metadata?: { managedFields?: unknown } | null }
   if (Array.isArray(metadata?.managedFields) && metadata.managedFields.length === 0) object.metadata.managedFields = []
   return object
