@@ -216,6 +216,13 @@ describe('an update', () => {
     expect(causes(definition({ schema: loose, additionalPrinterColumns: [] }), definition({ schema: loose }))).toEqual([])
   })
 
+  it('cannot enable the status subresource while the root schema restricts the whole object', () => {
+    const schema = { openAPIV3Schema: { ...plain, maxProperties: 5 } }
+    expect(causes(definition({ schema, subresources: { status: {} } }), definition({ schema }))).toEqual([
+      'Invalid spec.validation.openAPIV3Schema',
+    ])
+  })
+
   it('cannot add an unusable caBundle once the CRD is established', () => {
     const withBundle = (caBundle: string, status = 'True') => {
       const clientConfig = { url: 'https://webhook.invalid', caBundle }

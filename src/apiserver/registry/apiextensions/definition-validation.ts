@@ -62,7 +62,7 @@ function validateSpec(errors: FieldErrors, { spec }: Definition, old: Definition
   requiredNames(errors, 'spec.names', spec.names)
   validateNames(errors, 'spec.names', spec.names)
   const hasStatus = spec.versions.some(({ subresources }) => subresources?.status)
-  validateVersionParts(errors, shared, { path: 'spec', schemaName: 'validation', hasStatus, old: schemasOf(old) })
+  validateVersionParts(errors, shared, { path: 'spec', schemaName: 'validation', hasStatus, old: old?.spec.versions ?? [] })
   validateConversion(errors, spec, old)
 }
 
@@ -93,18 +93,13 @@ function validateVersion(errors: FieldErrors, { versions }: Spec, parts: readonl
     mustBeLabel1035(errors, `${path}.name`, version.name ?? '')
     validateDeprecation(errors, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
     const hasStatus = version.subresources?.status !== undefined
-    validateVersionParts(errors, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: schemasOf(old) })
+    validateVersionParts(errors, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
   }
   const names = versions.map(({ name }) => name)
   if (new Set(names).size < names.length) errors.invalid('spec.versions', names, 'must contain unique version names')
   if (versions.filter(({ storage }) => storage).length !== 1)
     errors.invalid('spec.versions', names.length === 0 ? null : names, 'must have exactly one version marked as storage version')
   if (names[0]) mustBeLabel1035(errors, 'spec.version', names[0])
-}
-
-/** Returns the stored schemas, whose existing errors an update may keep. */
-function schemasOf(old: Definition | undefined): Versioned['schema'][] {
-  return old?.spec.versions.map(({ schema }) => schema) ?? []
 }
 
 const warningBytesMax = 256

@@ -21,8 +21,8 @@ export interface Place {
   readonly schemaName: 'schema' | 'validation'
   /** Whether the status subresource is enabled, which restricts the root schema. */
   readonly hasStatus: boolean
-  /** The schemas of the stored CRD. */
-  readonly old: readonly Versioned['schema'][]
+  /** The versions of the stored CRD. */
+  readonly old: readonly Versioned[]
 }
 
 export function validateVersionParts(errors: FieldErrors, parts: Versioned, place: Place): void {
@@ -43,7 +43,7 @@ export function validateVersionParts(errors: FieldErrors, parts: Versioned, plac
 
 function validateWholeSchema(schema: Schema, path: string, { hasStatus, old }: Place): readonly FieldError[] {
   // Earlier releases stored incomplete schemas. Skipping the rule for them, instead of its errors, keeps their defaults and CEL checked.
-  const wasIncomplete = old.some((each) => each?.openAPIV3Schema && validateCompleteness(each.openAPIV3Schema, path).length > 0)
+  const wasIncomplete = old.some(({ schema: each }) => each?.openAPIV3Schema && validateCompleteness(each.openAPIV3Schema, path).length > 0)
   const foreign = unsupportedKeyword(schema)
   const shape =
     foreign === undefined ? [...validateStructural(schema, path), ...(wasIncomplete ? [] : validateCompleteness(schema, path))] : []
@@ -66,8 +66,9 @@ function validateWholeSchema(schema: Schema, path: string, { hasStatus, old }: P
 function withoutExistingErrors(found: readonly FieldError[], at: string, place: Place): readonly FieldError[] {
   const known = new Set<string>()
   const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
-  for (const schema of place.old)
-    if (schema?.openAPIV3Schema) for (const error of validateWholeSchema(schema.openAPIV3Schema, at, place)) known.add(form(error))
+  const before = { ...place, hasStatus: place.old.some(({ subresources }) => subresources?.status) }
+  for (const { schema } of place.old)
+    if (schema?.openAPIV3Schema) for (const error of validateWholeSchema(schema.openAPIV3Schema, at, before)) known.add(form(error))
   return found.filter((error) => !known.has(form(error)))
 }
 
