@@ -116,6 +116,18 @@ describe('a CRD is rejected', () => {
       ['Forbidden spec.validation.openAPIV3Schema.id'],
     ],
     [
+      'for a rule that does not compile, in addition to an error of its parent',
+      definition({
+        schema: {
+          openAPIV3Schema: schemaOf({ ...plain, additionalProperties: { ...ruled, 'x-kubernetes-validations': [{ rule: '1' }] } }),
+        },
+      }),
+      [
+        'Forbidden spec.validation.openAPIV3Schema.properties[spec].additionalProperties',
+        'Invalid spec.validation.openAPIV3Schema.properties[spec].additionalProperties.x-kubernetes-validations[0].rule',
+      ],
+    ],
+    [
       'for a null dependency',
       definition({ schema: { openAPIV3Schema: { type: 'object', dependencies: { a: null as never } } } }),
       ['Forbidden spec.validation.openAPIV3Schema.dependencies'],

@@ -30,11 +30,13 @@ interface Place {
   readonly noDefaults?: string
   /** Whether the node is inside a resource's apiVersion, kind or metadata. */
   readonly inMetadata?: boolean
+  readonly invalidPaths?: Set<string>
 }
 
-export function validateSchema(schema: Schema, path: string): FieldError[] {
+/** Adds to `invalidPaths` the path of each node that has an error, or a descendant with one. */
+export function validateSchema(schema: Schema, path: string, invalidPaths: Set<string>): FieldError[] {
   const nullable = schema.nullable ? [forbidden(`${path}.nullable`, 'nullable cannot be true at the root')] : []
-  return [...nullable, ...validateSchemaNode(schema, path, { root: true })]
+  return [...nullable, ...validateSchemaNode(schema, path, { root: true, invalidPaths })]
 }
 
 function validateSchemaNode(schema: Schema, path: string, place: Place): FieldError[] {
@@ -46,7 +48,9 @@ function validateSchemaNode(schema: Schema, path: string, place: Place): FieldEr
   if (schema['x-kubernetes-preserve-unknown-fields'] === false)
     errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined'))
   const rules = validateRuleForms(schema, path)
-  return [...errors, ...validateMapType(schema, path), ...validateListType(schema, path), ...validateListMember(schema, path), ...rules]
+  append(errors, [...validateMapType(schema, path), ...validateListType(schema, path), ...validateListMember(schema, path), ...rules])
+  if (errors.length > 0) place.invalidPaths?.add(path)
+  return errors
 }
 
 function validateRuleForms(schema: Schema, path: string): FieldError[] {

@@ -95,6 +95,9 @@ function validateType(schema: Schema, level: Level, path: string): FieldError[] 
   return errors
 }
 
+/** The keywords of the root's metadata that have their own rules. */
+const validatedElsewhere = new Set(['properties', 'type', 'default', '$ref', 'dependencies'])
+
 /** Checks the types of apiVersion, kind and metadata. In the root's metadata, a schema can restrict only name and generateName. */
 function validateTypeMember({ properties = {} }: Schema, level: Level, path: string): FieldError[] {
   const members = properties as Readonly<Record<string, Schema | undefined>>
@@ -109,9 +112,8 @@ function validateTypeMember({ properties = {} }: Schema, level: Level, path: str
     return !member || member.type === type ? [] : [invalid(`${path}.properties[${name}].type`, member.type ?? '', `must be ${type}`)]
   })
   if (level !== 'root' || !members.metadata) return errors
-  const { properties: names = {}, type: _, default: __, ...rest } = members.metadata
-  const narrows = Object.keys(names).every((name) => name === 'name' || name === 'generateName')
-  if (!narrows || Object.keys(rest).length > 0)
+  const narrows = Object.keys(members.metadata.properties ?? {}).every((name) => name === 'name' || name === 'generateName')
+  if (!narrows || Object.keys(members.metadata).some((word) => !validatedElsewhere.has(word)))
     errors.push(
       forbidden(
         `${path}.properties[metadata]`,

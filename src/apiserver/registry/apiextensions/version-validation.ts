@@ -48,10 +48,10 @@ function validateWholeSchema(schema: Schema, path: string, { hasStatus, old }: P
   const shape =
     foreign === undefined ? [...validateStructural(schema, path), ...(wasIncomplete ? [] : validateCompleteness(schema, path))] : []
   const structural = foreign === undefined && shape.length === 0 ? validateDefaults(schema, path) : shape
-  const general = validateSchema(schema, path)
+  const invalidPaths = new Set<string>()
+  const general = validateSchema(schema, path, invalidPaths)
   // CEL rules are compiled only where the whole subtree is valid.
-  const isReadable = (part: string) =>
-    foreign === undefined && structural.length === 0 && !general.some((error) => error.path.startsWith(part))
+  const isReadable = (part: string) => foreign === undefined && structural.length === 0 && !invalidPaths.has(part)
   const found = [
     ...(hasStatus ? validateStatusRoot(schema, path) : []),
     ...structural,
