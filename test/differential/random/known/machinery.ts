@@ -23,7 +23,7 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary: /^new version of (same|unknown) content is same version of \1 content$/,
+    summary: /^new version of \w+ content is same version of (same|unknown) content$/,
     reason: 'If an update sets only empty or ignored fields, Kubernetes can store a new time in managedFields. Quorate writes nothing.',
   },
   {
@@ -137,12 +137,12 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /./,
-    summary: /^body differs /,
-    detail: /: Kubernetes: \[\], Quorate: null$/,
-    request: /^(PUT|PATCH) .*\[\]/,
+    summary: /^body (differs|missing) /,
+    detail: /: Kubernetes: (\[\]|\{\}|""|null), Quorate: (null|nothing)$/,
+    request: /^(PUT|PATCH) .*(\[\]|\{\}|""|null)/,
     history: /^DELETE /,
     reason:
-      'If an update completes a deletion, Kubernetes returns an empty list as it was sent. Quorate returns null, as it would be stored.',
+      'If an update completes a deletion, Kubernetes returns an empty value as it was sent. Quorate returns it as it would be stored.',
   },
   {
     resource: withServerStatus,
@@ -176,5 +176,19 @@ export const inMachinery: readonly KnownDifference[] = [
     detail: /"status\.conditions\[\d+\]/,
     history: resetsServerStatus,
     reason: "The index of a condition depends on when the API server's own controller restores the others.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^(cause missing|code 422 is \d+:) FieldValueForbidden .*(anyOf\[\]\.type|openAPIV3Schema\.properties\[\])$/,
+    request: /:(\[\]|\{\})/,
+    history: /"anyOf":\[\{[^\]]*"type":"integer"|"metadata":\{[^}]*"type":"object"/,
+    reason: "Kubernetes counts an empty list as content in the int-or-string form of anyOf and in the schema of the root's metadata.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^(cause \w+|code \d+ is \d+:) FieldValue(Type)?Invalid .*\.default\b/,
+    detail: /must (not )?validate|must be of type/,
+    history: /format"(,"value")?:"/,
+    reason: 'In Kubernetes, a format that is unknown or does not fit the type changes the type check of a default. Quorate ignores it.',
   },
 ]
