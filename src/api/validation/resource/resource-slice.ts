@@ -101,12 +101,12 @@ function validateDevice(errors: FieldErrors, path: string, device: Device, old: 
     errors.invalid(path, properties, `the total number of attributes and capacities must not exceed ${propertiesMax}`)
   for (const [name, attribute] of Object.entries(attributes)) {
     validateAttributeName(errors, `${path}.attributes`, name)
-    validateAttribute(errors, `${path}.attributes[${name}]`, attribute)
+    validateAttribute(errors, `${path}.attributes[${shortKey(name)}]`, attribute)
   }
   if (!old || !sameJson(capacity, old.capacity ?? {}))
     for (const [name, amount] of Object.entries(capacity)) {
       validateAttributeName(errors, `${path}.capacity`, name)
-      validateCapacity(errors, `${path}.capacity[${name}]`, amount, device.allowMultipleAllocations === true)
+      validateCapacity(errors, `${path}.capacity[${shortKey(name)}]`, amount, device.allowMultipleAllocations === true)
     }
   if (!old || !sameJson(taints, old.taints))
     boundedList(errors, `${path}.taints`, taints, taintsMax, (at, taint) => validateTaint(errors, at, taint))
@@ -151,6 +151,11 @@ function validateCounters(
   if (names.length === 0) errors.required(`${path}.counters`)
   else if (names.length > countersMax) errors.tooMany(`${path}.counters`, names.length, countersMax)
   else for (const counter of names) mustBeLabel(errors, `${path}.counters`, counter)
+}
+
+/** A valid key has a domain of 63 characters, a slash and a name of 32. Kubernetes cuts the middle out of a longer one in a field path. */
+function shortKey(key: string): string {
+  return key.length <= 96 ? key : `${key.slice(0, 47)}...${key.slice(-46)}`
 }
 
 function validateCapacity(errors: FieldErrors, path: string, { value, requestPolicy }: DeviceCapacity, isShared: boolean): void {

@@ -93,6 +93,12 @@ describe('resource.k8s.io', () => {
       'Forbidden spec.devices[0].capacity[m].requestPolicy',
     ],
     [
+      'a path has only the ends of a long key',
+      slice({ devices: [{ name: 'd', capacity: { ['m'.repeat(200)]: { value: '8', requestPolicy: {} } } }] }),
+      'TooLong spec.devices[0].capacity',
+      `Forbidden spec.devices[0].capacity[${'m'.repeat(47)}...${'m'.repeat(46)}].requestPolicy`,
+    ],
+    [
       'the default request must be in the valid range',
       slice({
         devices: [

@@ -91,6 +91,13 @@ export const inOtherKinds: readonly KnownDifference[] = [
     reason: 'Kubernetes returns 503 for a proxy request to a Service that does not exist. Quorate returns 404.',
   },
   {
+    resource: /\/certificatesigningrequests\/(status|approval)$/,
+    summary: /^body extra \.status\.conditions$|^(cause extra|code 200 is 422:) \w+ status\.conditions/,
+    request: /apply-patch.*"conditions"/,
+    history: /\/(status|approval)\b.*apply-patch(?!.*"conditions":\[\{).*"status":/,
+    reason: 'If a manager has applied a status without conditions to a CSR, Kubernetes prunes the conditions of its next apply.',
+  },
+  {
     resource: /^v1\/nodes$/,
     summary: /^(cause missing|code 422 is 200:) FieldValue(Duplicate status\.addresses\[\]|Invalid metadata\.nodeSwapStatus\.capacity)$/,
     request: /^(PUT|PATCH) /,
