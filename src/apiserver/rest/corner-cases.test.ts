@@ -54,6 +54,15 @@ it('keeps the order of finalizers in a deletion, and the selfLink and resourceVe
   expect(body).toMatchObject({ metadata: { selfLink: '/a', resourceVersion: metadata.resourceVersion } })
 })
 
+it.each([
+  ['dependencies', { dependencies: {} }],
+  ['anyOf[0].type', { anyOf: [{ type: 'integer', required: [] }, { type: 'string' }] }],
+  ['properties[metadata]', { properties: { metadata: { type: 'object', required: [] } } }],
+])('counts an empty keyword in a CRD schema as set, and forbids %s', async (field, keywords) => {
+  const versions = [{ schema: { openAPIV3Schema: { type: 'object', ...keywords } } }]
+  expect((await send('POST', definitions, { spec: { versions } })).text).toContain(`openAPIV3Schema.${field}: Forbidden`)
+})
+
 it('drops a managedFields entry that owns nothing', async () => {
   await send('POST', `${core}/configmaps`, { metadata: { name: 'unowned' } })
   const managedFields = [{ manager: 'a', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' }]

@@ -128,6 +128,20 @@ describe('a CRD is rejected', () => {
       ],
     ],
     [
+      'never for additionalProperties: false in the int-or-string form of anyOf',
+      definition({
+        schema: {
+          openAPIV3Schema: schemaOf({ type: 'integer', anyOf: [{ type: 'integer' }, { type: 'string', additionalProperties: false }] }),
+        },
+      }),
+      [],
+    ],
+    [
+      'for a selectable field without a path, even if the schema is missing',
+      definition({ schema: {}, selectableFields: [{ jsonPath: '' }] }),
+      ['Required spec.versions[0].schema.openAPIV3Schema', 'Required spec.selectableFields[0].jsonPath'],
+    ],
+    [
       'for a null dependency',
       definition({ schema: { openAPIV3Schema: { type: 'object', dependencies: { a: null as never } } } }),
       ['Forbidden spec.validation.openAPIV3Schema.dependencies'],

@@ -4,6 +4,7 @@
  */
 import { append } from '../../../api/lists.js'
 import { patternOf } from '../../../api/cel/patterns.js'
+import { wasEmptied } from '../../../api/codec/emptied.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { FieldError } from '../../../api/status.js'
 import { additionalOf, itemsOf, propertiesOf } from '../../../api/structural/members.js'
@@ -113,7 +114,7 @@ function validateTypeMember({ properties = {} }: Schema, level: Level, path: str
   })
   if (level !== 'root' || !members.metadata) return errors
   const narrows = Object.keys(members.metadata.properties ?? {}).every((name) => name === 'name' || name === 'generateName')
-  if (!narrows || Object.keys(members.metadata).some((word) => !validatedElsewhere.has(word)))
+  if (!narrows || hasEmptyList(members.metadata) || Object.keys(members.metadata).some((word) => !validatedElsewhere.has(word)))
     errors.push(
       forbidden(
         `${path}.properties[metadata]`,
@@ -123,12 +124,24 @@ function validateTypeMember({ properties = {} }: Schema, level: Level, path: str
   return errors
 }
 
-const integerOrString = [{ type: 'integer' }, { type: 'string' }]
+/** Where a schema must be otherwise empty, Kubernetes counts these lists even if they have no items. */
+function hasEmptyList(schema: Schema): boolean {
+  return ['required', 'x-kubernetes-list-map-keys', 'x-kubernetes-validations'].some((word) => wasEmptied(schema, word))
+}
+
+/** Ignores the keywords that have no effect in a branch. */
+function isIntegerOrString(branches: readonly Schema[] = []): boolean {
+  if (branches.some((branch) => hasEmptyList(branch) || wasEmptied(branch, 'properties'))) return false
+  const effective = branches.map(({ $ref: _, dependencies: __, additionalProperties, ...rest }) =>
+    additionalProperties ? { ...rest, additionalProperties } : rest,
+  )
+  return sameJson(effective, [{ type: 'integer' }, { type: 'string' }])
+}
 
 /** Detects the two allowed ways to express an int-or-string in plain OpenAPI. */
 function intOrStringKeyword({ anyOf, allOf }: Schema): 'anyOf' | 'allOf' | undefined {
-  if (sameJson(anyOf, integerOrString)) return 'anyOf'
-  return sameJson(allOf?.[0]?.anyOf, integerOrString) ? 'allOf' : undefined
+  if (isIntegerOrString(anyOf)) return 'anyOf'
+  return isIntegerOrString(allOf?.[0]?.anyOf) ? 'allOf' : undefined
 }
 
 /** Checks a schema's allOf, anyOf, oneOf, not and pattern. `allowed` names the keyword that holds the int-or-string types. */

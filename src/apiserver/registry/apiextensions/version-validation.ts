@@ -37,7 +37,9 @@ export function validateVersionParts(errors: FieldErrors, parts: Versioned, plac
   validateScale(errors, `${path}.subresources`, subresources?.scale)
   for (const [i, column] of additionalPrinterColumns.entries()) validateColumn(errors, `${path}.additionalPrinterColumns[${i}]`, column)
   if (!selectableFields?.length) return
-  if (openApi) validateSelectable(errors, `${path}.selectableFields`, selectableFields, openApi)
+  // For the fields that all versions share, Kubernetes is satisfied with a `schema` that has no content.
+  const selected = openApi ?? (schema && schemaName === 'validation' ? {} : undefined)
+  if (selected) validateSelectable(errors, `${path}.selectableFields`, selectableFields, selected)
   else errors.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
 }
 
