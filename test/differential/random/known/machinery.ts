@@ -179,16 +179,31 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /\/customresourcedefinitions$/,
-    summary: /^(cause missing|code 422 is \d+:) FieldValueForbidden .*(anyOf\[\]\.type|openAPIV3Schema\.properties\[\])$/,
-    request: /:(\[\]|\{\})/,
-    history: /"anyOf":\[\{[^\]]*"type":"integer"|"metadata":\{[^}]*"type":"object"/,
-    reason: "Kubernetes counts an empty list as content in the int-or-string form of anyOf and in the schema of the root's metadata.",
-  },
-  {
-    resource: /\/customresourcedefinitions$/,
     summary: /^(cause \w+|code \d+ is \d+:) FieldValue(Type)?Invalid .*\.default\b/,
     detail: /must (not )?validate|must be of type/,
     history: /format"(,"value")?:"/,
     reason: 'In Kubernetes, a format that is unknown or does not fit the type changes the type check of a default. Quorate ignores it.',
+  },
+  {
+    resource: withServerStatus,
+    summary: /^body (missing|extra) \.metadata\.managedFields\.\[\]\.time$/,
+    request: /apply-patch.*"status":/,
+    history: resetsServerStatus,
+    reason:
+      "An apply gets a time only if it changes the object, which depends on when the API server's own controller restores the status.",
+  },
+  {
+    resource: /\/customresourcedefinitions$/,
+    summary: /^(cause \w+|code \d+ is 422:) \w+ spec\.(validation|versions\[\]\.schema)\./,
+    request: /"\/spec\/versions\/\d[^"]*\/dependencies","value":\{\}|^(?=.*"dependencies":\{\})(.*"openAPIV3Schema"){2}/,
+    reason: 'If the schemas of all versions differ only in empty dependencies, Kubernetes uses the first for all. Quorate checks each.',
+  },
+  {
+    resource: /\/certificatesigningrequests\/(status|approval)$/,
+    summary: /^body extra \.status\.(conditions|certificate)$|^(cause extra|code 200 is 422:) \w+ status\.(conditions|certificate)/,
+    request: /apply-patch.*"(conditions|certificate)":/,
+    history: /apply-patch.*"status":(\{\}|null)/,
+    reason:
+      'After an apply of an empty status, Kubernetes prunes the fields of the next apply that its manager cannot own. Quorate keeps them.',
   },
 ]
