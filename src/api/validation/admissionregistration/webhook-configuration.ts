@@ -45,7 +45,7 @@ function validateWebhooks(errors: FieldErrors, webhooks: readonly Webhook[], len
     else if (!isFullyQualified(name, namePartsMin))
       errors.invalid(`${path}.name`, name, 'should be a domain with at least three segments separated by dots')
     if (!leniency.sameNames && seen.has(name)) errors.duplicate(`${path}.name`, name)
-    seen.add(name)
+    if (name !== '') seen.add(name)
     validateWebhook(errors, path, webhook, leniency)
   }
 }

@@ -43,7 +43,6 @@ export const inOtherKinds: readonly KnownDifference[] = [
     resource: /\/resourceclaim(template)?s$/,
     summary: /^cause missing \w+ (spec\.)+devices\.requests\[\]\.(exactly|firstAvailable\[\])/,
     request: /"exactly":.*"firstAvailable":|"firstAvailable":.*"exactly":|"path":"[^"]*\/(exactly|firstAvailable)"/,
-    detail: /: Required value$|: Unsupported value|: Too many|: a lowercase RFC 1123|: Duplicate value|: must be no more than \d+ bytes$/,
     reason: 'If a device request has both exactly and firstAvailable, Kubernetes also reports some errors inside them.',
   },
   {
