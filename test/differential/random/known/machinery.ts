@@ -206,4 +206,17 @@ export const inMachinery: readonly KnownDifference[] = [
     reason:
       'After an apply of an empty status, Kubernetes prunes the fields of the next apply that its manager cannot own. Quorate keeps them.',
   },
+  {
+    resource: /./,
+    summary: /^body missing \.metadata\.managedFields\.\[\]\.time$/,
+    request: /apply-patch.*"selfLink":"[^"]/,
+    reason: 'Kubernetes gives an apply a time for a selfLink that it then does not store. Quorate writes nothing.',
+  },
+  {
+    resource: /\/horizontalpodautoscalers\b/,
+    summary: /^body extra .*status\.currentMetrics\[\]\.resource\.current\.averageValue$|^same version of \w+ content is new version/,
+    detail: /Quorate: "(0|new version .*)"$/,
+    history: /^PATCH \/apis\/autoscaling\/v1\/\S*\/status\b.*apply-patch/,
+    reason: 'An apply of an unchanged autoscaling/v1 status adds a zero averageValue in Quorate. Kubernetes adds it only with a change.',
+  },
 ]
