@@ -181,6 +181,8 @@ it.each([
   ['a[0', false],
   ['a,b', false],
   ['/a', false],
+  ['../a', false],
+  ['..a', true],
 ])('checks whether the fieldRef %s of a policy is a JSONPath', (fieldRef, isValid) => {
   const policy = { status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: 'a' }] } } }
   const errors = validationErrors('admissionregistration.k8s.io/validatingadmissionpolicies', policy, {}, 'status')

@@ -60,8 +60,8 @@ function validateValidation(errors: FieldErrors, path: string, validation: Valid
   if (reason !== undefined && !reasons.has(reason)) errors.notSupported(`${path}.reason`, reason, reasons)
 }
 
-/** Matches a separator, a string, a number, a field or keyword, or brackets. Kubernetes' parser accepts them in any order. */
-const pathToken = /[ @$]|"[^"\n]*"|'[^'\n]*'|[-+]?\d[\d.]*|[.\p{L}_][^\s.,[\]$@{}]*|\[\?\(.*?\)\]|\[[^\]]*\]/guy
+/** Matches a separator, a string, a number, a descent, a field or keyword, or brackets. Kubernetes' parser accepts them in any order. */
+const pathToken = /[ @$]|"[^"\n]*"|'[^'\n]*'|[-+]?\d[\d.]*|\.\.(?![\p{L}\d_])|[.\p{L}_][^\s.,[\]$@{}]*|\[\?\(.*?\)\]|\[[^\]]*\]/guy
 
 /** Accepts the content of a JSONPath template, such as "spec.validations[0].expression". */
 function isFieldRef(text: string): boolean {
