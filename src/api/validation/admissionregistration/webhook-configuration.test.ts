@@ -12,5 +12,11 @@ describe('webhook configurations', () => {
     ['an address without a scheme', webhook({ url: 'a.io/path' }), `Invalid ${url}`, `Invalid ${url}`],
     ['an unparsable URL', webhook({ url: '10.0.0.1:80' }), `Required ${url}`],
     ['an address with parameters', webhook({ url: 'https://a.io?b' }), `Invalid ${url}`],
+    [
+      'two webhooks without a name are not duplicates',
+      { webhooks: [0, 1].flatMap(() => webhook({ url: 'https://a.io' }).webhooks.map((each) => ({ ...each, name: '' }))) },
+      'Required webhooks[0].name',
+      'Required webhooks[1].name',
+    ],
   ])
 })
