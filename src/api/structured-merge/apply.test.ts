@@ -82,11 +82,6 @@ describe('server-side apply (KEP-555)', () => {
     expect(names(applied(live, 'two', containers({ name: 'c' }, { name: 'a' })))).toEqual(['c', 'a', 'b'])
     expect(names(applied(live, 'one', containers({ name: 'b' }, { name: 'a' })))).toEqual(['b', 'a'])
   })
-  it('prunes an item that is applied empty again', () => {
-    const { entries } = applied(blank, 'one', containers({}))
-    expect(applied({ object: containers({ name: '' }), entries }, 'one', containers({})).object).not.toHaveProperty('spec.containers')
-  })
-
   it('a null key does not match an empty one', () => {
     const live = { object: containers({ name: '' }), entries: [] }
     expect(names(applied(live, 'one', containers({ name: null })))).toEqual(['', null])

@@ -9,18 +9,7 @@ import { sameJson } from '../same-json.js'
 import type { ManagedFieldsEntry } from '../types/meta-v1.js'
 import { compareObjects, type Comparison, type Unowned } from './compare.js'
 import type { Members } from './elements.js'
-import {
-  difference,
-  type FieldTree,
-  intersection,
-  isLeaf,
-  isSubset,
-  leaf,
-  pathTexts,
-  union,
-  unionAll,
-  withNamedFields,
-} from './field-tree.js'
+import { difference, type FieldTree, intersection, isSubset, leaf, pathTexts, union, unionAll, withNamedFields } from './field-tree.js'
 import { inOrder } from './field-order.js'
 import { fieldsOfConfiguration, fieldsOfObject } from './field-set.js'
 import { entryOf, fieldsOf, managerId, remaining, sorted, type Writer } from './managed-fields.js'
@@ -173,7 +162,7 @@ function prune(
   others: readonly ManagedFieldsEntry[],
 ): Members {
   const isSameVersion = lastVersion === writer.apiVersion
-  if (isSameVersion && isSubset(last, wanted) && !hasEmptyItem(last)) return merged
+  if (isSameVersion && isSubset(last, wanted)) return merged
   const lastType = versions.typeOf(lastVersion)
   if (!lastType) return merged
   const sets = [...others.map((entry) => [entry.apiVersion ?? '', fieldsOf(entry)] as const), [writer.apiVersion, wanted] as const]
@@ -194,15 +183,6 @@ function prune(
   const gone = lost && intersection(lost, named)
   const result = gone ? removeFields(lastType, start, gone) : start
   return inVersion(versions, result, lastVersion, writer.apiVersion, pruneFailed)
-}
-
-/** An item that was applied as `{}` owns none of its fields. As upstream, the next apply prunes it even if it repeats the item. */
-function hasEmptyItem(fields: FieldTree): boolean {
-  for (const element in fields) {
-    const inner = fields[element] as FieldTree
-    if (isLeaf(inner) ? element.startsWith('k:') : hasEmptyItem(inner)) return true
-  }
-  return false
 }
 
 /** Restores the pruned fields that a manager owns. It works version by version, starting with `lastVersion`. */
