@@ -9,6 +9,7 @@ import { validateNodeSelector } from '../selectors.js'
 import {
   validateBinding,
   boundedList,
+  boundedSet,
   validateConfiguration,
   validateDeviceName,
   validateDeviceToleration,
@@ -41,13 +42,15 @@ const idOf = ({ driver, pool, device, shareID = '' }: DeviceId) => JSON.stringif
 export function validateClaimStatus(errors: FieldErrors, { metadata, spec, status = {} }: ResourceClaim, old: ResourceClaim): void {
   const { reservedFor = [], allocation, devices = [] } = status
   const before = old.status?.allocation
-  boundedList(errors, 'status.reservedFor', reservedFor, consumersMax, (at, { resource, name, uid }) => {
-    for (const [member, text] of Object.entries({ resource, name, uid })) if (!text) errors.required(`${at}.${member}`)
-  })
-  validateUnique(
+  boundedSet(
     errors,
     'status.reservedFor',
-    reservedFor.map(({ uid = '' }) => uid),
+    reservedFor,
+    consumersMax,
+    ({ uid = '' }) => uid,
+    (at, { resource, name, uid }) => {
+      for (const [member, text] of Object.entries({ resource, name, uid })) if (!text) errors.required(`${at}.${member}`)
+    },
   )
   const known = new Set((allocation?.devices?.results ?? []).map(idOf))
   for (const [i, device] of devices.entries()) validateDeviceStatus(errors, `status.devices[${i}]`, device, known)
@@ -101,8 +104,7 @@ function validateDeviceStatus(errors: FieldErrors, path: string, device: Allocat
   const { interfaceName = '', hardwareAddress = '', ips = [] } = networkData
   if (utf8Length(interfaceName) > interfaceLengthMax) errors.tooLong(`${at}.interfaceName`, interfaceLengthMax)
   if (utf8Length(hardwareAddress) > hardwareLengthMax) errors.tooLong(`${at}.hardwareAddress`, hardwareLengthMax)
-  boundedList(errors, `${at}.ips`, ips, addressesMax, (place, ip) => {
+  boundedSet(errors, `${at}.ips`, ips, addressesMax, String, (place, ip) => {
     if (!parseCidr(ip)) errors.invalid(place, ip, 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)')
   })
-  validateUnique(errors, `${at}.ips`, ips)
 }

@@ -58,6 +58,19 @@ export function boundedList<T>(
   for (const [i, item] of (list ?? []).entries()) validateItem(`${path}[${i}]`, item)
 }
 
+/** Does the same as `boundedList`, and also rejects an item with the key of an earlier one. */
+export function boundedSet<T>(
+  errors: FieldErrors,
+  path: string,
+  list: readonly T[] | undefined,
+  max: number,
+  keyOf: (item: T) => string,
+  validateItem: (at: string, item: T) => void,
+): void {
+  boundedList(errors, path, list, max, validateItem)
+  if (list && list.length <= max) validateUnique(errors, path, list.map(keyOf))
+}
+
 export function validateUnique(errors: FieldErrors, path: string, keys: readonly string[]): void {
   for (const i of repeatedIndexes(keys)) errors.duplicate(`${path}[${i}]`, keys[i])
 }
@@ -148,6 +161,5 @@ export function validateRequestReferences(
   given: readonly string[] = [],
   known: ReadonlySet<string>,
 ): void {
-  boundedList(errors, path, given, listMax, (at, name) => validateRequestReference(errors, at, name, known))
-  validateUnique(errors, path, given)
+  boundedSet(errors, path, given, listMax, String, (at, name) => validateRequestReference(errors, at, name, known))
 }

@@ -17,13 +17,13 @@ import { validateClaimStatus } from './claim-status.js'
 import {
   validateAttributeName,
   boundedList,
+  boundedSet,
   validateConfiguration,
   validateDeviceToleration,
   listMax,
   requestNames,
   validateRequestReferences,
   validateSelectors,
-  validateUnique,
 } from './device-parts.js'
 
 const allocationModes = new Set(['All', 'ExactCount'])
@@ -31,11 +31,13 @@ const alternativesMax = 8
 
 function validateClaim(errors: FieldErrors, path: string, claim: DeviceClaim): void {
   const known = requestNames(claim)
-  boundedList(errors, `${path}.requests`, claim.requests, listMax, (at, request) => validateRequest(errors, at, request))
-  validateUnique(
+  boundedSet(
     errors,
     `${path}.requests`,
-    (claim.requests ?? []).map(({ name }) => name),
+    claim.requests,
+    listMax,
+    ({ name }) => name,
+    (at, request) => validateRequest(errors, at, request),
   )
   boundedList(errors, `${path}.constraints`, claim.constraints, listMax, (at, { requests, matchAttribute, distinctAttribute }) => {
     validateRequestReferences(errors, `${at}.requests`, requests, known)
@@ -56,14 +58,16 @@ function validateRequest(errors: FieldErrors, path: string, { name, exactly, fir
   if (exactly && firstAvailable.length > 0) return errors.invalid(path, undefined, `${detail}, but multiple fields are set`)
   if (exactly) return validateDevice(errors, `${path}.exactly`, exactly)
   if (firstAvailable.length === 0) return errors.required(path, detail)
-  boundedList(errors, `${path}.firstAvailable`, firstAvailable, alternativesMax, (at, one) => {
-    mustBeLabel(errors, `${at}.name`, one.name)
-    validateDevice(errors, at, one)
-  })
-  validateUnique(
+  boundedSet(
     errors,
     `${path}.firstAvailable`,
-    firstAvailable.map((one) => one.name),
+    firstAvailable,
+    alternativesMax,
+    ({ name }) => name,
+    (at, one) => {
+      mustBeLabel(errors, `${at}.name`, one.name)
+      validateDevice(errors, at, one)
+    },
   )
 }
 

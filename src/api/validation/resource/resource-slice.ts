@@ -18,11 +18,11 @@ import {
   validateAttributeName,
   validateBinding,
   boundedList,
+  boundedSet,
   validateDeviceName,
   validateDriverName,
   validatePoolName,
   validateTaint,
-  validateUnique,
 } from './device-parts.js'
 
 const devicesMax = 128
@@ -74,22 +74,26 @@ function validateSlice(errors: FieldErrors, { spec }: ResourceSlice, old?: Resou
   else if (places > 1) errors.invalid('spec', undefined, `${detail}, but multiple fields are set`)
   if (sharedCounters && devices) errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
   const isRich = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length)
-  boundedList(errors, 'spec.devices', devices, isRich ? richDevicesMax : devicesMax, (at, device) => {
-    const before = old?.spec?.devices?.find(({ name }) => name === device.name)
-    validateDevice(errors, at, device, before, perDeviceNodeSelection === true)
-  })
-  validateUnique(
+  boundedSet(
     errors,
     'spec.devices',
-    (devices ?? []).map(({ name }) => name),
+    devices,
+    isRich ? richDevicesMax : devicesMax,
+    ({ name }) => name,
+    (at, device) => {
+      const before = old?.spec?.devices?.find(({ name }) => name === device.name)
+      validateDevice(errors, at, device, before, perDeviceNodeSelection === true)
+    },
   )
-  boundedList(errors, 'spec.sharedCounters', sharedCounters, counterSetsMax, (at, { name, counters }) => {
-    validateCounters(errors, at, 'name', name, counters)
-  })
-  validateUnique(
+  boundedSet(
     errors,
     'spec.sharedCounters',
-    (sharedCounters ?? []).map(({ name }) => name),
+    sharedCounters,
+    counterSetsMax,
+    ({ name }) => name,
+    (at, { name, counters }) => {
+      validateCounters(errors, at, 'name', name, counters)
+    },
   )
 }
 
@@ -110,13 +114,15 @@ function validateDevice(errors: FieldErrors, path: string, device: Device, old: 
     }
   if (!old || !sameJson(taints, old.taints))
     boundedList(errors, `${path}.taints`, taints, taintsMax, (at, taint) => validateTaint(errors, at, taint))
-  boundedList(errors, `${path}.consumesCounters`, consumesCounters, consumptionsMax, (at, { counterSet, counters }) => {
-    validateCounters(errors, at, 'counterSet', counterSet, counters)
-  })
-  validateUnique(
+  boundedSet(
     errors,
     `${path}.consumesCounters`,
-    (consumesCounters ?? []).map(({ counterSet }) => counterSet),
+    consumesCounters,
+    consumptionsMax,
+    ({ counterSet }) => counterSet,
+    (at, { counterSet, counters }) => {
+      validateCounters(errors, at, 'counterSet', counterSet, counters)
+    },
   )
   const isPlaced = device.nodeName !== undefined || device.nodeSelector !== undefined || device.allNodes !== undefined
   if (isPlacedAlone) {
@@ -177,13 +183,15 @@ const isMore = (a: string, b: string) => compareAmounts(amountOf(a), amountOf(b)
 function validateValues(errors: FieldErrors, path: string, values: readonly string[], byDefault: string, most: string): void {
   for (const [i, value] of values.entries())
     if (i > 0 && isMore(values[i - 1] ?? '', value)) errors.invalid(`${path}[${i}]`, value, 'values must be sorted in ascending order')
-  boundedList(errors, path, values, optionsMax, (at, value) => {
-    if (isMore(value, most)) errors.invalid(at, value, `option is larger than capacity value: ${most}`)
-  })
-  validateUnique(
+  boundedSet(
     errors,
     path,
-    values.map((value) => String(amountOf(value).nanos)),
+    values,
+    optionsMax,
+    (value) => String(amountOf(value).nanos),
+    (at, value) => {
+      if (isMore(value, most)) errors.invalid(at, value, `option is larger than capacity value: ${most}`)
+    },
   )
   if (!values.some((value) => amountOf(value).nanos === amountOf(byDefault).nanos))
     errors.invalid(path, byDefault, 'default value is not valid according to the requestPolicy')

@@ -93,6 +93,11 @@ describe('resource.k8s.io', () => {
       'Forbidden spec.devices[0].capacity[m].requestPolicy',
     ],
     [
+      'the items of an overlong set are not compared',
+      slice({ devices: [{ name: 'd', consumesCounters: [{}, {}, {}] }] }),
+      'TooMany spec.devices[0].consumesCounters',
+    ],
+    [
       'a path has only the ends of a long key',
       slice({ devices: [{ name: 'd', capacity: { ['m'.repeat(200)]: { value: '8', requestPolicy: {} } } }] }),
       'TooLong spec.devices[0].capacity',
