@@ -22,6 +22,9 @@ export function* fixed(steps: readonly Step[]): Steps {
   for (const step of steps) yield step
 }
 
+/** A difference must repeat this often, because caches, Go's map order and the turn of a second make some responses vary. */
+const repeats = 4
+
 const increment = <K>(counts: Map<K, number>, key: K): unknown => counts.set(key, (counts.get(key) ?? 0) + 1)
 
 export class Run {
@@ -88,9 +91,9 @@ export class Run {
     return last && differences.some((each) => groupOf(last.step, each) === group) ? { ...last, differences } : undefined
   }
 
-  /** A difference must repeat twice, because caches and Go's map order make some of kube-apiserver's responses vary. */
   async #report(group: string, original: readonly Step[]): Promise<void> {
-    let result = (await this.#reproduce(group, original)) && (await this.#reproduce(group, original))
+    let result = await this.#reproduce(group, original)
+    for (let count = 1; result && count < repeats; count++) result = await this.#reproduce(group, original)
     if (!result) return void increment(this.unrepeated, group)
     // Concurrent sequences count these differences from now on, instead of reporting them again.
     for (const difference of result.differences) increment(this.unlisted, groupOf(result.step, difference))

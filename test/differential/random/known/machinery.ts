@@ -213,6 +213,13 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'Kubernetes gives an apply a time for a selfLink that it then does not store. Quorate writes nothing.',
   },
   {
+    resource: /./,
+    summary: /^body (extra|differs) /,
+    detail: /Quorate: \[/,
+    request: /apply-patch.*[[,]\{\}[,\]]/,
+    reason: 'Kubernetes prunes a list item that a manager applies as {} for the second time. Quorate keeps it.',
+  },
+  {
     resource: /\/horizontalpodautoscalers\b/,
     summary: /^body extra .*status\.currentMetrics\[\]\.resource\.current\.averageValue$|^same version of \w+ content is new version/,
     detail: /Quorate: "(0|new version .*)"$/,

@@ -53,6 +53,12 @@ export const inOtherKinds: readonly KnownDifference[] = [
     reason: 'Kubernetes stops tracking the fields of a ServiceAccount that lists a secret without a name. Quorate tracks the other fields.',
   },
   {
+    resource: /\/(flowschemas|prioritylevelconfigurations)\b/,
+    summary: /^body \w+ \.metadata\.managedFields|^code 500 is \d+: failed to create manager/,
+    history: /conditions(\/\d+)?"(,"value")?:(\[(\{[^{}]*\},)*)?\{(?![^{}]*"type":"[^"])[^{}]*\}/,
+    reason: 'Kubernetes does not track the fields of a flow control object that has a condition without a type. Quorate tracks the others.',
+  },
+  {
     resource: /^v1\/namespaces$/,
     summary: /^body (differs|missing) \.metadata\.finalizers(\[\])?$/,
     request: /^DELETE .*(propagationPolicy|orphanDependents)/,
