@@ -48,13 +48,13 @@ export const inOtherKinds: readonly KnownDifference[] = [
   {
     resource: /^v1\/serviceaccounts$/,
     summary:
-      /^body \w+ \.metadata\.managedFields|^status \w+ \.reason of 500$|^cause extra {2}$|^code 500 is \d+: failed to create manager/,
+      /^body \w+ \.metadata\.managedFields|^status \w+ \.reason of 500$|^cause extra {2}$|^code 500 is \d+: failed to create (manager|typed live)/,
     history: namelessSecret,
     reason: 'Kubernetes stops tracking the fields of a ServiceAccount that lists a secret without a name. Quorate tracks the other fields.',
   },
   {
     resource: /\/(flowschemas|prioritylevelconfigurations)\b/,
-    summary: /^body \w+ \.metadata\.managedFields|^code 500 is \d+: failed to create manager/,
+    summary: /^body \w+ \.metadata\.managedFields|^code 500 is \d+: failed to create (manager|typed live)/,
     history: /conditions(\/\d+)?"(,"value")?:(\[(\{[^{}]*\},)*)?\{(?![^{}]*"type":"[^"])[^{}]*\}/,
     reason: 'Kubernetes does not track the fields of a flow control object that has a condition without a type. Quorate tracks the others.',
   },
