@@ -1,7 +1,6 @@
 /** The known differences in the kinds that are neither workloads nor extensions of the API. */
 import type { KnownDifference } from '../ledger.js'
 import { describeStep } from '../step.js'
-import { zeroQuantityReason } from './workloads.js'
 
 const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\b/
 
@@ -80,7 +79,7 @@ export const inOtherKinds: readonly KnownDifference[] = [
     resource: /\/resourceslices$/,
     summary: /^body (missing|extra) \.metadata\.managedFields\.\[\](\.fieldsV1\.f:spec(\.f:(sharedCounters|devices))?)?$/,
     request: /^(?!.*apply-patch).*"(counters|capacity)":\{.*:\{\}/,
-    reason: zeroQuantityReason,
+    reason: 'In an atomic list, Kubernetes counts an omitted quantity as a change from a stored zero, so its writer takes the list.',
   },
   {
     resource: /^v1\/(configmaps|secrets)$/,
@@ -94,13 +93,6 @@ export const inOtherKinds: readonly KnownDifference[] = [
     summary: /^code 503 is 404: no endpoints available for service/,
     request: /\/missing\//,
     reason: 'Kubernetes returns 503 for a proxy request to a Service that does not exist. Quorate returns 404.',
-  },
-  {
-    resource: /\/certificatesigningrequests\/(status|approval)$/,
-    summary: /^body extra \.status\.conditions$|^(cause extra|code 200 is 422:) \w+ status\.conditions/,
-    request: /apply-patch.*"conditions"/,
-    history: /\/(status|approval)\b.*apply-patch(?!.*"conditions":\[\{).*"status":/,
-    reason: 'If a manager has applied a status without conditions to a CSR, Kubernetes prunes the conditions of its next apply.',
   },
   {
     resource: /^v1\/nodes$/,

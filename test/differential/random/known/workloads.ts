@@ -2,8 +2,6 @@
 import type { KnownDifference } from '../ledger.js'
 
 export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
-export const zeroQuantityReason =
-  'In an atomic list, Kubernetes counts an omitted quantity as a change from a stored zero, so its writer takes the list.'
 
 /** Matches a quantity that Go can represent in several ways: with a fraction, an exponent or a larger unit, or as an omitted divisor. */
 const ambiguousQuantity = /"(\d+(\.\d+|e\d+|000)[a-zA-Z]*|\d*[02468][KMGT]i)"|"resourceFieldRef"|\/resourceFieldRef\b/
