@@ -76,7 +76,7 @@ function applyTo(
   return result
 }
 
-function withoutEntries(object: UnknownObject): UnknownObject {
+export function withoutEntries(object: UnknownObject): UnknownObject {
   const { managedFields: _, ...metadata } = object.metadata
   return { ...object, metadata }
 }

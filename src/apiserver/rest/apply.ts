@@ -3,10 +3,12 @@ import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type JsonObject, type JsonValue, type UnknownObject, versionKind } from '../../api/object.js'
 import { isUnsetOrEmpty, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
+import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
 import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
 import type { Stored } from '../registry/write-context.js'
-import { applyConfiguration, type ApplyRequest, describeConfiguration } from '../registry/server-side-apply.js'
+import { applyConfiguration, type ApplyRequest, describeConfiguration, withoutEntries } from '../registry/server-side-apply.js'
+import { setEntries } from '../registry/field-tracking.js'
 import { authorizeCreate } from './authorize-create.js'
 import { decodeObject, fieldValidationOf, UndecodableError } from './body.js'
 import { checkDuplicateFields, parseConfiguration } from './configuration.js'
@@ -70,14 +72,20 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
     try {
       return await deps.objects.update(write, async (old) => {
         const before = toServed(served, old)
-        const object = await decoded(rest, application, before)
-        return toStored(served, object)
+        const applied = await merged(rest, application, before)
+        // A conversion can lose information, as autoscaling/v1 does, so an apply that changes nothing must not pass through it.
+        if (served.conversion && served.info.typeId !== 'custom' && sameJson(withoutEntries(applied), withoutEntries(before))) {
+          const object = cloneJson(old)
+          setEntries(object, applied.metadata.managedFields)
+          return object
+        }
+        return toStored(served, decoded(rest, application, applied))
       })
     } catch (error) {
       if (!hasReason(error, 'NotFound') || info.subresource !== '' || tries > triesMax) throw error
     }
     await authorizeCreate(rest, deps)
-    const object = await decoded(rest, application, undefined)
+    const object = decoded(rest, application, await merged(rest, application, undefined))
     const version = parseResourceVersion(object.metadata.resourceVersion ?? '0')
     if (typeof version === 'string') throw unexplained(500, version)
     if (!write.dryRun) delete object.metadata.resourceVersion
@@ -93,23 +101,26 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
   }
 }
 
-async function decoded(rest: RestRequest, application: Application, old: UnknownObject | undefined): Promise<UnknownObject> {
+async function merged(rest: RestRequest, application: Application, old: UnknownObject | undefined): Promise<UnknownObject> {
   let applied: UnknownObject
   try {
-    const merged = applyConfiguration(application, old)
-    applied = merged instanceof Promise ? await merged : merged
+    const result = applyConfiguration(application, old)
+    applied = result instanceof Promise ? await result : result
     application.checkDuplicates()
   } catch (error) {
     if (error instanceof RangeError) throw badRequest('the configuration is nested too deeply')
     throw error
   }
   if (rest.pacer.isDue()) await rest.pacer.pause()
+  return applied
+}
+
+function decoded(rest: RestRequest, { configuration }: Application, applied: UnknownObject): UnknownObject {
   const { info, codec } = rest.served
   const { decodeApplied } = codec
   // `decodeApplied` works in place, so copy the merge result, which shares values with the stored object.
   const decode = decodeApplied ? (value: JsonValue) => decodeApplied(cloneJson(value)) : codec.decode
   const decodable = { info, codec: { decode, applyDefaults: codec.applyDefaults } }
-  const { configuration } = application
   const narrow = withNarrowInts(kindCodec(info)?.schema, applied as unknown as JsonValue, configuration)
   const object = asObject(configuration, () => decodeObject(decodable, narrow, 'Ignore', () => undefined))
   // Record explicitly empty metadata fields. Skip creationTimestamp, which is restored before the comparison.

@@ -271,3 +271,16 @@ it('returns the Namespace from the deletion that removes it', async () => {
   await send('DELETE', `${path}/bare`, {})
   expect((await send('DELETE', `${path}/bare`, {})).body).toMatchObject({ kind: 'Namespace' })
 })
+
+it('keeps the order of metrics if an apply in autoscaling/v1 changes nothing', async () => {
+  const autoscalers = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`
+  const metrics = ['cpu', 'memory'].map((name) => ({
+    type: 'Resource',
+    resource: { name, target: { type: 'Utilization', averageUtilization: 50 } },
+  }))
+  const target = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, maxReplicas: 5 }
+  await send('POST', autoscalers('v2'), { metadata: { name: 'a' }, spec: { ...target, metrics } })
+  const configuration = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata: { name: 'a' }, spec: target }
+  expect((await send('PATCH', `${autoscalers('v1')}/a?fieldManager=bob`, configuration, apply)).text).toContain('"manager":"bob"')
+  expect(JSON.parse((await send('GET', `${autoscalers('v2')}/a`)).text).spec.metrics).toEqual(metrics)
+})

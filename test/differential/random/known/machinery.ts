@@ -199,14 +199,6 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'If the schemas of all versions differ only in empty dependencies, Kubernetes uses the first for all. Quorate checks each.',
   },
   {
-    resource: /\/certificatesigningrequests\/(status|approval)$/,
-    summary: /^body extra \.status\.(conditions|certificate)$|^(cause extra|code 200 is 422:) \w+ status\.(conditions|certificate)/,
-    request: /apply-patch.*"(conditions|certificate)":/,
-    history: /apply-patch.*"status":(\{\}|null)/,
-    reason:
-      'After an apply of an empty status, Kubernetes prunes the fields of the next apply that its manager cannot own. Quorate keeps them.',
-  },
-  {
     resource: /./,
     summary: /^body missing \.metadata\.managedFields\.\[\]\.time$/,
     request: /apply-patch.*"selfLink":"[^"]/,
@@ -218,12 +210,5 @@ export const inMachinery: readonly KnownDifference[] = [
     detail: /Quorate: \[/,
     request: /apply-patch.*[[,]\{\}[,\]]/,
     reason: 'Kubernetes prunes a list item that a manager applies as {} for the second time. Quorate keeps it.',
-  },
-  {
-    resource: /\/horizontalpodautoscalers\b/,
-    summary: /^body extra .*status\.currentMetrics\[\]\.resource\.current\.averageValue$|^same version of \w+ content is new version/,
-    detail: /Quorate: "(0|new version .*)"$/,
-    history: /^PATCH \/apis\/autoscaling\/v1\/\S*\/status\b.*apply-patch/,
-    reason: 'An apply of an unchanged autoscaling/v1 status adds a zero averageValue in Quorate. Kubernetes adds it only with a change.',
   },
 ]

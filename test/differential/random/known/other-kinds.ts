@@ -106,4 +106,12 @@ export const inOtherKinds: readonly KnownDifference[] = [
     request: /allocatable"(,"value")?:\{\}/,
     reason: "Both servers default a Node's empty allocatable to its capacity. Only in Quorate does the writer own that default.",
   },
+  {
+    resource: /\/certificatesigningrequests\/(status|approval)$/,
+    summary: /^body extra \.status\.(conditions|certificate)$|^(cause extra|code 200 is 422:) \w+ status\.(conditions|certificate)/,
+    request: /apply-patch.*"(conditions|certificate)":/,
+    history: /apply-patch.*"status":(\{\}|null)/,
+    reason:
+      'After an apply of an empty status, Kubernetes prunes the fields of the next apply that its manager cannot own. Quorate keeps them.',
+  },
 ]

@@ -45,13 +45,6 @@ export const inWorkloads: readonly KnownDifference[] = [
     reason: sameQuantityReason,
   },
   {
-    resource: /^autoscaling\/v1\/horizontalpodautoscalers$/,
-    summary: /^body differs \.metadata\.generation$/,
-    request: /apply-patch/,
-    history: /autoscaling\/v2\/.*"metrics"/,
-    reason: 'In Quorate, even an apply in autoscaling/v1 that changes nothing moves the CPU metric to the end, as any update in v1 does.',
-  },
-  {
     resource: /^v1\/pods$/,
     summary: /^code 500 is 4\d\d: (invalid resource name|resource name may not be empty)/,
     request: /"runtimeClassName":"(\.{0,2}|[^"]*[/%][^"]*)"/,
