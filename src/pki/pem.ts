@@ -13,11 +13,7 @@ export function requireCertificates(pem: string): void {
   for (const { type, hasHeaders, der } of blocks) {
     if (type !== 'CERTIFICATE') throw new TypeError(`only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(type)}`)
     if (hasHeaders) throw new TypeError('no PEM block headers are permitted')
-    try {
-      new X509Certificate(der)
-    } catch (cause) {
-      throw new TypeError('a CERTIFICATE PEM block does not contain a valid certificate', { cause })
-    }
+    if (!isCertificate(der)) throw new TypeError('a CERTIFICATE PEM block does not contain a valid certificate')
   }
 }
 

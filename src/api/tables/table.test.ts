@@ -23,6 +23,14 @@ it.each([
   ['a phase', pod({ phase: 'Pending' }), ['0/2', 'Pending', '0']],
   ['one failed, one runs', pod({ containerStatuses: [terminated(1, 'Error'), running] }), ['1/2', 'Error', '1']],
   ['one done, one runs', pod({ containerStatuses: [terminated(0, 'Completed'), running] }), ['1/2', 'NotReady', '1']],
+  [
+    'one done, one runs, with a second Ready condition',
+    pod({
+      conditions: ['False', 'True'].map((status) => ({ type: 'Ready', status })),
+      containerStatuses: [terminated(0, 'Completed'), running],
+    }),
+    ['1/2', 'Running', '1'],
+  ],
   ['one done after a failure', pod({ containerStatuses: [terminated(0, 'Completed'), terminated(137)] }), ['0/2', 'ExitCode:137', '2']],
   [
     'an init container at work',
@@ -90,6 +98,12 @@ it.each([
     'gateways.example.com/A',
   ],
   ['priorityclasses', 'Global-Default', {}, false],
+  [
+    'controllerrevisions',
+    'Controller',
+    { metadata: { ownerReferences: [{ controller: true, apiVersion: '/v1', kind: 'Pod', name: 'a' }] } },
+    'pod/a',
+  ],
   ['resourceslices', 'Driver', { spec: { driver: 'gpu.example.com' } }, 'gpu.example.com'],
 ])('shows %s: %s', (resource, column, object, expected) => {
   expect(cells(resource, [column], [object])).toEqual([[expected]])

@@ -98,4 +98,9 @@ describe('pods', () => {
       'Forbidden spec.containers[0].resources.limits',
     ])
   })
+
+  it('cannot get pod-level resources without amounts from a resize', () => {
+    const old = { ...pod({}), status: { qosClass: 'BestEffort' } }
+    expect(validationErrors('/pods', { ...old, ...pod({ resources: {} }) }, old, 'resize')).toEqual(['Forbidden spec'])
+  })
 })
