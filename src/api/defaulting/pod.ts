@@ -25,7 +25,7 @@ export function defaultPodSpec(spec: PodSpec, isPod = false): void {
 function defaultOwnFields(spec: PodSpec): void {
   for (const { resources, ports } of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) {
     if (resources?.limits) resources.requests = { ...resources.limits, ...resources.requests }
-    if (spec.hostNetwork) for (const port of ports ?? []) port.hostPort ??= port.containerPort
+    if (spec.hostNetwork) for (const port of ports ?? []) if (port.containerPort) port.hostPort ??= port.containerPort
   }
 }
 

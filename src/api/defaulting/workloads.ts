@@ -69,7 +69,8 @@ function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
   Object.assign(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim' })
   if (claim.spec) claim.spec.volumeMode ??= 'Filesystem'
   roundRequirements(claim.spec?.resources)
-  claim.status = { phase: 'Pending', ...claim.status }
+  claim.status ??= {}
+  claim.status.phase ??= 'Pending'
   roundAmounts(claim.status.capacity)
   roundAmounts(claim.status.allocatedResources)
 }

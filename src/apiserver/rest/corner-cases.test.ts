@@ -284,3 +284,15 @@ it('keeps the order of metrics if an apply in autoscaling/v1 changes nothing', a
   expect((await send('PATCH', `${autoscalers('v1')}/a?fieldManager=bob`, configuration, apply)).text).toContain('"manager":"bob"')
   expect(JSON.parse((await send('GET', `${autoscalers('v2')}/a`)).text).spec.metrics).toEqual(metrics)
 })
+
+it('gives the claim templates to a writer who adds an empty field to their status', async () => {
+  const sets = '/apis/apps/v1/namespaces/default/statefulsets'
+  const claim = { metadata: { name: 'a' }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } }
+  const template = { metadata: { labels }, spec }
+  await send('POST', sets, {
+    metadata: { name: 'a' },
+    spec: { selector: { matchLabels: labels }, template, volumeClaimTemplates: [claim] },
+  })
+  const patch = { spec: { volumeClaimTemplates: [{ ...claim, status: { capacity: {} } }] } }
+  expect((await send('PATCH', `${sets}/a?fieldManager=bob`, patch, merge)).text).toContain('"manager":"bob"')
+})

@@ -48,10 +48,13 @@ testValidation(
   'status',
 )
 
-it("skips a PodCertificateRequest's status after an error in its metadata", () => {
+it.each([
+  ['name', true],
+  ['generateName', false],
+])("after an error in %s, skips a PodCertificateRequest's status: %s", (field, isSkipped) => {
   const errors = new FieldErrors()
-  errors.required('metadata.name')
+  errors.required(`metadata.${field}`)
   const invalid = { metadata: {}, status: { conditions: [{}] } } as PodCertificateRequest
   podCertificateRequestRules.status?.(errors, invalid, invalid)
-  expect(errors.count).toBe(1)
+  expect(errors.count === 1).toBe(isSkipped)
 })

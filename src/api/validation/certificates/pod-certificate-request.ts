@@ -49,10 +49,11 @@ function validateConditions(errors: FieldErrors, { status }: PodCertificateReque
 }
 
 function validateStatus(errors: FieldErrors, request: PodCertificateRequest, old: PodCertificateRequest): void {
-  // As in Kubernetes, an error in the metadata hides all others.
-  if (errors.count > 0) return
+  // As in Kubernetes, an error in the metadata hides all others, unless it is in generateName.
+  if (errors.list.some(({ path }) => path !== 'metadata.generateName')) return
+  const countBefore = errors.count
   validateConditions(errors, request)
-  if (errors.count > 0 || sameJson(request.status ?? {}, old.status ?? {})) return
+  if (errors.count > countBefore || sameJson(request.status ?? {}, old.status ?? {})) return
   const reject = (detail: string) => errors.invalid('status', undefined, detail)
   const outcome = outcomeOf(request)
   if (outcomeOf(old)) reject('immutable after PodCertificateRequest is issued, denied, or failed')

@@ -92,7 +92,8 @@ function validateVersion(errors: FieldErrors, { versions }: Spec, parts: readonl
     const path = `spec.versions[${i}]`
     mustBeLabel1035(errors, `${path}.name`, version.name ?? '')
     validateDeprecation(errors, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
-    const hasStatus = version.subresources?.status !== undefined
+    // As in Kubernetes, the first of two versions with the same name decides.
+    const hasStatus = versions.find(({ name }) => name === version.name)?.subresources?.status !== undefined
     validateVersionParts(errors, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
   }
   const names = versions.map(({ name }) => name)
