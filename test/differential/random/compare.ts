@@ -51,6 +51,8 @@ function masked(value: JsonValue | undefined, key: string): JsonValue | undefine
 const managerKey = (entry: JsonValue): string =>
   isObject(entry) ? stringifyJson([entry['manager'], entry['operation'], entry['apiVersion'], entry['subresource']]) : ''
 
+const isStatusEntry = (entry: JsonValue): boolean => isObject(entry) && entry['subresource'] === 'status'
+
 function normalized(value: JsonValue, ignoresStatus: boolean, key = '', parent: JsonObject = {}): JsonValue {
   if (Array.isArray(value)) {
     const items = value.map((item) => normalized(item, ignoresStatus, key, parent))
@@ -58,7 +60,7 @@ function normalized(value: JsonValue, ignoresStatus: boolean, key = '', parent: 
     if (/^(nonR|r)esourceRules$/.test(key) && 'incomplete' in parent) return items.map(jsonKey).sort()
     if (key !== 'managedFields') return items
     // The order of the entries depends on the second in which each was written.
-    const kept = items.filter((entry) => !(ignoresStatus && isObject(entry) && entry['subresource'] === 'status'))
+    const kept = items.filter((entry) => !(ignoresStatus && isStatusEntry(entry)))
     return Object.fromEntries(kept.map((entry) => [`[${managerKey(entry).replace(/[[\]]/g, '')}]`, entry]))
   }
   if (!isObject(value)) return masked(value, key) ?? null
@@ -66,6 +68,7 @@ function normalized(value: JsonValue, ignoresStatus: boolean, key = '', parent: 
   const isIgnored = (name: string): boolean =>
     (ignoresStatus && name === 'cells') ||
     (key === 'columnDefinitions' && name === 'description') ||
+    (ignoresStatus && name === 'managedFields' && Array.isArray(value[name]) && value[name].every(isStatusEntry)) ||
     (ignoresStatus && name === 'status' && 'metadata' in value)
   const entries = Object.entries(value).filter(([name]) => !isIgnored(name))
   return Object.fromEntries(entries.map(([name, part]) => [name.replace(chosen, '<chosen>'), normalized(part, ignoresStatus, name, value)]))

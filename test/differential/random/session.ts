@@ -103,10 +103,11 @@ export class Session {
     return { ...outcome, effect: `${version} version of ${change} content` }
   }
 
-  /** Waits for the first status of a new object, so that later steps rarely race with the API server's own controller. */
+  /** Waits until the object has its status, which a write can have removed, so that later steps rarely race with the API server's own controller. */
   async #untilSettled(path: string, outcome: Outcome): Promise<Outcome> {
-    for (let attempt = 0; outcome.code === 201 && attempt < settleAttempts; attempt++) {
-      const { body } = await this.#call({ method: 'GET', path })
+    for (let attempt = 0; attempt < settleAttempts; attempt++) {
+      const { code, body } = await this.#call({ method: 'GET', path })
+      if (code !== 200) break
       if (/"(Established|Available|Dangling)"/.test(stringifyJson(body)) && !stringifyJson(body).includes('"Installing"')) break
       await setTimeout(25)
     }

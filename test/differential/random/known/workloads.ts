@@ -70,4 +70,9 @@ export const inWorkloads: readonly KnownDifference[] = [
     request: /ephemeralContainers.*(ports|resizePolicy|restartPolicyRules)"(,"value")?:\[\]/,
     reason: 'Quorate keeps these empty lists of an ephemeral container in order to reject them, so they also count as a change.',
   },
+  {
+    resource: withPodSpec,
+    summary: /^cause missing FieldValueInvalid .*\.volumes\[\]\..*\.(user|defaultUser)$/,
+    reason: 'If a volume has two sources, Kubernetes drops the fields of a disabled feature only from the first, and validates the others.',
+  },
 ]
