@@ -109,12 +109,18 @@ export function assertUid(of: { group: string; resource: string }, object: Unkno
     throw conflict(of, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${old.metadata.uid}`)
 }
 
+/** Returns the resourceVersion of an update or an apply, if it has one. As in Kubernetes, an invalid one is an internal error. */
+export function sentVersion({ resourceVersion }: ObjectMeta): number | undefined {
+  const version = resourceVersion ? parseResourceVersion(resourceVersion) : undefined
+  if (typeof version === 'string') throw unexplained(500, version)
+  return version
+}
+
 /** Throws Conflict if the object's UID or resourceVersion is set and differs from the stored one. */
 export function assertVersion(of: { group: string; resource: string }, object: UnknownObject, old: UnknownObject): void {
   assertUid(of, object, old)
-  const { resourceVersion, name = '' } = object.metadata
-  const version = resourceVersion ? parseResourceVersion(resourceVersion) : undefined
-  if (typeof version === 'string') throw unexplained(500, version)
+  const { name = '' } = object.metadata
+  const version = sentVersion(object.metadata)
   if (version !== undefined && version !== Number(old.metadata.resourceVersion)) {
     throw conflict(of, name, 'the object has been modified; please apply your changes to the latest version and try again')
   }

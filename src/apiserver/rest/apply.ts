@@ -17,7 +17,7 @@ import { writeResponder } from './forms.js'
 import { invalidQuery, isFlagSet } from './queries.js'
 import { toServed } from './to-served.js'
 import { bindName, fieldWriter, toStored, writeRequest } from './write-request.js'
-import { parseResourceVersion } from '../registry/revision.js'
+import { sentVersion } from '../registry/metadata.js'
 
 export const applyType = 'application/apply-patch+yaml'
 
@@ -75,24 +75,26 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
         const applied = await merged(rest, application, before)
         // A conversion can lose information, as autoscaling/v1 does, so an apply that changes nothing must not pass through it.
         if (served.conversion && served.info.typeId !== 'custom' && sameJson(withoutEntries(applied), withoutEntries(before))) {
-          const object = cloneJson(old)
-          setEntries(object, applied.metadata.managedFields)
-          return object
+          const same = cloneJson(old)
+          setEntries(same, applied.metadata.managedFields)
+          return same
         }
-        return toStored(served, decoded(rest, application, applied))
+        const object = decoded(rest, application, applied)
+        bindName(rest, object)
+        return toStored(served, object)
       })
     } catch (error) {
       if (!hasReason(error, 'NotFound') || info.subresource !== '' || tries > triesMax) throw error
     }
     await authorizeCreate(rest, deps)
     const object = decoded(rest, application, await merged(rest, application, undefined))
-    const version = parseResourceVersion(object.metadata.resourceVersion ?? '0')
-    if (typeof version === 'string') throw unexplained(500, version)
-    if (!write.dryRun) delete object.metadata.resourceVersion
     if (object.metadata.uid) {
       const why = `uid mismatch: the provided object specified uid ${object.metadata.uid}, and no existing object was found`
       throw conflict(served.info, info.name, why)
     }
+    bindName(rest, object)
+    sentVersion(object.metadata)
+    if (!write.dryRun) delete object.metadata.resourceVersion
     try {
       return await deps.objects.create(write, toStored(served, object))
     } catch (error) {
@@ -126,7 +128,6 @@ function decoded(rest: RestRequest, { configuration }: Application, applied: Unk
   // Record explicitly empty metadata fields. Skip creationTimestamp, which is restored before the comparison.
   for (const [name, value] of decodeApplied ? Object.entries(applied.metadata) : [])
     if (name !== 'creationTimestamp' && isUnsetOrEmpty(value)) noteEmptied(object.metadata, name)
-  bindName(rest, object)
   return object
 }
 

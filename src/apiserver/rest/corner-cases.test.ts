@@ -296,3 +296,12 @@ it('gives the claim templates to a writer who adds an empty field to their statu
   const patch = { spec: { volumeClaimTemplates: [{ ...claim, status: { capacity: {} } }] } }
   expect((await send('PATCH', `${sets}/a?fieldManager=bob`, patch, merge)).text).toContain('"manager":"bob"')
 })
+
+it('checks the UID, the name and the resourceVersion in that order if an apply or an update creates the object', async () => {
+  const limits = (metadata: object) => ({ apiVersion: 'v1', kind: 'LimitRange', metadata })
+  const path = `${core}/limitranges/missing?fieldManager=bob`
+  expect((await send('PATCH', path, limits({ uid: 'a', resourceVersion: 'a' }), apply)).code).toBe(409)
+  expect((await send('PATCH', path, limits({ resourceVersion: 'a' }), apply)).code).toBe(400)
+  expect((await send('PATCH', path, limits({ name: 'missing', resourceVersion: 'a' }), apply)).code).toBe(500)
+  expect((await send('PUT', path, limits({ name: 'missing', resourceVersion: 'a' }))).code).toBe(500)
+})

@@ -23,7 +23,7 @@ export const inEmptyValues: readonly KnownDifference[] = [
   { resource: /./, summary: /^(cause missing|code 422 is \d+:) FieldValueForbidden /, when: rejectsEmptyField, reason },
   inParent(withPodSpec, 'limits|requests|claims', 'Forbidden .*ephemeralContainers\\[\\]\\.resources'),
   inParent(/resourceslices$/, 'devices|sharedCounters', 'Invalid spec'),
-  inParent(/horizontalpodautoscalers$/, 'policies', 'Required spec\\.behavior\\.scale(Up|Down)\\.policies'),
+  { resource: /horizontalpodautoscalers$/, summary: /./, detail: /policies/, request: sentEmpty('policies'), reason },
   {
     resource: /^v1\/pods$/,
     summary: /^code 403 is \d+: pods "" is forbidden: pod rejected: Pod Overhead set/,
