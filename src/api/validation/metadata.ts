@@ -49,8 +49,17 @@ export function validatesMetadataLast({ group, resource }: NamedKind): boolean {
   return (group === '' && resource === 'events') || (group === 'policy' && resource === 'poddisruptionbudgets')
 }
 
-/** Kinds that apply their name rule only to the generated name. Their generateName must still be usable in a path. */
-const prefixNotValidated = new Set(['/replicationcontrollers', 'resource.k8s.io/deviceclasses'])
+/** These kinds apply their name rule only to the generated name. Their generateName must still be usable in a path. */
+function ignoresPrefix({ group, resource }: NamedKind): boolean {
+  return (group === '' && resource === 'replicationcontrollers') || (group === 'resource.k8s.io' && resource === 'deviceclasses')
+}
+
+/** Validates the metadata that the rules of a kind ignore. Kubernetes does so only if a new object has no other errors. */
+export function validateIgnoredMetadata(errors: FieldErrors, of: NamedKind, object: UnknownObject): void {
+  const { generateName } = object.metadata
+  if (validatesMetadataLast(of)) validateObjectMeta(errors, of, object)
+  else if (generateName && ignoresPrefix(of)) validateGeneratedName(errors, mustBePathSegment, generateName)
+}
 
 /** A metadata validation pass on update. 'new' applies the create rules, and 'change' applies the update rules. */
 type MetadataPass = 'new' | 'change'
@@ -149,8 +158,8 @@ export function validateObjectMeta(errors: FieldErrors, of: NamedKind, object: U
 function validateNewMetadata(errors: FieldErrors, of: NamedKind, metadata: ObjectMeta, rule: NameRule, old?: ObjectMeta): void {
   const { name, generateName, finalizers } = metadata
   // A status update or an earlier release can have stored an invalid prefix, which must not block later updates.
-  if (generateName && generateName !== old?.generateName)
-    validateGeneratedName(errors, prefixNotValidated.has(`${of.group}/${of.resource}`) ? mustBePathSegment : rule, generateName)
+  if (generateName && generateName !== old?.generateName && (rule === mustBePathSegment || !ignoresPrefix(of)))
+    validateGeneratedName(errors, rule, generateName)
   if (!name) errors.required('metadata.name', 'name or generateName is required')
   else rule(errors, 'metadata.name', name)
   errors.nonNegative('metadata.generation', metadata.generation)

@@ -2,7 +2,7 @@
 import type { UnknownObject } from '../../api/object.js'
 import { type FieldError, invalid } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
-import { validateObjectMeta, validatesMetadataLast } from '../../api/validation/metadata.js'
+import { validateIgnoredMetadata, validateObjectMeta, validatesMetadataLast } from '../../api/validation/metadata.js'
 import { type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
 
 /** Throws an Invalid error that lists every field error. `otherUid` is the UID that a patch tried to set. */
@@ -32,7 +32,7 @@ function validateObject(
     const isMetadataLast = !old && validatesMetadataLast(served.info)
     if (!isMetadataLast) validateObjectMeta(errors, served.info, object, old && { old, subresource, otherUid })
     validateKind(errors, request, object, old)
-    if (isMetadataLast && errors.count === 0) validateObjectMeta(errors, served.info, object)
+    if (!old && errors.count === 0) validateIgnoredMetadata(errors, served.info, object)
     if (!strategy.rules) errors.addAll(served.codec.validateShape?.(object, old, { ...request, known: errors.list }))
     if (subresource === 'status') {
       if (old) errors.addAll(strategy.validateStatus?.(object, old, strategyContext(deps, request)))

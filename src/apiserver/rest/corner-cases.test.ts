@@ -305,3 +305,9 @@ it('checks the UID, the name and the resourceVersion in that order if an apply o
   expect((await send('PATCH', path, limits({ name: 'missing', resourceVersion: 'a' }), apply)).code).toBe(500)
   expect((await send('PUT', path, limits({ name: 'missing', resourceVersion: 'a' }))).code).toBe(500)
 })
+
+it("validates a DeviceClass's generateName only if the rest is valid", async () => {
+  const create = async (metadata: object) => (await send('POST', '/apis/resource.k8s.io/v1/deviceclasses', { metadata })).body
+  expect(await create({ generateName: 'a/b' })).toMatchObject({ details: { causes: [{ field: 'metadata.name' }] } })
+  expect(await create({ generateName: 'a/b', name: 'a' })).toMatchObject({ details: { causes: [{ field: 'metadata.generateName' }] } })
+})

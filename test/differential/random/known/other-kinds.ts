@@ -84,8 +84,9 @@ export const inOtherKinds: readonly KnownDifference[] = [
   {
     resource: /^v1\/(configmaps|secrets)$/,
     summary: /^body (missing|extra) \.metadata\.managedFields/,
+    detail: /f:(binaryData|data)/,
     history: /"(binaryData|data)":\{[^}]*:null/,
-    request: /^PUT /,
+    request: /^PUT |json-patch|"\$patch":"replace"/,
     reason: 'Kubernetes distinguishes null from empty binary data when it assigns the owner of a key. Quorate does not.',
   },
   {
