@@ -58,7 +58,6 @@ it('limits the length of a new field manager name', () => {
   expect(errorsOf('/configmaps', metadata, metadata)).toEqual([])
 })
 
-it("requires only a usable path segment in a ReplicationController's generateName", () => {
+it("does not apply the name rule to a ReplicationController's generateName", () => {
   expect(errorsOf('/replicationcontrollers', { name: 'a', generateName: 'A' })).toEqual([])
-  expect(errorsOf('/replicationcontrollers', { name: 'a', generateName: 'a/b' })).toEqual(['FieldValueInvalid metadata.generateName'])
 })

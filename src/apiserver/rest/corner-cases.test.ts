@@ -279,10 +279,10 @@ it('keeps the order of metrics if an apply in autoscaling/v1 changes nothing', a
     resource: { name, target: { type: 'Utilization', averageUtilization: 50 } },
   }))
   const target = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, maxReplicas: 5 }
-  await send('POST', autoscalers('v2'), { metadata: { name: 'a' }, spec: { ...target, metrics } })
-  const configuration = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata: { name: 'a' }, spec: target }
-  expect((await send('PATCH', `${autoscalers('v1')}/a?fieldManager=bob`, configuration, apply)).text).toContain('"manager":"bob"')
-  expect(JSON.parse((await send('GET', `${autoscalers('v2')}/a`)).text).spec.metrics).toEqual(metrics)
+  await send('POST', autoscalers('v2'), { metadata: { name: 'ordered' }, spec: { ...target, metrics } })
+  const configuration = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata: { name: 'ordered' }, spec: target }
+  expect((await send('PATCH', `${autoscalers('v1')}/ordered?fieldManager=bob`, configuration, apply)).text).toContain('"manager":"bob"')
+  expect(JSON.parse((await send('GET', `${autoscalers('v2')}/ordered`)).text).spec.metrics).toEqual(metrics)
 })
 
 it('gives the claim templates to a writer who adds an empty field to their status', async () => {
@@ -306,8 +306,11 @@ it('checks the UID, the name and the resourceVersion in that order if an apply o
   expect((await send('PUT', path, limits({ name: 'missing', resourceVersion: 'a' }))).code).toBe(500)
 })
 
-it("validates a DeviceClass's generateName only if the rest is valid", async () => {
-  const create = async (metadata: object) => (await send('POST', '/apis/resource.k8s.io/v1/deviceclasses', { metadata })).body
+it.each([
+  ['/apis/resource.k8s.io/v1/deviceclasses', {}],
+  [`${core}/replicationcontrollers`, { template: { metadata: { labels }, spec } }],
+])('validates a generateName in %s only if the rest is valid', async (path, content) => {
+  const create = async (metadata: object) => (await send('POST', path, { metadata, spec: content })).body
   expect(await create({ generateName: 'a/b' })).toMatchObject({ details: { causes: [{ field: 'metadata.name' }] } })
   expect(await create({ generateName: 'a/b', name: 'a' })).toMatchObject({ details: { causes: [{ field: 'metadata.generateName' }] } })
 })

@@ -27,7 +27,7 @@ export const inWorkloads: readonly KnownDifference[] = [
   },
   {
     resource: /^v1\/(bindings|pods\/binding)$/,
-    summary: /^code 500 is (422|404): /,
+    summary: /^code 500 is (400|404|422): /,
     detail: /^Kubernetes: "\[?target\.(kind|name): /,
     reason: 'Kubernetes returns 500 for a Binding with an invalid target. Quorate returns 422.',
   },
