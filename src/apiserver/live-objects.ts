@@ -14,6 +14,8 @@ export function liveObject<T extends KubeObject>(
   const lister = access.lister<T>(resource)
   const client = access.client.resource<T>(resource)
   return (namespace, name) => {
+    // The name can come from a request that is not validated yet. With a slash, it would address another path.
+    if (pathSegmentErrors(name).length > 0) return undefined
     const cached = lister.get(namespace ? `${namespace}/${name}` : name)
     if (cached) return cached
     return ignoreNotFound(client.get(namespace, name))

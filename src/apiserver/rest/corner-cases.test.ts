@@ -314,3 +314,8 @@ it.each([
   expect(await create({ generateName: 'a/b' })).toMatchObject({ details: { causes: [{ field: 'metadata.name' }] } })
   expect(await create({ generateName: 'a/b', name: 'a' })).toMatchObject({ details: { causes: [{ field: 'metadata.generateName' }] } })
 })
+
+it.each(['../a', 'system-node-critical/'])('finds no PriorityClass by the name %s', async (priorityClassName) => {
+  const { text } = await send('POST', `${core}/pods`, { metadata: { name: 'urgent' }, spec: { ...spec, priorityClassName } })
+  expect(text).toContain(`no PriorityClass with name ${priorityClassName} was found`)
+})
