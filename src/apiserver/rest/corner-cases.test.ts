@@ -319,3 +319,26 @@ it.each(['../a', 'system-node-critical/'])('finds no PriorityClass by the name %
   const { text } = await send('POST', `${core}/pods`, { metadata: { name: 'urgent' }, spec: { ...spec, priorityClassName } })
   expect(text).toContain(`no PriorityClass with name ${priorityClassName} was found`)
 })
+
+it("rejects an ephemeral container after the pod's ServiceAccount is deleted", async () => {
+  await send('POST', `${core}/serviceaccounts`, { metadata: { name: 'brief' } })
+  await send('POST', `${core}/pods`, { metadata: { name: 'brief' }, spec: { ...spec, serviceAccountName: 'brief' } })
+  const debug = { spec: { ephemeralContainers: [{ name: 'debug', image: 'i' }] } }
+  const add = async () => (await send('PATCH', `${core}/pods/brief/ephemeralcontainers?dryRun=All`, debug, merge)).code
+  expect(await add()).toBe(200)
+  await send('DELETE', `${core}/serviceaccounts/brief`)
+  await expect.poll(add).toBe(403)
+})
+
+it.each([
+  ['Node', { 'topology.kubernetes.io/zone': 'a' }],
+  ['', undefined],
+])('gives a pod that is bound to a target of kind "%s" the labels %o', async (kind, expected) => {
+  const metadata = { name: `zoned${kind.toLowerCase()}` }
+  await send('POST', '/api/v1/nodes', { metadata: { ...metadata, labels: { 'topology.kubernetes.io/zone': 'a' } } })
+  const onNode = { metadata, spec: { ...spec, nodeName: metadata.name } }
+  await expect.poll(async () => (await send('POST', `${core}/pods?dryRun=All`, onNode)).text).toContain('topology.kubernetes.io/zone')
+  await send('POST', `${core}/pods`, { metadata, spec })
+  expect((await send('POST', `${core}/pods/${metadata.name}/binding`, { metadata, target: { kind, ...metadata } })).code).toBe(201)
+  expect(JSON.parse((await send('GET', `${core}/pods/${metadata.name}`)).text).metadata.labels).toEqual(expected)
+})

@@ -1,6 +1,6 @@
 /** Validates the status of ResourceClaims (KEP-4381, KEP-4817). */
-import type { AllocatedDeviceStatus, AllocationResult, ResourceClaim } from '../../types/resource-v1.js'
-import { parseCidr } from '../../ip.js'
+import type { AllocatedDeviceStatus, AllocationResult, NetworkDeviceData, ResourceClaim } from '../../types/resource-v1.js'
+import { formatIp, parseCidr, parseIp } from '../../ip.js'
 import { sameJson } from '../../same-json.js'
 import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
@@ -53,7 +53,11 @@ export function validateClaimStatus(errors: FieldErrors, { metadata, spec, statu
     },
   )
   const known = new Set((allocation?.devices?.results ?? []).map(idOf))
-  for (const [i, device] of devices.entries()) validateDeviceStatus(errors, `status.devices[${i}]`, device, known)
+  const storedIps = new Set(old.status?.devices?.flatMap(({ networkData }) => networkData?.ips ?? []))
+  for (const [i, device] of devices.entries()) {
+    validateDeviceStatus(errors, `status.devices[${i}]`, device, known)
+    if (device.networkData) validateNetworkData(errors, `status.devices[${i}].networkData`, device.networkData, storedIps)
+  }
   validateUnique(errors, 'status.devices', devices.map(idOf))
   if (reservedFor.length > 0 && !allocation) errors.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set')
   // A ResourceClaim that is being deleted cannot get new consumers.
@@ -89,7 +93,7 @@ function validateAllocation(
 }
 
 function validateDeviceStatus(errors: FieldErrors, path: string, device: AllocatedDeviceStatus, allocated: ReadonlySet<string>): void {
-  const { data, networkData } = device
+  const { data } = device
   const conditions = device.conditions ?? []
   validateDriverName(errors, `${path}.driver`, device.driver)
   validatePoolName(errors, `${path}.pool`, device.pool)
@@ -99,12 +103,17 @@ function validateDeviceStatus(errors: FieldErrors, path: string, device: Allocat
   if (conditions.length > conditionsMax) errors.tooMany(`${path}.conditions`, conditions.length, conditionsMax)
   validateStandardConditions(errors, `${path}.conditions`, conditions)
   if (data !== undefined && data !== null) validateRawObject(errors, `${path}.data`, data)
-  if (!networkData) return
-  const at = `${path}.networkData`
+}
+
+/** An address that an earlier release stored can keep its form. */
+function validateNetworkData(errors: FieldErrors, at: string, networkData: NetworkDeviceData, storedIps: ReadonlySet<string>): void {
   const { interfaceName = '', hardwareAddress = '', ips = [] } = networkData
   if (utf8Length(interfaceName) > interfaceLengthMax) errors.tooLong(`${at}.interfaceName`, interfaceLengthMax)
   if (utf8Length(hardwareAddress) > hardwareLengthMax) errors.tooLong(`${at}.hardwareAddress`, hardwareLengthMax)
   boundedSet(errors, `${at}.ips`, ips, addressesMax, String, (place, ip) => {
-    if (!parseCidr(ip)) errors.invalid(place, ip, 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)')
+    const [range, address] = [parseCidr(ip), parseIp(ip.split('/')[0] ?? '')]
+    if (!range || !address) return errors.invalid(place, ip, 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)')
+    const canonical = `${formatIp(address)}/${range.prefix}`
+    if (ip !== canonical && !storedIps.has(ip)) errors.invalid(place, ip, `must be in canonical form ("${canonical}")`)
   })
 }

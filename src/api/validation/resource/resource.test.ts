@@ -74,6 +74,14 @@ describe('resource.k8s.io', () => {
         allocated({}, { devices: [{ driver: 'gpu.example.com', pool: 'p', device: 'e' }] }),
         'Invalid status.devices[0]',
       ],
+      [
+        'an address is in canonical form',
+        allocated(
+          {},
+          { devices: [{ driver: 'gpu.example.com', pool: 'p', device: 'd', networkData: { ips: ['2001:db8::1/64', '2001:DB8::2/64'] } }] },
+        ),
+        'Invalid status.devices[0].networkData.ips[1]',
+      ],
     ],
     claim({}),
     'status',

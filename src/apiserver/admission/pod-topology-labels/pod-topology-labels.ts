@@ -1,4 +1,4 @@
-import type { Node, Pod } from '../../../api/types/core-v1.js'
+import type { Binding, Node, Pod } from '../../../api/types/core-v1.js'
 import { zoneLabel } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin } from '../admission.js'
@@ -15,7 +15,9 @@ export function podTopologyLabels({ access }: AdmissionDeps): AdmissionPlugin {
     mutate({ object, resource, subresource }) {
       if (!object) return
       const isPod = resource.resource === 'pods' && subresource === ''
-      const nodeName = isPod ? (object as unknown as Pod).spec?.nodeName : (object['target'] as { name?: string } | undefined)?.name
+      const { target } = object as Partial<Binding>
+      if (!isPod && target?.kind !== 'Node') return
+      const nodeName = isPod ? (object as unknown as Pod).spec?.nodeName : target?.name
       const labels = nodeName ? nodes.get(nodeName)?.metadata.labels : undefined
       if (!labels) return
       const found = copied.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]] as const]))

@@ -5,7 +5,6 @@ import { parseBool } from '../../../base/parse-bool.js'
 import { resources } from '../../../client/resources.js'
 import { liveObject } from '../../live-objects.js'
 import { podReferences } from '../../../api/pods/references.js'
-import { pathSegmentErrors } from '../../../api/validation/name-errors.js'
 import { podTokenSeconds } from '../../authn/service-account/issuer.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
@@ -24,9 +23,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
     return account.then((found) => found ?? waitForDefaultAccount(accounts, clock, namespace).then(() => find(namespace, name)))
   }
   const apply = (request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined) => {
-    const name = pod.spec?.serviceAccountName ?? ''
-    if (!account)
-      throw admissionForbidden(request, `error looking up service account ${request.namespace}/${name}: serviceaccount "${name}" not found`)
+    assertFound(request, pod, account)
     if (wantsToken(pod, account)) mountToken(pod, () => volumePrefix + random.suffix(5))
     if (pod.spec && !pod.spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
       pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }))
@@ -45,18 +42,24 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
       spec.serviceAccountName ||= 'default'
       // Some clients still read this deprecated alias.
       spec.serviceAccount = spec.serviceAccountName
-      // Treat an invalid name as a missing ServiceAccount.
-      const isName = pathSegmentErrors(spec.serviceAccountName).length === 0
-      const account = isName ? findOrWait(request.namespace, spec.serviceAccountName) : undefined
+      const account = findOrWait(request.namespace, spec.serviceAccountName)
       return account instanceof Promise ? account.then((found) => apply(request, pod, found)) : apply(request, pod, account)
     },
     validate(request) {
       const pod = request.object as unknown as Pod
       if (request.operation === 'CREATE' && isMirrorPod(pod)) return checkMirrorPod(request, pod)
-      const account = find(request.namespace, pod.spec?.serviceAccountName || 'default')
+      const name = pod.spec?.serviceAccountName
+      if (!name) throw admissionForbidden(request, `no service account specified for pod ${request.namespace}/${pod.metadata.name}`)
+      const account = find(request.namespace, name)
       return account instanceof Promise ? account.then((found) => checkSecrets(request, pod, found)) : checkSecrets(request, pod, account)
     },
   }
+}
+
+function assertFound(request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined): asserts account {
+  if (account) return
+  const name = pod.spec?.serviceAccountName ?? ''
+  throw admissionForbidden(request, `error looking up service account ${request.namespace}/${name}: serviceaccount "${name}" not found`)
 }
 
 /** A node creates mirror pods, so they must not give it access to ServiceAccounts or Secrets. */
@@ -100,7 +103,8 @@ function tokenVolume(name: string): Volume {
 
 /** Applies the enforce-mountable-secrets annotation of a ServiceAccount. An update checks only the ephemeral containers. */
 function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined): void {
-  if (!parseBool(account?.metadata.annotations?.[enforceMountableSecretsAnnotation] ?? '')) return
+  assertFound(request, pod, account)
+  if (!parseBool(account.metadata.annotations?.[enforceMountableSecretsAnnotation] ?? '')) return
   const { spec } = pod
   const isNew = request.operation === 'CREATE'
   const containers = isNew
@@ -108,10 +112,10 @@ function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccou
     : ((spec?.ephemeralContainers ?? []) as Container[])
   const mounted = isNew ? (spec?.volumes ?? []).flatMap(({ secret }) => (secret ? [secret.secretName] : [])) : []
   const pulled = isNew ? (spec?.imagePullSecrets ?? []) : []
-  requireListedSecrets(request, account?.secrets, [...mounted, ...containers.flatMap(secretsOfEnvironment)])
+  requireListedSecrets(request, account.secrets, [...mounted, ...containers.flatMap(secretsOfEnvironment)])
   requireListedSecrets(
     request,
-    account?.imagePullSecrets,
+    account.imagePullSecrets,
     pulled.map(({ name }) => name),
   )
 }
