@@ -161,8 +161,9 @@ function prune(
   wanted: FieldTree,
   others: readonly ManagedFieldsEntry[],
 ): Members {
-  const isSameVersion = lastVersion === writer.apiVersion
-  if (isSameVersion && isSubset(last, wanted)) return merged
+  // Pruning converts the object to the version of each manager, which can change it even if no field is removed.
+  const hasOneVersion = lastVersion === writer.apiVersion && others.every(({ apiVersion }) => apiVersion === lastVersion)
+  if (hasOneVersion && isSubset(last, wanted)) return merged
   const lastType = versions.typeOf(lastVersion)
   if (!lastType) return merged
   const sets = [...others.map((entry) => [entry.apiVersion ?? '', fieldsOf(entry)] as const), [writer.apiVersion, wanted] as const]

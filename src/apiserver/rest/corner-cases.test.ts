@@ -342,3 +342,13 @@ it.each([
   expect((await send('POST', `${core}/pods/${metadata.name}/binding`, { metadata, target: { kind, ...metadata } })).code).toBe(201)
   expect(JSON.parse((await send('GET', `${core}/pods/${metadata.name}`)).text).metadata.labels).toEqual(expected)
 })
+
+it('drops an applied null when it prunes an object that has managers in another version', async () => {
+  const autoscalers = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`
+  const target = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, maxReplicas: 5 }
+  await send('POST', autoscalers('v2'), { metadata: { name: 'pruned' }, spec: target })
+  const metadata = { name: 'pruned', deletionTimestamp: null }
+  const configuration = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata, spec: target }
+  for (const query of ['fieldManager=bob', 'fieldManager=alice&force=true', 'fieldManager=bob'])
+    expect((await send('PATCH', `${autoscalers('v1')}/pruned?${query}`, configuration, apply)).code).toBe(200)
+})

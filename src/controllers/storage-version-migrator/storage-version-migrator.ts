@@ -5,11 +5,10 @@
 import { type GroupVersionResource, type KubeObject, keyOf } from '../../api/object.js'
 import { hasReason, StatusError } from '../../api/status.js'
 import type { StorageVersionMigration } from '../../api/types/storagemigration-v1.js'
-import { migrationIs } from '../../api/validation/storagemigration/storage-version-migration.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
-import { type Condition, withConditionInPlace } from '../../api/conditions.js'
+import { type Condition, isConditionTrue, withConditionInPlace } from '../../api/conditions.js'
 import { discover, supports } from '../../client/served-resources.js'
 import type { Controller, View } from '../controller.js'
 import { finishCrdMigration, startCrdMigration } from './crd-status.js'
@@ -28,7 +27,7 @@ export function storageVersionMigratorController(): Controller {
     watches: [{ resource: resources.storageVersionMigrations, toKeys: (object) => [keyOf(object)], changed: () => false }],
     async reconcile(key, view) {
       const migration = view.lister<StorageVersionMigration>(resources.storageVersionMigrations).get(key)
-      if (!migration || migrationIs(migration, 'Succeeded') || migrationIs(migration, 'Failed')) return
+      if (!migration || isConditionTrue(migration, 'Succeeded') || isConditionTrue(migration, 'Failed')) return
       const { group = '', resource = '' } = migration.spec?.resource ?? {}
       const { preferred } = await discover(view.client)
       const target = preferred.find((each) => each.group === group && each.resource === resource)

@@ -5,11 +5,7 @@ import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel1035, mustBeSubdomain } from '../names.js'
-
-/** Returns whether the migration's condition of this type is True. */
-export function migrationIs({ status }: StorageVersionMigration, type: 'Running' | 'Succeeded' | 'Failed'): boolean {
-  return status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') ?? false
-}
+import { isConditionTrue } from '../../conditions.js'
 
 function validateSpec(errors: FieldErrors, { spec }: StorageVersionMigration): void {
   const { group, resource } = spec?.resource ?? {}
@@ -27,11 +23,11 @@ function validateStatus(errors: FieldErrors, migration: StorageVersionMigration,
     errors.invalid('status.resourceVersion', resourceVersion, immutable)
   }
   const reject = (detail: string) => errors.invalid('status.conditions', conditions, detail)
-  const succeeded = migrationIs(migration, 'Succeeded')
-  const failed = migrationIs(migration, 'Failed')
+  const succeeded = isConditionTrue(migration, 'Succeeded')
+  const failed = isConditionTrue(migration, 'Failed')
   if (succeeded && failed) reject('Both success and failed conditions cannot be true at the same time')
-  if (migrationIs(old, 'Succeeded') && !succeeded) reject('Success condition cannot be set to false once it is true')
-  if (migrationIs(old, 'Failed') && !failed) reject('Failed condition cannot be set to false once it is true')
+  if (isConditionTrue(old, 'Succeeded') && !succeeded) reject('Success condition cannot be set to false once it is true')
+  if (isConditionTrue(old, 'Failed') && !failed) reject('Failed condition cannot be set to false once it is true')
 }
 
 export const storageVersionMigrationRules: KindRules<StorageVersionMigration> = {
