@@ -25,6 +25,13 @@ describe('the ledger', () => {
     expect(entryFor([entry], [step], { ...difference, detail: 'is immutable' })).toBeUndefined()
   })
 
+  it('matches the operations of a JSON patch as fields', () => {
+    const adding = (path: string, value: JsonValue): Step => ({ ...step, body: [{ op: 'add', path, value }] })
+    expect(entryFor([entry], [adding('/spec/claims', [])], difference)).toBe(entry)
+    expect(entryFor([entry], [adding('/spec/claims/0', [])], difference)).toBeUndefined()
+    expect(entryFor([{ ...entry, request: /"claims":\["a"/ }], [adding('/spec/claims/0', 'a')], difference)).toBeDefined()
+  })
+
   it('matches history against the earlier requests too', () => {
     const stored = { ...entry, request: /./, history: /"claims":\[\]/ }
     const later = { ...step, body: {} }

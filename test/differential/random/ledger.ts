@@ -17,6 +17,15 @@ export interface KnownDifference {
   readonly reason: string
 }
 
+/** Also tries the operations of a JSON patch in the form of fields, so that one pattern serves all types of writes. */
+export function matches(pattern: RegExp, step: Step): boolean {
+  const text = describeStep(step)
+  const asFields = text
+    .replace(/"path":"[^"]*\/(\w+)\/(?:\d+|-)","value":/g, '"$1":[')
+    .replace(/"path":"[^"]*\/([^"/]+)","value":/g, '"$1":')
+  return pattern.test(text) || pattern.test(asFields)
+}
+
 /** The last of the steps has the difference. */
 export function entryFor(ledger: readonly KnownDifference[], steps: readonly Step[], difference: Difference): KnownDifference | undefined {
   const step = steps.at(-1)
@@ -26,9 +35,9 @@ export function entryFor(ledger: readonly KnownDifference[], steps: readonly Ste
       resource.test(step.resource) &&
       summary.test(difference.summary) &&
       (detail?.test(difference.detail) ?? true) &&
-      (request?.test(describeStep(step)) ?? true) &&
+      (!request || matches(request, step)) &&
       (when?.(step, difference) ?? true) &&
-      (!history || steps.some((each) => history.test(describeStep(each)))),
+      (!history || steps.some((each) => matches(history, each))),
   )
 }
 

@@ -1,17 +1,16 @@
 /** The known differences that come from one design decision: Quorate's objects do not tell an empty list or map from an omitted one. */
 import type { Difference } from '../compare.js'
-import type { KnownDifference } from '../ledger.js'
-import { describeStep, type Step } from '../step.js'
+import { type KnownDifference, matches } from '../ledger.js'
+import type { Step } from '../step.js'
 import { withPodSpec } from './workloads.js'
 
 const reason = 'Quorate treats an empty list or map as an omitted one. A few rules of Kubernetes treat it as set.'
 
-/** Matches a field whose value is empty, in an object or in an operation of a JSON patch. */
-const sentEmpty = (fields: string): RegExp => new RegExp(`["/](${fields})"(,"value")?:(\\[\\]|\\{\\})`)
+const sentEmpty = (fields: string): RegExp => new RegExp(`"(${fields})":(\\[\\]|\\{\\})`)
 
 function rejectsEmptyField(step: Step, { summary }: Difference): boolean {
   const field = /\w+$/.exec(summary)?.[0]
-  return field !== undefined && sentEmpty(field).test(describeStep(step))
+  return field !== undefined && matches(sentEmpty(field), step)
 }
 
 /** Lists a rejection that names the parent of the empty field. `cause` matches the reason and the path. */

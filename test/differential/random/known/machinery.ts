@@ -9,7 +9,7 @@ export const inMachinery: readonly KnownDifference[] = [
   {
     resource: /./,
     summary: /^code 500 is \d+: /,
-    detail: /^Kubernetes: "(map: .* does not contain declared merge key|no elements in any of the given slices|unable to find api field)/,
+    detail: /^Kubernetes: "(map: map\[|no elements in any of the given slices|unable to find api field)/,
     request: /strategic-merge-patch/,
     reason:
       'Kubernetes returns 500 for a strategic merge into a list with keyless items, an empty list or free-form JSON. Quorate merges it.',
@@ -29,7 +29,7 @@ export const inMachinery: readonly KnownDifference[] = [
   {
     resource: /webhookconfigurations$/,
     summary: /^body differs \.metadata\.generation$/,
-    history: /caBundle"(,"value")?:""/,
+    history: /caBundle":""/,
     reason: 'Kubernetes counts an empty caBundle as a change from an omitted one, and increases the generation.',
   },
   {
@@ -105,7 +105,7 @@ export const inMachinery: readonly KnownDifference[] = [
   {
     resource: /^differential\.quorate\.dev\//,
     summary: /^body \w+ \.metadata\.managedFields/,
-    request: /managedFields.*apiVersion"(,"value")?:"(?!differential)/,
+    request: /managedFields.*apiVersion":"(?!differential)/,
     reason:
       'Kubernetes does not track a write of a custom resource that sends managedFields of another group. Quorate drops those entries.',
   },
@@ -120,7 +120,7 @@ export const inMachinery: readonly KnownDifference[] = [
     resource: /\/customresourcedefinitions$/,
     summary: /^cause missing FieldValueInvalid spec\.(versions\[\]\.)?schema\.openAPIV3Schema$/,
     detail: /OpenAPIV3Schema '.*' is not supported$/,
-    request: /"selectableFields":\[\{/,
+    history: /"selectableFields":\[\{/,
     reason: 'If a version has selectableFields, Kubernetes reports an unsupported keyword of its schema a second time.',
   },
   {
@@ -181,7 +181,7 @@ export const inMachinery: readonly KnownDifference[] = [
     resource: /\/customresourcedefinitions$/,
     summary: /^(cause \w+|code \d+ is \d+:) FieldValue(Type)?Invalid .*\.default\b/,
     detail: /must (not )?validate|must be of type/,
-    history: /format"(,"value")?:"/,
+    history: /format":"/,
     reason: 'In Kubernetes, a format that is unknown or does not fit the type changes the type check of a default. Quorate ignores it.',
   },
   {

@@ -54,7 +54,7 @@ export const inOtherKinds: readonly KnownDifference[] = [
   {
     resource: /\/(flowschemas|prioritylevelconfigurations)\b/,
     summary: /^body \w+ \.metadata\.managedFields|^code 500 is \d+: failed to create (manager|typed live)/,
-    history: /conditions(\/\d+)?"(,"value")?:(\[(\{[^{}]*\},)*)?\{(?![^{}]*"type":"[^"])[^{}]*\}/,
+    history: /conditions":\[(\{[^{}]*\},)*\{(?![^{}]*"type":"[^"])[^{}]*\}/,
     reason: 'Kubernetes does not track the fields of a flow control object that has a condition without a type. Quorate tracks the others.',
   },
   {
@@ -65,7 +65,7 @@ export const inOtherKinds: readonly KnownDifference[] = [
   },
   {
     resource: /^v1\/serviceaccounts$/,
-    summary: /^code 500 is \d+: map: .* does not contain declared merge key/,
+    summary: /^code 500 is \d+: map: map\[/,
     history: namelessSecret,
     reason: 'Kubernetes returns 500 for some strategic merge patches of a ServiceAccount that lists a secret without a name.',
   },
@@ -104,7 +104,7 @@ export const inOtherKinds: readonly KnownDifference[] = [
   {
     resource: /^v1\/nodes\b/,
     summary: /^body extra \.metadata\.managedFields\.\[\]\.fieldsV1\.f:status\.f:allocatable$/,
-    request: /allocatable"(,"value")?:\{\}/,
+    request: /allocatable":\{\}/,
     reason: "Both servers default a Node's empty allocatable to its capacity. Only in Quorate does the writer own that default.",
   },
   {

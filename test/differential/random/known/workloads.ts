@@ -11,10 +11,10 @@ const sameQuantityReason =
 
 /** Each pattern matches a request that can repeat the key of a list item. A JSON patch does not show the other items. */
 const repeatedItems = [
-  /ownerReferences"(?:,"value")?:\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
-  /finalizers"(?:,"value")?:\[(?:[^\]]*,)?(?<finalizer>"[^"]*"),(?:[^\]]*,)?\k<finalizer>/,
-  /conditions"(?:,"value")?:\[[^\]]*(?<type>"type":"[^"]*")[^\]]*\k<type>/,
-  /conditions"(?:,"value")?:\[(?:[^\]]*?\{(?![^}]*"type":"[^"])){2}/,
+  /ownerReferences":\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
+  /finalizers":\[(?:[^\]]*,)?(?<finalizer>"[^"]*"),(?:[^\]]*,)?\k<finalizer>/,
+  /conditions":\[[^\]]*(?<type>"type":"[^"]*")[^\]]*\k<type>/,
+  /conditions":\[(?:[^\]]*?\{(?![^}]*"type":"[^"])){2}/,
   /"path":"\/(?:metadata\/(?:finalizers|ownerReferences)|status\/conditions)\/[-\d]/,
 ]
 
@@ -34,7 +34,7 @@ export const inWorkloads: readonly KnownDifference[] = [
   {
     resource: /\/statefulsets$/,
     summary: /^cause (missing|extra) \w+ spec\.template\.spec\.volumes\[\]\.(name|persistentVolumeClaim\.claimName)$/,
-    history: /volumeClaimTemplates("(,"value")?:\[.*\},\{|\/1")/,
+    history: /volumeClaimTemplates(":\[.*\},\{|\/1")/,
     reason: 'Kubernetes validates the claim templates of a StatefulSet as volumes in a random order, so the index of an error varies.',
   },
   {
@@ -67,7 +67,7 @@ export const inWorkloads: readonly KnownDifference[] = [
     resource: /^v1\/pods\b/,
     summary: /^(body extra \.metadata\.managedFields|cause extra FieldValueForbidden spec(\.ephemeralContainers)?$)/,
     detail: /f:ephemeralContainers|may not be changed|may not change fields/,
-    request: /ephemeralContainers.*(ports|resizePolicy|restartPolicyRules)"(,"value")?:\[\]/,
+    request: /ephemeralContainers.*(ports|resizePolicy|restartPolicyRules)":\[\]/,
     reason: 'Quorate keeps these empty lists of an ephemeral container in order to reject them, so they also count as a change.',
   },
   {
