@@ -347,8 +347,10 @@ it('drops an applied null when it prunes an object that has managers in another 
   const autoscalers = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`
   const target = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' }, maxReplicas: 5 }
   await send('POST', autoscalers('v2'), { metadata: { name: 'pruned' }, spec: target })
+  const inV2 = { apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', spec: target }
+  await send('PATCH', `${autoscalers('v2')}/pruned?fieldManager=alice`, inV2, apply)
   const metadata = { name: 'pruned', deletionTimestamp: null }
   const configuration = { apiVersion: 'autoscaling/v1', kind: 'HorizontalPodAutoscaler', metadata, spec: target }
-  for (const query of ['fieldManager=bob', 'fieldManager=alice&force=true', 'fieldManager=bob'])
-    expect((await send('PATCH', `${autoscalers('v1')}/pruned?${query}`, configuration, apply)).code).toBe(200)
+  for (const manager of ['bob', 'alice', 'bob'])
+    expect((await send('PATCH', `${autoscalers('v1')}/pruned?fieldManager=${manager}`, configuration, apply)).code).toBe(200)
 })

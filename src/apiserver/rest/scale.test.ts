@@ -40,6 +40,10 @@ it.each([
   expect((await ask('PUT', undefined, { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec: { replicas: 3 } })).code).toBe(code)
 })
 
+it('has its UID checked before its replicas', async () => {
+  expect((await ask('PUT', undefined, { metadata: { name: 'web', uid: 'other' }, spec: { replicas: -1 } })).code).toBe(409)
+})
+
 it('has only its replicas validated', async () => {
   const { body } = await ask('PUT', undefined, { metadata: { name: 'web', labels: { 'a b': 'c' } }, spec: { replicas: -1 } })
   expect(body).toMatchObject({ details: { kind: 'Scale', causes: [{ field: 'spec.replicas' }] } })

@@ -131,6 +131,7 @@ async function replaced(rest: RestRequest, deps: RestDeps): Promise<Change> {
   const wanted = decodeScale(sent, validation, (message) => warnings.push(message), twice)
   bindName(rest, wanted)
   return (present) => {
+    assertUid(rest.served.info, wanted, present)
     const next = cloneJson(wanted)
     trackScale(next, present, writer)
     return next

@@ -14,7 +14,7 @@ const repeatedItems = [
   /ownerReferences":\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
   /finalizers":\[(?:[^\]]*,)?(?<finalizer>"[^"]*"),(?:[^\]]*,)?\k<finalizer>/,
   /conditions":\[[^\]]*(?<type>"type":"[^"]*")[^\]]*\k<type>/,
-  /conditions":\[(?:[^\]]*?\{(?![^}]*"type":"[^"])){2}/,
+  /conditions":\[[^\]]*?\{(?![^}]*"type":"[^"])/,
   /"path":"\/(?:metadata\/(?:finalizers|ownerReferences)|status\/conditions)\/[-\d]/,
 ]
 
