@@ -4,9 +4,11 @@ import type { KnownDifference } from '../ledger.js'
 export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
 
 /** Matches a quantity that Go can represent in several ways: with a fraction, an exponent or a larger unit, or as an omitted divisor. */
-const ambiguousQuantity = /"(\d+(\.\d+|e\d+|000)[a-zA-Z]*|\d*[02468][KMGT]i)"|"resourceFieldRef"|\/resourceFieldRef\b/
+export const ambiguousQuantity = /"(\d+(\.\d+|e\d+|000)[a-zA-Z]*|\d*[02468][KMGT]i)"|"resourceFieldRef"|\/resourceFieldRef\b/
 const atomicWithQuantities = /(f:|\.)(\w*[cC]ontainerStatuses|currentMetrics|metrics|volumeClaimTemplates|downwardAPI|projected)\b/
-const sameQuantityReason =
+export const anotherOwner =
+  /^(body (missing|extra) \.metadata\.managedFields|cause missing FieldManagerConflict|code 409 is \d+: Apply failed)/
+export const sameQuantityReason =
   'In an atomic list, Kubernetes counts another representation of the same quantity as a change, so its writer takes the list.'
 
 /** Each pattern matches a request that can repeat the key of a list item. A JSON patch does not show the other items. */
@@ -39,7 +41,7 @@ export const inWorkloads: readonly KnownDifference[] = [
   },
   {
     resource: new RegExp(`${withPodSpec.source}|/horizontalpodautoscalers`),
-    summary: /^(body (missing|extra) \.metadata\.managedFields|cause missing FieldManagerConflict|code 409 is \d+: Apply failed)/,
+    summary: anotherOwner,
     detail: atomicWithQuantities,
     history: ambiguousQuantity,
     reason: sameQuantityReason,
