@@ -103,7 +103,7 @@ export class Session {
     return { ...outcome, effect: `${version} version of ${change} content` }
   }
 
-  /** Waits until the object has its status, which a write can have removed, so that later steps rarely race with the API server's own controller. */
+  /** Waits until the API server's own controller has written or restored the status, so that later steps rarely race with it. */
   async #untilSettled(path: string, outcome: Outcome): Promise<Outcome> {
     for (let attempt = 0; attempt < settleAttempts; attempt++) {
       const { code, body } = await this.#call({ method: 'GET', path })

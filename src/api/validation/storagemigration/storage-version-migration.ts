@@ -1,11 +1,11 @@
 /** Validates StorageVersionMigrations (KEP-4192). */
+import { isConditionTrue } from '../../conditions.js'
 import { sameJson } from '../../same-json.js'
 import type { StorageVersionMigration } from '../../types/storagemigration-v1.js'
 import { validateStandardConditions } from '../conditions.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { mustBeLabel1035, mustBeSubdomain } from '../names.js'
-import { isConditionTrue } from '../../conditions.js'
 
 function validateSpec(errors: FieldErrors, { spec }: StorageVersionMigration): void {
   const { group, resource } = spec?.resource ?? {}

@@ -194,7 +194,7 @@ export const inMachinery: readonly KnownDifference[] = [
   },
   {
     resource: /\/customresourcedefinitions$/,
-    summary: /^(cause \w+|code \d+ is 422:) \w+ spec\.(versions\[\]\.)?(validation|schema|selectableFields)\b/,
+    summary: /^code \d+ is 422: |^cause \w+ \w+ spec\.(versions\[\]\.)?(validation|schema|selectableFields)\b/,
     request: /"\/spec\/versions\/\d[^"]*\/dependencies","value":\{\}|^(?=.*"dependencies":\{\})(.*"openAPIV3Schema"){2}/,
     reason: 'If the schemas of all versions differ only in empty dependencies, Kubernetes uses the first for all. Quorate checks each.',
   },
