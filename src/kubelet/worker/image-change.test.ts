@@ -36,6 +36,19 @@ test.each(['Always', 'Never'] as const)(
   },
 )
 
+test('a pod stays ready while its new image starts, but not for long', async () => {
+  await node.run('web', { containers: [main] })
+  await statusAfterSeconds(2)
+  const start = node.runtime.startContainer.bind(node.runtime)
+  let finishPull = () => {}
+  const pull = new Promise<void>((resolve) => (finishPull = resolve))
+  node.runtime.startContainer = (...parameters) => pull.then(() => start(...parameters))
+  expect(await setImage('app:2')).toMatchObject({ containerStatuses: [{ ready: true, ...untouched }] })
+  expect(await statusAfterSeconds(4)).toMatchObject({ containerStatuses: [{ ready: false, state: { waiting: {} } }] })
+  finishPull()
+  expect(await statusAfterSeconds(2)).toMatchObject({ containerStatuses: [{ ready: true, ...replaced }] })
+})
+
 test('the restart policy applies to the replacement', async () => {
   await node.run('web', { restartPolicy: 'Never', containers: [main] }, endless)
   await setImage('app:2')

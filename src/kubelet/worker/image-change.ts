@@ -2,7 +2,7 @@ import { allContainers } from '../../api/pods/containers.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import { currentAttempt } from '../pods/containers.js'
 import type { Waiting } from '../pods/status.js'
-import type { RuntimePod } from '../runtime.js'
+import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 import type { PodRecord } from './pod-record.js'
 
 /** Ends the backoffs of the containers that have a new image in `next`, because it was the old image that failed. */
@@ -36,4 +36,18 @@ export function showReplacedAsWaiting({ replaced }: PodRecord, runtime: RuntimeP
   if (!replaced) return
   for (const [name, id] of replaced)
     if (!waiting.has(name) && currentAttempt(runtime, name)?.id === id) waiting.set(name, { reason: 'ContainerCreating' })
+}
+
+/** Kubernetes' kubelet reports no status between two images. This limit takes a pod out of its Services during a slow pull. */
+const replacementMsMax = 5000
+
+/** Returns the time until which the pod keeps its status, because a container is starting with a new image. It can be in the past. */
+export function replacingUntilMs({ replaced, startFailures }: PodRecord, runtime: RuntimePod | undefined): number {
+  if (!replaced || !runtime) return 0
+  const isStarting = ({ name, id }: RuntimeContainer): boolean => {
+    const current = currentAttempt(runtime, name)
+    return !startFailures?.has(name) && (current?.id === id || current?.state === 'created')
+  }
+  const stopped = runtime.containers.filter((each) => replaced.get(each.name) === each.id && isStarting(each))
+  return Math.max(0, ...stopped.map(({ finishedAtMs = 0 }) => finishedAtMs + replacementMsMax))
 }

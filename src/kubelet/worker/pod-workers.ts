@@ -15,7 +15,7 @@ import { allocatedPod } from '../resize/resize.js'
 import { checkDeadline } from './active-deadline.js'
 import { admitPod, preemption } from './admission.js'
 import { knownStatus, restartsBefore, setApiPod } from './api-pod.js'
-import { resetBackoffs, withImageRestarts } from './image-change.js'
+import { replacingUntilMs, resetBackoffs, withImageRestarts } from './image-change.js'
 import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
 import { PodExecutor, sandboxOf } from './pod-executor.js'
@@ -256,7 +256,9 @@ export class PodWorkers {
       if (idle) void this.#forget(record)
       return
     }
-    if (!(ended && !runtime.pod(record.uid))) this.#generateStatus(record, waiting, ending, nowMs)
+    const keptUntilMs = ending ? 0 : replacingUntilMs(record, runtime.pod(record.uid))
+    if (keptUntilMs > nowMs) scheduleSync(record, keptUntilMs)
+    else if (!(ended && !runtime.pod(record.uid))) this.#generateStatus(record, waiting, ending, nowMs)
     const { claims } = this.#options
     if (!runs && (ending || isTerminalPhase(record.status?.phase)) && claims?.holds(record.uid)) {
       if (idle) this.#operations.retryUntilDone(record, claimsKey, 'FailedUnprepareDynamicResources', () => claims.unprepare(record.uid))
