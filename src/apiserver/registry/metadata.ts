@@ -110,10 +110,15 @@ export function assertUid(of: { group: string; resource: string }, object: Unkno
 }
 
 /** Returns the resourceVersion of an update or an apply, if it has one. As in Kubernetes, an invalid one is an internal error. */
-export function sentVersion({ resourceVersion }: ObjectMeta): number | undefined {
+function sentVersion({ resourceVersion }: ObjectMeta): number | undefined {
   const version = resourceVersion ? parseResourceVersion(resourceVersion) : undefined
   if (typeof version === 'string') throw unexplained(500, version)
   return version
+}
+
+/** Checks and drops the resourceVersion of an object that an update or an apply creates. As in Kubernetes, a dry run keeps it. */
+export function dropSentVersion(metadata: ObjectMeta, dryRun: boolean): void {
+  if (sentVersion(metadata) !== undefined && !dryRun) delete metadata.resourceVersion
 }
 
 /** Throws Conflict if the object's UID or resourceVersion is set and differs from the stored one. */

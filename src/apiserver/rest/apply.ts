@@ -17,7 +17,7 @@ import { writeResponder } from './forms.js'
 import { invalidQuery, isFlagSet } from './queries.js'
 import { toServed } from './to-served.js'
 import { bindName, fieldWriter, toStored, writeRequest } from './write-request.js'
-import { sentVersion } from '../registry/metadata.js'
+import { dropSentVersion } from '../registry/metadata.js'
 
 export const applyType = 'application/apply-patch+yaml'
 
@@ -93,8 +93,7 @@ async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: App
       throw conflict(served.info, info.name, why)
     }
     bindName(rest, object)
-    sentVersion(object.metadata)
-    if (!write.dryRun) delete object.metadata.resourceVersion
+    dropSentVersion(object.metadata, write.dryRun)
     try {
       return await deps.objects.create(write, toStored(served, object))
     } catch (error) {

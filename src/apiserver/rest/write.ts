@@ -6,7 +6,7 @@ import { returnsDeleted } from '../../api/returned-objects.js'
 import { badRequest, conflict, StatusError } from '../../api/status.js'
 import { type Cell, objectOf } from '../cacher/cell.js'
 import type { FieldWriter } from '../registry/field-tracking.js'
-import { bindNamespace, dropDuplicateOwners, dropSystemMetadata, sentVersion } from '../registry/metadata.js'
+import { bindNamespace, dropDuplicateOwners, dropSentVersion, dropSystemMetadata } from '../registry/metadata.js'
 import type { DeletionOptions } from '../registry/deletion.js'
 import type { Stored, WriteRequest } from '../registry/write-context.js'
 import { authorizeCreate } from './authorize-create.js'
@@ -95,9 +95,8 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
     // Create on update ignores a valid resourceVersion, but a UID precondition still fails.
     const { uid, name = '' } = object.metadata
     if (uid) throw conflict(served.info, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `)
-    sentVersion(object.metadata)
+    dropSentVersion(object.metadata, write.dryRun)
     await authorizeCreate(rest, deps)
-    if (!write.dryRun) delete object.metadata.resourceVersion
     return deps.objects.create(write, await toTracked(served, object, undefined, writer))
   }
 }
