@@ -28,6 +28,7 @@ describe('the ledger', () => {
   it('matches the operations of a JSON patch as fields', () => {
     const adding = (path: string, value: JsonValue): Step => ({ ...step, body: [{ op: 'add', path, value }] })
     expect(entryFor([entry], [adding('/spec/claims', [])], difference)).toBe(entry)
+    expect(entryFor([{ ...entry, request: /spec.*"claims":\[\]/ }], [adding('/spec/claims', [])], difference)).toBeDefined()
     expect(entryFor([entry], [adding('/spec/claims/0', [])], difference)).toBeUndefined()
     expect(entryFor([{ ...entry, request: /"claims":\["a"/ }], [adding('/spec/claims/0', 'a')], difference)).toBeDefined()
   })

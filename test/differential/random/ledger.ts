@@ -20,9 +20,7 @@ export interface KnownDifference {
 /** Also tries the operations of a JSON patch in the form of fields, so that one pattern serves all types of writes. */
 export function matches(pattern: RegExp, step: Step): boolean {
   const text = describeStep(step)
-  const asFields = text
-    .replace(/"path":"[^"]*\/(\w+)\/(?:\d+|-)","value":/g, '"$1":[')
-    .replace(/"path":"[^"]*\/([^"/]+)","value":/g, '"$1":')
+  const asFields = text.replace(/\/(\w+)\/(?:\d+|-)","value":/g, '/"$1":[').replace(/\/([^"/]+)","value":/g, '/"$1":')
   return pattern.test(text) || pattern.test(asFields)
 }
 
