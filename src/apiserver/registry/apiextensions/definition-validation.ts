@@ -88,16 +88,17 @@ function sharedParts({ versions }: Spec): { readonly each: readonly Versioned[];
 }
 
 function validateVersion(errors: FieldErrors, { versions }: Spec, parts: readonly Versioned[], old: Definition | undefined): void {
+  // As in Kubernetes, the first of two versions with the same name decides whether both have a status.
+  const firstByName = new Map(versions.toReversed().map((version) => [version.name, version]))
   for (const [i, version] of versions.entries()) {
     const path = `spec.versions[${i}]`
     mustBeLabel1035(errors, `${path}.name`, version.name ?? '')
     validateDeprecation(errors, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
-    // As in Kubernetes, the first of two versions with the same name decides.
-    const hasStatus = versions.find(({ name }) => name === version.name)?.subresources?.status !== undefined
+    const hasStatus = firstByName.get(version.name)?.subresources?.status !== undefined
     validateVersionParts(errors, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
   }
   const names = versions.map(({ name }) => name)
-  if (new Set(names).size < names.length) errors.invalid('spec.versions', names, 'must contain unique version names')
+  if (firstByName.size < names.length) errors.invalid('spec.versions', names, 'must contain unique version names')
   if (versions.filter(({ storage }) => storage).length !== 1)
     errors.invalid('spec.versions', names.length === 0 ? null : names, 'must have exactly one version marked as storage version')
   if (names[0]) mustBeLabel1035(errors, 'spec.version', names[0])
