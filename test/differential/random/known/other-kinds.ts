@@ -1,7 +1,6 @@
 /** The known differences in the kinds that are neither workloads nor extensions of the API. */
 import type { KnownDifference } from '../ledger.js'
 import { describeStep } from '../step.js'
-import { ambiguousQuantity, anotherOwner, sameQuantityReason } from './workloads.js'
 
 const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*\}|"path":"\/secrets\b/
 
@@ -115,13 +114,6 @@ export const inOtherKinds: readonly KnownDifference[] = [
     history: /apply-patch.*"status":(\{\}|null)/,
     reason:
       'After an apply of an empty status, Kubernetes prunes the fields of the next apply that its manager cannot own. Quorate keeps them.',
-  },
-  {
-    resource: /\/(limitranges|resourceslices|resourceclaims|resourceclaimtemplates)\b/,
-    summary: anotherOwner,
-    detail: /(f:|\.)(limits|devices|sharedCounters)\b/,
-    history: ambiguousQuantity,
-    reason: sameQuantityReason,
   },
   {
     resource: /\/resourceslices$/,

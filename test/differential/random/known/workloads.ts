@@ -3,14 +3,6 @@ import type { KnownDifference } from '../ledger.js'
 
 export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
 
-/** Matches a quantity that Go can represent in several ways: with a fraction, an exponent or a larger unit, or as an omitted divisor. */
-export const ambiguousQuantity = /"(\d+(\.\d+|e\d+|000)[a-zA-Z]*|\d*[02468][KMGT]i)"|"resourceFieldRef"|\/resourceFieldRef\b/
-const atomicWithQuantities = /(f:|\.)(\w*[cC]ontainerStatuses|currentMetrics|metrics|volumeClaimTemplates|downwardAPI|projected)\b/
-export const anotherOwner =
-  /^(body (missing|extra) \.metadata\.managedFields|cause missing FieldManagerConflict|code 409 is \d+: Apply failed)/
-export const sameQuantityReason =
-  'In an atomic list, Kubernetes counts another representation of the same quantity as a change, so its writer takes the list.'
-
 /** Each pattern matches a request that can repeat the key of a list item. A JSON patch does not show the other items. */
 const repeatedItems = [
   /ownerReferences":\[.*(?<uid>"uid":"[^"]*").*\k<uid>/,
@@ -38,13 +30,6 @@ export const inWorkloads: readonly KnownDifference[] = [
     summary: /^cause (missing|extra) \w+ spec\.template\.spec\.volumes\[\]\.(name|persistentVolumeClaim\.claimName)$/,
     history: /volumeClaimTemplates(":\[.*\},\{|\/1")/,
     reason: 'Kubernetes validates the claim templates of a StatefulSet as volumes in a random order, so the index of an error varies.',
-  },
-  {
-    resource: new RegExp(`${withPodSpec.source}|/horizontalpodautoscalers`),
-    summary: anotherOwner,
-    detail: atomicWithQuantities,
-    history: ambiguousQuantity,
-    reason: sameQuantityReason,
   },
   {
     resource: /^v1\/pods$/,
