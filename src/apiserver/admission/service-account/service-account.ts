@@ -22,8 +22,7 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
     if (name !== 'default' || !(account instanceof Promise)) return account
     return account.then((found) => found ?? waitForDefaultAccount(accounts, clock, namespace).then(() => find(namespace, name)))
   }
-  const apply = (request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined) => {
-    assertFound(request, pod, account)
+  const apply = (request: AdmissionRequest, pod: Pod, account: ServiceAccount) => {
     if (wantsToken(pod, account)) mountToken(pod, () => volumePrefix + random.suffix(5))
     if (pod.spec && !pod.spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
       pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }))
@@ -43,21 +42,27 @@ export function serviceAccountPlugin({ access, clock, random }: AdmissionDeps): 
       // Some clients still read this deprecated alias.
       spec.serviceAccount = spec.serviceAccountName
       const account = findOrWait(request.namespace, spec.serviceAccountName)
-      return account instanceof Promise ? account.then((found) => apply(request, pod, found)) : apply(request, pod, account)
+      return withAccount(request, pod, account, apply)
     },
     validate(request) {
       const pod = request.object as unknown as Pod
       if (request.operation === 'CREATE' && isMirrorPod(pod)) return checkMirrorPod(request, pod)
       const name = pod.spec?.serviceAccountName
       if (!name) throw admissionForbidden(request, `no service account specified for pod ${request.namespace}/${pod.metadata.name}`)
-      const account = find(request.namespace, name)
-      return account instanceof Promise ? account.then((found) => checkSecrets(request, pod, found)) : checkSecrets(request, pod, account)
+      return withAccount(request, pod, find(request.namespace, name), checkSecrets)
     },
   }
 }
 
-function assertFound(request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined): asserts account {
-  if (account) return
+/** Calls `use` with the pod's ServiceAccount, without a promise if the account was cached. Rejects the pod if there is none. */
+function withAccount(
+  request: AdmissionRequest,
+  pod: Pod,
+  account: ServiceAccount | undefined | Promise<ServiceAccount | undefined>,
+  use: (request: AdmissionRequest, pod: Pod, account: ServiceAccount) => void,
+): void | Promise<void> {
+  if (account instanceof Promise) return account.then((found) => withAccount(request, pod, found, use))
+  if (account) return use(request, pod, account)
   const name = pod.spec?.serviceAccountName ?? ''
   throw admissionForbidden(request, `error looking up service account ${request.namespace}/${name}: serviceaccount "${name}" not found`)
 }
@@ -102,8 +107,7 @@ function tokenVolume(name: string): Volume {
 }
 
 /** Applies the enforce-mountable-secrets annotation of a ServiceAccount. An update checks only the ephemeral containers. */
-function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccount | undefined): void {
-  assertFound(request, pod, account)
+function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccount): void {
   if (!parseBool(account.metadata.annotations?.[enforceMountableSecretsAnnotation] ?? '')) return
   const { spec } = pod
   const isNew = request.operation === 'CREATE'
