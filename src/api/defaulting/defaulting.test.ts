@@ -18,6 +18,13 @@ describe('defaults', () => {
     expect(pod['spec']).toMatchObject({ volumes: [expected] })
   })
 
+  it('copy a container port to the host port on the host network, unless it is 0', () => {
+    const containers = [{ name: 'c', ports: [{ containerPort: 80 }, { containerPort: 0 }] }]
+    const pod = complete('/pods', { metadata: { name: 'a' }, spec: { hostNetwork: true, containers } })
+    expect(pod).toHaveProperty('spec.containers.0.ports.0.hostPort', 80)
+    expect(pod).not.toHaveProperty('spec.containers.0.ports.1.hostPort')
+  })
+
   it('set both rollingUpdate fields of a DaemonSet or neither', () => {
     const update = (updateStrategy: object) => complete('apps/daemonsets', { metadata: { name: 'a' }, spec: { updateStrategy } })['spec']
     expect(update({ type: 'OnDelete', rollingUpdate: {} })).toMatchObject({

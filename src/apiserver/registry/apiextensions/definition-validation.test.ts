@@ -305,3 +305,12 @@ it('allows additionalProperties in a condition only if it is false', () => {
   expect(causes(made(false))).toEqual([])
   expect(causes(made(true))).toEqual(['Forbidden spec.validation.openAPIV3Schema.properties[spec].anyOf[0].additionalProperties'])
 })
+
+it('takes the status subresource from the first of two versions with the same name', () => {
+  const version = { name: 'v1', served: true, storage: false }
+  const withStatus = { ...version, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: plain } }
+  const withChoice = { ...version, schema: { openAPIV3Schema: { ...plain, anyOf: [{ required: ['spec'] }] } } }
+  const inSchemas = (...versions: Version[]) => causes(definition({}, { versions })).filter((cause) => cause.includes('schema'))
+  expect(inSchemas(withChoice, withStatus)).toEqual([])
+  expect(inSchemas(withStatus, withChoice)).toEqual(['Invalid spec.versions[1].schema.openAPIV3Schema'])
+})
