@@ -1,5 +1,6 @@
 /** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
 import { forgetEmptied } from '../codec/emptied.js'
+import { sameJson } from '../same-json.js'
 import { dropRoundTripAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
 import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
 import type {
@@ -302,9 +303,19 @@ function defaultCsiDriver({ spec }: CSIDriver): void {
   spec.preventPodSchedulingIfMissing ??= false
 }
 
+/** If a part is equal in all versions, Kubernetes keeps only the first version's, and so ignores the empty fields of the others. */
+function shareEqualParts([first, ...others]: CustomResourceDefinition['spec']['versions']): void {
+  for (const part of ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields'] as const) {
+    const shared = first?.[part]
+    if (!shared || !others.every((version) => sameJson(version[part], shared))) continue
+    for (const version of others) Object.assign(version, { [part]: shared })
+  }
+}
+
 function defaultCustomResourceDefinition({ spec, status }: CustomResourceDefinition): void {
   const storage = spec?.versions?.find((version) => version.storage)
   if (status && storage && !status.storedVersions?.length) status.storedVersions = [storage.name]
+  shareEqualParts(spec?.versions ?? [])
   if (!spec?.names) return
   if (!spec.names.singular) spec.names.singular = (spec.names.kind ?? '').toLowerCase()
   if (!spec.names.listKind && spec.names.kind) spec.names.listKind = `${spec.names.kind}List`

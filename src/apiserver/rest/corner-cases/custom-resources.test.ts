@@ -53,3 +53,27 @@ it('words the warning about a finalizer by its dots, and rejects an applied null
   expect(warnings).toMatch(/"a\\": [\w -]+ name to avoid.*"b\.c\\": [\w -]+ name including a path/)
   expect((await send('PATCH', `${things}/a?fieldManager=a`, thing({}), apply)).code).toBe(422)
 })
+
+it.each([
+  ['first', 0, true],
+  ['second', 1, false],
+])('counts an empty keyword in the %s of two equal schemas (index %i) as a change: %s', async (group, index, isChange) => {
+  const versions = (keywords: object) =>
+    ['v1', 'v2'].map((name, at) => ({
+      name,
+      served: true,
+      storage: at === 0,
+      schema: { openAPIV3Schema: { type: 'object', ...(at === index ? keywords : {}) } },
+    }))
+  const name = `things.${group}.com`
+  const names = { plural: 'things', kind: 'Thing' }
+  await send('POST', definitions, { metadata: { name }, spec: { group: `${group}.com`, scope: 'Cluster', names, versions: versions({}) } })
+  const { code, text } = await send(
+    'PATCH',
+    `${definitions}/${name}?fieldManager=bob`,
+    { spec: { versions: versions({ enum: [] }) } },
+    merge,
+  )
+  expect(code).toBe(200)
+  expect(text.includes('"manager":"bob"')).toBe(isChange)
+})
