@@ -13,7 +13,7 @@ export function noteEmptied(struct: object, member: string): void {
   isKnown = true
 }
 
-/** Forgets fields that Go's defaulting never leaves nil, so that sending them empty is no change. */
+/** Lets fields count as omitted from now on, such as those that Go's defaulting never leaves nil. */
 export function forgetEmptied(struct: object, members: readonly string[]): void {
   const others = emptied.get(struct)?.filter((member) => !members.includes(member))
   if (others) emptied.set(struct, others)

@@ -1,5 +1,5 @@
 /** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
-import { forgetEmptied } from '../codec/emptied.js'
+import { forgetEmptied, wasEmptied } from '../codec/emptied.js'
 import { sameJson } from '../same-json.js'
 import { dropRoundTripAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
 import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
@@ -197,7 +197,9 @@ function defaultNode({ spec, status }: Node): void {
   if (spec?.podCIDRs?.[0] && !spec.podCIDR) spec.podCIDR = spec.podCIDRs[0]
   roundAmounts(status?.capacity)
   roundAmounts(status?.allocatable)
-  if (status?.capacity && !status.allocatable) status.allocatable = { ...status.capacity }
+  // An empty map gets its default only in the second pass, so that its writer does not own the default.
+  if (status && wasEmptied(status, 'allocatable')) forgetEmptied(status, ['allocatable'])
+  else if (status?.capacity && !status.allocatable) status.allocatable = { ...status.capacity }
 }
 
 function defaultPersistentVolume({ spec, status }: PersistentVolume): void {

@@ -13,6 +13,7 @@ export const nodeStrategy: Strategy<Node> = {
   resource: { group: '', resource: 'nodes' },
   generation: 'none',
   keepsStatusOnCreate: true,
+  isDefaultedTwice: true,
   // Kept under upstream's historical name.
   storagePrefix: 'minions',
   prepareForCreate: dropConfigSource,

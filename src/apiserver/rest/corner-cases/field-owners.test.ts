@@ -54,3 +54,13 @@ it('gives the claim templates to a writer who adds an empty field to their statu
   const patch = { spec: { volumeClaimTemplates: [{ ...claim, status: { capacity: {} } }] } }
   expect((await send('PATCH', `${sets}/a?fieldManager=bob`, patch, merge)).text).toContain('"manager":"bob"')
 })
+
+it("defaults a node's empty allocatable resources without an owner", async () => {
+  const capacity = { pods: '110' }
+  await send('POST', '/api/v1/nodes', { metadata: { name: 'a', labels } })
+  const patch = (status: object) => send('PATCH', '/api/v1/nodes/a/status', { status }, merge)
+  expect((await patch({ capacity })).text).toContain('f:allocatable')
+  const { body, text } = await patch({ allocatable: { pods: null } })
+  expect(body).toHaveProperty('status.allocatable', capacity)
+  expect(text).not.toContain('f:allocatable')
+})
