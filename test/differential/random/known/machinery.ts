@@ -211,4 +211,10 @@ export const inMachinery: readonly KnownDifference[] = [
     request: /apply-patch.*[[,]\{\}[,\]]/,
     reason: 'Kubernetes prunes a list item that a manager applies as {} for the second time. Quorate keeps it.',
   },
+  {
+    resource: /./,
+    summary: /^cause (missing|extra) FieldManagerConflict /,
+    detail: /^FieldManagerConflict \S*=-?(\d(\.\d+)?e\+\d+|\d{7,})[,\]]/,
+    reason: 'In the path of a conflict, Kubernetes prints a list key of a million or more with an exponent. Quorate prints its digits.',
+  },
 ]
