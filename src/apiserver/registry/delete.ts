@@ -62,11 +62,12 @@ async function tryDelete(
   const expect = Number(old.metadata.resourceVersion)
   const isOnlyMarked = strategy.isMarkedFirst && !old.metadata.deletionTimestamp
   if (!isOnlyMarked && isReadyForRemoval(request, object)) {
-    // A kind without graceful deletion is returned without a deletionTimestamp.
-    const last = strategy.gracePeriod ? object : old
+    // Unless the deletion is graceful, the object is removed and returned as it is stored.
+    const isGraceful = strategy.gracePeriod && old.metadata.deletionGracePeriodSeconds !== 0
+    const last = isGraceful ? object : old
     if (dryRun) return { object: last, gone: true }
     // Write the deletionTimestamp first, so that watchers see the same events as for a graceful deletion.
-    const value = strategy.gracePeriod && !sameJson(object, old) ? encodeForStore(object) : undefined
+    const value = isGraceful && !sameJson(object, old) ? encodeForStore(object) : undefined
     const mark = value && (await commit(request, { key, expect, value }, progress))
     if (mark?.ok === false) return 'conflict'
     if (mark) progress.marked = written(request, { object: withDeletionRevision(object, mark.revision), old, value }, mark.revision).object

@@ -1,7 +1,7 @@
 /** Tests corner cases of the deletion of objects and Namespaces, as kube-apiserver handles them (`make differential`). */
 import { expect, it } from 'vitest'
 import type { UnknownObject } from '../../../api/object.js'
-import { core, merge, useApiServer } from './testdata/requests.js'
+import { core, merge, spec, useApiServer } from './testdata/requests.js'
 
 const send = useApiServer()
 
@@ -47,4 +47,12 @@ it('returns the Namespace from the deletion that removes it', async () => {
   await send('PUT', `${path}/bare/finalize`, { metadata: { name: 'bare' } })
   await send('DELETE', `${path}/bare`, {})
   expect((await send('DELETE', `${path}/bare`, {})).body).toMatchObject({ kind: 'Namespace' })
+})
+
+it('returns a pod as it was stored if a second deletion removes its last finalizer', async () => {
+  await send('POST', `${core}/pods`, { metadata: { name: 'a' }, spec })
+  await send('DELETE', `${core}/pods/a`, { propagationPolicy: 'Foreground' })
+  const { body } = await send('DELETE', `${core}/pods/a`, { propagationPolicy: 'Background' })
+  expect(body).toHaveProperty('metadata.finalizers', ['foregroundDeletion'])
+  expect((await send('GET', `${core}/pods/a`)).code).toBe(404)
 })
