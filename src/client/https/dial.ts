@@ -58,7 +58,7 @@ export function dialer(route: Route): Dial {
   const { url, proxy, tls, clock, signal } = route
   const { host, port } = addressOf(url)
   const target = { host: route.dialHost ?? host, port }
-  const context = url.protocol === 'https:' ? secureContext(tls) : undefined
+  const context = url.protocol === 'https:' ? contextOf(tls) : undefined
   return async (protocols) => {
     const socket = proxy ? await connectByProxy(route, proxy, target) : await connect(target, clock)
     if (!context) return socket
@@ -70,6 +70,15 @@ export function dialer(route: Route): Dial {
       signal?.removeEventListener('abort', abort)
     }
   }
+}
+
+const contexts = new WeakMap<TlsOptions, SecureContext>()
+
+/** Reuses the context, because parsing its certificates takes milliseconds, and a client dials again and again while a server is down. */
+function contextOf(tls: TlsOptions): SecureContext {
+  const context = contexts.get(tls) ?? secureContext(tls)
+  contexts.set(tls, context)
+  return context
 }
 
 let systemTrust: readonly string[] | undefined
