@@ -11,6 +11,9 @@ import { noticesOf } from './notices.mjs'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
 
+/** The components that also get a small bundle of their own, because every local cluster runs them. */
+const standalone = ['etcd', 'fleet', 'lb']
+
 /** Big JSON parses several times faster as JSON than as a JavaScript literal, and only when it is first used. */
 const jsonAsText = {
   name: 'json-as-text',
@@ -51,10 +54,14 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const command = await build({
     ...bundling,
     metafile: true,
-    entryPoints: [`${root}src/cli/main.ts`],
-    outfile: `${root}dist/quorate.cjs`,
+    entryPoints: {
+      quorate: `${root}src/cli/main.ts`,
+      ...Object.fromEntries(standalone.map((name) => [`quorate-${name}`, `${root}src/cli/standalone/${name}.ts`])),
+    },
+    outdir: `${root}dist`,
+    outExtension: { '.js': '.cjs' },
     format: 'cjs',
-    // The file includes the CommonJS wrapper function, so that bin/quorate.js need not copy the source to wrap it.
+    // The file includes the CommonJS wrapper function, so that bin/code-cache.js need not copy the source to wrap it.
     banner: { js: '(function (exports, require, module, __filename, __dirname) {' },
     footer: { js: '})' },
     // Every process holds the source in memory, and a quarter of it was indentation. Names and short lines keep stack traces readable.
@@ -88,6 +95,6 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   writeFileSync(`${root}dist/THIRD-PARTY-NOTICES.txt`, noticesOf([command.metafile, sdk.metafile]))
   buildDashboard()
   // Create the code cache now, so that the first cluster does not wait for it.
-  spawnSync(process.execPath, [`${root}bin/quorate.js`, 'version'], { stdio: 'ignore' })
+  spawnSync(process.execPath, [`${root}bin/quorate.js`, 'help'], { stdio: 'ignore' })
   if (process.argv.includes('--types')) writeDeclarations(`${root}dist/types`)
 }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { createProgram } from './program.js'
 import { normalizeBooleanFlags } from './boolean-flags.js'
 
-const program = createProgram()
+const program = await createProgram()
 const plain = (line: string) => normalizeBooleanFlags(program, line.split(' ')).join(' ')
 
 it.each([

@@ -1,55 +1,29 @@
-import { writeFileSync } from 'node:fs'
-import { hostname } from 'node:os'
-import { stderrWriter } from '../base/node/process-log.js'
-import { realRandom } from '../base/random.js'
-import { realClock } from '../base/real-clock.js'
-import { escapeLine } from '../base/terminal-text.js'
+import type { Command } from 'commander'
 import type { ComponentMain } from '../component-base/components/component.js'
-import { componentLogging } from '../component-base/components/component-logging.js'
-import { componentMain } from '../component-base/components/mains.js'
-import { importImages } from '../local/linux/container-host/ctr.js'
-import { pauseImage } from '../local/linux/container-host/pause-image.js'
+import { componentMain, componentPurposes } from '../component-base/components/mains.js'
 import { byAddress } from '../local/providers/processes/node-process/by-address.js'
-import { untilRecorded } from '../local/home/run-record.js'
-import { runInForeground } from './foreground.js'
+import { runComponent } from './run-component.js'
 
-/** Runs a component in the foreground until it exits. SIGINT and SIGTERM shut it down gracefully. */
-export async function runComponent(name: string, argv: readonly string[]): Promise<void> {
-  const main = (await componentMain(name)) as ComponentMain
-  if (argv.includes('--help') || argv.includes('-h')) {
-    process.stdout.write(main.help())
-    return
-  }
-  if (main.version !== undefined && argv.some((argument) => /^--version(=(true|t|1))?$/i.test(argument))) {
-    process.stdout.write(`${main.version}\n`)
-    return
-  }
-  nameProcess(name)
-  const clock = realClock(hostname())
-  await untilRecorded(clock)
-  const write = stderrWriter()
-  const component = main.start(argv, {
-    clock,
-    random: realRandom(),
-    ...componentLogging({ clock, name, write }, argv),
-    resolvePath: (path) => path,
-    output: (line) => write(`${escapeLine(line)}\n`),
-    // A kubelet can run the control plane of its node in this process.
-    hostedApiServers: byAddress(),
-    hostedHealth: byAddress(),
-    importPauseImage: async (socket, image) => void (await importImages(socket, pauseImage(image))),
-  })
-  await runInForeground(component, clock)
+/** Adds the command of a component, which parses its own flags. */
+export function addComponent(program: Command, name: string): void {
+  program
+    .command(name)
+    .description(componentPurposes[name] ?? '')
+    .allowUnknownOption()
+    .allowExcessArguments()
+    .helpOption(false)
+    .action((_: unknown, command: Command) => runNamedComponent(name, command.args))
 }
 
-/** Sets the name that ps, top, pgrep, ss and netstat show on Linux. */
-function nameProcess(name: string): void {
-  if (process.platform !== 'linux') return
-  // netstat shows the start of the command line. A title replaces that line in place, so a longer one would lose its last flags.
-  if (name.length <= [process.argv0, ...process.execArgv].join(' ').length) process.title = [name, ...process.argv.slice(1)].join(' ')
-  try {
-    writeFileSync('/proc/self/comm', name)
-  } catch {
-    // The component works without its name, for example where /proc is not mounted.
-  }
+/** Loads a component and runs it in the foreground. */
+export async function runNamedComponent(name: string, argv: readonly string[]): Promise<void> {
+  const main = (await componentMain(name)) as ComponentMain
+  // A kubelet can run the control plane of its node in this process.
+  await runComponent(name, main, argv, { hostedApiServers: byAddress(), hostedHealth: byAddress(), importPauseImage })
+}
+
+async function importPauseImage(socket: string, image: string): Promise<void> {
+  const { importImages } = await import('../local/linux/container-host/ctr.js')
+  const { pauseImage } = await import('../local/linux/container-host/pause-image.js')
+  await importImages(socket, pauseImage(image))
 }

@@ -7,10 +7,8 @@ import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
 import type { ComponentDeps, RunningComponent } from '../base/component.js'
 import type { ContainerHostConfig } from '../local/linux/container-host/config.js'
-import { startContainerHost } from '../local/linux/container-host/host.js'
-import { startGuest } from '../local/linux/container-host/guest.js'
-import { type InnerGatewayConfig, type OuterGatewayConfig, startInnerGateway, startOuterGateway } from '../local/providers/hosts/gateway.js'
-import { type MachineConfig, startMachine } from '../local/providers/processes/node-process/machine.js'
+import type { InnerGatewayConfig, OuterGatewayConfig } from '../local/providers/hosts/gateway.js'
+import type { MachineConfig } from '../local/providers/processes/node-process/machine.js'
 import { componentLogging } from '../component-base/components/component-logging.js'
 import { untilRecorded } from '../local/home/run-record.js'
 import { runInForeground } from './foreground.js'
@@ -36,15 +34,23 @@ async function runMachine(file: string): Promise<void> {
   await untilRecorded(clock)
   const write = stderrWriter()
   const logging = componentLogging({ clock, name: 'kubelet', write }, 'kubeletFlags' in config ? config.kubeletFlags : [])
-  await runInForeground(start(config, { clock, random: realRandom(), ...logging }, write), clock)
+  await runInForeground(await start(config, { clock, random: realRandom(), ...logging }, write), clock)
   // Child processes and sockets could otherwise keep this process alive.
   if (config.kind) process.exit()
 }
 
-function start(config: Config, deps: ComponentDeps, write: LossyWrite): RunningComponent {
-  if (config.kind === 'containers') return startContainerHost(config, deps, write)
-  if (config.kind === 'guest') return startGuest({ ...config, kind: 'containers' }, deps)
-  if (config.kind === 'outer-gateway') return startOuterGateway(config, deps, write)
-  if (config.kind === 'inner-gateway') return startInnerGateway(config)
-  return startMachine(config, deps)
+/** Loads only the code of this kind of process. */
+async function start(config: Config, deps: ComponentDeps, write: LossyWrite): Promise<RunningComponent> {
+  switch (config.kind) {
+    case 'containers':
+      return (await import('../local/linux/container-host/host.js')).startContainerHost(config, deps, write)
+    case 'guest':
+      return (await import('../local/linux/container-host/guest.js')).startGuest({ ...config, kind: 'containers' }, deps)
+    case 'outer-gateway':
+      return (await import('../local/providers/hosts/gateway.js')).startOuterGateway(config, deps, write)
+    case 'inner-gateway':
+      return (await import('../local/providers/hosts/gateway.js')).startInnerGateway(config)
+    default:
+      return (await import('../local/providers/processes/node-process/machine.js')).startMachine(config, deps)
+  }
 }

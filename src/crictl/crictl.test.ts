@@ -62,7 +62,7 @@ it.each([
   [['runp', '--runtime', 'runc', 'pod.json'], 'does not support the command "runp"'],
   [['-r', 'tcp://localhost:1', 'ps'], 'is not a Unix socket'],
 ])('rejects %j', async (args, message) => {
-  await expect(createProgram().parseAsync(['crictl', ...args], { from: 'user' })).rejects.toMatchObject({
+  await expect((await createProgram()).parseAsync(['crictl', ...args], { from: 'user' })).rejects.toMatchObject({
     code: 'BadUsage',
     message: expect.stringContaining(message),
   })

@@ -7,7 +7,7 @@ import { sourceFolder } from './source-folder.js'
 /** Returns every command, alias, argument and flag, hidden ones included, with the values that it accepts. */
 export async function commandNames(root: string): Promise<string[]> {
   const { createProgram } = (await import(join(root, 'src/cli/program.ts'))) as typeof import('../../src/cli/program.js')
-  return namesOf(createProgram(), 'quorate')
+  return namesOf(await createProgram(), 'quorate')
 }
 
 function namesOf(command: Command, path: string): string[] {

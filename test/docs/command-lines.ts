@@ -38,7 +38,7 @@ function simpleCommands(line: string): string[][] {
 
 /** Returns the reason why `quorate` would reject these arguments, or undefined if it accepts them. */
 export async function usageError(argv: readonly string[]): Promise<string | undefined> {
-  const program = createProgram()
+  const program = await createProgram()
   silence(program)
   let selected: Command | undefined
   program.hook('preAction', (_, command) => {

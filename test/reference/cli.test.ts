@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import { createProgram } from '../../src/cli/program.js'
 import { cliPage, helpFooter, isComponent, pathOf, subcommands } from './cli-page.js'
 
+const program = await createProgram()
 const page = fileURLToPath(new URL('../../docs/reference/cli.md', import.meta.url))
 
 function descendants(command: Command): Command[] {
@@ -15,17 +16,17 @@ function descendants(command: Command): Command[] {
 test('docs/reference/cli.md is up to date', async () => {
   // Outside CI, Vitest writes a missing snapshot and passes.
   const existed = existsSync(page)
-  await expect(cliPage(createProgram())).toMatchFileSnapshot(page)
+  await expect(cliPage(program)).toMatchFileSnapshot(page)
   expect(existed, 'docs/reference/cli.md was missing').toBe(true)
 })
 
 test('every command has a description', () => {
-  const undescribed = descendants(createProgram()).filter((command) => command.description().trim() === '')
+  const undescribed = descendants(program).filter((command) => command.description().trim() === '')
   expect(undescribed.map(pathOf)).toEqual([])
 })
 
 test('every command without subcommands has an example of itself, except phases and components', () => {
-  const leaves = descendants(createProgram()).filter(
+  const leaves = descendants(program).filter(
     (command) => subcommands(command).length === 0 && command.parent?.name() !== 'phase' && !isComponent(command),
   )
   expect(leaves.map(pathOf)).toContain('quorate node add')

@@ -7,7 +7,7 @@ import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { describeMemberError } from '../../storage/etcd/member-client.js'
-import { runComponent } from '../component-command.js'
+import { runNamedComponent } from '../component-command.js'
 import { outputOption } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
@@ -78,7 +78,7 @@ export function addEtcd(program: Command): void {
 async function serve(command: Command): Promise<void> {
   const asksForHelp = command.args.some((argument) => argument === '--help' || argument === '-h')
   if (asksForHelp) console.log(`${command.helpInformation()}\nWithout a subcommand, "quorate etcd" runs the embedded store as a server:\n`)
-  await runComponent('etcd', command.args)
+  await runNamedComponent('etcd', command.args)
 }
 
 async function showStatus(flags: OutputFlags): Promise<void> {

@@ -59,7 +59,7 @@ export function addIgnoredOptions(command: Command, ...flags: readonly string[])
   return command
 }
 
-/** cli/main.ts reads this flag when it prints an error. */
+/** cli/run-command.ts reads this flag when it prints an error. */
 export function verbosityOption(): Option {
   return new Option('-v, --v <level>', 'Log verbosity. At 5 or higher, errors include a stack trace')
 }

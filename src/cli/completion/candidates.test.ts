@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import { createProgram } from '../program.js'
 import { candidates } from './candidates.js'
 
-const after = (...words: string[]) => candidates(createProgram(), words, () => ['default', 'dev'])
+const program = await createProgram()
+const after = (...words: string[]) => candidates(program, words, () => ['default', 'dev'])
 
 test('completes commands by prefix and omits hidden ones', () => {
   expect(after('dr')).toEqual(['drill'])
@@ -21,5 +22,5 @@ test('completes flags, flag values and cluster names', () => {
 
 test('a name that a shell would interpret is never offered', () => {
   const names = ['dev', 'dev$(injected)', 'dev\nup', 'dev\u001b[2J', 'dev x']
-  expect(candidates(createProgram(), ['status', 'de'], () => names)).toEqual(['dev'])
+  expect(candidates(program, ['status', 'de'], () => names)).toEqual(['dev'])
 })

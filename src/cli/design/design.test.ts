@@ -36,7 +36,7 @@ test('`init --config` accepts the output of -o config without a warning', () => 
   }
 })
 
-const program = createProgram()
+const program = await createProgram()
 
 /** Returns the first word that is not a known command or flag. */
 function unknownWord(line: string): string | undefined {

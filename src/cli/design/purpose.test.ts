@@ -20,7 +20,7 @@ async function run(args: string): Promise<{ out: string; err: string }> {
   vi.spyOn(console, 'error').mockImplementation((text: string) => {
     printed.err += text
   })
-  await createProgram().parseAsync(`design ${args}`.trim().split(' '), { from: 'user' })
+  await (await createProgram()).parseAsync(`design ${args}`.trim().split(' '), { from: 'user' })
   vi.restoreAllMocks()
   return printed
 }

@@ -1,0 +1,85 @@
+/**
+ * The table of all commands, in the order and groups that `quorate --help` shows. Each `add...` function registers commands that parse
+ * their flags, call into another layer and print the result. They are loaded on demand, because loading all takes longer than most run.
+ */
+import type { Command } from 'commander'
+import { componentPurposes } from '../component-base/components/mains.js'
+
+export interface Commands {
+  /** The names of the commands that the loaded function adds. */
+  readonly names: readonly string[]
+  load(): Promise<(program: Command) => void>
+}
+
+const local: readonly Commands[] = [
+  { names: ['up'], load: async () => (await import('./local/up.js')).addUp },
+  { names: ['down'], load: async () => (await import('./local/down.js')).addDown },
+  { names: ['delete'], load: async () => (await import('./local/down.js')).addDelete },
+  { names: ['list'], load: async () => (await import('./local/list.js')).addList },
+  { names: ['status'], load: async () => (await import('./local/status.js')).addStatus },
+  { names: ['kill', 'stop', 'start', 'pause', 'resume'], load: async () => (await import('./local/power.js')).addPower },
+  { names: ['ssh', 'partition', 'heal'], load: async () => (await import('./local/hosts.js')).addHostCommands },
+  { names: ['logs'], load: async () => (await import('./local/logs.js')).addLogs },
+  { names: ['load'], load: async () => (await import('./local/load.js')).addLoad },
+  { names: ['service'], load: async () => (await import('./local/service.js')).addService },
+  { names: ['node'], load: async () => (await import('./local/node.js')).addNode },
+  { names: ['kubeconfig'], load: async () => (await import('./local/kubeconfig.js')).addKubeconfig },
+  { names: ['drill'], load: async () => (await import('./drill/drill.js')).addDrill },
+  { names: ['envtest'], load: async () => (await import('./local/envtest.js')).addEnvtest },
+  { names: ['explore'], load: async () => (await import('./explore/explore.js')).addExplore },
+  { names: ['kind'], load: async () => (await import('./kind/kind.js')).addKind },
+  { names: ['machine'], load: async () => (await import('./machine-command.js')).addMachine },
+  { names: ['envtest-control-plane'], load: async () => (await import('./local/envtest-control-plane.js')).addEnvtestControlPlane },
+]
+
+const onHosts: readonly Commands[] = [
+  { names: ['init'], load: async () => (await import('./adm/init.js')).addInit },
+  { names: ['join'], load: async () => (await import('./adm/join.js')).addJoin },
+  { names: ['reset'], load: async () => (await import('./adm/reset.js')).addReset },
+  { names: ['upgrade'], load: async () => (await import('./adm/upgrade.js')).addUpgrade },
+  { names: ['restart-components'], load: async () => (await import('./adm/restart-components.js')).addRestartComponents },
+  { names: ['etcd'], load: async () => (await import('./adm/etcd.js')).addEtcd },
+  { names: ['certs'], load: async () => (await import('./adm/certs.js')).addCerts },
+  { names: ['token'], load: async () => (await import('./adm/token.js')).addToken },
+  { names: ['config'], load: async () => (await import('./adm/config.js')).addConfig },
+  { names: ['crictl'], load: async () => (await import('../crictl/crictl.js')).addCrictl },
+  { names: ['provider'], load: async () => (await import('./adm/provider.js')).addProvider },
+  { names: ['supervise'], load: async () => (await import('./supervise-command.js')).addSupervise },
+]
+
+const diagnosis: readonly Commands[] = [
+  { names: ['dashboard'], load: async () => (await import('./dashboard/dashboard.js')).addDashboard },
+  { names: ['doctor'], load: async () => (await import('./doctor/doctor.js')).addDoctor },
+  { names: ['e2e'], load: async () => (await import('./e2e/e2e.js')).addE2e },
+  { names: ['design'], load: async () => (await import('./design/design.js')).addDesign },
+]
+
+function componentCommand(name: string): Commands {
+  return {
+    names: [name],
+    async load() {
+      const { addComponent } = await import('./component-command.js')
+      return (program) => addComponent(program, name)
+    },
+  }
+}
+
+// `addEtcd` registers the etcd component, because `quorate etcd` also has subcommands.
+const components = Object.keys(componentPurposes)
+  .filter((name) => name !== 'etcd')
+  .map(componentCommand)
+
+const others: readonly Commands[] = [
+  { names: ['version'], load: async () => (await import('./version.js')).addVersion },
+  { names: ['completion', 'complete'], load: async () => (await import('./completion/completion.js')).addCompletion },
+  { names: ['help'], load: async () => (await import('./help.js')).addHelp },
+]
+
+/** The commands by the heading of their group. */
+export const commandGroups: Readonly<Record<string, readonly Commands[]>> = {
+  'Local cluster commands:': local,
+  'Commands for clusters on real hosts:': onHosts,
+  'Diagnosis and planning commands:': diagnosis,
+  'Cluster components:': components,
+  'Other commands:': others,
+}

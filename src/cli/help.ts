@@ -1,0 +1,23 @@
+/** `quorate help` prints the help of any command. */
+import type { Command } from 'commander'
+import { withExamples } from '../component-base/help-examples.js'
+
+export function addHelp(program: Command): void {
+  const help = program
+    .command('help')
+    .description('Show help for a command')
+    .argument('[command...]', 'Name of the command, followed by any subcommands')
+    .action(async (words: string[]) => {
+      let command = program
+      for (const word of words) {
+        const named = command.commands.find((each) => each.name() === word)
+        if (!named) return command.error(`error: unknown command '${word}'`)
+        command = named
+      }
+      await program.parseAsync([...words, '--help'], { from: 'user' })
+    })
+  withExamples(help, [
+    ['quorate help up', 'Show help for a command'],
+    ['quorate help node add', 'Show help for a subcommand'],
+  ])
+}
