@@ -1,6 +1,6 @@
 /**
  * V8 flags that leave more memory for workloads. By default, Node.js collects garbage when the heap has doubled. With earlier collection
- * and fewer malloc arenas, a kubelet with 30 pods uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time. bin/quorate.js
+ * and fewer malloc arenas, a kubelet with 30 pods uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time. bin/v8-flags.js
  * sets the second flag for `quorate kubelet`.
  */
 export const kubeletHeap = ['--max-semi-space-size=1', '--heap-growing-percent=20'] as const

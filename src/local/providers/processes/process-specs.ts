@@ -12,6 +12,7 @@ import { loadBalancerCidr } from '../../config/layout/components.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
 import { familiesOf } from '../../config/layout/subnets.js'
 import { nodeIps, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
+import { elasticHeap, quickStart } from '../../config/node-flags.js'
 import type { LocalContext } from '../../context.js'
 import { egressSocket } from '../../home/paths.js'
 import type { ProcessSpec } from '../../home/process-table.js'
@@ -62,15 +63,12 @@ export function processSpec(context: LocalContext, cluster: ProcessCluster, name
   return etcd === undefined ? spec : { ...spec, env: { ...spec.env, QUORATE_ETCD: etcd } }
 }
 
-/** These flags start like those of small-heap.json. bin/quorate.js lets the young generation grow when the cluster is large. */
-const elasticHeap = ['--min-semi-space-size=4', '--max-semi-space-size=32', '--heap-growing-percent=30']
-
 /**
  * `flags` are heap flags for Node.js, such as those of small-heap.json, which collect garbage before it doubles the resident memory.
  * Without them, each process grows as if it had the whole machine. In measurements, they saved a third of the memory at the same speed.
  */
 function nodeCommand({ launcher }: LocalContext, name: string, flags: readonly string[], args: readonly string[]): ProcessSpec {
-  return { name, command: launcher.node, args: [...flags, launcher.entry, ...args], env: fewArenas }
+  return { name, command: launcher.node, args: [...flags, ...quickStart, launcher.entry, ...args], env: fewArenas }
 }
 
 /**

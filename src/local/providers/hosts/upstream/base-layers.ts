@@ -30,7 +30,7 @@ done
 files="$files /bin/sh $(ls -d /etc/protocols /etc/services /etc/iproute2 /usr/share/iproute2 2> /dev/null || true)"
 ${pack}`
 
-const quorate = `files='${borrowed.node} ${['package.json', 'bin/quorate.js', 'dist/quorate.cjs'].map((name) => `${borrowed.package}/${name}`).join(' ')}'
+const quorate = `files='${borrowed.node} ${['package.json', 'bin/*', 'dist/quorate.cjs'].map((name) => `${borrowed.package}/${name}`).join(' ')}'
 ${pack}`
 
 export async function baseLayers(host: Host): Promise<BaseLayers> {

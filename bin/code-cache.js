@@ -1,0 +1,118 @@
+// Runs a bundle through V8's code cache, which halves its startup time. A cache is created on first use, and V8 rejects it when the
+// bundle or Node.js changes.
+const { accessSync, constants, readFileSync, renameSync, statSync, writeFileSync } = require('node:fs')
+const { createRequire, isBuiltin } = require('node:module')
+const { dirname } = require('node:path')
+const { cachedDataVersionTag } = require('node:v8')
+const vm = require('node:vm')
+
+/** By this time, a process has compiled most of the code that it will ever run. */
+const longRunMs = 10_000
+/** A command that runs longer than this starts other processes, which should find a cache even on a new host. */
+const shortRunMs = 1_000
+
+/** @typedef {<T>(act: () => T) => T} WithDefaultFlags */
+
+/**
+ * Each command has a cache of the code that it ran. Until then, it uses a common cache, which saves it from parsing the whole bundle.
+ * @param {string} file The bundle, which is one function. It is ASCII, so each character takes one byte of memory.
+ * @param {string} command
+ * @param {WithDefaultFlags} withDefaultFlags
+ * @returns {void}
+ */
+function runCached(file, command, withDefaultFlags) {
+  // The tag covers all other V8 flags, however they were set.
+  const prefix = `${file.replace(/\.cjs$/, '')}.${process.version}.${withDefaultFlags(cachedDataVersionTag)}`
+  const [own, common] = [`${prefix}.${command}.cache`, `${prefix}.cache`]
+  const { script, used } = withDefaultFlags(() => compile(file, [own, common]))
+  const module = { exports: {} }
+  script.runInThisContext()(module.exports, cachedRequire(file, withDefaultFlags), module, file, dirname(file))
+  const write = (path) => writeCache(path, () => withDefaultFlags(() => script.createCachedData()))
+  if (used === undefined) afterOrAtExit(shortRunMs, () => write(common))
+  // A command that failed ran other code than it usually does, or does not exist.
+  if (used !== own) afterOrAtExit(longRunMs, (code) => code === 0 && write(own))
+}
+
+/**
+ * Compiles the bundle with the first of the caches that exists. `used` is that cache, unless V8 rejected it.
+ * @param {string} file
+ * @param {readonly string[]} caches
+ * @returns {{ script: vm.Script, used: string | undefined }}
+ */
+function compile(file, caches) {
+  const found = readFirst(caches)
+  const script = new vm.Script(readFileSync(file, 'latin1'), {
+    filename: file,
+    cachedData: found?.data,
+    importModuleDynamically: vm.constants?.USE_MAIN_CONTEXT_DEFAULT_LOADER,
+  })
+  return { script, used: script.cachedDataRejected ? undefined : found?.path }
+}
+
+/**
+ * @param {readonly string[]} paths
+ * @returns {{ path: string, data: Buffer } | undefined}
+ */
+function readFirst(paths) {
+  for (const path of paths) {
+    try {
+      return { path, data: readFileSync(path) }
+    } catch {
+      // Without a readable cache, V8 compiles as usual.
+    }
+  }
+  return undefined
+}
+
+/**
+ * Node's own modules come with a code cache too.
+ * @param {string} file
+ * @param {WithDefaultFlags} withDefaultFlags
+ * @returns {(name: string) => unknown}
+ */
+function cachedRequire(file, withDefaultFlags) {
+  const load = createRequire(file)
+  const builtins = new Map()
+  return (name) => {
+    if (!isBuiltin(name)) return load(name)
+    if (!builtins.has(name)) withDefaultFlags(() => builtins.set(name, load(name)))
+    return builtins.get(name)
+  }
+}
+
+/**
+ * Calls `act` once: after `ms`, because the process may be killed later, or with the exit code if the process exits before that.
+ * @param {number} ms
+ * @param {(code: number) => unknown} act
+ * @returns {void}
+ */
+function afterOrAtExit(ms, act) {
+  process.once('exit', act)
+  setTimeout(() => {
+    process.off('exit', act)
+    act(0)
+  }, ms).unref()
+}
+
+/**
+ * @param {string} path
+ * @param {() => Buffer} create
+ * @returns {void}
+ */
+function writeCache(path, create) {
+  try {
+    // Creating the data takes CPU time and memory, which a component with a read-only mount of the package must not spend.
+    accessSync(dirname(path), constants.W_OK)
+    const data = create()
+    // Processes that started together write the same file, and their leader has run the most code.
+    const other = statSync(path, { throwIfNoEntry: false })
+    if (other && other.mtimeMs > performance.timeOrigin && other.size > data.length) return
+    const temporary = `${path}.${process.pid}`
+    writeFileSync(temporary, data)
+    renameSync(temporary, path)
+  } catch {
+    // A read-only installation works without the cache.
+  }
+}
+
+module.exports = { runCached }

@@ -1,0 +1,59 @@
+/** Runs a copy of bin/ on tiny bundles. */
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { elasticHeap, quickStart } from '../../local/config/node-flags.js'
+
+function install(...bundles: string[]) {
+  const root = mkdtempSync(join(tmpdir(), 'quorate-launcher-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  cpSync(new URL('../../../bin', import.meta.url), join(root, 'bin'), { recursive: true })
+  const dist = join(root, 'dist')
+  mkdirSync(dist)
+  for (const name of bundles)
+    writeFileSync(
+      join(dist, `${name}.cjs`),
+      `(function () { console.log('${name}'); process.exitCode = Number(process.argv[2] === 'fail') })`,
+    )
+  return {
+    run: (args: string[], nodeFlags: string[] = []) =>
+      spawnSync(process.execPath, [...nodeFlags, join(root, 'bin/quorate.js'), ...args], { encoding: 'utf8' }),
+    caches: () => readdirSync(dist).flatMap((name) => (name.endsWith('.cache') ? [join(dist, name)] : [])),
+  }
+}
+
+it("runs a component's own bundle, unless the command line has a subcommand or asks for help", () => {
+  const { run } = install('quorate', 'quorate-etcd')
+  expect(run(['etcd', '--name=a']).stdout).toBe('quorate-etcd\n')
+  for (const args of [['etcd', 'status'], ['etcd', '--help'], ['lb', '--listen=a'], []]) expect(run(args).stdout).toBe('quorate\n')
+})
+
+it('says how to build a missing bundle', () => {
+  expect(install().run(['up'])).toMatchObject({ status: 1, stderr: expect.stringContaining('make build') })
+})
+
+it('writes a cache for each command that succeeds', () => {
+  const { run, caches } = install('quorate')
+  for (const command of ['status', 'fail']) run([command])
+  expect(caches().map((path) => /\d\.([a-z.]+)$/.exec(path)?.[1])).toEqual(['cache', 'status.cache'])
+})
+
+it("accepts a cache under the flags of a local cluster's processes", () => {
+  const { run, caches } = install('quorate')
+  const files = () => caches().map((path) => [path, statSync(path).ino])
+  run(['machine'])
+  const written = files()
+  expect(run(['machine'], [...elasticHeap, ...quickStart])).toMatchObject({ status: 0, stderr: '' })
+  expect(files()).toEqual(written)
+})
+
+it('replaces a cache that V8 rejects', () => {
+  const { run, caches } = install('quorate')
+  run(['status'])
+  const damaged = 'x'.repeat(100_000)
+  for (const path of caches()) writeFileSync(path, damaged)
+  expect(run(['status']).stdout).toBe('quorate\n')
+  expect(caches().map((path) => readFileSync(path, 'latin1') === damaged)).toEqual([false, false])
+})

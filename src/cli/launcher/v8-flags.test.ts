@@ -1,0 +1,50 @@
+/** Tests bin/v8-flags.js against a record of the flags that it sets. */
+import { createRequire } from 'node:module'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+
+const { tuneV8 } = createRequire(import.meta.url)('../../../bin/v8-flags.js')
+const elastic = ['--min-semi-space-size=4', '--heap-growing-percent=30']
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+function start(command: string, execArgv: string[] = []) {
+  const flags: Record<string, string> = {}
+  const heap = { space_name: 'old_space', space_used_size: 0 }
+  const setFlagsFromString = (flag: string) => {
+    const [, no, name = '', value] = /^--(no-)?([^=]+)(?:=(.*))?$/.exec(flag) ?? []
+    flags[name] = value ?? (no ? 'off' : 'on')
+  }
+  const withDefaults = tuneV8(command, execArgv, { setFlagsFromString, getHeapSpaceStatistics: () => [heap] })
+  const load = () => withDefaults(() => ({ ...flags }))
+  return { flags, heap, load, whileLoading: load() }
+}
+
+it('loads code under the same flags in every process', () => {
+  expect(start('machine', [...elastic, '--no-turbofan']).whileLoading).toEqual(start('kubelet').whileLoading)
+})
+
+it('makes a kubelet collect garbage early, and keeps the growth that another command was given', () => {
+  expect(start('kubelet').flags['heap-growing-percent']).toBe('20')
+  expect(start('lb', ['--heap-growing-percent=30']).flags['heap-growing-percent']).toBe('30')
+  expect(start('status').flags['heap-growing-percent']).toBe('0')
+})
+
+it('collects less often once an elastic heap is large, also after more code is loaded', () => {
+  const { flags, heap, load } = start('machine', elastic)
+  vi.advanceTimersByTime(60_000)
+  expect(flags).toMatchObject({ 'semi-space-growth-factor': '1', 'heap-growing-percent': '30' })
+  heap.space_used_size = 64 * 2 ** 20
+  vi.advanceTimersByTime(5_000)
+  load()
+  expect(flags).toMatchObject({ 'semi-space-growth-factor': '2', 'heap-growing-percent': '70' })
+  expect(vi.getTimerCount()).toBe(0)
+})
+
+it('turns the optimizing compiler on after the start', () => {
+  const { flags, load } = start('lb', ['--no-turbofan'])
+  expect(flags.turbofan).toBe('off')
+  vi.advanceTimersByTime(2_000)
+  load()
+  expect(flags.turbofan).toBe('on')
+})
