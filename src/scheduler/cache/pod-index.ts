@@ -4,16 +4,10 @@
  */
 import type { Selector } from '../../api/selectors/label.js'
 import { nothing } from '../../api/selectors/label.js'
+import { bump, type Counts, countersMax } from './counts.js'
 import type { PodInfo } from './pod-info.js'
 import { type NamespaceLabels, type PodTerm, termMatches } from './pod-term.js'
-
-/** The maximum number of counters. The least recently used one is evicted. */
-const countersMax = 512
-
-/** Pod counts by slot. Slots past the end of the array have a count of 0. */
-export interface Counts {
-  counts: Int32Array
-}
+import { SelectorCounts } from './selector-counts.js'
 
 interface Counter extends Counts {
   matches(info: PodInfo): boolean
@@ -34,6 +28,7 @@ const heldKinds: readonly HeldKind[] = ['affinity', 'antiAffinity', 'preferredAf
 
 export class PodIndex {
   readonly #counters = new Map<string, Counter>()
+  readonly #bySelector = new SelectorCounts()
   readonly #held: Readonly<Record<HeldKind, Map<string, HeldTerm>>> = {
     affinity: new Map(),
     antiAffinity: new Map(),
@@ -66,11 +61,7 @@ export class PodIndex {
 
   /** Counts the pods in a namespace that match a selector, excluding terminating pods. */
   matchingSelector(namespace: string, selector: Selector): Counts {
-    return this.#counter(
-      `s\0${namespace}\0${selector.text}`,
-      false,
-      (info) => info.namespace === namespace && !info.isTerminating && selector.matches(info.labels),
-    )
+    return this.#bySelector.matching(namespace, selector, this.#all().length)
   }
 
   /** Returns the distinct terms of one kind that assigned pods declare. */
@@ -96,6 +87,7 @@ export class PodIndex {
   }
 
   #change(slot: number, info: PodInfo, by: 1 | -1): void {
+    this.#bySelector.change(slot, info, by)
     for (const counter of this.#counters.values()) if (counter.matches(info)) bump(counter, slot, by)
     for (const kind of heldKinds) {
       const terms = info.terms[kind]
@@ -125,13 +117,4 @@ export class PodIndex {
     this.#counters.set(key, counter)
     return counter
   }
-}
-
-function bump(of: Counts, slot: number, by: number): void {
-  if (slot >= of.counts.length) {
-    const wider = new Int32Array(Math.max(64, 2 * (slot + 1)))
-    wider.set(of.counts)
-    of.counts = wider
-  }
-  of.counts[slot] = (of.counts[slot] as number) + by
 }

@@ -2,7 +2,7 @@
  * Implements pod affinity and anti-affinity by topology domain. It applies the incoming pod's terms, and also the required anti-affinity
  * and all preferred terms of existing pods.
  */
-import type { Counts } from '../../cache/pod-index.js'
+import type { Counts } from '../../cache/counts.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { type NamespaceLabels, type PodTerm, termMatches } from '../../cache/pod-term.js'
 import type { Topology } from '../../cache/topology.js'

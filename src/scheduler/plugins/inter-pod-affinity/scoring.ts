@@ -1,4 +1,4 @@
-import type { Counts } from '../../cache/pod-index.js'
+import type { Counts } from '../../cache/counts.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { termMatches } from '../../cache/pod-term.js'
 import { scoreMax, type Snapshot } from '../../framework/plugin.js'
