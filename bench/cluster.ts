@@ -1,5 +1,7 @@
 /** The base class of the clusters that benchmarks measure. It has the API client, so that every cluster gets the same requests. */
+import { once } from 'node:events'
 import type { ClientHttp2Session } from 'node:http2'
+import { finished } from 'node:stream/promises'
 
 export abstract class Cluster {
   /** Additional headers of every request. */
@@ -38,6 +40,14 @@ export abstract class Cluster {
       })
       if (body !== undefined) stream.end(JSON.stringify(body))
     })
+  }
+
+  /** Reads a response to its end without keeping it, because a list can be larger than a string. Rejects unless it succeeds. */
+  async download(path: string): Promise<void> {
+    const stream = this.#connected().request({ ':method': 'GET', ':path': path, ...this.headers }, { endStream: true })
+    const [headers] = await once(stream, 'response')
+    await finished(stream.resume())
+    if (headers[':status'] !== 200) throw new Error(`GET ${path} returned ${headers[':status']}`)
   }
 
   /** Reports the object of each watch event, and the end of the watch. Returns a function that closes the watch. */

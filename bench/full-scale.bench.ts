@@ -4,7 +4,8 @@
  */
 import { type Cluster, withCluster } from './cluster.js'
 import { watchNotReadyNodes } from './not-ready-nodes.js'
-import { figure, figureLine, peakRssMiB, total } from './processes.js'
+import { figure, peakRssMiB, total } from './processes.js'
+import { check } from './requirements.js'
 import { setting } from './settings.js'
 import { UpCluster } from './up-cluster.js'
 import { addNodes, deleteDeployment, deploy, idleCpuPercent, startWarm } from './workload.js'
@@ -13,12 +14,6 @@ const nodes = setting('NODES', 5_000)
 const pods = setting('PODS', 50_000)
 const idleSeconds = setting('IDLE_SECONDS', 30)
 const baseline = { nodes: Math.ceil(nodes / 5), pods: Math.ceil(pods / 10) }
-
-function check(name: string, value: number, unit: string, bound: 'at most' | 'under', limit: number): void {
-  const met = bound === 'under' ? value < limit : value <= limit
-  console.log(`${figureLine(name, value, unit.padEnd(11))}  ${bound} ${limit}: ${met ? 'met' : 'MISSED'}`)
-  if (!met) process.exitCode = 1
-}
 
 async function measureBaseline(cluster: Cluster): Promise<number> {
   await startWarm(cluster)

@@ -2,11 +2,12 @@
 import type { Deployment } from '../src/api/types/apps-v1.js'
 import type { Node } from '../src/api/types/core-v1.js'
 import type { Cluster } from './cluster.js'
+import { inParallel } from './load.js'
 import { clock, cpuSeconds, secondsSince, total, until } from './processes.js'
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments'
 const nodeCreators = 8
-const limitMs = 20 * 60_000
+export const limitMs = 20 * 60_000
 
 export const isReady = ({ status }: Node): boolean =>
   status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false
@@ -22,24 +23,20 @@ function simulatedNode(name: string): unknown {
   }
 }
 
-function deployment(replicas: number): unknown {
-  const labels = { app: 'web' }
+export function deployment(name: string, replicas: number): unknown {
+  const labels = { app: name }
   const container = { name: 'main', image: 'example.com/main:1', resources: { requests: { cpu: '100m', memory: '64Mi' } } }
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
-    metadata: { name: 'web' },
+    metadata: { name },
     spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [container] } } },
   }
 }
 
 export async function addNodes(cluster: Cluster, count: number): Promise<number> {
   const startedAtMs = clock.monotonic()
-  let next = 0
-  const create = async (): Promise<void> => {
-    while (next < count) await cluster.request('POST', '/api/v1/nodes', simulatedNode(`node-${next++}`))
-  }
-  await Promise.all(Array.from({ length: nodeCreators }, create))
+  await inParallel(count, nodeCreators, (i) => cluster.request('POST', '/api/v1/nodes', simulatedNode(`node-${i}`)))
   const allReady = async (): Promise<boolean> => {
     const { items } = await cluster.request<{ items: Node[] }>('GET', '/api/v1/nodes?labelSelector=simulated&resourceVersion=0')
     return items.filter(isReady).length === count
@@ -51,7 +48,7 @@ export async function addNodes(cluster: Cluster, count: number): Promise<number>
 
 export async function deploy(cluster: Cluster, replicas: number): Promise<number> {
   const startedAtMs = clock.monotonic()
-  await cluster.request('POST', deployments, deployment(replicas))
+  await cluster.request('POST', deployments, deployment('web', replicas))
   const allReady = async (): Promise<boolean> =>
     (await cluster.request<Deployment>('GET', `${deployments}/web`)).status?.readyReplicas === replicas
   await until('the pods are Ready', limitMs, allReady, replicas < 100 ? 50 : 200)

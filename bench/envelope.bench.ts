@@ -1,0 +1,61 @@
+/**
+ * Checks Quorate's requirements at upstream's published limits, 150,000 pods on 5,000 nodes, and exits with status 1 if it misses one. It
+ * runs once and has no peer. NODES and PODS set the size.
+ */
+import { type Cluster, withCluster } from './cluster.js'
+import { probeLatencies } from './latency-probe.js'
+import { deployMany, firstNamespace } from './many-apps.js'
+import { watchNotReadyNodes } from './not-ready-nodes.js'
+import { figure, peakRssMiB, total } from './processes.js'
+import { check } from './requirements.js'
+import { setting } from './settings.js'
+import { UpCluster } from './up-cluster.js'
+import { addNodes, deploy, startWarm } from './workload.js'
+
+const nodes = setting('NODES', 5_000)
+const pods = setting('PODS', 150_000)
+
+interface Workload {
+  readonly name: string
+  readonly namespace: string
+  /** The size to compare with, which is a third of `pods` as far as the workload allows. */
+  readonly baseline: number
+  run(cluster: Cluster, pods: number): Promise<number>
+}
+
+const workloads: readonly Workload[] = [
+  { name: 'one Deployment', namespace: 'default', baseline: Math.ceil(pods / 3), run: deploy },
+  { name: 'many Deployments', namespace: firstNamespace, baseline: Math.ceil(pods / 9_000) * 3_000, run: deployMany },
+]
+
+/** Runs the workload on a new cluster, checks the requirements that hold at every size, and returns its time. */
+function measure({ name, namespace, run }: Workload, size: number): Promise<number> {
+  return withCluster(new UpCluster('bench'), async (cluster) => {
+    console.log(`${name}, ${size} pods on ${nodes} nodes`)
+    const pids = await startWarm(cluster)
+    const countNotReady = await watchNotReadyNodes(cluster)
+    await addNodes(cluster, nodes)
+    const lists = ['/api/v1/nodes', `/api/v1/namespaces/${namespace}/pods`]
+    const { result: seconds, single, list } = await probeLatencies(cluster, lists, () => run(cluster, size))
+    figure('  all pods Ready', seconds, 's')
+    check('  99th percentile of single-object calls', single, 's', 'at most', 1)
+    check('  99th percentile of lists', list, 's', 'at most', 30)
+    check('  peak memory', total(pids, peakRssMiB), 'MiB', 'at most', 5 * 1024)
+    check('  nodes that ever went NotReady', await countNotReady(), 'nodes', 'at most', 0)
+    return seconds
+  })
+}
+
+async function main(): Promise<void> {
+  for (const workload of workloads) {
+    const baselineSeconds = await measure(workload, workload.baseline)
+    const seconds = await measure(workload, pods)
+    const thirdSeconds = (baselineSeconds * pods) / 3 / workload.baseline
+    check('  time as a multiple of a third of the pods', seconds / thirdSeconds, 'times', 'at most', 3.5)
+  }
+}
+
+main().catch((error: unknown) => {
+  console.error(error)
+  process.exitCode = 1
+})

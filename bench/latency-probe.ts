@@ -1,0 +1,52 @@
+/** Measures the latency that other clients see while a cluster is busy, for upstream's service level objectives. */
+import type { Cluster } from './cluster.js'
+import { clock, secondsSince } from './processes.js'
+
+const configMaps = '/api/v1/namespaces/default/configmaps'
+const singleEveryMs = 200
+const listEveryMs = 15_000
+
+/** The 99th percentiles in seconds. Each is that of the slowest kind of call. */
+export interface Latencies {
+  readonly single: number
+  readonly list: number
+}
+
+/** Sends requests while `work` runs, and rejects if one of them fails. `lists` are the paths to list. */
+export async function probeLatencies<T>(
+  cluster: Cluster,
+  lists: readonly string[],
+  work: () => Promise<T>,
+): Promise<Latencies & { result: T }> {
+  await cluster.request('POST', configMaps, { metadata: { name: 'probe' } })
+  const stopping = new AbortController()
+  let tick = 0
+  const write = () => cluster.request('PUT', `${configMaps}/probe`, { metadata: { name: 'probe' }, data: { tick: String(tick++) } })
+  const read = () => cluster.request('GET', `${configMaps}/probe`)
+  const singles = Promise.all([write, read].map((call) => sample(call, singleEveryMs, stopping.signal)))
+  const listed = Promise.all(lists.map((path) => sample(() => cluster.download(path), listEveryMs, stopping.signal)))
+  const result = await work().finally(() => stopping.abort())
+  return { result, single: slowest(await singles), list: slowest(await listed) }
+}
+
+/** Does not wait for a response before the next call, because a stall would then count only once. */
+async function sample(call: () => Promise<unknown>, everyMs: number, signal: AbortSignal): Promise<PromiseSettledResult<number>[]> {
+  const calls: Promise<PromiseSettledResult<number>[]>[] = []
+  while (!signal.aborted) {
+    const startedAtMs = clock.monotonic()
+    calls.push(Promise.allSettled([call().then(() => secondsSince(startedAtMs))]))
+    await clock.sleep(everyMs, signal).catch(() => undefined)
+  }
+  return (await Promise.all(calls)).flat()
+}
+
+function slowest(kinds: readonly PromiseSettledResult<number>[][]): number {
+  const percentiles = kinds.map((results) => {
+    const seconds = results.map((result) => {
+      if (result.status === 'rejected') throw result.reason
+      return result.value
+    })
+    return seconds.toSorted((a, b) => a - b)[Math.ceil(seconds.length * 0.99) - 1] ?? Number.NaN
+  })
+  return Math.max(...percentiles)
+}
