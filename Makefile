@@ -114,7 +114,7 @@ soak: build ## Check histories under faults (MINUTES=20, SEED=number, STORE=embe
 package: setup ## Create the npm tarball quorate-VERSION.tgz
 	@node scripts/build.mjs --types && npm pack --loglevel=error
 
-bench: build ## Run the benchmarks (BENCH=names, default all)
+bench: build ## Run the benchmarks (BENCH=names, default all; ROUNDS=3; RELEASE=commit to compare with)
 	@node scripts/bench.mjs $(BENCH)
 
 fuzz: setup test/fuzz/fuzzer/node_modules/.installed ## Fuzz the parsers (FUZZ_TARGET=names, default all; FUZZ_SECONDS=time for each, default 60)

@@ -3,13 +3,12 @@
  * run on the same host. Each pod is about 5 KB as stored. PODS sets the size.
  */
 import { adminToken } from '../test/upstream/control-plane.js'
-import { upstreamApi } from './commands.js'
-import { compare, type Figures } from './comparison.js'
 import { Caller } from './http2-caller.js'
 import { perSecond } from './load.js'
 import { clock, rssMiB, secondsSince, total, until } from './processes.js'
+import type { Figures } from './report.js'
 import { pod } from './sample-pod.js'
-import { namespace, type ServedApi, withServedApi } from './served-api.js'
+import { compareApiServers, namespace, type ServedApi } from './served-api.js'
 import { setting } from './settings.js'
 
 const pods = setting('PODS', 5_000)
@@ -17,7 +16,7 @@ const loneCreates = Math.min(300, pods)
 const changes = Math.min(1_000, pods)
 const callers = 64
 const watchers = 50
-const lists = 10
+const lists = 20
 
 const rows = {
   ready: ['API server ready', 's'],
@@ -39,7 +38,7 @@ async function measure({ caller, url, pid, storePid, readySeconds }: ServedApi):
     creates: await perSecond(pods, callers, create),
     reads: await perSecond(pods * 3, callers, (i) => get(`/pod-${i % pods}`)),
     lists: await perSecond(lists, 1, () => get('?resourceVersion=0')),
-    labels: await perSecond(lists, 1, () => get('?labelSelector=shard%3Ds3')),
+    labels: await perSecond(lists * 10, 1, () => get('?labelSelector=shard%3Ds3')),
     events: await fanOut(caller, url),
     memory: total([pid, storePid], rssMiB),
   }
@@ -49,40 +48,43 @@ async function fanOut(caller: Caller, url: string): Promise<number> {
   const { body } = await caller.request('GET', `${namespace}/pods?limit=1`)
   const { resourceVersion } = (JSON.parse(body().toString()) as { metadata: { resourceVersion: string } }).metadata
   const watching = new Caller(url, adminToken, watchers)
-  const seen = Array.from({ length: watchers }, () => 0)
-  const open = new Set(seen.keys())
-  const path = `${namespace}/pods?watch=1&resourceVersion=${resourceVersion}`
-  await Promise.all(
-    seen.map((_, i) =>
-      watching.watch(
-        path,
-        (count) => {
-          seen[i] = (seen[i] ?? 0) + count
-        },
-        () => open.delete(i),
-      ),
-    ),
-  )
+  let events = 0
+  let resumes = 0
+  let finished = 0
+  // A server may close a watch that it finds too slow, as upstream's does. The watcher then resumes it, as client-go does.
+  const follow = (from: string, missing: number): Promise<void> =>
+    watching.watch(`${namespace}/pods?watch=1&resourceVersion=${from}`, {
+      onEvents(count) {
+        events += count
+        missing -= count
+        if (missing === 0) finished++
+      },
+      onEnd(last) {
+        if (missing <= 0) return
+        resumes++
+        follow(last ? resourceVersionOf(last) : from, missing).catch(console.error)
+      },
+    })
+  await Promise.all(Array.from({ length: watchers }, () => follow(resourceVersion, changes)))
   const startedAtMs = clock.monotonic()
   await perSecond(changes, callers, (i) => {
     const patch = JSON.stringify({ metadata: { annotations: { 'example.com/tick': String(i) } } })
     return caller.request('PATCH', `${namespace}/pods/pod-${i}`, patch, 'application/merge-patch+json')
   })
-  // A server may close watches that it finds too slow, as upstream's does.
-  await until('every watcher has every event', 120_000, async () => [...open].every((i) => (seen[i] ?? 0) >= changes))
+  await until('every watcher has every event', 120_000, async () => finished === watchers)
   const seconds = secondsSince(startedAtMs)
-  if (open.size < watchers)
-    console.log(`${watchers - open.size} of ${watchers} watches were closed by the server, so their later events are not counted`)
+  if (resumes > 0) console.error(`The watchers resumed ${resumes} watches that the server had closed.`)
   watching.close()
-  return seen.reduce((sum, count) => sum + count, 0) / seconds
+  return events / seconds
 }
 
-async function main(): Promise<void> {
-  const upstream = upstreamApi()
-  await compare(rows, () => withServedApi(measure), upstream && (() => withServedApi(measure, upstream)))
+function resourceVersionOf(event: string): string {
+  const { type, object } = JSON.parse(event) as { type: string; object: { metadata: { resourceVersion: string } } }
+  if (type === 'ERROR') throw new Error(`a watch cannot be resumed: ${event}`)
+  return object.metadata.resourceVersion
 }
 
-main().catch((error: unknown) => {
+compareApiServers(rows, measure).catch((error: unknown) => {
   console.error(error)
   process.exitCode = 1
 })

@@ -4,8 +4,9 @@ import { sourceDirectory } from '../test/upstream/binaries.js'
 import { adminToken, type CommandOf, ControlPlane } from '../test/upstream/control-plane.js'
 import { Cluster, withCluster } from './cluster.js'
 import { upstreamCommands } from './commands.js'
-import { compare, type Figures, type Rows } from './comparison.js'
+import { compareBuilds } from './comparison.js'
 import { clock } from './processes.js'
+import type { Figures, Rows } from './report.js'
 import { UpCluster } from './up-cluster.js'
 
 class UpstreamCluster extends Cluster {
@@ -45,12 +46,16 @@ class UpstreamCluster extends Cluster {
   }
 }
 
-/** Each round passes `work` a new cluster that has not started yet. */
-export function compareClusters<Key extends string>(rows: Rows<Key>, work: (cluster: Cluster) => Promise<Figures<Key>>): Promise<void> {
+/** Each round passes `work` a new cluster that has not started yet. `upFlags` are additional flags for `quorate up`. */
+export function compareClusters<Key extends string>(
+  rows: Rows<Key>,
+  work: (cluster: Cluster) => Promise<Figures<Key>>,
+  upFlags: readonly string[] = [],
+): Promise<void> {
   const upstream = upstreamCommands(['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kwok'])
-  return compare(
+  return compareBuilds(
     rows,
-    () => withCluster(new UpCluster('bench'), work),
+    (entry) => withCluster(new UpCluster('bench', entry, upFlags), work),
     upstream && (() => withCluster(new UpstreamCluster(upstream), work)),
   )
 }

@@ -3,12 +3,13 @@ import { join, resolve } from 'node:path'
 import { isOnPath } from '../test/programs.js'
 import { binaryPath, buildBinaries, type UpstreamBinary } from '../test/upstream/binaries.js'
 import type { CommandOf } from '../test/upstream/control-plane.js'
-import { command } from './processes.js'
 
-/** BENCH_NODE_FLAGS passes Node.js flags to the API server, for example to profile it. */
-export const quorateCommands: CommandOf = (component) => {
-  const nodeFlags = component === 'kube-apiserver' ? (process.env['BENCH_NODE_FLAGS']?.split(' ') ?? []) : []
-  return [process.execPath, ...nodeFlags, resolve(command), component]
+/** `entry` is the path of a build's bin/quorate.js. BENCH_NODE_FLAGS passes Node.js flags to the API server, for example to profile it. */
+export function quorateCommands(entry: string): CommandOf {
+  return (component) => {
+    const nodeFlags = component === 'kube-apiserver' ? (process.env['BENCH_NODE_FLAGS']?.split(' ') ?? []) : []
+    return [process.execPath, ...nodeFlags, resolve(entry), component]
+  }
 }
 
 /** Returns the commands of an envtest assets directory. */

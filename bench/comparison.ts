@@ -1,39 +1,43 @@
-/** Runs the same work on Quorate and on the upstream components, and prints the medians side by side. */
-import { figureLine, median, rounded } from './processes.js'
+/** Runs the same work on this build, on the previous release and on the upstream components. */
+import { command, rounded } from './processes.js'
+import { releaseCommand } from './release.js'
+import { type Figures, report, type Rows } from './report.js'
 import { setting } from './settings.js'
 
-/** For a rate, more is better. For the other units, less is better. */
-type Unit = '/s' | 's' | 'MiB' | '% of a core'
-
-export type Rows<Key extends string> = Readonly<Record<Key, readonly [name: string, unit: Unit]>>
-export type Figures<Key extends string> = Readonly<Record<Key, number>>
 type Round<Key extends string> = () => Promise<Figures<Key>>
 
-/** The two sides take turns, so that a change in the speed of the host affects both. ROUNDS sets the number of turns. */
-export async function compare<Key extends string>(rows: Rows<Key>, quorate: Round<Key>, upstream: Round<Key> | undefined): Promise<void> {
-  const rounds = setting('ROUNDS', 3)
-  const keys = Object.keys(rows) as Key[]
-  const ours: Figures<Key>[] = []
-  const theirs: Figures<Key>[] = []
-  const run = async (side: string, round: Round<Key>, results: Figures<Key>[]): Promise<void> => {
-    const figures = await round()
-    results.push(figures)
-    console.error(`round ${results.length} of ${rounds}, ${side}: ${keys.map((key) => `${key}=${rounded(figures[key])}`).join(' ')}`)
-  }
-  for (let round = 0; round < rounds; round++) {
-    await run('Quorate', quorate, ours)
-    if (upstream) await run('upstream', upstream, theirs)
-  }
+interface Sides<Key extends string> {
+  readonly Quorate: Round<Key>
+  readonly release?: Round<Key> | undefined
+  readonly upstream?: Round<Key> | undefined
+}
 
-  console.log(
-    `Medians of ${rounds} ${rounds === 1 ? 'round' : 'rounds'}.${upstream ? ' A ratio above 1 means that Quorate is ahead.' : ''}`,
-  )
-  for (const key of keys) {
-    const [name, unit] = rows[key]
-    const value = median(ours.map((figures) => figures[key]))
-    const peer = median(theirs.map((figures) => figures[key]))
-    const ratio = unit === '/s' ? value / peer : peer / value
-    const peerColumns = `upstream ${String(rounded(peer)).padStart(7)} ${unit.padEnd(11)}  ratio ${ratio.toFixed(2)}`
-    console.log(upstream ? `${figureLine(name, value, unit.padEnd(11))}  ${peerColumns}` : figureLine(name, value, unit))
+/** Calls `quorate` with the command of this build and with that of the previous release. */
+export async function compareBuilds<Key extends string>(
+  rows: Rows<Key>,
+  quorate: (entry: string) => Promise<Figures<Key>>,
+  upstream: Round<Key> | undefined,
+): Promise<void> {
+  const release = await releaseCommand()
+  await compare(rows, { Quorate: () => quorate(command), release: release ? () => quorate(release) : undefined, upstream })
+}
+
+/** The sides take turns, so that a change in the speed of the host affects all. ROUNDS sets the number of turns. */
+export async function compare<Key extends string>(rows: Rows<Key>, sides: Sides<Key>): Promise<void> {
+  const rounds = setting('ROUNDS', 3)
+  const results: Record<keyof Sides<Key>, Figures<Key>[]> = { Quorate: [], release: [], upstream: [] }
+  for (let round = 1; round <= rounds; round++) {
+    for (const side of ['Quorate', 'release', 'upstream'] as const) {
+      const figures = await sides[side]?.()
+      if (!figures) continue
+      results[side].push(figures)
+      const values = (Object.keys(rows) as Key[]).map((key) => `${key}=${rounded(figures[key])}`)
+      console.error(`round ${round} of ${rounds}, ${side}: ${values.join(' ')}`)
+    }
   }
+  const { lines, losses } = report(rows, results)
+  console.log(`Medians of ${rounds} ${rounds === 1 ? 'round' : 'rounds'}. A ratio above 1 means that this build is ahead.`)
+  for (const line of lines) console.log(line)
+  for (const name of losses) console.log(`FAILED: "${name}" is more than 10% worse than in the release. Raise ROUNDS to rule out noise.`)
+  if (losses.length > 0) process.exitCode = 1
 }

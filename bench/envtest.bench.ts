@@ -4,19 +4,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { must } from '../test/programs.js'
 import { commandsIn, upstreamApi } from './commands.js'
-import { compare } from './comparison.js'
-import { command } from './processes.js'
-import { measureStart, startRows } from './start-up.js'
+import { compareBuilds } from './comparison.js'
+import { measureStart, type StartFigures, startRows } from './start-up.js'
 
-async function main(): Promise<void> {
+async function measureEnvtest(entry: string): Promise<StartFigures> {
   const home = mkdtempSync(join(tmpdir(), 'quorate-bench-envtest-'))
   try {
-    const assets = (await must(process.execPath, [command, 'envtest'], { env: { QUORATE_HOME: home } })).trim()
-    const upstream = upstreamApi()
-    await compare(startRows, () => measureStart(commandsIn(assets)), upstream && (() => measureStart(upstream)))
+    const assets = (await must(process.execPath, [entry, 'envtest'], { env: { QUORATE_HOME: home } })).trim()
+    return await measureStart(commandsIn(assets))
   } finally {
     rmSync(home, { recursive: true, force: true })
   }
+}
+
+async function main(): Promise<void> {
+  const upstream = upstreamApi()
+  await compareBuilds(startRows, measureEnvtest, upstream && (() => measureStart(upstream)))
 }
 
 main().catch((error: unknown) => {

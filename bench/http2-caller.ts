@@ -7,6 +7,13 @@ export interface ApiResponse {
   readonly body: () => Buffer
 }
 
+export interface Watcher {
+  /** Receives the number of events that a chunk completes. */
+  onEvents(count: number): void
+  /** Receives the last complete event, if there was one. */
+  onEnd(last: string | undefined): void
+}
+
 export class Caller {
   readonly #sessions: ClientHttp2Session[]
   readonly #token: string
@@ -25,15 +32,15 @@ export class Caller {
   }
 
   request(method: string, path: string, body?: string, contentType = 'application/json'): Promise<ApiResponse> {
-    return this.#ask(method, path, body === undefined ? {} : { 'content-type': contentType }, body)
+    return this.send(method, path, body === undefined ? {} : { 'content-type': contentType }, body)
   }
 
   /** Sends a GET with the given Accept header. */
   getAs(accept: string, path: string): Promise<ApiResponse> {
-    return this.#ask('GET', path, { accept })
+    return this.send('GET', path, { accept })
   }
 
-  #ask(method: string, path: string, headers: Record<string, string>, body?: string): Promise<ApiResponse> {
+  send(method: string, path: string, headers: Record<string, string>, body?: string | Uint8Array): Promise<ApiResponse> {
     return new Promise((resolve, reject) => {
       const stream = this.#open(method, path, headers, body === undefined)
       const chunks: Buffer[] = []
@@ -48,17 +55,27 @@ export class Caller {
     })
   }
 
-  /** Opens a watch and resolves once it is established. `onLines` receives the number of events that each chunk completes. */
-  watch(path: string, onLines: (count: number) => void, onEnd: () => void): Promise<() => void> {
+  /** Opens a watch and resolves once it is established. */
+  watch(path: string, { onEvents, onEnd }: Watcher): Promise<void> {
     return new Promise((resolve, reject) => {
       const stream = this.#open('GET', path, {}, true)
-      stream.once('response', () => resolve(() => stream.close()))
+      // Only the pieces of the last event are kept, because parsing every event would make the client the bottleneck.
+      let last: Buffer[] | undefined
+      let pieces: Buffer[] = []
+      stream.once('response', () => resolve())
       stream.once('error', reject)
-      stream.once('close', onEnd)
+      stream.once('close', () => onEnd(last && Buffer.concat(last).toString()))
       stream.on('data', (chunk: Buffer) => {
-        let lines = 0
-        for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, at + 1)) lines++
-        onLines(lines)
+        let count = 0
+        let start = 0
+        for (let end = chunk.indexOf(10); end >= 0; end = chunk.indexOf(10, start)) {
+          last = [...pieces, chunk.subarray(start, end)]
+          pieces = []
+          start = end + 1
+          count++
+        }
+        pieces.push(chunk.subarray(start))
+        if (count > 0) onEvents(count)
       })
     })
   }

@@ -38,7 +38,10 @@ async function main(): Promise<void> {
   // The first cluster loads the modules, so its time does not count. Later clusters add garbage, so only its memory counts.
   const { memory } = await measureInProcess()
   const upstream = upstreamApi()
-  await compare(startRows, async () => ({ ...(await measureInProcess()), memory }), upstream && (() => measureStart(upstream)))
+  await compare(startRows, {
+    Quorate: async () => ({ ...(await measureInProcess()), memory }),
+    upstream: upstream && (() => measureStart(upstream)),
+  })
   figure('CPU time of an idle virtual day', await idleDaySeconds(), 's')
 }
 

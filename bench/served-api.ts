@@ -1,8 +1,10 @@
 /** One API server for a benchmark, with its store in another process and a namespace for pods. */
 import { adminToken, type CommandOf, ControlPlane } from '../test/upstream/control-plane.js'
-import { quorateCommands } from './commands.js'
+import { quorateCommands, upstreamApi } from './commands.js'
+import { compareBuilds } from './comparison.js'
 import { Caller } from './http2-caller.js'
-import { clock, secondsSince } from './processes.js'
+import { clock, command, secondsSince } from './processes.js'
+import type { Figures, Rows } from './report.js'
 
 export const namespace = '/api/v1/namespaces/bench'
 
@@ -17,7 +19,7 @@ export interface ServedApi {
   restart(): Promise<ServedApi>
 }
 
-export async function withServedApi<T>(work: (api: ServedApi) => Promise<T>, commandOf: CommandOf = quorateCommands): Promise<T> {
+export async function withServedApi<T>(work: (api: ServedApi) => Promise<T>, commandOf: CommandOf = quorateCommands(command)): Promise<T> {
   const plane = new ControlPlane(commandOf)
   let caller: Caller | undefined
   const serve = async (start: () => Promise<void>): Promise<ServedApi> => {
@@ -46,4 +48,13 @@ export async function withServedApi<T>(work: (api: ServedApi) => Promise<T>, com
     caller?.close()
     await plane.close()
   }
+}
+
+/** Each round passes `work` a new API server. */
+export async function compareApiServers<Key extends string>(
+  rows: Rows<Key>,
+  work: (api: ServedApi) => Promise<Figures<Key>>,
+): Promise<void> {
+  const upstream = upstreamApi()
+  await compareBuilds(rows, (entry) => withServedApi(work, quorateCommands(entry)), upstream && (() => withServedApi(work, upstream)))
 }

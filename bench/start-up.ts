@@ -1,7 +1,7 @@
 /** Measures the start of a store and an API server, which is the work that envtest does before a test suite. */
 import type { CommandOf } from '../test/upstream/control-plane.js'
-import type { Figures } from './comparison.js'
 import { rssMiB, total } from './processes.js'
+import type { Figures } from './report.js'
 import { withServedApi } from './served-api.js'
 
 export const startRows = { ready: ['time until ready', 's'], memory: ['memory after the start', 'MiB'] } as const

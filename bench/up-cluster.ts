@@ -20,15 +20,20 @@ export class UpCluster extends Cluster {
   readonly #env: Record<string, string>
   readonly #home = mkdtempSync(join(tmpdir(), 'quorate-bench-up-'))
   readonly #name: string
+  readonly #entry: string
+  readonly #flags: readonly string[]
 
-  constructor(name: string) {
+  /** `entry` is the path of a build's bin/quorate.js, and `flags` are additional flags for `start`. */
+  constructor(name: string, entry: string = command, flags: readonly string[] = []) {
     super()
+    this.#entry = entry
+    this.#flags = flags
     this.#name = name
     this.#env = { ...process.env, QUORATE_HOME: this.#home, KUBECONFIG: join(this.#home, 'kubeconfig') } as Record<string, string>
   }
 
   async quorate(...args: string[]): Promise<string> {
-    const { stdout } = await exec(process.execPath, [command, ...args], { env: this.#env, maxBuffer: 2 ** 26 })
+    const { stdout } = await exec(process.execPath, [this.#entry, ...args], { env: this.#env, maxBuffer: 2 ** 26 })
     return stdout
   }
 
@@ -39,7 +44,7 @@ export class UpCluster extends Cluster {
 
   async start(controlPlanes: number): Promise<number> {
     const startedAtMs = clock.monotonic()
-    await this.up(`--control-planes=${controlPlanes}`, '--workers=0')
+    await this.up(`--control-planes=${controlPlanes}`, '--workers=0', ...this.#flags)
     return startedAtMs
   }
 

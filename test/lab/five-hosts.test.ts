@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { kubernetesVersion } from '../../src/api/version.js'
-import { buildFirstRelease, firstGitVersion, missingFirstRelease } from '../first-release.js'
+import { buildRelease, firstGitVersion, firstRelease, missingRelease } from '../releases.js'
 import { type AdmCluster, makeCluster } from '../hosts/adm-cluster.js'
 import { packageDir } from '../hosts/control-plane.js'
 import type { Host } from '../hosts/host.js'
@@ -15,7 +15,7 @@ import { type LoadReport, startLoad } from '../hosts/load.js'
 import { copyPackage, install, installedCommand } from '../hosts/packages.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
-const missingHistory = missingFirstRelease()
+const missingHistory = missingRelease(firstRelease)
 const patient = { timeout: 150_000, interval: 500 }
 
 describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${missing})` : ''}`, () => {
@@ -40,7 +40,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     fabric = await openFabric({ binds: [packageDir, packages] })
     const names = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2']
     hosts = await Promise.all(names.map((name) => fabric.addHost(name)))
-    const old = missingHistory ? copyPackage(packages, '0.1.0') : await buildFirstRelease(packages)
+    const old = missingHistory ? copyPackage(packages, '0.1.0') : await buildRelease(firstRelease, packages)
     await Promise.all(hosts.map((host) => install(host, old)))
     cluster = await makeCluster(fabric, { controlPlanes: controlPlanes(), workers: hosts.slice(3), command: installedCommand })
     await Promise.all(hosts.slice(3).map((host) => host.importImages(busyboxImage('docker.io/library/busybox:1.36'))))

@@ -1,23 +1,25 @@
-/** Builds the first release from the git history, for the tests that start from a cluster that it created. */
+/** Builds earlier releases from the git history, for the tests and benchmarks that compare with them. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from './programs.js'
 
 const root = join(import.meta.dirname, '..')
-const commit = '7360ecb'
+
+export const firstRelease = '7360ecb'
+export const previousRelease = '9dcc0103'
 
 /** The version that the API servers and kubelets of the first release report. */
 export const firstGitVersion = 'v1.36.0+quorate.0.1.0'
 
-/** Returns the reason why the first release cannot be built, as in a shallow clone, or undefined if it can. */
-export function missingFirstRelease(): string | undefined {
+/** Returns the reason why a release cannot be built, as in a shallow clone, or undefined if it can. */
+export function missingRelease(commit: string): string | undefined {
   const { status } = spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`])
   return status === 0 ? undefined : `needs commit ${commit} in the git history`
 }
 
 /** Returns the directory of the built package. It uses this checkout's npm packages, which include all that it needs. */
-export async function buildFirstRelease(into: string): Promise<string> {
+export async function buildRelease(commit: string, into: string): Promise<string> {
   const directory = join(into, commit)
   const archive = `${directory}.tar`
   mkdirSync(directory, { recursive: true })
