@@ -7,7 +7,9 @@ const { tuneV8 } = require('./v8-flags.js')
 
 const dist = join(__dirname, '..', 'dist')
 const [word = '', ...flags] = process.argv.slice(2)
-const command = /^[a-z][a-z0-9-]*$/.test(word) ? word : 'help'
+// Printing help or a version runs little of a command's code, so it must not create that command's cache.
+const onlyPrints = flags.some((flag) => /^(-h|--help|--version(=.*)?)$/.test(flag))
+const command = /^[a-z][a-z0-9-]*$/.test(word) && !onlyPrints ? word : 'help'
 
 /**
  * Small components have a bundle of their own, which loads faster and takes less memory. It has no subcommands and no help about them.
@@ -15,8 +17,7 @@ const command = /^[a-z][a-z0-9-]*$/.test(word) ? word : 'help'
  */
 function bundleFile() {
   const own = join(dist, `quorate-${command}.cjs`)
-  const isServer = flags[0]?.startsWith('--') && !flags.includes('--help') && !flags.includes('-h')
-  return isServer && existsSync(own) ? own : join(dist, 'quorate.cjs')
+  return flags[0]?.startsWith('--') && existsSync(own) ? own : join(dist, 'quorate.cjs')
 }
 
 const file = bundleFile()

@@ -40,6 +40,12 @@ it('writes a cache for each command that succeeds', () => {
   expect(caches().map((path) => /\d\.([a-z.]+)$/.exec(path)?.[1])).toEqual(['cache', 'status.cache'])
 })
 
+it("leaves a command's cache to a run that does more than print help or a version", () => {
+  const { run, caches } = install('quorate')
+  for (const flag of ['--help', '--version']) run(['kubelet', flag])
+  expect(caches().map((path) => /\d\.([a-z.]+)$/.exec(path)?.[1])).toEqual(['cache', 'help.cache'])
+})
+
 it("accepts a cache under the flags of a local cluster's processes", () => {
   const { run, caches } = install('quorate')
   const files = () => caches().map((path) => [path, statSync(path).ino])
