@@ -1,6 +1,6 @@
 /** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
 import { forgetEmptied, wasEmptied } from '../codec/emptied.js'
-import { sameJson } from '../same-json.js'
+import { sharedParts } from '../structural/version-parts.js'
 import { dropRoundTripAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
 import type { HorizontalPodAutoscaler } from '../types/autoscaling-v2.js'
 import type {
@@ -306,12 +306,9 @@ function defaultCsiDriver({ spec }: CSIDriver): void {
 }
 
 /** If a part is equal in all versions, Kubernetes keeps only the first version's, and so ignores the empty fields of the others. */
-function shareEqualParts([first, ...others]: CustomResourceDefinition['spec']['versions']): void {
-  for (const part of ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields'] as const) {
-    const shared = first?.[part]
-    if (!shared || !others.every((version) => sameJson(version[part], shared))) continue
-    for (const version of others) Object.assign(version, { [part]: shared })
-  }
+function shareEqualParts(versions: CustomResourceDefinition['spec']['versions']): void {
+  const shared = sharedParts(versions)
+  for (const version of versions) Object.assign(version, shared)
 }
 
 function defaultCustomResourceDefinition({ spec, status }: CustomResourceDefinition): void {

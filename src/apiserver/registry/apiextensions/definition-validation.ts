@@ -3,7 +3,7 @@
  * top of the spec if all versions share them.
  */
 import { isConditionTrue } from '../../../api/conditions.js'
-import { sameJson } from '../../../api/same-json.js'
+import { ownParts, sharedParts, type VersionParts } from '../../../api/structural/version-parts.js'
 import type { FieldError } from '../../../api/status.js'
 import { innerSchemas } from '../../../api/structural/members.js'
 import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
@@ -12,7 +12,7 @@ import { isSubdomain, mustBeLabel1035, mustBeSubdomain } from '../../../api/vali
 import { approvalAnnotation, approvalOf, isProtectedGroup } from './approval.js'
 import { validateConversion } from './conversion-validation.js'
 import { validateNames, requiredNames } from './names-validation.js'
-import { type Versioned, validateVersionParts } from './version-validation.js'
+import { validateVersionParts } from './version-validation.js'
 
 type Definition = CustomResourceDefinition
 type Spec = Definition['spec']
@@ -57,8 +57,8 @@ function validateSpec(errors: FieldErrors, { spec }: Definition, old: Definition
     if (!schema?.openAPIV3Schema) errors.required(`spec.versions[${i}].schema.openAPIV3Schema`)
   if (spec.preserveUnknownFields && spec.versions.some(({ schema }) => hasDefaults(schema?.openAPIV3Schema)))
     errors.invalid('spec.preserveUnknownFields', true, 'must be false in order to use defaults in the schema')
-  const { each, shared } = sharedParts(spec)
-  validateVersion(errors, spec, each, old)
+  const shared = sharedParts(spec.versions)
+  validateVersion(errors, spec, shared, old)
   requiredNames(errors, 'spec.names', spec.names)
   validateNames(errors, 'spec.names', spec.names)
   const hasStatus = spec.versions.some(({ subresources }) => subresources?.status)
@@ -70,24 +70,7 @@ function hasDefaults(schema: JSONSchemaProps | undefined): boolean {
   return schema !== undefined && (schema.default !== undefined || innerSchemas(schema).some(hasDefaults))
 }
 
-/** Separates the fields that are identical in all versions (`shared`) from the remaining per-version fields (`each`). */
-function sharedParts({ versions }: Spec): { readonly each: readonly Versioned[]; readonly shared: Versioned } {
-  const [first] = versions
-  const shared: { -readonly [name in keyof Versioned]: Versioned[name] } = {}
-  const each = versions.map((version): typeof shared => ({ ...version }))
-  const share = <Name extends keyof Versioned>(name: Name): void => {
-    if (!first || !versions.every((version) => sameJson(version[name] ?? null, first[name] ?? null))) return
-    if (first[name] !== undefined) shared[name] = (first as Versioned)[name]
-    for (const version of each) delete version[name]
-  }
-  share('schema')
-  share('subresources')
-  share('additionalPrinterColumns')
-  share('selectableFields')
-  return { each, shared }
-}
-
-function validateVersion(errors: FieldErrors, { versions }: Spec, parts: readonly Versioned[], old: Definition | undefined): void {
+function validateVersion(errors: FieldErrors, { versions }: Spec, shared: VersionParts, old: Definition | undefined): void {
   // As in Kubernetes, the first of two versions with the same name decides whether both have a status.
   const firstByName = new Map(versions.toReversed().map((version) => [version.name, version]))
   for (const [i, version] of versions.entries()) {
@@ -95,7 +78,7 @@ function validateVersion(errors: FieldErrors, { versions }: Spec, parts: readonl
     mustBeLabel1035(errors, `${path}.name`, version.name ?? '')
     validateDeprecation(errors, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
     const hasStatus = firstByName.get(version.name)?.subresources?.status !== undefined
-    validateVersionParts(errors, parts[i] ?? {}, { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
+    validateVersionParts(errors, ownParts(version, shared), { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
   }
   const names = versions.map(({ name }) => name)
   if (firstByName.size < names.length) errors.invalid('spec.versions', names, 'must contain unique version names')

@@ -1,19 +1,16 @@
 /** Validates the schema, subresources, printer columns and selectable fields of a CRD version. */
 import { findField } from '../../../api/structural/rules/field-path.js'
 import type { FieldError } from '../../../api/status.js'
-import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
+import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import { validateDefaults } from './default-validation.js'
 import { validateCelRules } from './rule-validation.js'
 import { unsupportedKeyword, validateSchema } from './schema-validation.js'
 import { validateStatusRoot } from './status-root-validation.js'
 import { validateCompleteness, validateStructural } from './structural-validation.js'
+import type { VersionParts } from '../../../api/structural/version-parts.js'
 
 type Schema = JSONSchemaProps
-
-export type Versioned = Partial<
-  Pick<CustomResourceDefinitionVersion, 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields'>
->
 
 export interface Place {
   /** The version's field path, or "spec" for the fields that all versions share. */
@@ -22,10 +19,10 @@ export interface Place {
   /** Whether the status subresource is enabled, which restricts the root schema. */
   readonly hasStatus: boolean
   /** The versions of the stored CRD. */
-  readonly old: readonly Versioned[]
+  readonly old: readonly VersionParts[]
 }
 
-export function validateVersionParts(errors: FieldErrors, parts: Versioned, place: Place): void {
+export function validateVersionParts(errors: FieldErrors, parts: VersionParts, place: Place): void {
   const { path, schemaName } = place
   const { schema, subresources, additionalPrinterColumns = [], selectableFields } = parts
   const openApi = schema?.openAPIV3Schema
@@ -77,7 +74,7 @@ function withoutExistingErrors(found: readonly FieldError[], at: string, place: 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string']
 const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password']
 
-type PrinterColumn = NonNullable<Versioned['additionalPrinterColumns']>[number]
+type PrinterColumn = NonNullable<VersionParts['additionalPrinterColumns']>[number]
 
 function validateColumn(errors: FieldErrors, path: string, { name, type, format, jsonPath }: PrinterColumn): void {
   if (!name) errors.required(`${path}.name`)
@@ -95,7 +92,7 @@ function validateSimplePath(errors: FieldErrors, path: string, value: string): b
   return true
 }
 
-function validateScale(errors: FieldErrors, path: string, scale: NonNullable<Versioned['subresources']>['scale']): void {
+function validateScale(errors: FieldErrors, path: string, scale: NonNullable<VersionParts['subresources']>['scale']): void {
   if (!scale) return
   const check = (name: keyof typeof scale, prefixes: readonly string[], detail: string) => {
     const at = `${path}.scale.${name}`
@@ -114,7 +111,12 @@ const selectableMax = 8
 const selectableTypes = new Set(['string', 'boolean', 'integer'])
 
 /** Validates selectableFields (KEP-4358). */
-function validateSelectable(errors: FieldErrors, path: string, fields: NonNullable<Versioned['selectableFields']>, schema: Schema): void {
+function validateSelectable(
+  errors: FieldErrors,
+  path: string,
+  fields: NonNullable<VersionParts['selectableFields']>,
+  schema: Schema,
+): void {
   const seen = new Set<string>()
   for (const [i, { jsonPath }] of fields.entries()) {
     const at = `${path}[${i}].jsonPath`
