@@ -2,6 +2,7 @@
  * Counts the pods on each node that match a selector or declare an affinity term. The counts are updated incrementally, so topology spread
  * and affinity do not scan all pods.
  */
+import { LRUCache } from 'lru-cache'
 import type { Selector } from '../../api/selectors/label.js'
 import { nothing } from '../../api/selectors/label.js'
 import { bump, type Counts, countersMax } from './counts.js'
@@ -27,7 +28,7 @@ export type HeldKind = 'affinity' | 'antiAffinity' | 'preferredAffinity' | 'pref
 const heldKinds: readonly HeldKind[] = ['affinity', 'antiAffinity', 'preferredAffinity', 'preferredAntiAffinity']
 
 export class PodIndex {
-  readonly #counters = new Map<string, Counter>()
+  readonly #counters = new LRUCache<string, Counter>({ max: countersMax })
   readonly #bySelector = new SelectorCounts()
   readonly #held: Readonly<Record<HeldKind, Map<string, HeldTerm>>> = {
     affinity: new Map(),
@@ -83,7 +84,7 @@ export class PodIndex {
 
   /** Invalidates the counters that depend on namespace labels. */
   namespaceChanged(): void {
-    for (const [key, { byNamespaceLabels }] of this.#counters) if (byNamespaceLabels) this.#counters.delete(key)
+    for (const [key, { byNamespaceLabels }] of [...this.#counters.entries()]) if (byNamespaceLabels) this.#counters.delete(key)
   }
 
   #change(slot: number, info: PodInfo, by: 1 | -1): void {
@@ -105,15 +106,10 @@ export class PodIndex {
 
   #counter(key: string, byNamespaceLabels: boolean, matches: (info: PodInfo) => boolean): Counts {
     const known = this.#counters.get(key)
-    if (known) {
-      this.#counters.delete(key)
-      this.#counters.set(key, known)
-      return known
-    }
+    if (known) return known
     const all = this.#all()
     const counter: Counter = { counts: new Int32Array(all.length), matches, byNamespaceLabels }
     for (const [slot, pods] of all.entries()) for (const info of pods) if (matches(info)) bump(counter, slot, 1)
-    if (this.#counters.size >= countersMax) this.#counters.delete(this.#counters.keys().next().value as string)
     this.#counters.set(key, counter)
     return counter
   }
