@@ -3,8 +3,8 @@ import { clock, cpuSeconds, figure } from './processes.js'
 
 export type Work = (i: number) => Promise<{ status: number }>
 
-/** Calls `work` with each number below `count`, with `width` calls in progress at a time. */
-export async function inParallel(count: number, width: number, work: (i: number) => Promise<unknown>): Promise<void> {
+/** Calls `work` with each number below `count`, with `width` calls in progress at a time. Rejects as soon as a call fails. */
+export async function sendConcurrently(count: number, width: number, work: (i: number) => Promise<unknown>): Promise<void> {
   let next = 0
   const caller = async (): Promise<void> => {
     while (next < count) await work(next++)
@@ -15,7 +15,7 @@ export async function inParallel(count: number, width: number, work: (i: number)
 /** Returns the rate at which `width` clients make `count` calls in total. Throws if a call fails. */
 export async function perSecond(count: number, width: number, work: Work): Promise<number> {
   const startedAtMs = clock.monotonic()
-  await inParallel(count, width, async (i) => {
+  await sendConcurrently(count, width, async (i) => {
     const { status } = await work(i)
     if (status >= 300) throw new Error(`call ${i} was answered ${status}`)
   })

@@ -1,7 +1,7 @@
 /** A workload with the proportions of upstream's load test: many Deployments in many namespaces, half of them with a Service. */
 import type { Deployment } from '../src/api/types/apps-v1.js'
 import type { Cluster } from './cluster.js'
-import { inParallel } from './load.js'
+import { sendConcurrently } from './load.js'
 import { clock, secondsSince, until } from './processes.js'
 import { deployment, limitMs } from './workload.js'
 
@@ -30,7 +30,7 @@ export async function deployMany(cluster: Cluster, pods: number): Promise<number
   )
   const startedAtMs = clock.monotonic()
   for (const name of namespaces) await cluster.request('POST', '/api/v1/namespaces', { metadata: { name } })
-  await inParallel(apps.length, creators, (i) => createApp(cluster, apps[i] as App))
+  await sendConcurrently(apps.length, creators, (i) => createApp(cluster, apps[i] as App))
   await until('the pods are Ready', limitMs, async () => waiting.size === 0 || ended, 200)
   close()
   if (waiting.size > 0) throw new Error(`the API server closed the watch early, while ${waiting.size} Deployments were not Ready`)

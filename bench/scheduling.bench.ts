@@ -16,6 +16,7 @@ import { Nominator } from '../src/scheduler/queue/nominator.js'
 import { runScheduler } from '../src/scheduler/scheduler.js'
 import { noInformer } from '../src/scheduler/testdata/no-informer.js'
 import { clock, figure } from './processes.js'
+import { sendConcurrently } from './load.js'
 
 const node = (i: number): Node => ({
   metadata: { name: `node-${i}`, labels: { 'kubernetes.io/hostname': `node-${i}`, 'topology.kubernetes.io/zone': `zone-${i % 3}` } },
@@ -88,12 +89,12 @@ async function throughput(nodeCount: number, podCount: number, shape: string): P
   const deps = { client, clock, random: seededRandom(1), logger: silentLogger, signal: ending.signal }
   await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
   const nodes = client.resource<Node>(resources.nodes)
-  await inParallel(nodeCount, async (i) => {
+  await sendConcurrently(nodeCount, 32, async (i) => {
     await nodes.create(node(i))
     await nodes.patch('', `node-${i}`, { type: 'merge', body: { spec: { taints: null } } })
   })
   const pods = client.resource<Pod>(resources.pods)
-  await inParallel(podCount, async (i) => void (await pods.create(pod(i, shape))))
+  await sendConcurrently(podCount, 32, (i) => pods.create(pod(i, shape)))
   const events = actionRecorder({ ...deps, component: 'default-scheduler', host: 'localhost' })
   let bound = 0
   const done = new Promise<void>((resolve, reject) => {
@@ -117,14 +118,6 @@ async function throughput(nodeCount: number, podCount: number, shape: string): P
   figure(`scheduling, ${what}, a core for itself`, (podCount * 1e6) / (user + system), 'pods/s')
   ending.abort()
   await api.stop()
-}
-
-async function inParallel(count: number, work: (i: number) => Promise<void>): Promise<void> {
-  let next = 0
-  const caller = async () => {
-    while (next < count) await work(next++)
-  }
-  await Promise.all(Array.from({ length: 32 }, caller))
 }
 
 async function main(): Promise<void> {

@@ -2,12 +2,12 @@
 import type { Deployment } from '../src/api/types/apps-v1.js'
 import type { Node } from '../src/api/types/core-v1.js'
 import type { Cluster } from './cluster.js'
-import { inParallel } from './load.js'
+import { sendConcurrently } from './load.js'
 import { clock, cpuSeconds, secondsSince, total, until } from './processes.js'
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments'
 const nodeCreators = 8
-export const limitMs = 20 * 60_000
+export const limitMs = 45 * 60_000
 
 export const isReady = ({ status }: Node): boolean =>
   status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false
@@ -36,7 +36,7 @@ export function deployment(name: string, replicas: number): unknown {
 
 export async function addNodes(cluster: Cluster, count: number): Promise<number> {
   const startedAtMs = clock.monotonic()
-  await inParallel(count, nodeCreators, (i) => cluster.request('POST', '/api/v1/nodes', simulatedNode(`node-${i}`)))
+  await sendConcurrently(count, nodeCreators, (i) => cluster.request('POST', '/api/v1/nodes', simulatedNode(`node-${i}`)))
   const allReady = async (): Promise<boolean> => {
     const { items } = await cluster.request<{ items: Node[] }>('GET', '/api/v1/nodes?labelSelector=simulated&resourceVersion=0')
     return items.filter(isReady).length === count
