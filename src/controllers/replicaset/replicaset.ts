@@ -19,6 +19,7 @@ import { sameJson } from '../../api/same-json.js'
 import { isPodActive, isPodFinished, msUntilAvailable } from '../../api/pods/pod-state.js'
 import { slowStartBatch } from '../common/slow-start.js'
 import type { Controller, View } from '../controller.js'
+import { countPods, type PodGroup, PodGroups } from './pod-groups.js'
 import { podsToDelete } from './ranking.js'
 import { replicaStatus } from './status.js'
 
@@ -66,6 +67,7 @@ export const replicationControllerFlavor: Flavor = {
 
 export function replicaController(flavor: Flavor): Controller {
   let expectations: Expectations | undefined
+  let groups: PodGroups | undefined
   const selectors = new WeakMap<Owner, Selector>()
   const selectorOf = (owner: Owner) => {
     let selector = selectors.get(owner)
@@ -104,16 +106,22 @@ export function replicaController(flavor: Flavor): Controller {
     ],
     start(view) {
       expectations = new Expectations(view.clock)
-      view.informer<Pod>(resources.pods).addIndex(ownerIndex, ownerIndexValues)
+      groups = new PodGroups(flavor.kind.kind)
+      const pods = view.informer<Pod>(resources.pods)
+      pods.addIndex(ownerIndex, ownerIndexValues)
+      view.signal.addEventListener('abort', pods.addHandler(groups), { once: true })
     },
     async reconcile(key, view) {
       assertStarted(expectations)
+      assertStarted(groups)
       const owner = view.lister<Owner>(flavor.resource).get(key)
       if (!owner) return expectations.forget(key)
       const settled = expectations.satisfied(key)
-      const mine = await claimPods(owner, selectorOf(owner), flavor, view)
-      const active = mine.filter(isPodActive)
       const wanted = owner.spec?.replicas ?? 1
+      const claim = { owner, selector: selectorOf(owner), flavor, view }
+      const counted = groups.of(owner.metadata.uid ?? '')
+      const mine = areCountsEnough(counted, wanted, claim) ? counted : (await claimPods(claim)).map((pod) => ({ pod, count: 1 }))
+      const active = mine.filter(({ pod }) => isPodActive(pod))
       let error: unknown
       if (settled && !owner.metadata.deletionTimestamp) {
         error = await manageReplicas({ key, owner, active, wanted, flavor, view, expectations })
@@ -125,10 +133,7 @@ export function replicaController(flavor: Flavor): Controller {
   }
 }
 
-/**
- * Returns how long to batch pod events. Each reconcile scans all pods, so reconciling a large ReplicaSet on every event would take
- * quadratic time.
- */
+/** Returns how long to batch pod events, so that a large ReplicaSet does not write its status for each of them. */
 function updateWaitMs(owner: Owner | undefined): number {
   const replicas = owner?.spec?.replicas ?? 1
   return replicas < bigSetReplicas ? 0 : Math.min(updateWaitMsMax, replicas * updateWaitMsPerReplica)
@@ -143,18 +148,41 @@ function keysOfOwner(owner: Owner, view: View, change: 'add' | 'update' | 'delet
   return []
 }
 
-function assertStarted(expectations: Expectations | undefined): asserts expectations {
-  if (!expectations) throw new Error('assertion failed: reconcile before start')
+function assertStarted<T>(state: T | undefined): asserts state {
+  if (!state) throw new Error('assertion failed: reconcile before start')
 }
 
-async function claimPods(owner: Owner, selector: Selector, flavor: Flavor, view: View): Promise<Pod[]> {
+interface PodClaim {
+  readonly owner: Owner
+  readonly selector: Selector
+  readonly flavor: Flavor
+  readonly view: View
+}
+
+/** Returns false if the reconcile needs the pods themselves, because it must adopt, release or delete some. */
+function areCountsEnough(groups: readonly PodGroup[], wanted: number, { owner, selector, view }: PodClaim): boolean {
+  const matches = (pod: Pod): boolean => selector.matches(pod.metadata.labels ?? {})
+  // After a relist, the cache changes before the events are delivered.
+  const areCurrent = countPods(groups) === view.lister<Pod>(resources.pods).by(ownerIndex, owner.metadata.uid ?? '').length
+  return (
+    areCurrent && countPods(groups, isPodActive) <= wanted && groups.every(({ pod }) => matches(pod)) && !orphans(owner, view).some(matches)
+  )
+}
+
+function orphans({ metadata }: Owner, view: View): readonly Pod[] {
+  return view
+    .lister<Pod>(resources.pods)
+    .by(ownerIndex, orphansOf(metadata.namespace ?? ''))
+    .filter(isPodActive)
+}
+
+async function claimPods({ owner, selector, flavor, view }: PodClaim): Promise<Pod[]> {
   const pods = view.lister<Pod>(resources.pods)
-  const orphans = pods.by(ownerIndex, orphansOf(owner.metadata.namespace ?? '')).filter(isPodActive)
   return claimObjects(view.client, {
     owner,
     ownerKind: flavor.kind,
     resource: resources.pods,
-    candidates: [...pods.by(ownerIndex, owner.metadata.uid ?? ''), ...orphans],
+    candidates: [...pods.by(ownerIndex, owner.metadata.uid ?? ''), ...orphans(owner, view)],
     matches: (pod) => selector.matches(pod.metadata.labels ?? {}),
     mayAdopt: liveOwner(view.client, flavor.resource, owner),
   })
@@ -163,7 +191,8 @@ async function claimPods(owner: Owner, selector: Selector, flavor: Flavor, view:
 interface Scaling {
   readonly key: string
   readonly owner: Owner
-  readonly active: readonly Pod[]
+  /** If there are more pods than wanted, each group has one pod. */
+  readonly active: readonly PodGroup[]
   readonly wanted: number
   readonly flavor: Flavor
   readonly view: View
@@ -172,7 +201,7 @@ interface Scaling {
 
 /** Creates or deletes pods to approach the desired count. Returns the first error after all requests have finished. */
 async function manageReplicas(scaling: Scaling): Promise<unknown> {
-  const difference = scaling.wanted - scaling.active.length
+  const difference = scaling.wanted - countPods(scaling.active)
   if (difference > 0) return createPods(scaling, Math.min(difference, burstReplicas))
   if (difference < 0) return deletePods(scaling, Math.min(-difference, burstReplicas))
   return undefined
@@ -203,7 +232,12 @@ async function createPods({ key, owner, flavor, view, expectations }: Scaling, c
 
 async function deletePods({ key, owner, active, flavor, view, expectations }: Scaling, count: number): Promise<unknown> {
   const related = relatedPods(owner, flavor, view)
-  const victims = podsToDelete(active, count, related, view.clock.now())
+  const victims = podsToDelete(
+    active.map(({ pod }) => pod),
+    count,
+    related,
+    view.clock.now(),
+  )
   expectations.expect(
     key,
     0,
@@ -238,8 +272,8 @@ function relatedPods(owner: Owner, flavor: Flavor, view: View): Pod[] {
 
 interface Reporting {
   readonly owner: Owner
-  readonly mine: readonly Pod[]
-  readonly active: readonly Pod[]
+  readonly mine: readonly PodGroup[]
+  readonly active: readonly PodGroup[]
   readonly wanted: number
   readonly error: unknown
   readonly flavor: Flavor
@@ -247,7 +281,7 @@ interface Reporting {
 }
 
 async function writeStatus({ owner, mine, active, wanted, error, flavor, view }: Reporting): Promise<void> {
-  const terminating = mine.filter((pod) => pod.metadata.deletionTimestamp && !isPodFinished(pod)).length
+  const terminating = countPods(mine, (pod) => Boolean(pod.metadata.deletionTimestamp) && !isPodFinished(pod))
   const old = owner.status as ReplicaSetStatus | undefined
   const status = replicaStatus({
     old,
@@ -257,7 +291,7 @@ async function writeStatus({ owner, mine, active, wanted, error, flavor, view }:
     pods: active,
     ...(flavor.reportsTerminating ? { terminating } : {}),
     error,
-    missing: wanted - active.length,
+    missing: wanted - countPods(active),
     nowMs: view.clock.now(),
   })
   if (sameJson(status, old ?? {})) return
@@ -274,11 +308,11 @@ async function writeStatus({ owner, mine, active, wanted, error, flavor, view }:
 }
 
 /** Requeues for the time when minReadySeconds passes, because that causes no watch event. */
-function requeueWhenAvailable(owner: Owner, active: readonly Pod[], view: View): { requeueAfterMs: number } | undefined {
+function requeueWhenAvailable(owner: Owner, active: readonly PodGroup[], view: View): { requeueAfterMs: number } | undefined {
   const minReadySeconds = owner.spec?.minReadySeconds ?? 0
   if (minReadySeconds === 0) return undefined
   let soonestMs = Number.POSITIVE_INFINITY
-  for (const pod of active) soonestMs = Math.min(soonestMs, msUntilAvailable(pod, minReadySeconds, view.clock.now()) ?? soonestMs)
+  for (const { pod } of active) soonestMs = Math.min(soonestMs, msUntilAvailable(pod, minReadySeconds, view.clock.now()) ?? soonestMs)
   return Number.isFinite(soonestMs) ? { requeueAfterMs: soonestMs } : undefined
 }
 

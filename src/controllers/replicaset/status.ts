@@ -1,8 +1,9 @@
 import type { ReplicaSetCondition, ReplicaSetStatus } from '../../api/types/apps-v1.js'
-import type { Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
+import type { PodTemplateSpec } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { isReady, withCondition, withoutCondition } from '../../api/conditions.js'
 import { isPodAvailable } from '../../api/pods/pod-state.js'
+import { countPods, type PodGroup } from './pod-groups.js'
 
 export interface StatusInput {
   readonly old: ReplicaSetStatus | undefined
@@ -10,7 +11,7 @@ export interface StatusInput {
   readonly template: PodTemplateSpec | undefined
   readonly minReadySeconds: number
   /** Active pods of the owner. */
-  readonly pods: readonly Pod[]
+  readonly pods: readonly PodGroup[]
   /** Pods of the owner that are being deleted and have not finished; undefined when the kind does not report them. */
   readonly terminating?: number
   /** The error from creating or deleting pods, if any. */
@@ -23,19 +24,12 @@ export interface StatusInput {
 /** The status of a ReplicaSet (or ReplicationController) from its pods. */
 export function replicaStatus(input: StatusInput): ReplicaSetStatus {
   const wanted = Object.entries(input.template?.metadata?.labels ?? {})
-  let fullyLabeledReplicas = 0
-  let readyReplicas = 0
-  let availableReplicas = 0
-  for (const pod of input.pods) {
-    const labels = pod.metadata.labels ?? {}
-    if (wanted.every(([key, value]) => labels[key] === value)) fullyLabeledReplicas++
-    if (!isReady(pod)) continue
-    readyReplicas++
-    if (isPodAvailable(pod, input.minReadySeconds, input.nowMs)) availableReplicas++
-  }
+  const fullyLabeledReplicas = countPods(input.pods, ({ metadata }) => wanted.every(([key, value]) => metadata.labels?.[key] === value))
+  const readyReplicas = countPods(input.pods, isReady)
+  const availableReplicas = countPods(input.pods, (pod) => isPodAvailable(pod, input.minReadySeconds, input.nowMs))
   const conditions = failureCondition(input)
   return {
-    replicas: input.pods.length,
+    replicas: countPods(input.pods),
     ...(fullyLabeledReplicas ? { fullyLabeledReplicas } : {}),
     ...(readyReplicas ? { readyReplicas } : {}),
     ...(availableReplicas ? { availableReplicas } : {}),
