@@ -6,10 +6,10 @@
  */
 const perTurn = 8
 /**
- * A request that has waited this long passes in the next turn regardless of the limit. Controllers in the same process bypass the
- * turnstile and can make each turn long. A fixed number per turn would then starve every client on the network, including kubelets.
+ * By default, a request that has waited this long passes in the next turn regardless of the limit. Controllers in the same process can make
+ * each turn long. A fixed number per turn would then starve every client on the network, including kubelets.
  */
-const waitMsMax = 50
+const waitMsMaxDefault = 50
 
 interface Waiting {
   readonly goOn: () => void
@@ -18,11 +18,13 @@ interface Waiting {
 
 export class Turnstile {
   readonly #nowMs: () => number
+  readonly #waitMsMax: number
   readonly #waiting: Waiting[] = []
   #passed = 0
 
-  constructor(nowMs: () => number = () => performance.now()) {
+  constructor(nowMs: () => number = () => performance.now(), waitMsMax = waitMsMaxDefault) {
     this.#nowMs = nowMs
+    this.#waitMsMax = waitMsMax
   }
 
   /** Runs the function now, or in one of the next turns. */
@@ -39,7 +41,7 @@ export class Turnstile {
   #nextTurn(): void {
     this.#passed = 0
     if (this.#waiting.length === 0) return
-    const overdueMs = this.#nowMs() - waitMsMax
+    const overdueMs = this.#nowMs() - this.#waitMsMax
     let count = perTurn
     while ((this.#waiting[count]?.sinceMs ?? Number.POSITIVE_INFINITY) <= overdueMs) count++
     for (const { goOn } of this.#waiting.splice(0, count)) this.#admit(goOn)

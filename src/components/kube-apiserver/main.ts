@@ -7,6 +7,7 @@ import { ApiServer, type ApiServerOptions } from '../../apiserver/server.js'
 import { ClientCertificates } from '../../apiserver/http/certificate.js'
 import { certificateFiles, followCertificate } from '../../apiserver/http/certificate-files.js'
 import { allowingOrigins } from '../../apiserver/http/cors.js'
+import { HostedWrites } from '../../apiserver/http/hosted-writes.js'
 import { listen } from '../../apiserver/http/listen.js'
 import { type ShutDownOptions, shutDown } from '../../apiserver/lifecycle/shut-down.js'
 import { checkPluginNames } from '../../apiserver/admission/plugins.js'
@@ -174,11 +175,12 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     } else await shutDown({ server, listening, clock }, shutDownOptions(flags))
     gone.abort()
   })
+  const hostedWrites = new HostedWrites(gone.signal)
   const hosted: HostedApiServer = {
     gone: gone.signal,
     transport(pem) {
       const identity = pem === undefined ? {} : clientCertificates.ofPem(pem)
-      return identity && server.transportOf(identity)
+      return identity && hostedWrites.limit(server.transportOf(identity))
     },
   }
   const names = new Set([`127.0.0.1:${listening.port}`, joinHostPort(ip, listening.port)])
