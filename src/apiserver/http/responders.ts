@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { WebSocketServer } from 'ws'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
-import { coalesced } from './coalesced.js'
+import { coalesced, sharedBytesMax, throughOneBuffer } from './coalesced.js'
 import { messageSink } from './message-sink.js'
 import { drained, type Sink, write } from './sink.js'
 import type { UpgradeConnection } from './upgrade-connection.js'
@@ -107,18 +107,14 @@ function plain(headers: Headers): Record<string, string | string[]> {
 
 /** Writes with backpressure, so that a large list is not held in memory twice. */
 function writeAll(sink: Sink, chunks: readonly Uint8Array[]): void {
-  const pieces = coalesced(chunks)
   let left = sizeOf(chunks)
-  const next = () => {
-    while (left > 0 && !sink.destroyed) {
-      const piece = pieces.next().value as Uint8Array
-      left -= piece.length
-      if (!sink.write(piece) && left > 0) {
-        sink.once('drain', next)
-        return
-      }
-    }
-    if (!sink.destroyed) sink.end()
+  const pieces = left > sharedBytesMax ? throughOneBuffer(chunks) : coalesced(chunks)
+  const next = (error?: Error | null): void => {
+    if (error || sink.destroyed) return
+    const piece = pieces.next().value
+    left -= piece?.length ?? 0
+    if (piece && left > 0) sink.write(piece, next)
+    else sink.end(piece)
   }
   next()
 }

@@ -1,6 +1,6 @@
 export interface Sink {
-  write(chunk: Uint8Array): boolean
-  end(): unknown
+  write(chunk: Uint8Array, written?: (error?: Error | null) => void): boolean
+  end(chunk?: Uint8Array): unknown
   once(event: 'drain' | 'close', fn: () => void): unknown
   off(event: 'drain' | 'close', fn: () => void): unknown
   readonly destroyed: boolean

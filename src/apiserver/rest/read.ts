@@ -89,7 +89,7 @@ export async function listObjects(rest: RestRequest, deps: RestDeps): Promise<vo
   if (accepted.as !== 'object' || accepted.encoding !== 'json' || served.conversion) {
     return renderList({ served, page, accepted, request, responder, nowMs: deps.clock.now(), warnings, key }, deps)
   }
-  const chunks = sharedList(served, key) ?? shareList(served, key, chunksOf(served, page))
+  const chunks = sharedList(served, key) ?? shareList(served, key, await chunksOf(served, page, deps))
   responder.respond(200, withWarnings(jsonHeaders, warnings), chunks)
 }
 
@@ -99,11 +99,14 @@ function keyOf({ info, request }: RestRequest, { revision, cells, next = '' }: P
   return [revision, cells.length, next, info.namespace, ...asked].join('\0')
 }
 
-function chunksOf(served: ServedResource, page: Page): Uint8Array[] {
+function chunksOf(served: ServedResource, page: Page, deps: RestDeps): Promise<Uint8Array[]> {
   const { listKind } = served.info
   const metadata = JSON.stringify(listMetadata(page, served.info.typeId === 'custom'))
-  const head = `{"kind":${JSON.stringify(listKind)},"apiVersion":${JSON.stringify(apiVersionOf(served.info))},"metadata":${metadata},"items":[`
-  return listChunks(served.stored.cacher.layout, head, page.cells, served.info.typeId === 'custom')
+  const listHead = `{"kind":${JSON.stringify(listKind)},"apiVersion":${JSON.stringify(apiVersionOf(served.info))},"metadata":${metadata},"items":[`
+  return listChunks(
+    { layout: served.stored.cacher.layout, listHead, cells: page.cells, itemsHaveKind: served.info.typeId === 'custom' },
+    deps,
+  )
 }
 
 /** Returns the objects that a list or deletecollection request selects. */

@@ -6,6 +6,7 @@ import type { RestRequest } from './context.js'
 import { encodeValue } from './encode.js'
 import { encodingOf } from './negotiation.js'
 import { Pieces } from './pieces.js'
+import { inTurns, type Turns } from './turns.js'
 import { withWarnings } from './warnings.js'
 import { asLine, type Cell, type Layout } from '../cacher/cell.js'
 
@@ -59,16 +60,25 @@ export function respondStatus(responder: Responder, error: StatusError, accept?:
 const comma = encoder.encode(',')
 const commaAndBrace = encoder.encode(',{')
 
+interface StoredList {
+  readonly layout: Layout
+  readonly listHead: string
+  readonly cells: readonly Cell[]
+  readonly itemsHaveKind: boolean
+}
+
 /** Builds a list body from the cached bytes. Items omit kind and apiVersion in built-in lists, but keep them in custom resource lists. */
-export function listChunks(layout: Layout, listHead: string, cells: readonly Cell[], itemsHaveKind: boolean): Uint8Array[] {
+export async function listChunks({ layout, listHead, cells, itemsHaveKind }: StoredList, turns: Turns): Promise<Uint8Array[]> {
   const pieces = new Pieces()
   pieces.text(listHead)
   const before = itemsHaveKind ? comma : commaAndBrace
   const skip = itemsHaveKind ? 0 : layout.head.length
-  for (const [i, { bytes }] of cells.entries()) {
-    pieces.add(i > 0 ? before : before.subarray(1))
+  let separator = before.subarray(1)
+  await inTurns(cells, turns, ({ bytes }) => {
+    pieces.add(separator)
+    separator = before
     pieces.add(skip > 0 ? bytes.subarray(skip) : bytes)
-  }
+  })
   pieces.text(']}\n')
   return pieces.finish()
 }
