@@ -2,8 +2,8 @@
  * Runs controllers on shared informers, each with its own work queue. A key is never reconciled concurrently, and failures are retried with
  * backoff. A controller whose cache does not sync does not block the others.
  */
-import type { KubeObject } from '../api/object.js'
 import type { Client } from '../client/client.js'
+import { compactObjects } from '../client/informers/compact.js'
 import { informerFactory, type InformerFactory } from '../client/informers/informers.js'
 import type { QueueObserver } from '../client/work-queue/work-queue.js'
 import type { Clock } from '../base/clock.js'
@@ -46,7 +46,7 @@ const workersDefault = 5
 
 export function runControllers(options: RunControllersOptions): RunningControllers {
   const { client, clock, random, logger, controllers, signal, onRestore } = options
-  const informers = options.informers ?? informerFactory({ client, clock, random, logger, signal, onRestore, transform: dropManagedFields })
+  const informers = options.informers ?? informerFactory({ client, clock, random, logger, signal, onRestore, transform: compactObjects() })
   const endings = controllers.map(() => new AbortController())
   const end = () => {
     for (const ending of endings) ending.abort(signal.reason)
@@ -72,9 +72,4 @@ export function runControllers(options: RunControllersOptions): RunningControlle
   // Avoid an unhandled rejection if the caller ignores `synced`.
   synced.catch(() => undefined)
   return { synced, stopped: Promise.all(runs.map((run) => run.stopped)).then(() => undefined) }
-}
-
-/** managedFields is often half of an object, and no controller reads it. An update that omits it leaves it unchanged. */
-function dropManagedFields({ metadata }: KubeObject): void {
-  metadata.managedFields = undefined
 }

@@ -6,6 +6,7 @@ import { kwokNodeAnnotation } from '../../api/well-known.js'
 import type { Client } from '../../client/client.js'
 import type { EventRecorder } from '../../client/event-recorder.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
+import { compactObjects } from '../../client/informers/compact.js'
 import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import { TokenBucket } from '../../client/token-bucket.js'
@@ -90,7 +91,7 @@ class RunningFleet implements Fleet {
     this.#writes = new WriteQueue({ clock, logger, inFlightMax: podWritesMax })
     this.#leaseWrites = new WriteQueue({ clock, logger, inFlightMax: leaseWritesMax })
     const { signal } = this.#ending
-    const informers = informerFactory({ client, clock, logger, random, signal, transform: dropManagedFields })
+    const informers = informerFactory({ client, clock, logger, random, signal, transform: compactObjects() })
     const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet' })
     this.#recorder = recorder
     this.#kwokWarnings = new TokenBucket(eventAllowance, clock.now())
@@ -234,11 +235,6 @@ class RunningFleet implements Fleet {
     this.runtime.stop()
     await endWrites(this.#options.clock, [this.#writes, this.#leaseWrites])
   }
-}
-
-/** Drops managedFields, which take about half of an object's memory and which a kubelet does not need. */
-function dropManagedFields({ metadata }: KubeObject): void {
-  metadata.managedFields = undefined
 }
 
 function isFake({ metadata }: Node): boolean {
