@@ -2,7 +2,7 @@ import type { Cancel, Clock } from './clock.js'
 
 interface Deadline {
   readonly atMs: number
-  readonly fn: () => void
+  fn: (() => void) | undefined
 }
 
 /** A timer that is this late shows that the process was suspended or blocked. */
@@ -25,11 +25,13 @@ export class Deadlines {
   }
 
   add(fn: () => void): Cancel {
-    const deadline = { atMs: this.#clock.monotonic() + this.#afterMs, fn }
+    const deadline: Deadline = { atMs: this.#clock.monotonic() + this.#afterMs, fn }
     this.#open.add(deadline)
     this.#cancelTimer ??= this.#lookAfter(this.#afterMs)
     return () => {
       this.#open.delete(deadline)
+      // V8 leaves copies of a set's entries in the old generation, which would keep the whole request until a full garbage collection.
+      deadline.fn = undefined
       if (this.#isClosed) this.close()
     }
   }
@@ -53,7 +55,7 @@ export class Deadlines {
       for (const deadline of this.#open) {
         if (deadline.atMs > nowMs) break
         this.#open.delete(deadline)
-        deadline.fn()
+        deadline.fn?.()
       }
       const [oldest] = this.#open
       this.#cancelTimer?.()

@@ -10,32 +10,30 @@ export interface ParsedEvent {
   readonly object: unknown
 }
 
-/** The total length of the lines in one generation. Two watches in one process receive an event within a turn of the event loop. */
-const generationLengthMax = 2 ** 20
+/** Limits the memory for the initial events of a watch, which can all arrive in one turn. */
+const eventsMax = 2_000
 
 /** The objects that it returns are shared, so callers must not change them. They have no `metadata.managedFields`. */
 export class SharedEvents {
-  #young = new Map<string, ParsedEvent>()
-  #old = new Map<string, ParsedEvent>()
-  #youngLength = 0
+  /** Two watches in one process receive an event in the same turn of the event loop. Lines that are kept longer burden the collector. */
+  #ofThisTurn: Map<string, ParsedEvent> | undefined
 
   parse(line: string): ParsedEvent {
-    const known = this.#young.get(line) ?? this.#old.get(line)
+    const events = this.#ofThisTurn ?? this.#beginTurn()
+    const known = events.get(line)
     if (known) return known
     const event = JSON.parse(line) as ParsedEvent
     const { metadata } = event.object as Partial<KubeObject>
     if (metadata?.managedFields) metadata.managedFields = undefined
-    this.#remember(line, event)
+    if (events.size < eventsMax) events.set(line, event)
     return event
   }
 
-  #remember(line: string, event: ParsedEvent): void {
-    if (this.#youngLength > generationLengthMax) {
-      this.#old = this.#young
-      this.#young = new Map()
-      this.#youngLength = 0
-    }
-    this.#young.set(line, event)
-    this.#youngLength += line.length
+  #beginTurn(): Map<string, ParsedEvent> {
+    this.#ofThisTurn = new Map()
+    setImmediate(() => {
+      this.#ofThisTurn = undefined
+    })
+    return this.#ofThisTurn
   }
 }

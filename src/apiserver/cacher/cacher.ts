@@ -107,7 +107,7 @@ export class Cacher {
     return kindCodec({ ...parseApiVersion(apiVersion), kind })?.decode({ metadata: {} })
   })
   /** The adopted writes by revision. Each is removed when its event arrives. */
-  readonly #adopted = new Map<number, Written>()
+  readonly #adopted = new Map<number, { written: Written | undefined }>()
 
   constructor(options: CacherOptions) {
     this.#options = options
@@ -249,7 +249,7 @@ export class Cacher {
     if (cell?.revision === revision) cell.parsed ??= new WeakRef(written.object)
     else if (this.#ready && this.#revision < revision) {
       if (this.#adopted.size >= adoptedMax) this.#adopted.clear()
-      this.#adopted.set(revision, written)
+      this.#adopted.set(revision, { written })
     }
   }
 
@@ -374,13 +374,21 @@ export class Cacher {
 
   #cell(storeKey: string, value: Uint8Array, revision: number): { cell: Cell; object: UnknownObject; old?: UnknownObject | undefined } {
     const key = storeKey.slice(this.#options.prefix.length)
-    const adopted = this.#adopted.get(revision)
-    if (adopted) this.#adopted.delete(revision)
-    const { object, old, bytes }: Written = adopted ?? {
+    const { object, old, bytes }: Written = this.#takeAdopted(revision) ?? {
       object: decodeStored(value, revision),
       bytes: withRevision(this.layout, value, revision),
     }
     return { cell: cellOfObject(this.layout, key, bytes, revision, object), object, old }
+  }
+
+  #takeAdopted(revision: number): Written | undefined {
+    const entry = this.#adopted.get(revision)
+    if (!entry) return undefined
+    const { written } = entry
+    this.#adopted.delete(revision)
+    // V8 leaves copies of a map's entries in the old generation, which would keep both objects until a full garbage collection.
+    entry.written = undefined
+    return written
   }
 
   #listedCell(storeKey: string, value: Uint8Array, revision: number): { cell: Cell; object: UnknownObject } {

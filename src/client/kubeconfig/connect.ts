@@ -204,9 +204,14 @@ const goneError = () => new ConnectionError('the API server in this process has 
 function orGone<T>(promise: Promise<T>, gone: AbortSignal): Promise<T> {
   if (gone.aborted) return Promise.reject(goneError())
   return new Promise((resolve, reject) => {
-    const onGone = () => reject(goneError())
+    let fail: typeof reject | undefined = reject
+    const onGone = () => fail?.(goneError())
     gone.addEventListener('abort', onGone, { once: true })
-    promise.then(resolve, reject).finally(() => gone.removeEventListener('abort', onGone))
+    promise.then(resolve, reject).finally(() => {
+      gone.removeEventListener('abort', onGone)
+      // A removed listener still links to the next one, so a chain of them would keep their responses until a full garbage collection.
+      fail = undefined
+    })
   })
 }
 
