@@ -1,4 +1,5 @@
 import type { GroupVersionResource, KubeObject } from '../api/object.js'
+import type { Labels } from '../api/selectors/label.js'
 import type { Lister } from '../client/informer.js'
 import type { Client } from '../client/client.js'
 
@@ -15,6 +16,8 @@ export interface ServerAccess {
 
 export interface ServerLister<T extends KubeObject> extends Lister<T> {
   synced(): Promise<void>
+  /** Returns an object's labels without parsing it. */
+  labels(key: string): Labels | undefined
   /** Calls `fn` after each change. `object` is undefined for a deletion. Returns a function that unsubscribes. */
   onChange(fn: (key: string, object: T | undefined, old: T | undefined) => void): () => void
 }

@@ -32,6 +32,7 @@ export function serverAccess(resources: Resources, client: () => Client): Server
           const cell = cacher().get(key)
           return cell && objectOf<T>(cell)
         },
+        labels: (key) => cacher().get(key)?.labels,
         list: (namespace) => cacher().objects<T>(namespace ?? ''),
         by: (index) => {
           throw new Error(`assertion failed: no index ${index} in the server's listers`)

@@ -146,7 +146,7 @@ export function validateObjectMeta(errors: FieldErrors, of: NamedKind, object: U
     if (of.group === 'admissionregistration.k8s.io') validateUnreservedName(errors, metadata.name)
     return
   }
-  const lax: NamedKind = { ...of, typeId: 'custom' }
+  const lax: NamedKind = { group: of.group, resource: of.resource, typeId: 'custom' }
   validateNewMetadata(errors, lax, metadata, mustBePathSegment, update.old.metadata)
   validateChange(errors, lax, metadata, update)
   for (const pass of passesOf(of, update.subresource)) {

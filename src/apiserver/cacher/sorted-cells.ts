@@ -11,6 +11,8 @@ export class SortedCells {
   readonly #byKey = new Map<string, Cell>()
   /** No block is empty. */
   #blocks: Cell[][] = []
+  /** The block of each key. A search by key would read dozens of strings from memory, which is slow in a large cache. */
+  readonly #blockOf = new Map<string, Cell[]>()
   #bytes = 0
 
   /** The total size of the cells' JSON. */
@@ -31,21 +33,31 @@ export class SortedCells {
     const old = this.#byKey.get(cell.key)
     this.#byKey.set(cell.key, cell)
     this.#bytes += cell.bytes.length - (old?.bytes.length ?? 0)
+    const block = this.#blockOf.get(cell.key)
+    if (old && block) block[block.indexOf(old)] = cell
+    else this.#insert(cell)
+    return old
+  }
+
+  #insert(cell: Cell): void {
     const [index, at] = this.#position(cell.key)
     const block = this.#blocks[index]
-    if (!block) this.#blocks.push([cell])
-    else if (old) block[at] = cell
-    else {
-      block.splice(at, 0, cell)
-      if (block.length > blockSizeMax) this.#blocks.splice(index + 1, 0, block.splice(blockSizeMax / 2))
-    }
-    return old
+    if (!block) return this.#addBlock(0, [cell])
+    block.splice(at, 0, cell)
+    this.#blockOf.set(cell.key, block)
+    if (block.length > blockSizeMax) this.#addBlock(index + 1, block.splice(blockSizeMax / 2))
+  }
+
+  #addBlock(index: number, block: Cell[]): void {
+    this.#blocks.splice(index, 0, block)
+    for (const { key } of block) this.#blockOf.set(key, block)
   }
 
   delete(key: string): Cell | undefined {
     const old = this.#byKey.get(key)
     if (!old) return undefined
     this.#byKey.delete(key)
+    this.#blockOf.delete(key)
     this.#bytes -= old.bytes.length
     const [index, at] = this.#position(key)
     const block = this.#blocks[index] as Cell[]
@@ -74,10 +86,11 @@ export class SortedCells {
   /** Replaces all cells. `cells` must be sorted by key. */
   replace(cells: readonly Cell[]): void {
     this.#byKey.clear()
+    this.#blockOf.clear()
     for (const cell of cells) this.#byKey.set(cell.key, cell)
     this.#bytes = cells.reduce((sum, { bytes }) => sum + bytes.length, 0)
     this.#blocks = []
-    for (let at = 0; at < cells.length; at += blockSizeMax) this.#blocks.push(cells.slice(at, at + blockSizeMax))
+    for (let at = 0; at < cells.length; at += blockSizeMax) this.#addBlock(this.#blocks.length, cells.slice(at, at + blockSizeMax))
   }
 
   /** Returns the position after the last cell whose key starts with `prefix`. */

@@ -23,6 +23,7 @@ export class FakeAccess implements ServerAccess {
     const table = this.#table<T>(resource)
     return {
       get: (key) => table.seen.get(key),
+      labels: (key) => table.seen.get(key)?.metadata.labels,
       list: (namespace) => [...table.seen.values()].filter((object) => namespace === undefined || object.metadata.namespace === namespace),
       by: () => {
         throw new Error('no indexes in the fake')

@@ -103,16 +103,16 @@ class BackgroundRecorder implements EventRecorder {
     const event = { metadata, involvedObject, ...what, reportingComponent: component }
     if (typeof more === 'object') {
       const { action } = more
-      return { ...event, action, eventTime: microTimestamp(nowMs), reportingInstance: `${component}-${host}` }
+      return { action, eventTime: microTimestamp(nowMs), reportingInstance: `${component}-${host}`, ...event }
     }
     const now = timestamp(nowMs)
     return {
-      ...event,
       count: 1,
       firstTimestamp: now,
       lastTimestamp: now,
       source: { component, ...(host ? { host } : {}) },
       reportingInstance: host ?? '',
+      ...event,
     }
   }
 
@@ -168,7 +168,7 @@ class BackgroundRecorder implements EventRecorder {
       if (patched) return patched
     }
     // An event that has expired is recreated with its count.
-    return events.create({ ...event, apiVersion: 'v1', kind: 'Event' }, this.#writeOptions())
+    return events.create({ apiVersion: 'v1', kind: 'Event', ...event }, this.#writeOptions())
   }
 
   #writeOptions(): { signal?: AbortSignal } {

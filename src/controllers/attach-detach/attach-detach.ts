@@ -32,7 +32,11 @@ export function attachDetachController(metrics?: VolumeMetrics): Controller {
     name: 'persistentvolume-attach-detach-controller',
     eventSource: 'attachdetach-controller',
     watches: [
-      { resource: resources.pods, toKeys: (object) => nodeOf(object as Pod), changed: (now, old) => differs(now as Pod, old as Pod) },
+      {
+        resource: resources.pods,
+        toKeys: (object) => (claimNamesOf(object as Pod).length > 0 ? nodeOf(object as Pod) : []),
+        changed: (now, old) => differs(now as Pod, old as Pod),
+      },
       {
         resource: resources.nodes,
         toKeys: (object) => [object.metadata.name ?? ''],

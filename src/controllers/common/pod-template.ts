@@ -11,8 +11,8 @@ export function podFromTemplate(template: PodTemplateSpec, parent: KubeObject, o
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      ...(name === undefined ? { generateName: `${parent.metadata.name ?? ''}-` } : { name }),
       namespace: parent.metadata.namespace,
+      ...(name === undefined ? { generateName: `${parent.metadata.name ?? ''}-` } : { name }),
       ...(labels ? { labels } : {}),
       ...(annotations ? { annotations } : {}),
       ...(finalizers ? { finalizers } : {}),

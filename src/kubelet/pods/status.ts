@@ -78,8 +78,8 @@ export function generatePodStatus(input: StatusInput): PodStatus {
     ...(input.resize && !input.ending ? resizeConditions(input.resize, before, at) : []),
   ]
   return {
-    ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase: settled,
+    ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     conditions: podFailure?.disruption ? [...conditions, disruptionOf(podFailure.disruption, before, at)] : conditions,
     ...(podFailure ? { reason: podFailure.reason, message: podFailure.message } : {}),
     hostIP: input.hostIps[0],

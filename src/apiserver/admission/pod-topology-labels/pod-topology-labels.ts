@@ -18,7 +18,7 @@ export function podTopologyLabels({ access }: AdmissionDeps): AdmissionPlugin {
       const { target } = object as Partial<Binding>
       if (!isPod && target?.kind !== 'Node') return
       const nodeName = isPod ? (object as unknown as Pod).spec?.nodeName : target?.name
-      const labels = nodeName ? nodes.get(nodeName)?.metadata.labels : undefined
+      const labels = nodeName ? nodes.labels(nodeName) : undefined
       if (!labels) return
       const found = copied.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]] as const]))
       if (found.length > 0) object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(found) }

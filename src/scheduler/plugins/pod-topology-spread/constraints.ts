@@ -85,7 +85,7 @@ function selectorFor({ labelSelector, matchLabelKeys }: TopologySpreadConstraint
 function ownersSelector(pod: PodInfo, listers: OwnerListers): Selector {
   const labels: Record<string, string> = {}
   for (const { spec } of listers.services.list(pod.namespace)) {
-    if (spec?.selector && Object.keys(spec.selector).length > 0 && hasLabels(pod, spec.selector)) Object.assign(labels, spec.selector)
+    if (spec?.selector && hasLabels(pod, spec.selector)) Object.assign(labels, spec.selector)
   }
   const owner = pod.pod.metadata.ownerReferences?.find(({ controller }) => controller)
   const key = `${pod.namespace}/${owner?.name}`
