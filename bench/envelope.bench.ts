@@ -1,7 +1,8 @@
 /**
  * Checks Quorate's requirements at upstream's published limits, 150,000 pods on 5,000 nodes, and exits with status 1 if it misses one. It
- * runs once and has no peer. NODES and PODS set the size.
+ * runs once and has no peer. NODES and PODS set the size, and WORKLOAD=one or WORKLOAD=many selects one workload.
  */
+import type { ListMeta } from '../src/api/types/meta-v1.js'
 import { type Cluster, withCluster } from './cluster.js'
 import { probeLatencies } from './latency-probe.js'
 import { deployMany, firstNamespace } from './many-apps.js'
@@ -14,6 +15,9 @@ import { addNodes, deploy, startWarm } from './workload.js'
 
 const nodes = setting('NODES', 5_000)
 const pods = setting('PODS', 150_000)
+
+// The store keeps every version of the last five to ten minutes, which exceeds its default quota of 2 GiB.
+process.env['ETCD_QUOTA_BACKEND_BYTES'] ??= String(8 * 2 ** 30)
 
 interface Workload {
   readonly name: string
@@ -28,6 +32,11 @@ const workloads: readonly Workload[] = [
   { name: 'many Deployments', namespace: firstNamespace, baseline: Math.ceil(pods / 9_000) * 3_000, run: deployMany },
 ]
 
+async function printProgress(cluster: Cluster): Promise<void> {
+  const list = await cluster.request<{ metadata: ListMeta }>('GET', '/api/v1/pods?limit=1').catch(() => undefined)
+  if (list) console.error(`  ${(list.metadata.remainingItemCount ?? 0) + 1} pods exist`)
+}
+
 /** Runs the workload on a new cluster, checks the requirements that hold at every size, and returns its time. */
 function measure({ name, namespace, run }: Workload, size: number): Promise<number> {
   return withCluster(new UpCluster('bench'), async (cluster) => {
@@ -36,7 +45,9 @@ function measure({ name, namespace, run }: Workload, size: number): Promise<numb
     const countNotReady = await watchNotReadyNodes(cluster)
     await addNodes(cluster, nodes)
     const lists = ['/api/v1/nodes', `/api/v1/namespaces/${namespace}/pods`]
-    const { result: seconds, single, list } = await probeLatencies(cluster, lists, () => run(cluster, size))
+    const progress = setInterval(() => void printProgress(cluster), 60_000)
+    const work = (): Promise<number> => run(cluster, size).finally(() => clearInterval(progress))
+    const { result: seconds, single, list } = await probeLatencies(cluster, lists, work)
     figure('  all pods Ready', seconds, 's')
     check('  99th percentile of single-object calls', single, 's', 'at most', 1)
     check('  99th percentile of lists', list, 's', 'at most', 30)
@@ -47,7 +58,10 @@ function measure({ name, namespace, run }: Workload, size: number): Promise<numb
 }
 
 async function main(): Promise<void> {
-  for (const workload of workloads) {
+  const { WORKLOAD: wanted = '' } = process.env
+  const selected = workloads.filter(({ name }) => name.startsWith(wanted))
+  if (selected.length === 0) throw new Error(`WORKLOAD=${wanted}: the value must be one or many`)
+  for (const workload of selected) {
     const baselineSeconds = await measure(workload, workload.baseline)
     const seconds = await measure(workload, pods)
     const thirdSeconds = (baselineSeconds * pods) / 3 / workload.baseline
