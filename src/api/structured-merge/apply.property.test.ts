@@ -8,6 +8,7 @@ import { difference, type FieldTree, intersection, isFieldTree, isSubset, pathTe
 import { fieldsOfConfiguration, fieldsOfObject } from './field-set.js'
 import { mergeObjects } from './merge.js'
 import { customMergeType } from './merge-type.js'
+import { allAtOnce } from '../../base/steps.js'
 
 /** A kind that has every list type and map type. */
 const text = { type: 'string' }
@@ -60,7 +61,7 @@ const blank: State = { object: {}, entries: [] }
 
 function applied({ object, entries }: State, manager: string, wanted: Members, force = true): State {
   const writer = { manager, apiVersion: 'v1', subresource: '', time: '2026-01-01T00:00:00Z' }
-  return apply({ live: object, configuration: wanted, entries, writer, force, ownership, versions })
+  return allAtOnce(apply({ live: object, configuration: wanted, entries, writer, force, ownership, versions }))
 }
 
 /** As much of a configuration as can be applied without a conflict. */

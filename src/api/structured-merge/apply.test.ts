@@ -5,6 +5,7 @@ import { apply, type Application, ApplyConflict, conflictPaths, type Ownership }
 import { type Members } from './elements.js'
 import { TypedError } from './field-set.js'
 import { mergeTypeOf } from './merge-type.js'
+import { allAtOnce } from '../../base/steps.js'
 
 const pod = mergeTypeOf((kindCodec({ group: '', version: 'v1', kind: 'Pod' }) as KindCodec).schema)
 const ownership: Ownership = { unowned: { top: new Set(['kind']), metadata: new Set() }, owned: (fields) => fields }
@@ -19,7 +20,7 @@ const blank: State = { object: {}, entries: [] }
 
 function applied({ object, entries }: State, manager: string, configuration: Members, force = false): State {
   const application: Application = { live: object, configuration, entries, writer: writer(manager), force, ownership, versions }
-  return apply(application)
+  return allAtOnce(apply(application))
 }
 const containers = (...list: Members[]) => ({ spec: { containers: list } })
 const names = (state: State) => (state.object as { spec: { containers: { name: string }[] } }).spec.containers.map(({ name }) => name)

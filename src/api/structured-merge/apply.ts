@@ -4,6 +4,7 @@
  *
  * The functions are pure and never modify their inputs. The result can share nested values with the inputs.
  */
+import { step, type Steps } from '../../base/steps.js'
 import { groupBy } from '../lists.js'
 import { sameJson } from '../same-json.js'
 import type { ManagedFieldsEntry } from '../types/meta-v1.js'
@@ -69,10 +70,10 @@ export class ApplyConflict extends Error {
 }
 
 /** Throws ApplyConflict, ConversionError, and TypedError when the configuration does not fit the schema. */
-export function apply(application: Application): Applied {
+export function* apply(application: Application): Steps<Applied> {
   const { live, configuration, entries, writer, force, ownership, versions } = application
   const type = versions.typeOf(writer.apiVersion) as MergeType
-  const fields = fieldsOfConfiguration(type, configuration)
+  const fields = yield* step(fieldsOfConfiguration(type, configuration))
   const mentioned = fields ?? leaf
   const wanted = fields && ownership.owned(fields)
   const own = entryOf(writer, 'Apply', wanted ?? leaf)
@@ -82,17 +83,18 @@ export function apply(application: Application): Applied {
   const liveIn = memoized((apiVersion) => inVersion(versions, live, writer.apiVersion, apiVersion))
   // Kubernetes converts the live object first, which decides the message if a conversion fails.
   for (const { apiVersion = '' } of entries) if (apiVersion !== writer.apiVersion && versions.typeOf(apiVersion)) liveIn(apiVersion)
-  const merged = mergeObjects(type, live, configuration)
-  const object = last ? prune(application, merged, fieldsOf(last), last.apiVersion ?? '', mentioned, others) : merged
+  const merged = yield* step(mergeObjects(type, live, configuration))
+  const object = last ? yield* prune(application, merged, fieldsOf(last), last.apiVersion ?? '', mentioned, others) : merged
   const comparisons = comparisonsOf(application, liveIn, object)
-  const conflicts = conflictsOf(others, comparisons)
+  for (const { apiVersion = '' } of others) yield* step(comparisons(apiVersion))
+  const conflicts = yield* step(conflictsOf(others, comparisons))
   if (conflicts.length > 0 && !force) throw new ApplyConflict(conflicts)
   const kept: ManagedFieldsEntry[] = []
   for (const entry of others) {
-    const fields = remaining(entry, comparisons)
+    const fields = yield* step(remaining(entry, comparisons))
     if (fields) kept.push(fields === entry.fieldsV1 ? entry : { ...entry, fieldsV1: fields })
   }
-  const isSame = object === live || sameJson(object, live)
+  const isSame = yield* step(sameJson(object, live))
   if (wanted) {
     const { time: _, ...untimed } = own
     const time = isSame ? last?.time : writer.time
@@ -153,22 +155,22 @@ function conflictsOf(others: readonly ManagedFieldsEntry[], comparisons: (apiVer
  * Removes the fields that the manager applied last time but not now, unless another manager owns them. Other fields stay, except that a
  * removed list item also loses its unowned fields, such as defaults.
  */
-function prune(
+function* prune(
   { writer, versions }: Application,
   merged: Members,
   last: FieldTree,
   lastVersion: string,
   wanted: FieldTree,
   others: readonly ManagedFieldsEntry[],
-): Members {
+): Steps<Members> {
   // Pruning converts the object to the version of each manager, which can change it even if no field is removed.
   const hasOneVersion = lastVersion === writer.apiVersion && others.every(({ apiVersion }) => apiVersion === lastVersion)
-  if (hasOneVersion && isSubset(last, wanted)) return merged
+  if (hasOneVersion && (yield* step(isSubset(last, wanted)))) return merged
   const lastType = versions.typeOf(lastVersion)
   if (!lastType) return merged
   const sets = [...others.map((entry) => [entry.apiVersion ?? '', fieldsOf(entry)] as const), [writer.apiVersion, wanted] as const]
   const byVersion = [...groupBy(sets, ([version]) => version)]
-  const managed = new Map(byVersion.map(([version, group]) => [version, unionAll(group.map(([, fields]) => fields))]))
+  const managed = yield* step(new Map(byVersion.map(([version, group]) => [version, unionAll(group.map(([, fields]) => fields))])))
   const start = inVersion(
     versions,
     merged,
@@ -177,23 +179,28 @@ function prune(
     pruneFailed,
     'failed to convert merged object to last applied version',
   )
-  const named = withNamedFields(last, lastType)
-  const pruned = withOwned(versions, start, removeFields(lastType, start, named), lastVersion, managed)
-  const [before, after] = [start, pruned].map((each) => withNamedFields(fieldsOfObject(lastType, each) ?? leaf, lastType))
-  const lost = difference(before as FieldTree, after as FieldTree)
-  const gone = lost && intersection(lost, named)
-  const result = gone ? removeFields(lastType, start, gone) : start
+  const named = yield* step(withNamedFields(last, lastType))
+  const stripped = yield* step(removeFields(lastType, start, named))
+  const pruned = yield* withOwned(versions, start, stripped, lastVersion, managed)
+  const lost = yield* step(difference(yield* namedFieldsOf(lastType, start), yield* namedFieldsOf(lastType, pruned)))
+  const gone = yield* step(lost && intersection(lost, named))
+  const result = yield* step(gone ? removeFields(lastType, start, gone) : start)
   return inVersion(versions, result, lastVersion, writer.apiVersion, pruneFailed)
 }
 
+function* namedFieldsOf(type: MergeType, object: Members): Steps<FieldTree> {
+  const fields = yield* step(fieldsOfObject(type, object))
+  return yield* step(withNamedFields(fields ?? leaf, type))
+}
+
 /** Restores the pruned fields that a manager owns. It works version by version, starting with `lastVersion`. */
-function withOwned(
+function* withOwned(
   versions: Versions,
   merged: Members,
   pruned: Members,
   lastVersion: string,
   managed: ReadonlyMap<string, FieldTree>,
-): Members {
+): Steps<Members> {
   let [full, result, at] = [merged, pruned, lastVersion]
   const order = [...managed.keys()].sort((a, b) => Number(b === lastVersion) - Number(a === lastVersion))
   for (const version of order) {
@@ -202,10 +209,10 @@ function withOwned(
     full = inVersion(versions, full, at, version, ownedFailed, `failed to convert merged object at version ${version}`)
     result = inVersion(versions, result, at, version, ownedFailed, `failed to convert pruned object at version ${version}`)
     at = version
-    const named = (fields: FieldTree | undefined) => withNamedFields(fields ?? leaf, type)
-    const kept = union(named(fieldsOfObject(type, result)), named(managed.get(version)))
-    const gone = difference(named(fieldsOfObject(type, full)), kept)
-    result = gone ? removeFields(type, full, gone) : full
+    const owned = yield* step(withNamedFields(managed.get(version) ?? leaf, type))
+    const kept = yield* step(union(yield* namedFieldsOf(type, result), owned))
+    const gone = yield* step(difference(yield* namedFieldsOf(type, full), kept))
+    result = yield* step(gone ? removeFields(type, full, gone) : full)
   }
   return inVersion(versions, result, at, lastVersion, danglingFailed, 'failed to convert pruned object to last applied version')
 }

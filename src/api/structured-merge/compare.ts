@@ -194,8 +194,17 @@ function wholeLargeMap(type: MapType, members: Members, names: string[]): FieldT
 
 function wholeList(type: ListType | undefined, items: readonly unknown[]): FieldTree | undefined {
   if (!type || type.relation === 'atomic') return undefined
+  if (items.length > shapeLengthMax && type.relation === 'set' && items.every((item) => typeof item === 'string'))
+    return wholeLargeSet(type, items)
   let shape = Shape.empty()
   const itemType = type.item()
   for (const item of items) shape = shape.and(nameOf(type, item), wholeFields(itemType, item))
   return shape.fields()
+}
+
+/** Sorting the strings themselves is several times as fast as sorting their path elements. */
+function wholeLargeSet(type: ListType, items: readonly string[]): FieldTree {
+  const fields: FieldTree = { '.': leaf }
+  for (const item of items.toSorted()) fields[nameOf(type, item)] = leaf
+  return markSettled(fields)
 }

@@ -43,8 +43,9 @@ function trimmed(tree: FieldTree | undefined): FieldTree | undefined {
 }
 
 function isOnlySelf(tree: FieldTree): boolean {
+  if (!(self in tree)) return false
   for (const element in tree) if (element !== self) return false
-  return self in tree
+  return true
 }
 
 export function union(a: FieldTree, b: FieldTree): FieldTree {

@@ -126,3 +126,13 @@ describe('managedFields after a write', () => {
     expect(entries.find(({ manager }) => manager === 'ancient-changes')?.fieldsV1).toHaveProperty(['f:data', 'f:a'])
   })
 })
+
+it('lists the items of a long set in the order of their values, once each', () => {
+  const type = customMergeType({
+    type: 'object',
+    properties: { names: { type: 'array', items: { type: 'string' }, 'x-kubernetes-list-type': 'set' } },
+  })
+  const names = Array.from({ length: 600 }, (_, i) => `${i % 50}${['', ' ', '"', '#', '\n', 'ä', 'a'][i % 7]}`)
+  const sorted = inOrder(Object.fromEntries(['.', ...names.map((name) => `v:${JSON.stringify(name)}`)].map((element) => [element, {}])))
+  expect(JSON.stringify(compareObjects(type, {}, { names }).changed)).toBe(JSON.stringify({ 'f:names': sorted }))
+})

@@ -10,8 +10,9 @@ import { afterUpdate, areEntries, type Comparisons, distinct, fieldsOf } from '.
 import { schemaViolations } from '../../api/structured-merge/schema-violations.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { timestamp } from '../../base/clock.js'
+import { allAtOnce, step, type Steps } from '../../base/steps.js'
 import { kindTracking, scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
-import { acrossVersions } from './manager-versions.js'
+import { acrossVersions, type PacedWrite } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
 
 export interface FieldWriter {
@@ -28,14 +29,15 @@ interface Update {
 
 /**
  * Sets the managedFields of `object` and returns it. Both `object` and `old`, which it replaces, are in the served version. The result
- * is a promise only if a conversion webhook is called.
+ * is a promise only if the write pauses or calls a conversion webhook.
  */
 export function trackFields(
-  served: ServedResource,
+  write: PacedWrite,
   object: UnknownObject,
   old: UnknownObject | undefined,
   writer: FieldWriter,
 ): UnknownObject | Promise<UnknownObject> {
+  const { served } = write
   const withEntries = (entries: readonly ManagedFieldsEntry[] | undefined) => {
     setEntries(object, entries)
     return object
@@ -43,9 +45,11 @@ export function trackFields(
   const before = entriesBefore(object, old, writer.subresource)
   const ignored = ignoredPartOf(served, object, writer.subresource)
   if (!before || (ignored && schemaViolations(trackingOf(served).type, ignored, true).length > 0)) return withEntries(before)
-  const entries = schemaEntries(served, before)
   const update = { object: asStored(served, object), old, writer }
-  const after = acrossVersions(served, (tracking) => entriesAfter(tracking, apiVersionOf(served.info), entries, update))
+  const after = acrossVersions(write, function* (tracking) {
+    const entries = yield* step(schemaEntries(served, before))
+    return yield* entriesAfter(tracking, apiVersionOf(served.info), entries, update)
+  })
   return after instanceof Promise ? after.then(withEntries) : withEntries(after)
 }
 
@@ -68,7 +72,7 @@ function asStored({ conversion, info }: ServedResource, object: UnknownObject): 
 /** Sets the managedFields of a Scale. The entries of `old` must already use the Scale's field paths. */
 export function trackScale(object: UnknownObject, old: UnknownObject, writer: FieldWriter): void {
   const entries = entriesBefore(object, old, writer.subresource)
-  setEntries(object, entries && entriesAfter(scaleTracking(), scaleVersion, entries, { object, old, writer }))
+  setEntries(object, entries && allAtOnce(entriesAfter(scaleTracking(), scaleVersion, entries, { object, old, writer })))
 }
 
 function withOrderedFields(entry: ManagedFieldsEntry): ManagedFieldsEntry {
@@ -80,18 +84,20 @@ function withOrderedFields(entry: ManagedFieldsEntry): ManagedFieldsEntry {
 /** Sets the managedFields of a created object that is never stored, such as a review or a TokenRequest. */
 export function trackCreated(kind: GroupVersionKind, object: UnknownObject, writer: FieldWriter): void {
   const tracking = kindTracking(kind)
-  if (tracking) setEntries(object, entriesAfter(tracking, apiVersionOf(kind), [], { object, old: undefined, writer }))
+  if (tracking) setEntries(object, allAtOnce(entriesAfter(tracking, apiVersionOf(kind), [], { object, old: undefined, writer })))
 }
 
-function entriesAfter(
+function* entriesAfter(
   tracking: Tracking,
   apiVersion: string,
   entries: readonly ManagedFieldsEntry[],
   update: Update,
-): readonly ManagedFieldsEntry[] {
+): Steps<readonly ManagedFieldsEntry[]> {
   const { manager, subresource, nowMs } = update.writer
   try {
-    return afterUpdate(entries, comparisonsOf(tracking, apiVersion, update), { manager, apiVersion, subresource, time: timestamp(nowMs) })
+    const comparisons = comparisonsOf(tracking, apiVersion, update)
+    yield* step(comparisons(apiVersion))
+    return yield* step(afterUpdate(entries, comparisons, { manager, apiVersion, subresource, time: timestamp(nowMs) }))
   } catch (error) {
     // As in Kubernetes, a failed conversion or a list item without its key does not fail an update, and the stored entries stay.
     if (error instanceof NamelessItemError || error instanceof ConversionError) return update.old?.metadata.managedFields ?? []

@@ -1,8 +1,8 @@
 /**
  * Converts a custom resource to the versions that its field managers use.
  *
- * Structured merge is synchronous, and a conversion webhook is not. A merge that needs the webhook is therefore interrupted, and runs
- * again with the response. A merge that stays within one version never waits.
+ * Structured merge cannot wait for a conversion webhook. A merge that needs the webhook is therefore interrupted, and runs
+ * again with the response.
  */
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import { apiVersionOf, type UnknownObject } from '../../api/object.js'
@@ -10,10 +10,17 @@ import { ConversionError } from '../../api/structured-merge/apply.js'
 import type { Members } from '../../api/structured-merge/elements.js'
 import { schemaViolations } from '../../api/structured-merge/schema-violations.js'
 import { messageOf } from '../../base/errors.js'
+import type { Steps } from '../../base/steps.js'
 import { type Tracking, trackingOf } from './field-ownership.js'
+import type { Pacer } from './pacer.js'
 import type { ConversionWebhook, ServedResource } from './resource.js'
 
 type Convert = (object: Members, apiVersion: string) => Members
+
+export interface PacedWrite {
+  readonly served: ServedResource
+  readonly pacer: Pacer
+}
 
 class PendingConversion extends Error {
   constructor(readonly settled: Promise<unknown>) {
@@ -21,11 +28,11 @@ class PendingConversion extends Error {
   }
 }
 
-/** Returns the result of `merge`, or a promise of it if a webhook is called. `merge` can run several times, so it must be pure. */
-export function acrossVersions<T>(served: ServedResource, merge: (tracking: Tracking) => T): T | Promise<T> {
+/** Returns the result of `merge`, or a promise of it after a pause or a webhook call. `merge` can run several times, so it must be pure. */
+export function acrossVersions<T>({ served, pacer }: PacedWrite, merge: (tracking: Tracking) => Steps<T>): T | Promise<T> {
   const tracking = trackingOf(served)
   const { defined, webhook } = served.stored
-  if (!defined || defined.size === 1) return merge(tracking)
+  if (!defined || defined.size === 1) return pacer.run(merge(tracking))
   const own = apiVersionOf(served.info)
   const step = webhook ? throughWebhook(webhook) : renamed
   const { typeOf } = tracking.versions
@@ -37,12 +44,16 @@ export function acrossVersions<T>(served: ServedResource, merge: (tracking: Trac
     if (misfits.length > 0) throw new ConversionError((misfits.length > 1 ? ['errors:', ...misfits] : misfits).join('\n  '))
     return converted
   }
+  const retry = (error: unknown): Promise<T> => {
+    if (error instanceof PendingConversion) return error.settled.then(attempt)
+    throw error
+  }
   const attempt = (): T | Promise<T> => {
     try {
-      return merge({ ...tracking, versions: { typeOf, convert } })
+      const result = pacer.run(merge({ ...tracking, versions: { typeOf, convert } }))
+      return result instanceof Promise ? result.catch(retry) : result
     } catch (error) {
-      if (error instanceof PendingConversion) return error.settled.then(attempt)
-      throw error
+      return retry(error)
     }
   }
   return attempt()

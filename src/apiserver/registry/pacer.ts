@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.js'
+import type { Steps } from '../../base/steps.js'
 
 interface PacerDeps {
   readonly clock: Clock
@@ -36,6 +37,15 @@ export class Pacer {
 
   isDue(): boolean {
     return this.#sinceMs !== undefined && this.#deps.clock.monotonic() - this.#sinceMs >= turnMs
+  }
+
+  /** Runs the steps and pauses between them when a pause is due. The result is a promise only if it paused. */
+  run<T>(steps: Steps<T>): T | Promise<T> {
+    for (;;) {
+      const next = steps.next()
+      if (next.done) return next.value
+      if (this.isDue()) return this.pause().then(() => this.run(steps))
+    }
   }
 
   async pause(): Promise<void> {

@@ -21,14 +21,14 @@ import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
 import { timestamp } from '../../base/clock.js'
 import { type FieldWriter, schemaEntries, setEntries } from './field-tracking.js'
-import { acrossVersions } from './manager-versions.js'
+import { acrossVersions, type PacedWrite } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
+import { allAtOnce, step, type Steps } from '../../base/steps.js'
 
 /** The manager that owns the existing fields of an untracked object after its first apply. */
 const beforeFirstApply = 'before-first-apply'
 
-export interface ApplyRequest {
-  readonly served: ServedResource
+export interface ApplyRequest extends PacedWrite {
   readonly configuration: JsonObject
   readonly writer: FieldWriter
   readonly force: boolean
@@ -40,9 +40,11 @@ export interface ApplyRequest {
  */
 export function applyConfiguration(request: ApplyRequest, old: UnknownObject | undefined): UnknownObject | Promise<UnknownObject> {
   const { served } = request
-  if (old && served.info.typeId === 'custom') assertTyped(served, old)
-  const entries = schemaEntries(served, old?.metadata.managedFields ?? [])
-  return acrossVersions(served, (tracking) => applyTo(tracking, apiVersionOf(served.info), entries, request, old))
+  return acrossVersions(request, function* (tracking) {
+    if (old && served.info.typeId === 'custom') yield* step(assertTyped(served, old))
+    const entries = yield* step(schemaEntries(served, old?.metadata.managedFields ?? []))
+    return yield* applyTo(tracking, apiVersionOf(served.info), entries, request, old)
+  })
 }
 
 /** An object written in another version can have the wrong types for this one, which makes a merge impossible. */
@@ -53,23 +55,23 @@ function assertTyped(served: ServedResource, live: UnknownObject): void {
 
 /** Applies a configuration to a Scale. The entries of `old` must already use the Scale's field paths. */
 export function applyScale(request: Omit<ApplyRequest, 'served'>, old: UnknownObject): UnknownObject {
-  return applyTo(scaleTracking(), scaleVersion, old.metadata.managedFields ?? [], request, old)
+  return allAtOnce(applyTo(scaleTracking(), scaleVersion, old.metadata.managedFields ?? [], request, old))
 }
 
-function applyTo(
+function* applyTo(
   tracking: Tracking,
   apiVersion: string,
   stored: readonly ManagedFieldsEntry[],
   { configuration, writer, force }: Omit<ApplyRequest, 'served'>,
   old: UnknownObject | undefined,
-): UnknownObject {
+): Steps<UnknownObject> {
   const { manager, subresource, nowMs } = writer
   const asWriter: Writer = { manager, apiVersion, subresource, time: timestamp(nowMs) }
   const live = withoutEntries(old ?? tracking.blank)
   const entries = stored.length > 0 || !old ? distinct(stored) : firstEntries(tracking, live, asWriter)
   const { versions, ownership } = tracking
   const application = { live, configuration, entries, writer: asWriter, force, ownership: ownership(subresource), versions }
-  const { object, entries: next } = applied(application)
+  const { object, entries: next } = yield* applied(application)
   const result = { ...object, metadata: { ...(object as UnknownObject).metadata } } as UnknownObject
   setEntries(result, next)
   if (manager === kubectlManager) renewLastApplied(result, configuration)
@@ -89,9 +91,9 @@ function firstEntries({ type, blank, ownership }: Tracking, live: UnknownObject,
 }
 
 /** Runs the merge. For kubectl, it ignores conflicts on fields from an earlier client-side apply. */
-function applied(application: Application): Applied {
+function* applied(application: Application): Steps<Applied> {
   try {
-    return apply(application)
+    return yield* apply(application)
   } catch (error) {
     if (error instanceof TypedError)
       throw unexplained(500, `failed to create typed patch object (${describeConfiguration(application.configuration)}): ${error.message}`)
@@ -99,7 +101,7 @@ function applied(application: Application): Applied {
     if (!(error instanceof ApplyConflict)) throw error
     const left = application.writer.manager === kubectlManager ? conflictsOfOthers(application, error.conflicts) : error.conflicts
     if (left.length > 0) throw conflictStatus(left)
-    return apply({ ...application, force: true })
+    return yield* apply({ ...application, force: true })
   }
 }
 

@@ -31,6 +31,7 @@ export async function guaranteedUpdate(
     // Discard the warnings of the previous attempt.
     warnings.length = warnedBefore
     let outcome: Stored | 'conflict'
+    if (request.pacer.isDue()) await request.pacer.pause()
     try {
       outcome = await tryUpdate(deps, request, await change(old), old, progress)
     } catch (error) {

@@ -27,10 +27,10 @@ const triesMax = 5
 export async function applyObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served } = rest
   const answer = writeResponder(rest, deps)
-  const { configuration, force, writer, checkDuplicates } = await applyRequest(rest, deps)
+  const request = await applyRequest(rest, deps)
   if (rest.pacer.isDue()) await rest.pacer.pause()
-  assertKind(configuration, { apiVersion: apiVersionOf(served.info), kind: served.info.kind })
-  const stored = await applyOrCreate(rest, deps, { served, configuration, writer, force, checkDuplicates })
+  assertKind(request.configuration, { apiVersion: apiVersionOf(served.info), kind: served.info.kind })
+  const stored = await applyOrCreate(rest, deps, { ...request, served })
   answer(stored.created ? 201 : 200, stored)
 }
 
@@ -54,6 +54,7 @@ export async function applyRequest(rest: RestRequest, deps: RestDeps): Promise<O
   return {
     configuration,
     writer,
+    pacer: rest.pacer,
     force: isFlagSet(query.get('force')),
     checkDuplicates: () => checkDuplicateFields(twice, validation, (message) => warnings.push(message)),
   }

@@ -86,7 +86,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
     const object = decodePatched({ type, patch, patched }, () => decodeSent(readAs, patched, validation, warn, twice))
     bindName(rest, object)
     if (pacer.isDue()) await pacer.pause()
-    return toTracked(served, object, target as unknown as UnknownObject, writer)
+    return toTracked(rest, object, target as unknown as UnknownObject, writer)
   })
   answer(200, stored)
 }

@@ -82,15 +82,16 @@ export function toStored(served: ServedResource, object: UnknownObject): Unknown
   return served.conversion ? served.conversion.toStored(object) : object
 }
 
-/** Updates the managedFields of `object`, and returns it in the stored form. It waits only for a conversion webhook. */
+/** Updates the managedFields of `object`, and returns it in the stored form. A small write waits only for a conversion webhook. */
 export function toTracked(
-  served: ServedResource,
+  rest: RestRequest,
   object: UnknownObject,
   old: UnknownObject | undefined,
   writer: FieldWriter,
 ): UnknownObject | Promise<UnknownObject> {
+  const { served } = rest
   served.stored.strategy.defaultTimes?.(object, writer.nowMs)
-  const tracked = trackFields(served, object, old, writer)
+  const tracked = trackFields(rest, object, old, writer)
   return tracked instanceof Promise ? tracked.then((result) => toStored(served, result)) : toStored(served, tracked)
 }
 

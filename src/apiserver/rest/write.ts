@@ -42,7 +42,7 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
   bindNamespace(object.metadata, served.info.namespaced, info.namespace)
   dropSystemMetadata(object.metadata)
   dropDuplicateOwners(object.metadata, warnings)
-  const tracked = toTracked(served, object, undefined, writer)
+  const tracked = toTracked(rest, object, undefined, writer)
   const stored = await deps.objects.create(write, tracked instanceof Promise ? await tracked : tracked)
   answer(201, stored)
 }
@@ -86,7 +86,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
     return await deps.objects.update(write, (old) => {
       // Each retry needs a fresh copy, because an attempt modifies the object.
       const next = tries++ === 0 ? object : (parseJson(pristine) as UnknownObject)
-      return toTracked(served, next, toServed(served, old), writer)
+      return toTracked(rest, next, toServed(served, old), writer)
     })
   } catch (error) {
     const isMissing = error instanceof StatusError && error.reason === 'NotFound'
@@ -97,7 +97,7 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
     if (uid) throw conflict(served.info, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `)
     dropSentVersion(object.metadata, write.dryRun)
     await authorizeCreate(rest, deps)
-    return deps.objects.create(write, await toTracked(served, object, undefined, writer))
+    return deps.objects.create(write, await toTracked(rest, object, undefined, writer))
   }
 }
 

@@ -1,0 +1,16 @@
+/** A computation that yields wherever its caller may pause it to let other work run. */
+export type Steps<T> = Generator<void, T, void>
+
+/** Runs all steps without a pause. */
+export function allAtOnce<T>(steps: Steps<T>): T {
+  for (;;) {
+    const next = steps.next()
+    if (next.done) return next.value
+  }
+}
+
+/** Ends a step with the value that it computed, as in `const sum = yield* step(add(a, b))`. */
+export function* step<T>(value: T): Steps<T> {
+  yield
+  return value
+}
