@@ -17,6 +17,7 @@ import { messageOf } from '../../base/errors.js'
 import { lazily } from '../../base/lazily.js'
 import type { Logger } from '../../base/logger.js'
 import { scaled } from '../../base/timeout-scale.js'
+import { TransientMap } from '../../base/transient-map.js'
 import { UnreadableValueError } from '../../storage/encryption/transformer.js'
 import {
   type Batch,
@@ -27,6 +28,7 @@ import {
   StoreUnavailableError,
 } from '../../storage/store.js'
 import { type Cell, cellOfObject, decodeStored, encodeForStore, peekObject, type Layout, objectOf, withRevision } from './cell.js'
+import { CellMemory } from './cell-memory.js'
 import { CacheEvent, framesOf, initialFrames } from './events.js'
 import type { Filter } from './filter.js'
 import type { Freshness } from './freshness.js'
@@ -75,6 +77,7 @@ export class Cacher {
   readonly layout: Layout
   readonly #options: CacherOptions
   readonly #cells = new SortedCells()
+  readonly #memory = new CellMemory()
   readonly #watchers = new Watchers()
   readonly #handlers = new Set<ChangeHandler>()
   readonly #abort = new AbortController()
@@ -107,7 +110,7 @@ export class Cacher {
     return kindCodec({ ...parseApiVersion(apiVersion), kind })?.decode({ metadata: {} })
   })
   /** The adopted writes by revision. Each is removed when its event arrives. */
-  readonly #adopted = new Map<number, { written: Written | undefined }>()
+  readonly #adopted = new TransientMap<number, Written>()
 
   constructor(options: CacherOptions) {
     this.#options = options
@@ -239,6 +242,11 @@ export class Cacher {
     return watcher
   }
 
+  /** Returns a stored value as the cache holds it. */
+  bytesOf(value: Uint8Array, revision: number): Uint8Array {
+    return withRevision(this.layout, value, revision, (size) => this.#memory.allocate(size, this.#cells.bytes))
+  }
+
   /**
    * Takes ownership of an object that this server just wrote, so that its event needs no parsing or encoding. The caller must not modify
    * `written` afterward.
@@ -248,8 +256,8 @@ export class Cacher {
     const cell = this.#cells.get(key)
     if (cell?.revision === revision) cell.parsed ??= new WeakRef(written.object)
     else if (this.#ready && this.#revision < revision) {
-      if (this.#adopted.size >= adoptedMax) this.#adopted.clear()
-      this.#adopted.set(revision, { written })
+      if (this.#adopted.size >= adoptedMax) this.#adopted.takeAll()
+      this.#adopted.set(revision, written)
     }
   }
 
@@ -312,7 +320,7 @@ export class Cacher {
           this.#persistentError = error
           if (this.#revision === 0) return this.#giveUp(error)
         }
-        this.#adopted.clear()
+        this.#adopted.takeAll()
         const isOutage = error instanceof StoreUnavailableError
         if (isOutage) this.#isVerified = false
         // An event that cannot be read would fail again, even after its object is gone.
@@ -374,21 +382,11 @@ export class Cacher {
 
   #cell(storeKey: string, value: Uint8Array, revision: number): { cell: Cell; object: UnknownObject; old?: UnknownObject | undefined } {
     const key = storeKey.slice(this.#options.prefix.length)
-    const { object, old, bytes }: Written = this.#takeAdopted(revision) ?? {
+    const { object, old, bytes }: Written = this.#adopted.take(revision) ?? {
       object: decodeStored(value, revision),
-      bytes: withRevision(this.layout, value, revision),
+      bytes: this.bytesOf(value, revision),
     }
     return { cell: cellOfObject(this.layout, key, bytes, revision, object), object, old }
-  }
-
-  #takeAdopted(revision: number): Written | undefined {
-    const entry = this.#adopted.get(revision)
-    if (!entry) return undefined
-    const { written } = entry
-    this.#adopted.delete(revision)
-    // V8 leaves copies of a map's entries in the old generation, which would keep both objects until a full garbage collection.
-    entry.written = undefined
-    return written
   }
 
   #listedCell(storeKey: string, value: Uint8Array, revision: number): { cell: Cell; object: UnknownObject } {

@@ -77,7 +77,12 @@ export function decodeStored(value: Uint8Array, revision: number): UnknownObject
 }
 
 /** Inserts the resourceVersion into a stored value. */
-export function withRevision(layout: Layout, value: Uint8Array, revision: number): Uint8Array {
+export function withRevision(
+  layout: Layout,
+  value: Uint8Array,
+  revision: number,
+  allocate = (size: number): Uint8Array => new Uint8Array(size),
+): Uint8Array {
   const at = layout.head.length + metadataStart.length
   if (!startsWith(value, layout.head, 0) || !startsWith(value, metadataStart, layout.head.length)) {
     // Another writer stored the fields in a different order.
@@ -85,7 +90,7 @@ export function withRevision(layout: Layout, value: Uint8Array, revision: number
   }
   const isEmpty = value[at] === closingBrace
   const insert = `"resourceVersion":"${revision}"${isEmpty ? '' : ','}`
-  const line = new Uint8Array(value.length + insert.length + 1)
+  const line = allocate(value.length + insert.length + 1)
   line.set(value, insert.length)
   line.copyWithin(0, insert.length, insert.length + at)
   for (let i = 0; i < insert.length; i++) line[at + i] = insert.charCodeAt(i)

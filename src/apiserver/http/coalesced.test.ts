@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import { Pieces } from '../rest/pieces.js'
-import { coalesced, throughOneBuffer } from './coalesced.js'
+import { borrowedPieces, coalesced } from './coalesced.js'
+
+const copiesOf = (chunks) => Array.from(borrowedPieces(chunks), (piece) => Buffer.from(piece))
 
 it('writes a long response of text and bytes unchanged, in few pieces of bounded size', () => {
   const pieces = new Pieces()
@@ -12,19 +14,22 @@ it('writes a long response of text and bytes unchanged, in few pieces of bounded
     expected += text + bytes
   }
   const chunks = pieces.finish()
-  for (const written of [[...coalesced(chunks)], [...coalesced(chunks)]]) {
+  for (const written of [[...coalesced(chunks)], copiesOf(chunks), copiesOf(chunks), copiesOf(chunks)]) {
     expect(Buffer.concat(written).toString() === expected).toBe(true)
     expect(written.map(({ length }) => length <= 512 * 1024)).toEqual([true, true, true, true])
   }
 })
 
-it('copies chunks of any size through one buffer, in order', () => {
-  const chunks = [3, 0, 2 ** 21, 2 ** 21, 5 * 2 ** 20, 1, 2 ** 22, 7].map((size, i) => Buffer.alloc(size, i))
-  const buffers = new Set()
-  const copies = Array.from(throughOneBuffer(chunks), (piece) => {
-    if (!chunks.includes(piece)) buffers.add(piece.buffer)
-    return Buffer.from(piece)
-  })
-  expect(Buffer.concat(copies).equals(Buffer.concat(chunks))).toBe(true)
-  expect(buffers.size).toBe(1)
+it('sends a response through one buffer, and shares the pieces of a repeated one', () => {
+  const chunks = Array.from({ length: 20 }, (_, i) => Buffer.alloc(100_000, i))
+  expect(new Set(Array.from(borrowedPieces(chunks), ({ buffer }) => buffer)).size).toBe(1)
+  expect(new Set([...borrowedPieces(chunks), ...borrowedPieces(chunks)]).size).toBe(4)
+})
+
+it('never shares the pieces of a very long response, and makes them larger', () => {
+  const chunks = Array(2_048).fill(Buffer.alloc(2 ** 16))
+  for (const pieces of [[...borrowedPieces(chunks)], [...borrowedPieces(chunks)]]) {
+    expect(pieces).toHaveLength(128)
+    expect(new Set(pieces.map(({ buffer }) => buffer)).size).toBe(1)
+  }
 })

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { WebSocketServer } from 'ws'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
-import { coalesced, sharedBytesMax, throughOneBuffer } from './coalesced.js'
+import { borrowedPieces } from './coalesced.js'
 import { messageSink } from './message-sink.js'
 import { drained, type Sink, write } from './sink.js'
 import type { UpgradeConnection } from './upgrade-connection.js'
@@ -108,7 +108,7 @@ function plain(headers: Headers): Record<string, string | string[]> {
 /** Writes with backpressure, so that a large list is not held in memory twice. */
 function writeAll(sink: Sink, chunks: readonly Uint8Array[]): void {
   let left = sizeOf(chunks)
-  const pieces = left > sharedBytesMax ? throughOneBuffer(chunks) : coalesced(chunks)
+  const pieces = borrowedPieces(chunks)
   const next = (error?: Error | null): void => {
     if (error || sink.destroyed) return
     const piece = pieces.next().value

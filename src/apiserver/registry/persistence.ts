@@ -3,7 +3,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { internalError } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { type Change, type CommitResult, StoreUnavailableError } from '../../storage/store.js'
-import { decodeStored, encodeForStore, peekObject, withRevision } from '../cacher/cell.js'
+import { decodeStored, encodeForStore, peekObject } from '../cacher/cell.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type RoundTrip } from './resource.js'
 import type { Stored, WriteRequest } from './write-context.js'
@@ -79,7 +79,7 @@ export function written({ served }: WriteRequest, { object, old, value, created 
   object.metadata.resourceVersion = String(revision)
   const { namespace = '', name = '' } = object.metadata
   const { cacher } = served.stored
-  const bytes = withRevision(cacher.layout, value, revision)
+  const bytes = cacher.bytesOf(value, revision)
   cacher.adopt(objectKey(served.info, namespace, name), revision, { object, old, bytes })
   return { object, revision, written: true, created, bytes }
 }

@@ -25,6 +25,7 @@ import {
 import { type BatchHead, type EntryHead, type Frame, FrameReader, Outgoing, Values } from './frame.js'
 import type { ErrorBody, FramedAddress, RequestHead } from './server.js'
 import { type UpgradeAddress, upgradedSocket } from './upgrade.js'
+import { TransientMap } from '../../base/transient-map.js'
 
 export interface FramedClientOptions {
   readonly address: FramedAddress | UpgradeAddress
@@ -222,7 +223,7 @@ class Wire {
   readonly #giveUp: () => void
   readonly #onClose: () => void
   readonly #reader = new FrameReader()
-  readonly #pending = new Map<number, Pending>()
+  readonly #pending = new TransientMap<number, Pending>()
   readonly #outgoing = new Outgoing()
   #events: Frame[] = []
   #flushing = false
@@ -284,7 +285,7 @@ class Wire {
 
   /** Ends a watch. */
   end(id: number): void {
-    if (!this.#pending.delete(id) || this.#failure) return
+    if (!this.#pending.take(id) || this.#failure) return
     this.#outgoing.add({ i: 0, m: 'end', n: id })
     this.#flush()
   }
@@ -292,13 +293,12 @@ class Wire {
   destroy(cause: Error = new Error('the connection was closed')): void {
     if (this.#failure) return
     this.#failure = cause
-    for (const { cancelDeadline } of this.#pending.values()) cancelDeadline?.()
+    const pending = this.#pending.takeAll()
+    for (const { cancelDeadline } of pending) cancelDeadline?.()
     this.#deadlines.close()
     // The next request reconnects.
     this.#onClose()
     this.#socket.destroy()
-    const pending = [...this.#pending.values()]
-    this.#pending.clear()
     const message = `the connection to the store was lost: ${cause.message}`
     for (const { kind, reject } of pending) reject(new StoreUnavailableError(message, { unknownOutcome: kind === 'write', cause }))
   }
@@ -323,7 +323,7 @@ class Wire {
     if (!pending) return
     pending.cancelDeadline?.()
     if (pending.kind !== 'watch') this.#unanswered--
-    if (pending.kind !== 'watch' || answer.e) this.#pending.delete(answer.i)
+    if (pending.kind !== 'watch' || answer.e) this.#pending.take(answer.i)
     if (answer.e) pending.reject(errorOf(answer.e))
     else pending.resolve(answer, payload)
   }
