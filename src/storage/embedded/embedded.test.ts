@@ -1,5 +1,5 @@
 import { fork } from 'node:child_process'
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -114,6 +114,30 @@ describe('embedded store', () => {
     await store.commit({ key: '/b', expect: 'any', value: value('3') })
     await expect(store.get('/a', { at: first.revision })).rejects.toMatchObject({ name: 'CompactedError' })
     expect(await store.get('/a')).toMatchObject({ version: 2 })
+    await store.close()
+  })
+
+  it.runIf(process.platform === 'linux')('unmaps the records that a large compaction has read, and serves reads meanwhile', async () => {
+    const dir = newDir()
+    const store = await openEmbeddedStore({ dir, clock: realClock(), compactionIntervalMs: 0 })
+    await store.commit({ key: '/kept', expect: 'any', value: value('1') })
+    for (let i = 0; i < 3_000; i += 100)
+      await Promise.all(Array.from({ length: 100 }, () => store.commit({ key: '/a', expect: 'any', value: new Uint8Array(30_000) })))
+    await store.defragment()
+    const before = store.durableRevision
+    const sizeBytes = await store.sizeBytes()
+    await store.compact(before)
+    const mappedKiB = () =>
+      Number(/data\.mdb\n[^]*?Rss: +(\d+)/.exec(readFileSync('/proc/self/smaps', 'utf8').split(dir).slice(1).join(''))?.[1])
+    // The snapshot waits until the compaction has reached the file.
+    let isDone = false
+    const applied = store.snapshot().finally(() => (isDone = true))
+    while (!isDone) {
+      expect(await store.get('/kept')).toMatchObject({ version: 1 })
+      await new Promise(setImmediate)
+    }
+    await applied
+    expect([sizeBytes > 80e6, mappedKiB() < 8_000]).toEqual([true, true])
     await store.close()
   })
 })

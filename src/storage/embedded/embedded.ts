@@ -1,7 +1,7 @@
 /** The embedded store runs the engine on LMDB. Its directory can be open in one process at a time. */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Cancel, Clock } from '../../base/clock.js'
+import type { Clock } from '../../base/clock.js'
 import { assert } from '../../base/errors.js'
 import { type Logger, silentLogger } from '../../base/logger.js'
 import { Engine } from '../engine/engine.js'
@@ -14,6 +14,7 @@ import { LoggedBackend } from './logged-backend.js'
 import { RecordTable } from './record-table.js'
 import { installSnapshot, isSnapshotFile, verifySnapshot } from './restore.js'
 import { WriteAheadLog } from './write-ahead-log.js'
+import { compactPeriodically } from './periodic-compaction.js'
 
 export interface EmbeddedOptions {
   readonly dir: string
@@ -91,19 +92,4 @@ async function prepareFiles({ dir, clock, mustExist, logger = silentLogger }: Em
   else return found
   await installFiles(dir, { source: { file, commit }, changes })
   return undefined
-}
-
-/** On each tick, compacts to the revision that was current at the previous tick. */
-function compactPeriodically(engine: Engine, clock: Clock, intervalMs: number): Cancel {
-  let previous = engine.durableRevision
-  let cancel: Cancel
-  const tick = () => {
-    const target = previous
-    previous = engine.durableRevision
-    // Skip a revision that a client has already compacted.
-    if (target > engine.compactedRevision) engine.compact(target).catch(() => undefined)
-    cancel = clock.timer(intervalMs, tick)
-  }
-  cancel = clock.timer(intervalMs, tick)
-  return () => cancel()
 }

@@ -22,6 +22,11 @@ import { readCommits } from './format/lmdb-file.js'
 import { checksumOf } from './format/record.js'
 
 const mapBytesMax = 64 * 2 ** 30
+/**
+ * Removing a record reads it through the memory map, and its pages then count as resident memory until the file is unmapped. The file is
+ * therefore reopened after this many bytes have been removed.
+ */
+const reopenAtBytes = 64 * 2 ** 20
 
 interface Databases {
   readonly root: RootDatabase
@@ -37,6 +42,7 @@ export class RecordTable {
   #state: DataState
   #sizeBytes: number
   #snapshots = 0
+  #removedBytes = 0
 
   private constructor(open: typeof openLmdb, file: string, { state, recordBytes }: Pick<DataContents, 'state' | 'recordBytes'>) {
     this.file = file
@@ -69,6 +75,7 @@ export class RecordTable {
     const { root } = this.#databases
     await root.batch(() => this.#write(changes, changes.sequence))
     await root.flushed
+    if (this.#removedBytes >= reopenAtBytes) await this.#reopen()
   }
 
   /** Fills a new file. Its log position stays 0. */
@@ -120,14 +127,8 @@ export class RecordTable {
       } finally {
         closeSync(descriptor)
       }
-      // Windows cannot replace an open file. An idle database closes within one turn of the event loop, so no read sees it closed.
-      await nextTurn()
-      await this.close()
-      try {
-        renameSync(copy, this.file)
-      } finally {
-        this.#databases = this.#openDatabases()
-      }
+      // Windows cannot replace an open file.
+      await this.#reopen(() => renameSync(copy, this.file))
       syncDirectory(dirname(this.file))
     } finally {
       for (const file of [copy, copy + lmdbLockSuffix]) rmSync(file, { force: true })
@@ -136,6 +137,18 @@ export class RecordTable {
 
   async close(): Promise<void> {
     await this.#databases.root.close()
+  }
+
+  /** An idle database closes within one turn of the event loop, so no read sees it closed. */
+  async #reopen(whileClosed?: () => void): Promise<void> {
+    await nextTurn()
+    await this.close()
+    try {
+      whileClosed?.()
+    } finally {
+      this.#databases = this.#openDatabases()
+      this.#removedBytes = 0
+    }
   }
 
   /**
@@ -169,6 +182,7 @@ export class RecordTable {
       const bytes = this.read(revision)
       if (!bytes) continue
       this.#sizeBytes -= bytes.length
+      this.#removedBytes += bytes.length
       digest ^= checksumOf(bytes)
       void records.remove(revisionKey(revision))
     }
