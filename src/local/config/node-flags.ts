@@ -12,6 +12,12 @@ export const elasticHeap = [
 ]
 
 /**
+ * The store's heap is small, but V8 counts the buffers of recent writes against its limit. With less room to grow, full collections took
+ * half of the store's CPU time.
+ */
+export const storeHeap = ['--max-semi-space-size=4', '--heap-growing-percent=150']
+
+/**
  * Optimizing the code that runs only during the start took a tenth of its CPU time, so bin/v8-flags.js turns the compiler on afterward.
  * In later versions of Node.js, this flag implies others, which would stay in effect.
  */

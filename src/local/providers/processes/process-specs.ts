@@ -12,7 +12,7 @@ import { loadBalancerCidr } from '../../config/layout/components.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
 import { familiesOf } from '../../config/layout/subnets.js'
 import { nodeIps, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
-import { elasticHeap, quickStart } from '../../config/node-flags.js'
+import { elasticHeap, quickStart, storeHeap } from '../../config/node-flags.js'
 import type { LocalContext } from '../../context.js'
 import { egressSocket } from '../../home/paths.js'
 import type { ProcessSpec } from '../../home/process-table.js'
@@ -81,7 +81,7 @@ function withoutExtraCas(spec: ProcessSpec): ProcessSpec {
 
 function storeSpec(context: LocalContext, { paths }: ProcessCluster): ProcessSpec {
   const socket = context.platform.socketAddress(paths.socket(storeProcess))
-  return nodeCommand(context, storeProcess, smallHeap, [
+  return nodeCommand(context, storeProcess, storeHeap, [
     'etcd',
     '--name=store',
     `--data-dir=${paths.store}`,
