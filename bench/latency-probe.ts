@@ -4,7 +4,8 @@ import { clock, secondsSince } from './processes.js'
 
 const configMaps = '/api/v1/namespaces/default/configmaps'
 const singleEveryMs = 200
-const listEveryMs = 15_000
+/** A list of 150,000 pods is 650 MB. Frequent lists would make the workload itself grow with the square of its size. */
+const listEveryMs = 60_000
 
 /** The 99th percentiles in seconds. Each is that of the slowest kind of call. */
 export interface Latencies {
