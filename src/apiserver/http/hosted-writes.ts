@@ -6,7 +6,8 @@ import type { Transport, TransportRequest } from '../../client/client.js'
 import { Turnstile } from './turnstile.js'
 
 export class HostedWrites {
-  readonly #turnstile = new Turnstile(undefined, Number.POSITIVE_INFINITY)
+  /** Overdue writes get no higher limit. */
+  readonly #turnstile = new Turnstile(undefined, 0)
   readonly #gone: AbortSignal
 
   /** Aborting `gone` rejects the writes that still wait. */

@@ -94,7 +94,7 @@ export class HttpRequest implements ApiRequest, Credentials {
   }
 
   body(): Promise<Uint8Array> {
-    return (this.#body ??= readBody(this.#parts.body, this.#bodyBytesMax))
+    return (this.#body ??= readBody(this.#parts.body, this.#bodyBytesMax, this.#parts.peer))
   }
 
   disconnect(): void {

@@ -19,15 +19,23 @@ it('admits a few requests per turn in order, and a single one immediately', asyn
   expect(passed).toHaveLength(22)
 })
 
-it('lets every overdue request through after a long turn', async () => {
+it('lets more requests through when they are overdue, but not a whole backlog', async () => {
   let nowMs = 0
   const turnstile = new Turnstile(() => nowMs)
   let passed = 0
-  for (let i = 0; i < 100; i++) turnstile.pass(() => passed++)
+  for (let i = 0; i < 60; i++) turnstile.pass(() => passed++)
   nowMs = 300
   for (let i = 0; i < 20; i++) turnstile.pass(() => passed++)
+  const counts = []
+  for (let i = 0; i < 3; i++) counts.push(await turn().then(() => passed))
+  expect(counts).toEqual([40, 60, 68])
+})
+
+it("does not make a request wait for another sender's backlog", async () => {
+  const turnstile = new Turnstile(() => 0)
+  const passed: string[] = []
+  for (let i = 0; i < 200; i++) turnstile.pass(() => passed.push('fleet'), 'fleet')
+  turnstile.pass(() => passed.push('kubectl'), 'kubectl')
   await turn()
-  expect(passed).toBe(100)
-  await turn()
-  expect(passed).toBe(108)
+  expect(passed.indexOf('kubectl')).toBe(9)
 })

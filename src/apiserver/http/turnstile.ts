@@ -1,36 +1,41 @@
 /**
- * Admits a few requests per turn of the event loop, in arrival order.
+ * Admits a few requests per turn of the event loop. The senders take turns, and each sender's requests pass in arrival order.
  *
  * One read from a busy connection can deliver dozens of requests. Their promises would advance in lockstep, so the store would be idle
  * during validation and this process would be idle during the commits. With 64 writers, this limit raised write throughput by a seventh.
  */
 const perTurn = 8
 /**
- * By default, a request that has waited this long passes in the next turn regardless of the limit. Controllers in the same process can make
- * each turn long. A fixed number per turn would then starve every client on the network, including kubelets.
+ * Controllers in the same process make each turn longer, and would then starve the clients on the network, including kubelets. Requests
+ * that have waited this long therefore get a higher limit. It is still a limit, because a turn that served a whole backlog would delay the
+ * responses of all clients.
  */
-const waitMsMaxDefault = 50
+const overdueMs = 50
+const overduePerTurnDefault = 32
 
 interface Waiting {
-  readonly goOn: () => void
+  readonly proceed: () => void
   readonly sinceMs: number
 }
 
 export class Turnstile {
   readonly #nowMs: () => number
-  readonly #waitMsMax: number
-  readonly #waiting: Waiting[] = []
+  readonly #overduePerTurn: number
+  /** The requests of each sender. The first sender is next. */
+  readonly #waiting = new Map<unknown, Waiting[]>()
   #passed = 0
 
-  constructor(nowMs: () => number = () => performance.now(), waitMsMax = waitMsMaxDefault) {
+  constructor(nowMs: () => number = () => performance.now(), overduePerTurn = overduePerTurnDefault) {
     this.#nowMs = nowMs
-    this.#waitMsMax = waitMsMax
+    this.#overduePerTurn = overduePerTurn
   }
 
-  /** Runs the function now, or in one of the next turns. */
-  pass(proceed: () => void): void {
-    if (this.#passed < perTurn) this.#admit(proceed)
-    else this.#waiting.push({ goOn: proceed, sinceMs: this.#nowMs() })
+  /** Runs the function now, or in one of the next turns. `sender` is any value that identifies a connection. */
+  pass(proceed: () => void, sender?: unknown): void {
+    if (this.#passed < perTurn) return this.#admit(proceed)
+    const queue = this.#waiting.get(sender) ?? []
+    queue.push({ proceed, sinceMs: this.#nowMs() })
+    this.#waiting.set(sender, queue)
   }
 
   #admit(proceed: () => void): void {
@@ -40,10 +45,15 @@ export class Turnstile {
 
   #nextTurn(): void {
     this.#passed = 0
-    if (this.#waiting.length === 0) return
-    const overdueMs = this.#nowMs() - this.#waitMsMax
-    let count = perTurn
-    while ((this.#waiting[count]?.sinceMs ?? Number.POSITIVE_INFINITY) <= overdueMs) count++
-    for (const { goOn } of this.#waiting.splice(0, count)) this.#admit(goOn)
+    const nowMs = this.#nowMs()
+    // The loop also visits the senders that it moves to the end.
+    for (const [sender, queue] of this.#waiting) {
+      const { proceed, sinceMs } = queue[0] as Waiting
+      if (this.#passed >= perTurn && (this.#passed >= this.#overduePerTurn || nowMs - sinceMs < overdueMs)) return
+      queue.shift()
+      this.#waiting.delete(sender)
+      if (queue.length > 0) this.#waiting.set(sender, queue)
+      this.#admit(proceed)
+    }
   }
 }
