@@ -47,6 +47,9 @@ const bookmarkIntervalMs = 60_000
 /** How long a reader waits for the cache to reach a revision. The value matches upstream's. */
 const reachTimeoutMs = 3_000
 
+/** All caches in the process share one allocator, because they share the garbage collector. */
+const memory = new CellMemory()
+
 export interface CacherOptions {
   readonly store: Store
   readonly freshness: Freshness
@@ -77,7 +80,6 @@ export class Cacher {
   readonly layout: Layout
   readonly #options: CacherOptions
   readonly #cells = new SortedCells()
-  readonly #memory = new CellMemory()
   readonly #watchers = new Watchers()
   readonly #handlers = new Set<ChangeHandler>()
   readonly #abort = new AbortController()
@@ -244,7 +246,7 @@ export class Cacher {
 
   /** Returns a stored value as the cache holds it. */
   bytesOf(value: Uint8Array, revision: number): Uint8Array {
-    return withRevision(this.layout, value, revision, (size) => this.#memory.allocate(size, this.#cells.bytes))
+    return withRevision(this.layout, value, revision, (size) => memory.allocate(size, this.#cells))
   }
 
   /**

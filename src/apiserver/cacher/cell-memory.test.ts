@@ -6,9 +6,10 @@ it.each([
   [60, 1],
   [64, 1 / 2],
   [600, 1 / 10],
-])('lets V8 count a share of the bytes that shrinks with the cache (%i MiB)', (cacheMiB, share) => {
+])('lets V8 count a share of the bytes that shrinks with the largest cache (%i MiB)', (cacheMiB, share) => {
   const memory = new CellMemory()
-  const allocated = Array.from({ length: 4_000 }, (_, i) => memory.allocate(1_000 + (i % 7) * 500, cacheMiB * 2 ** 20))
+  const caches = [{ bytes: cacheMiB * 2 ** 20 }, { bytes: 1_000 }]
+  const allocated = Array.from({ length: 4_000 }, (_, i) => memory.allocate(1_000 + (i % 7) * 500, caches[i % 2]))
   const sizeOf = (buffers) => buffers.reduce((sum, { length }) => sum + length, 0)
   expect(sizeOf(allocated.filter(({ buffer }) => buffer instanceof ArrayBuffer)) / sizeOf(allocated)).toBeCloseTo(share, 2)
 })
