@@ -16,7 +16,7 @@ import { addNodes, deploy, startWarm } from './workload.js'
 const nodes = setting('NODES', 5_000)
 const pods = setting('PODS', 150_000)
 
-// The store keeps every version of the last five to ten minutes, which exceeds its default quota of 2 GiB.
+// The store keeps every version of the last five to ten minutes, which can exceed its default quota of 2 GiB.
 process.env['ETCD_QUOTA_BACKEND_BYTES'] ??= String(8 * 2 ** 30)
 
 interface Workload {

@@ -1,9 +1,9 @@
 /**
  * Allocates the bytes of cached objects, so that the number of full garbage collections does not grow with the cache.
  *
- * V8 runs a full collection whenever ArrayBuffers have grown by 64 MiB, and each one slows the server of a large cluster to a
- * fraction of its speed for over a second. V8 does not count SharedArrayBuffers. Once a cache is large, all caches therefore use those for most
- * of their bytes. The share that V8 still counts limits the garbage to about the size of the largest cache.
+ * V8 runs a full collection whenever ArrayBuffers have grown by 64 MiB, and each one slows the server of a large cluster for over a
+ * second. V8 does not count SharedArrayBuffers. Once a cache is large, all caches therefore use those for most of their bytes. The share
+ * that V8 still counts limits the garbage to about the size of the largest cache.
  */
 const bytesPerCollection = 64 * 2 ** 20
 
