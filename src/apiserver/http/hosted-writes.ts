@@ -3,11 +3,11 @@
  * hundreds of writes at once, and no client on the network would get a response until all of them had been validated.
  */
 import type { Transport, TransportRequest } from '../../client/client.js'
-import { Turnstile } from './turnstile.js'
+import { perTurn, Turnstile } from './turnstile.js'
 
 export class HostedWrites {
   /** Overdue writes get no higher limit. */
-  readonly #turnstile = new Turnstile(undefined, 0)
+  readonly #turnstile = new Turnstile(undefined, perTurn)
   readonly #gone: AbortSignal
 
   /** Aborting `gone` rejects the writes that still wait. */

@@ -4,7 +4,7 @@
  * One read from a busy connection can deliver dozens of requests. Their promises would advance in lockstep, so the store would be idle
  * during validation and this process would be idle during the commits. With 64 writers, this limit raised write throughput by a seventh.
  */
-const perTurn = 8
+export const perTurn = 8
 /**
  * Controllers in the same process make each turn longer, and would then starve the clients on the network, including kubelets. Requests
  * that have waited this long therefore get a higher limit. It is still a limit, because a turn that served a whole backlog would delay the
