@@ -12,8 +12,8 @@ export const elasticHeap = [
 ]
 
 /**
- * The store's heap is small, but V8 counts the buffers of recent writes against its limit. With less room to grow, full collections took
- * half of the store's CPU time.
+ * The store's heap is small, but V8 counts the buffers of recent writes against its limit. With less room to grow, a busy store would
+ * run a full collection about once a second.
  */
 export const storeHeap = ['--max-semi-space-size=4', '--heap-growing-percent=150']
 
