@@ -26,6 +26,7 @@ import type { Backend, RevisionRecord, Snapshot, WriteBatch } from './backend.js
 import { type KeyRange, keyBytesOf, keyTextOf, prefixRange, singleKey } from './key-bytes.js'
 import { KeyIndex, type KeyItem, visibleAt } from './key-index.js'
 import { Leases } from './leases.js'
+import { Removals } from './removals.js'
 import { type Subscription, WatchHub } from './watch-hub.js'
 
 /** One operation of a transaction. Keys are byte strings. */
@@ -68,6 +69,7 @@ export class Engine implements Store {
   readonly #index = new KeyIndex()
   readonly #leases: Leases
   readonly #hub: WatchHub
+  readonly #removals: Removals
   /** The last assigned revision and the last durable revision. A store starts at revision 1, as in etcd. */
   #revision = 1
   #durable = 1
@@ -97,6 +99,7 @@ export class Engine implements Store {
       compactedRevision: () => this.#compacted,
       read: (from, to, wants, visit) => backend.history(from, to, wants, visit),
     })
+    this.#removals = new Removals(clock, (remove) => this.#write({ records: [], leases: new Map(), compacted: this.#compacted, remove }))
     this.#recover()
   }
 
@@ -288,14 +291,19 @@ export class Engine implements Store {
     this.#hub.progress()
   }
 
+  /** Resolves when the compacted revision is durable. A long history is then removed in the background, as in etcd. */
   async compact(revision: number): Promise<void> {
     this.#assertOpen()
     if (revision <= this.#compacted) throw new CompactedError(this.#compacted)
     if (revision > this.#durable) throw new FutureRevisionError(this.#durable)
     await this.#settled()
     this.#compacted = revision
-    const remove = this.#index.compact(revision)
-    await this.#write({ records: [], leases: new Map(), compacted: revision, remove })
+    await this.#removals.add(this.#index.compact(revision))
+  }
+
+  /** Resolves when all compacted history has been removed. */
+  compactionFinished(): Promise<void> {
+    return this.#removals.finished()
   }
 
   async grantLease(ttlSeconds: number, id: LeaseId = newLeaseId()): Promise<LeaseId> {
@@ -328,11 +336,13 @@ export class Engine implements Store {
   /** Returns the space that compaction has freed to the file system. */
   async defragment(): Promise<void> {
     this.#assertOpen()
+    await this.compactionFinished()
     await this.#backend.defragment?.()
   }
 
   async close(): Promise<void> {
     if (this.#closed) return
+    await this.#removals.stop()
     await this.#settled().catch(() => undefined)
     this.#closed = true
     this.#leases.close()

@@ -69,9 +69,10 @@ export class KvService {
   }
 
   async compact(bytes: Buffer): Promise<Uint8Array> {
-    const { revision } = rpc.compactionRequest.decode(bytes)
+    const { revision, physical } = rpc.compactionRequest.decode(bytes)
     try {
       await this.#engine.compact(revision)
+      if (physical) await this.#engine.compactionFinished()
     } catch (error) {
       throw toEtcdError(error)
     }
