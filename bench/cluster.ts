@@ -2,13 +2,7 @@
 import { once } from 'node:events'
 import type { ClientHttp2Session } from 'node:http2'
 import { finished } from 'node:stream/promises'
-
-/**
- * client-go's HTTP/2 flow control windows. With the 64 KiB that Node.js uses by default, a list needs a round trip for every few objects,
- * and delays all other responses on its connection.
- */
-const streamWindowBytes = 4 * 2 ** 20
-const connectionWindowBytes = 2 ** 30
+import { withClientGoWindows } from './http2-windows.js'
 
 export abstract class Cluster {
   /** Additional headers of every request. */
@@ -74,11 +68,8 @@ export abstract class Cluster {
   #connected(): ClientHttp2Session {
     if (this.#session && !this.#session.destroyed && !this.#session.closed) return this.#session
     // The streams of a session report its errors too.
-    const session = this.connect().on('error', () => undefined)
-    session.settings({ initialWindowSize: streamWindowBytes })
-    session.once('connect', () => session.setLocalWindowSize(connectionWindowBytes))
-    this.#session = session
-    return session
+    this.#session = withClientGoWindows(this.connect()).on('error', () => undefined)
+    return this.#session
   }
 }
 

@@ -1,5 +1,6 @@
 /** A minimal HTTP/2 API client, so that the benchmark's own overhead does not hide the server's cost. */
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2'
+import { withClientGoWindows } from './http2-windows.js'
 
 export interface ApiResponse {
   readonly status: number
@@ -23,11 +24,9 @@ export class Caller {
     this.#token = token
     this.#sessions = Array.from({ length: sessions }, () => {
       // The server of a benchmark signs its own certificate.
-      const session = connect(url, { rejectUnauthorized: false, settings: { initialWindowSize: 4 * 2 ** 20 } })
+      const session = withClientGoWindows(connect(url, { rejectUnauthorized: false }))
       // The streams of a session report its errors too.
-      session.on('error', () => undefined)
-      session.once('connect', () => session.setLocalWindowSize(16 * 2 ** 20))
-      return session
+      return session.on('error', () => undefined)
     })
   }
 

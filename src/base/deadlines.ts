@@ -1,8 +1,9 @@
 import type { Cancel, Clock } from './clock.js'
+import { TransientMap } from './transient-map.js'
 
 interface Deadline {
   readonly atMs: number
-  fn: (() => void) | undefined
+  readonly fn: () => void
 }
 
 /** A timer that is this late shows that the process was suspended or blocked. */
@@ -15,7 +16,8 @@ export class Deadlines {
   readonly #clock: Pick<Clock, 'monotonic' | 'timer'>
   readonly #afterMs: number
   /** The oldest first. */
-  readonly #open = new Set<Deadline>()
+  readonly #open = new TransientMap<number, Deadline>()
+  #nextId = 0
   #cancelTimer: Cancel | undefined
   #isClosed = false
 
@@ -25,13 +27,11 @@ export class Deadlines {
   }
 
   add(fn: () => void): Cancel {
-    const deadline: Deadline = { atMs: this.#clock.monotonic() + this.#afterMs, fn }
-    this.#open.add(deadline)
+    const id = this.#nextId++
+    this.#open.set(id, { atMs: this.#clock.monotonic() + this.#afterMs, fn })
     this.#cancelTimer ??= this.#lookAfter(this.#afterMs)
     return () => {
-      this.#open.delete(deadline)
-      // V8 leaves copies of a set's entries in the old generation, which would keep the whole request until a full garbage collection.
-      deadline.fn = undefined
+      this.#open.take(id)
       if (this.#isClosed) this.close()
     }
   }
@@ -52,14 +52,14 @@ export class Deadlines {
         this.#cancelTimer = this.#lookAfter(catchUpMs, true)
         return
       }
-      for (const deadline of this.#open) {
-        if (deadline.atMs > nowMs) break
-        this.#open.delete(deadline)
-        deadline.fn?.()
+      for (const [id, { atMs, fn }] of this.#open.entries()) {
+        if (atMs > nowMs) break
+        this.#open.take(id)
+        fn()
       }
-      const [oldest] = this.#open
+      const [oldest] = this.#open.entries()
       this.#cancelTimer?.()
-      this.#cancelTimer = oldest && this.#lookAfter(oldest.atMs - nowMs)
+      this.#cancelTimer = oldest && this.#lookAfter(oldest[1].atMs - nowMs)
     })
   }
 }

@@ -29,6 +29,11 @@ export class TransientMap<K, V> {
     return value
   }
 
+  /** Yields the entries in insertion order. They may be taken meanwhile. */
+  *entries(): IterableIterator<[K, V]> {
+    for (const [key, { value }] of this.#boxes) yield [key, value as V]
+  }
+
   /** Deletes all entries and returns their values. */
   takeAll(): V[] {
     return [...this.#boxes.keys()].map((key) => this.take(key) as V)

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest'
 import { SharedEvents } from './shared-events.js'
 
-const lineOf = (name: string): string =>
-  JSON.stringify({ type: 'ADDED', object: { metadata: { name, managedFields: [{ manager: 'test' }] } } })
+const lineOf = (name: string): string => JSON.stringify({ type: 'ADDED', object: { metadata: { name } } })
 
-it('returns one object without managedFields for equal lines', () => {
+it('returns one object for equal lines', () => {
   const events = new SharedEvents()
   const first = events.parse(lineOf('a'))
   expect(first).toEqual({ type: 'ADDED', object: { metadata: { name: 'a' } } })

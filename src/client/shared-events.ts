@@ -2,7 +2,6 @@
  * Parses a watch event once for all components of a process. The controller manager and the scheduler both watch every pod and node,
  * so their informers then hold one copy of each object instead of two.
  */
-import type { KubeObject } from '../api/object.js'
 
 /** One line of a watch stream. */
 export interface ParsedEvent {
@@ -13,7 +12,7 @@ export interface ParsedEvent {
 /** Limits the memory for the initial events of a watch, which can all arrive in one turn. */
 const eventsMax = 2_000
 
-/** The objects that it returns are shared, so callers must not change them. They have no `metadata.managedFields`. */
+/** The objects that it returns are shared, so callers must not change them, except to compact them (informers/compact.ts). */
 export class SharedEvents {
   /** Two watches in one process receive an event in the same turn of the event loop. Lines that are kept longer burden the collector. */
   #ofThisTurn: Map<string, ParsedEvent> | undefined
@@ -23,8 +22,6 @@ export class SharedEvents {
     const known = events.get(line)
     if (known) return known
     const event = JSON.parse(line) as ParsedEvent
-    const { metadata } = event.object as Partial<KubeObject>
-    if (metadata?.managedFields) metadata.managedFields = undefined
     if (events.size < eventsMax) events.set(line, event)
     return event
   }

@@ -12,6 +12,7 @@ import { Metrics } from '../base/metrics.js'
 import type { Client } from '../client/client.js'
 import type { ActionRecorder } from '../client/event-recorder.js'
 import type { Lister } from '../client/informer.js'
+import { compactObjects } from '../client/informers/compact.js'
 import { type InformerFactory, informerFactory } from '../client/informers/informers.js'
 import { restartOnRestore } from '../client/informers/restart-on-restore.js'
 import { resources } from '../client/resources.js'
@@ -125,7 +126,8 @@ class Scheduler {
       this.#onStopped = resolve
     })
     signal.addEventListener('abort', () => this.#stop(), { once: true })
-    this.#informers = options.informers ?? informerFactory({ client, clock, logger, random, signal, onRestore })
+    this.#informers =
+      options.informers ?? informerFactory({ client, clock, logger, random, signal, onRestore, transform: compactObjects() })
     const namespaces = this.#informers.informer<Namespace>(resources.namespaces).lister
     const namespaceLabels = (name: string) => namespaces.get(name)?.metadata.labels
     this.#cache = new Cache(namespaceLabels)
