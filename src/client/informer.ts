@@ -36,6 +36,8 @@ export interface Informer<T extends KubeObject> {
   readonly lister: Lister<T>
   /** Adds an index, which also covers the objects that are already cached. */
   addIndex(name: string, values: (object: T) => readonly string[]): void
+  /** Counts the objects indexed under `value`, in constant time. */
+  countBy(index: string, value: string): number
   /** Adds a handler and calls its `onAdd` for every cached object. Returns a function that removes it. */
   addHandler(handler: InformerHandler<T>): () => void
   /** True once the first list has been delivered to the handlers. */

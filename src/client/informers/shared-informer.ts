@@ -45,6 +45,10 @@ export class SharedInformer<T extends KubeObject> implements Informer<T> {
     this.#store.addIndex(name, values)
   }
 
+  countBy(index: string, value: string): number {
+    return this.#store.countBy(index, value)
+  }
+
   addHandler(handler: InformerHandler<T>): () => void {
     // The wrapper lets the same handler be added twice.
     const entry: InformerHandler<T> = {

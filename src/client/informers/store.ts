@@ -36,6 +36,10 @@ class Index<T extends KubeObject> {
     return this.#buckets.get(value)?.all() ?? []
   }
 
+  countBy(value: string): number {
+    return this.#buckets.get(value)?.objects.size ?? 0
+  }
+
   add(key: string, object: T): void {
     for (const value of this.#values(object)) {
       let bucket = this.#buckets.get(value)
@@ -67,9 +71,11 @@ export class ObjectStore<T extends KubeObject> implements Lister<T> {
   }
 
   by(index: string, value: string): readonly T[] {
-    const found = this.#indexes.get(index)
-    if (!found) throw new Error(`assertion failed: no index "${index}"`)
-    return found.by(value)
+    return this.#index(index).by(value)
+  }
+
+  countBy(index: string, value: string): number {
+    return this.#index(index).countBy(value)
   }
 
   /** Ignores a duplicate name, because several users of a shared informer add the same index. */
@@ -104,5 +110,11 @@ export class ObjectStore<T extends KubeObject> implements Lister<T> {
 
   keys(): IterableIterator<string> {
     return this.#all.objects.keys()
+  }
+
+  #index(name: string): Index<T> {
+    const found = this.#indexes.get(name)
+    if (!found) throw new Error(`assertion failed: no index "${name}"`)
+    return found
   }
 }

@@ -163,7 +163,7 @@ interface PodClaim {
 function areCountsEnough(groups: readonly PodGroup[], wanted: number, { owner, selector, view }: PodClaim): boolean {
   const matches = (pod: Pod): boolean => selector.matches(pod.metadata.labels ?? {})
   // After a relist, the cache changes before the events are delivered.
-  const areCurrent = countPods(groups) === view.lister<Pod>(resources.pods).by(ownerIndex, owner.metadata.uid ?? '').length
+  const areCurrent = countPods(groups) === view.informer<Pod>(resources.pods).countBy(ownerIndex, owner.metadata.uid ?? '')
   return (
     areCurrent && countPods(groups, isPodActive) <= wanted && groups.every(({ pod }) => matches(pod)) && !orphans(owner, view).some(matches)
   )
