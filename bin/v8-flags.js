@@ -12,6 +12,7 @@ const defaults = {
   'heap-growing-percent': 0,
   'initial-old-space-size': 0,
   'max-inlined-bytecode-size-cumulative': 920,
+  'incremental-marking-task': true,
   turbofan: true,
 }
 
@@ -20,11 +21,15 @@ const heapCheckMs = 5_000
 /** The time for which a process that started with --no-turbofan runs without the optimizing compiler. */
 const startUpMs = 2_000
 
-/**
- * Frequent collections keep a small cluster small, but take almost a third of the time of a large one. Once the old generation is large,
- * V8 may therefore enlarge the young generation, and waits longer between full collections.
- */
-const forLargeHeap = { 'semi-space-growth-factor': 2, 'heap-growing-percent': 70 }
+const forLargeHeap = {
+  // Frequent collections keep a small cluster small, but take almost a third of the time of a large one. V8 may therefore enlarge the
+  // young generation, and waits longer between full collections.
+  'semi-space-growth-factor': 2,
+  'heap-growing-percent': 70,
+  // The task schedules the whole heap to be marked within half a second, which almost stops the main thread until that is done. Without
+  // it, marking advances in proportion to allocation, and other threads do most of it.
+  'incremental-marking-task': false,
+}
 
 /**
  * Sets the flags, and returns a function that runs its argument under V8's defaults.
