@@ -49,7 +49,7 @@ export class LoggedBackend implements Backend {
   async replay({ data, changes }: Inspection): Promise<void> {
     if (changes.sequence > data.state.applied) {
       this.#waiting = changes
-      await this.#applyAll()
+      await this.applyAll()
     }
     const removed = new Set(changes.removed)
     const records = data.records.filter(({ revision }) => !removed.has(revision))
@@ -69,12 +69,18 @@ export class LoggedBackend implements Backend {
 
   write(batch: WriteBatch): Promise<void> | undefined {
     if (this.#failure !== undefined) throw this.#failure
-    if (this.#waiting.sizeBytes > behindBytesMax) return this.#applyAll().then(() => this.write(batch))
+    if (this.#waiting.sizeBytes > behindBytesMax) return this.applyAll().then(() => this.write(batch))
     const { entry, batch: logged } = encodeBatch(batch)
     const written = this.#log.append(entry, batch.records.length + batch.leases.size === 1)
     if (written) return written.then(() => this.#take(logged))
     this.#take(logged)
     return undefined
+  }
+
+  async applyAll(): Promise<void> {
+    this.#applySoon()
+    await this.#tasks
+    if (this.#failure !== undefined) throw this.#failure
   }
 
   read(revision: number, key: string): PutEvent | undefined {
@@ -102,7 +108,7 @@ export class LoggedBackend implements Backend {
   }
 
   async snapshot(): Promise<Snapshot> {
-    await this.#applyAll()
+    await this.applyAll()
     return this.#enqueue(() => this.#table.snapshot())
   }
 
@@ -112,13 +118,13 @@ export class LoggedBackend implements Backend {
 
   /** Writes continue during defragmentation, and stay in the log until it finishes. */
   async defragment(): Promise<void> {
-    await this.#applyAll()
+    await this.applyAll()
     await this.#enqueue(() => this.#table.defragment())
     this.#log.shrink()
   }
 
   async close(): Promise<void> {
-    await this.#applyAll().catch(() => undefined)
+    await this.applyAll().catch(() => undefined)
     this.#cancelTimer?.()
     this.#log.close()
     await this.#table.close()
@@ -149,12 +155,6 @@ export class LoggedBackend implements Backend {
     // Compaction frees space for the quota only once it is applied.
     if (this.#waiting.sizeBytes >= applyAtBytes || batch.head.compacted !== undefined) this.#applySoon()
     else this.#cancelTimer ??= this.#clock.timer(applyAfterMs, () => this.#applySoon())
-  }
-
-  async #applyAll(): Promise<void> {
-    this.#applySoon()
-    await this.#tasks
-    if (this.#failure !== undefined) throw this.#failure
   }
 
   /** If applying fails, the next write stops the store. */

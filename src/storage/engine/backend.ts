@@ -36,6 +36,8 @@ export interface Backend {
   defer(fn: () => void): void
   /** Writes a batch atomically. Resolves when the batch is durable, or returns undefined if it already is. */
   write(batch: WriteBatch): Promise<void> | undefined
+  /** Resolves when the work that follows the settled writes in the background has finished. */
+  applyAll?(): Promise<void>
   /** Returns the event that put `key` at `revision`, or undefined if that record has been removed. */
   read(revision: number, key: string): PutEvent | undefined
   /**

@@ -99,7 +99,11 @@ export class Engine implements Store {
       compactedRevision: () => this.#compacted,
       read: (from, to, wants, visit) => backend.history(from, to, wants, visit),
     })
-    this.#removals = new Removals(clock, (remove) => this.#write({ records: [], leases: new Map(), compacted: this.#compacted, remove }))
+    this.#removals = new Removals(clock, async (remove) => {
+      await this.#write({ records: [], leases: new Map(), compacted: this.#compacted, remove })
+      // A backend that fell behind would merge the steps.
+      await backend.applyAll?.()
+    })
     this.#recover()
   }
 

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.js'
 
 /** The embedded store serves nothing while it removes records, which takes about a second for 75,000 of them. */
 const stepRecords = 4_000
-const pauseMs = 100
+const pauseMs = 50
 
 export class Removals {
   readonly #clock: Clock
