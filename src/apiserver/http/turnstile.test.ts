@@ -28,7 +28,7 @@ it('lets more requests through when they are overdue, but not a whole backlog', 
   for (let i = 0; i < 20; i++) turnstile.pass(() => passed++)
   const counts = []
   for (let i = 0; i < 3; i++) counts.push(await turn().then(() => passed))
-  expect(counts).toEqual([40, 60, 68])
+  expect(counts).toEqual([40, 64, 72])
 })
 
 it("does not make a request wait for another sender's backlog", async () => {
@@ -38,4 +38,18 @@ it("does not make a request wait for another sender's backlog", async () => {
   turnstile.pass(() => passed.push('kubectl'), 'kubectl')
   await turn()
   expect(passed.indexOf('kubectl')).toBe(9)
+})
+
+it('stops admitting overdue requests once their work has made the turn long', async () => {
+  let nowMs = 0
+  const turnstile = new Turnstile(() => nowMs)
+  let passed = 0
+  const work = () => {
+    nowMs += 2
+    passed++
+  }
+  for (let i = 0; i < 60; i++) void new Promise((resolve) => turnstile.pass(resolve)).then(work)
+  nowMs = 300
+  await turn()
+  expect(passed).toBe(8 + 16)
 })

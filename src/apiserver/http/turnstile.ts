@@ -12,6 +12,8 @@ export const perTurn = 8
  */
 const overdueMs = 50
 const overduePerTurnDefault = 32
+/** The higher limit ends after this much work in a turn. During a full garbage collection, each request takes several times as long. */
+const overdueWorkMs = 25
 
 interface Waiting {
   readonly proceed: () => void
@@ -45,15 +47,25 @@ export class Turnstile {
 
   #nextTurn(): void {
     this.#passed = 0
-    const nowMs = this.#nowMs()
+    this.#admitGroup(this.#nowMs())
+  }
+
+  #admitGroup(turnStartMs: number): void {
+    const limit = this.#passed + perTurn
     // The loop also visits the senders that it moves to the end.
     for (const [sender, queue] of this.#waiting) {
-      const { proceed, sinceMs } = queue[0] as Waiting
-      if (this.#passed >= perTurn && (this.#passed >= this.#overduePerTurn || nowMs - sinceMs < overdueMs)) return
-      queue.shift()
+      // Node.js runs this callback after all promises, so the time then includes the work on the group.
+      if (this.#passed >= limit) return queueMicrotask(() => process.nextTick(() => this.#admitOverdue(turnStartMs)))
+      const { proceed } = queue.shift() as Waiting
       this.#waiting.delete(sender)
       if (queue.length > 0) this.#waiting.set(sender, queue)
       this.#admit(proceed)
     }
+  }
+
+  #admitOverdue(turnStartMs: number): void {
+    const nowMs = this.#nowMs()
+    if (this.#passed >= this.#overduePerTurn || nowMs - turnStartMs >= overdueWorkMs) return
+    if ([...this.#waiting.values()].some(([first]) => first && nowMs - first.sinceMs >= overdueMs)) this.#admitGroup(turnStartMs)
   }
 }
