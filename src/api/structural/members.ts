@@ -12,7 +12,8 @@ export function itemsOf({ items }: JSONSchemaProps): JSONSchemaProps | undefined
 }
 
 export function propertiesOf({ properties }: JSONSchemaProps): readonly (readonly [string, JSONSchemaProps])[] {
-  return Object.entries(properties ?? {})
+  // For an object with thousands of keys, this is several times faster than Object.entries.
+  return Object.keys(properties ?? {}).map((name) => [name, properties?.[name] as JSONSchemaProps])
 }
 
 /** Returns the direct subschemas, except under keywords that CRDs do not support. */

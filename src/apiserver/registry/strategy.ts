@@ -4,6 +4,7 @@ import type { KindRules } from '../../api/validation/kind-rules.js'
 import type { Clock } from '../../base/clock.js'
 import type { Random } from '../../base/random.js'
 import type { UserInfo } from '../authn/authenticator.js'
+import type { Steps } from '../../base/steps.js'
 
 /**
  * A Strategy adds one kind's behavior to the generic steps of ObjectStore. Strategies are defined in registry/GROUP/KIND.ts, and every
@@ -27,6 +28,8 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   readonly rules?: KindRules<T>
   /** Returns the field errors that `rules` does not cover. `old` is undefined for a create. */
   validate?(object: T, old: T | undefined, context: StrategyContext): FieldError[]
+  /** Replaces `validate` for a kind whose validation takes so long that a large write must pause during it. */
+  validateInSteps?(object: T, old: T | undefined): Steps<FieldError[]>
   /** Prepares an update of the status subresource. The spec has already been restored from `old`. */
   prepareForStatusUpdate?(object: T, old: T, context: StrategyContext): void
   /** Returns the field errors of an update of the status subresource. */

@@ -96,7 +96,9 @@ async function tryUpdate(
   let outcome: Stored | 'conflict'
   try {
     if (pacer.isDue()) await pacer.pause()
-    assertValid(deps, request, object, old, subresource === 'status' && ignoresMetadata(served.info) ? undefined : otherUid)
+    const reportedUid = subresource === 'status' && ignoresMetadata(served.info) ? undefined : otherUid
+    const paused = pacer.run(assertValid(deps, request, object, old, reportedUid))
+    if (paused) await paused
     if (pacer.isDue()) await pacer.pause()
     if (subresource === '' || subresource === 'scale') append(request.warnings, strategy.warnings?.(object, old))
     else if (subresource === 'status') append(request.warnings, strategy.rules?.statusWarnings?.(object))

@@ -3,19 +3,21 @@ import type { UnknownObject } from '../../api/object.js'
 import { type FieldError, invalid } from '../../api/status.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
 import { validateIgnoredMetadata, validateObjectMeta, validatesMetadataLast } from '../../api/validation/metadata.js'
+import type { Steps } from '../../base/steps.js'
 import { type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
 
 /** Throws an Invalid error that lists every field error. `otherUid` is the UID that a patch tried to set. */
-export function assertValid(
+export function* assertValid(
   deps: ObjectStoreDeps,
   request: WriteRequest,
   object: UnknownObject,
   old: UnknownObject | undefined,
   otherUid?: string,
-): void {
-  const errors = validateObject(deps, request, object, old, otherUid)
+): Steps<void> {
+  const { strategy, info } = request.served.stored
+  const paced = strategy.validateInSteps && request.subresource === '' ? yield* strategy.validateInSteps(object, old) : undefined
+  const errors = validateObject(deps, request, object, old, { otherUid, paced })
   // Use the storage version's group, so that errors for events.k8s.io name the core Event.
-  const { info } = request.served.stored
   if (errors.length > 0) throw invalid({ group: info.group, kind: info.kind }, object.metadata.name ?? '', errors)
 }
 
@@ -24,7 +26,7 @@ function validateObject(
   request: WriteRequest,
   object: UnknownObject,
   old: UnknownObject | undefined,
-  otherUid?: string,
+  { otherUid, paced }: { otherUid: string | undefined; paced: readonly FieldError[] | undefined },
 ): readonly FieldError[] {
   const { served, subresource } = request
   const { strategy } = served.stored
@@ -41,7 +43,7 @@ function validateObject(
       // spec.nodeName.
       const special = old && strategy.subresources?.[subresource]?.validate
       const context = strategyContext(deps, request)
-      errors.addAll(special ? special(object, old, context) : strategy.validate?.(object, old, context))
+      errors.addAll(special ? special(object, old, context) : (paced ?? strategy.validate?.(object, old, context)))
     }
   })
 }

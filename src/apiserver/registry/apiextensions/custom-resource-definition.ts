@@ -26,7 +26,7 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
     // An administrator can remove stored versions, but the list must not be empty.
     if (!definition.status?.storedVersions?.length) rememberStoredVersion(definition)
   },
-  validate: validateCustomResourceDefinition,
+  validateInSteps: validateCustomResourceDefinition,
   validateStatus: validateCustomResourceDefinitionStatus,
   warnings(definition, old) {
     const known = new Set(old && schemaWarnings(old))

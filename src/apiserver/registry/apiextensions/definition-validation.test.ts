@@ -1,6 +1,7 @@
 /** Tests the validation rules of apiextensions.k8s.io/v1 CRDs one at a time. */
 import { describe, expect, it } from 'vitest'
 import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
+import { allAtOnce } from '../../../base/steps.js'
 import { customResourceDefinitionStrategy } from './custom-resource-definition.js'
 import { validateCustomResourceDefinition } from './definition-validation.js'
 
@@ -20,7 +21,7 @@ function definition(version: Partial<Version> = {}, spec: Partial<Spec> = {}): C
 }
 
 const causes = (made: CustomResourceDefinition, old?: CustomResourceDefinition) =>
-  validateCustomResourceDefinition(made, old).map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
+  allAtOnce(validateCustomResourceDefinition(made, old)).map(({ reason, path }) => `${reason.replace('FieldValue', '')} ${path}`)
 
 describe('a CRD is rejected', () => {
   const scale = { specReplicasPath: '.spec.size', statusReplicasPath: '.size' }

@@ -9,6 +9,7 @@ import { innerSchemas } from '../../../api/structural/members.js'
 import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 import { FieldErrors, immutable } from '../../../api/validation/field-errors.js'
 import { isSubdomain, mustBeLabel1035, mustBeSubdomain } from '../../../api/validation/names.js'
+import type { Steps } from '../../../base/steps.js'
 import { approvalAnnotation, approvalOf, isProtectedGroup } from './approval.js'
 import { validateConversion } from './conversion-validation.js'
 import { validateNames, requiredNames } from './names-validation.js'
@@ -19,7 +20,7 @@ type Spec = Definition['spec']
 
 const scopes = new Set(['Cluster', 'Namespaced'])
 
-export function validateCustomResourceDefinition(given: Definition, old: Definition | undefined): FieldError[] {
+export function* validateCustomResourceDefinition(given: Definition, old: Definition | undefined): Steps<FieldError[]> {
   // Decoding turns an omitted list into null.
   const versions = (given.spec.versions as Spec['versions'] | null) ?? []
   const definition = { ...given, spec: { ...given.spec, versions } }
@@ -29,7 +30,7 @@ export function validateCustomResourceDefinition(given: Definition, old: Definit
     for (const member of ['name', 'generateName'] as const)
       if (metadata[member] && metadata[member] !== `${spec.names?.plural ?? ''}.${spec.group ?? ''}`)
         errors.invalid(`metadata.${member}`, metadata[member], 'must be spec.names.plural+"."+spec.group')
-  validateSpec(errors, definition, old)
+  yield* validateSpec(errors, definition, old)
   if (old) validateImmutable(errors, definition, old)
   validateNames(errors, 'status.acceptedNames', status?.acceptedNames)
   validateStoredVersion(errors, definition)
@@ -48,7 +49,7 @@ export function validateCustomResourceDefinitionStatus({ status }: Definition): 
   return [...errors.list]
 }
 
-function validateSpec(errors: FieldErrors, { spec }: Definition, old: Definition | undefined): void {
+function* validateSpec(errors: FieldErrors, { spec }: Definition, old: Definition | undefined): Steps<void> {
   if (!spec.group) errors.required('spec.group')
   else if (!isSubdomain(spec.group)) mustBeSubdomain(errors, 'spec.group', spec.group)
   else if (!spec.group.includes('.')) errors.invalid('spec.group', spec.group, 'should be a domain with at least one dot')
@@ -58,11 +59,11 @@ function validateSpec(errors: FieldErrors, { spec }: Definition, old: Definition
   if (spec.preserveUnknownFields && spec.versions.some(({ schema }) => hasDefaults(schema?.openAPIV3Schema)))
     errors.invalid('spec.preserveUnknownFields', true, 'must be false in order to use defaults in the schema')
   const shared = sharedParts(spec.versions)
-  validateVersion(errors, spec, shared, old)
+  yield* validateVersion(errors, spec, shared, old)
   requiredNames(errors, 'spec.names', spec.names)
   validateNames(errors, 'spec.names', spec.names)
   const hasStatus = spec.versions.some(({ subresources }) => subresources?.status)
-  validateVersionParts(errors, shared, { path: 'spec', schemaName: 'validation', hasStatus, old: old?.spec.versions ?? [] })
+  yield* validateVersionParts(errors, shared, { path: 'spec', schemaName: 'validation', hasStatus, old: old?.spec.versions ?? [] })
   validateConversion(errors, spec, old)
 }
 
@@ -70,7 +71,7 @@ function hasDefaults(schema: JSONSchemaProps | undefined): boolean {
   return schema !== undefined && (schema.default !== undefined || innerSchemas(schema).some(hasDefaults))
 }
 
-function validateVersion(errors: FieldErrors, { versions }: Spec, shared: VersionParts, old: Definition | undefined): void {
+function* validateVersion(errors: FieldErrors, { versions }: Spec, shared: VersionParts, old: Definition | undefined): Steps<void> {
   // As in Kubernetes, the first of two versions with the same name decides whether both have a status.
   const firstByName = new Map(versions.toReversed().map((version) => [version.name, version]))
   for (const [i, version] of versions.entries()) {
@@ -78,7 +79,7 @@ function validateVersion(errors: FieldErrors, { versions }: Spec, shared: Versio
     mustBeLabel1035(errors, `${path}.name`, version.name ?? '')
     validateDeprecation(errors, `${path}.deprecationWarning`, version.deprecated, version.deprecationWarning)
     const hasStatus = firstByName.get(version.name)?.subresources?.status !== undefined
-    validateVersionParts(errors, ownParts(version, shared), { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
+    yield* validateVersionParts(errors, ownParts(version, shared), { path, schemaName: 'schema', hasStatus, old: old?.spec.versions ?? [] })
   }
   const names = versions.map(({ name }) => name)
   if (firstByName.size < names.length) errors.invalid('spec.versions', names, 'must contain unique version names')

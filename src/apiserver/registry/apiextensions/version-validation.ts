@@ -3,6 +3,7 @@ import { findField } from '../../../api/structural/rules/field-path.js'
 import type { FieldError } from '../../../api/status.js'
 import type { JSONSchemaProps } from '../../../api/types/apiextensions-v1.js'
 import type { FieldErrors } from '../../../api/validation/field-errors.js'
+import { step, type Steps } from '../../../base/steps.js'
 import { validateDefaults } from './default-validation.js'
 import { validateCelRules } from './rule-validation.js'
 import { unsupportedKeyword, validateSchema } from './schema-validation.js'
@@ -22,14 +23,14 @@ export interface Place {
   readonly old: readonly VersionParts[]
 }
 
-export function validateVersionParts(errors: FieldErrors, parts: VersionParts, place: Place): void {
+export function* validateVersionParts(errors: FieldErrors, parts: VersionParts, place: Place): Steps<void> {
   const { path, schemaName } = place
   const { schema, subresources, additionalPrinterColumns = [], selectableFields } = parts
   const openApi = schema?.openAPIV3Schema
   if (openApi) {
     const at = `${path}.${schemaName}.openAPIV3Schema`
-    const found = validateWholeSchema(openApi, at, place)
-    errors.addAll(found.length > 0 ? withoutExistingErrors(found, at, place) : found)
+    const found = yield* validateWholeSchema(openApi, at, place)
+    errors.addAll(found.length > 0 ? yield* withoutExistingErrors(found, at, place) : found)
   }
   validateScale(errors, `${path}.subresources`, subresources?.scale)
   for (const [i, column] of additionalPrinterColumns.entries()) validateColumn(errors, `${path}.additionalPrinterColumns[${i}]`, column)
@@ -40,34 +41,37 @@ export function validateVersionParts(errors: FieldErrors, parts: VersionParts, p
   else errors.invalid(`${path}.selectableFields`, '', 'may only be set when the version has a schema')
 }
 
-function validateWholeSchema(schema: Schema, path: string, { hasStatus, old }: Place): readonly FieldError[] {
+/** Each step walks the schema once. */
+function* validateWholeSchema(schema: Schema, path: string, { hasStatus, old }: Place): Steps<readonly FieldError[]> {
   // Earlier releases stored incomplete schemas. Skipping the rule for them, instead of its errors, keeps their defaults and CEL checked.
   const wasIncomplete = old.some(({ schema: each }) => each?.openAPIV3Schema && validateCompleteness(each.openAPIV3Schema, path).length > 0)
-  const foreign = unsupportedKeyword(schema)
+  const foreign = yield* step(unsupportedKeyword(schema))
   const shape =
-    foreign === undefined ? [...validateStructural(schema, path), ...(wasIncomplete ? [] : validateCompleteness(schema, path))] : []
-  const structural = foreign === undefined && shape.length === 0 ? validateDefaults(schema, path) : shape
+    foreign === undefined
+      ? [...(yield* step(validateStructural(schema, path))), ...(wasIncomplete ? [] : validateCompleteness(schema, path))]
+      : []
+  const structural = foreign === undefined && shape.length === 0 ? yield* step(validateDefaults(schema, path)) : shape
   const invalidPaths = new Set<string>()
-  const general = validateSchema(schema, path, invalidPaths)
+  const general = yield* step(validateSchema(schema, path, invalidPaths))
   // CEL rules are compiled only where the whole subtree is valid.
   const isReadable = (part: string) => foreign === undefined && structural.length === 0 && !invalidPaths.has(part)
   const found = [
     ...(hasStatus ? validateStatusRoot(schema, path) : []),
     ...structural,
     ...general,
-    ...validateCelRules(schema, path, isReadable),
+    ...(yield* step(validateCelRules(schema, path, isReadable))),
   ]
   if (found.length > 0 || foreign === undefined) return found
   return [{ path, reason: 'FieldValueInvalid', value: '', detail: `OpenAPIV3Schema '${foreign}' is not supported` }]
 }
 
 /** Drops the errors that the stored CRD already has, so that newer validation does not block unrelated updates. */
-function withoutExistingErrors(found: readonly FieldError[], at: string, place: Place): readonly FieldError[] {
+function* withoutExistingErrors(found: readonly FieldError[], at: string, place: Place): Steps<readonly FieldError[]> {
   const known = new Set<string>()
   const form = ({ reason, detail }: FieldError) => `${reason} ${detail}`
   const before = { ...place, hasStatus: place.old.some(({ subresources }) => subresources?.status) }
   for (const { schema } of place.old)
-    if (schema?.openAPIV3Schema) for (const error of validateWholeSchema(schema.openAPIV3Schema, at, before)) known.add(form(error))
+    if (schema?.openAPIV3Schema) for (const error of yield* validateWholeSchema(schema.openAPIV3Schema, at, before)) known.add(form(error))
   return found.filter((error) => !known.has(form(error)))
 }
 
