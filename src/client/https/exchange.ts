@@ -31,9 +31,13 @@ export function readBody(
       done(() => resolve({ status: Number(head?.[':status']), headers: plainHeaders(head ?? {}), body }))
     })
     onLoss(stream, session, (loss) => done(() => reject(loss())))
+    // Node.js keeps a closed stream until a full garbage collection, and its listeners would keep the request and the response with it.
+    stream.once('close', () => stream.removeAllListeners().on('error', ignore))
     if (request.body !== undefined) stream.end(request.body)
   })
 }
+
+const ignore = (): void => undefined
 
 /** Resolves when the response headers arrive. The body is streamed with backpressure. */
 export function readHead(

@@ -5,6 +5,7 @@
 import { hasReason } from '../../api/status.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
+import type { Lister } from '../../client/informer.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
 import { disruptionTarget, patchPodStatus } from '../common/pod-conditions.js'
@@ -30,8 +31,12 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
     ],
     start: (view) => view.enqueue('look'),
     async reconcile(_key, view): Promise<Outcome> {
-      const pods = view.lister<Pod>(resources.pods).list()
       const nodes = view.lister<Node>(resources.nodes)
+      // Reading all pods of a large cluster is slow, so only this pass does it.
+      const pods = view
+        .lister<Pod>(resources.pods)
+        .list()
+        .filter((pod) => mayBeGarbage(pod, nodes))
       await removeAll(excessTerminatedPods(pods, terminatedPodThreshold), view)
       await removeAll(
         terminatingOnOutOfServiceNodes(pods, (name) => nodes.get(name)),
@@ -47,6 +52,11 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
       return { requeueAfterMs: periodMs }
     },
   }
+}
+
+function mayBeGarbage(pod: Pod, nodes: Lister<Node>): boolean {
+  const node = pod.spec?.nodeName
+  return isPodFinished(pod) || Boolean(pod.metadata.deletionTimestamp) || Boolean(node && !nodes.get(node))
 }
 
 /** Returns the pods' nodes that were missing for the whole quarantine and that the API server confirms as deleted. */

@@ -21,6 +21,7 @@ export class PodOperations {
     busy.add(key)
     const finish = () => {
       busy.delete(key)
+      if (busy.size === 0) record.busy = undefined
       this.#wake(record.uid)
     }
     const running = run()

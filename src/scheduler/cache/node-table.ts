@@ -131,7 +131,8 @@ export class NodeTable {
 
   displace(slot: number, info: PodInfo): boolean {
     const pods = this.pods[slot] as PodInfo[]
-    const at = pods.findIndex(({ key }) => key === info.key)
+    // The newest pods change most often.
+    const at = pods.findLastIndex(({ key }) => key === info.key)
     if (at < 0) return false
     this.#count(slot, pods[at] as PodInfo, -1)
     // Move the last pod into the gap, as upstream's cache does. Preemption breaks ties by this order.

@@ -81,7 +81,8 @@ function referencesOf(pod: Pod): string[] {
   used.persistentVolumeClaims.forEach(add('persistentvolumeclaims'))
   used.resourceClaims.forEach(add('resourceclaims'))
   if (used.serviceAccount) add('serviceaccounts')(used.serviceAccount)
-  return references
+  // The result is kept for each pod, and a copy has no spare capacity.
+  return references.slice()
 }
 
 /** Returns the Secrets ("namespace/name") that the kubelet needs for a PV. Secrets that only controllers use are excluded. */
