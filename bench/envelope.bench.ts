@@ -13,6 +13,7 @@ import { setting } from './settings.js'
 import { UpCluster } from './up-cluster.js'
 import { addNodes, deploy, startWarm } from './workload.js'
 
+const clusterName = 'bench'
 const nodes = setting('NODES', 5_000)
 const pods = setting('PODS', 150_000)
 
@@ -37,9 +38,17 @@ async function printProgress(cluster: Cluster): Promise<void> {
   if (list) console.error(`  ${(list.metadata.remainingItemCount ?? 0) + 1} pods exist`)
 }
 
+/** Returns the size of the data that counts against the store's quota. */
+async function storedMiB(cluster: UpCluster): Promise<number> {
+  const status = await cluster.quorate('etcd', 'status', '-c', clusterName, '-o', 'json')
+  const { members } = JSON.parse(status) as { members: { dbSizeInUseBytes: number }[] }
+  return (members[0]?.dbSizeInUseBytes ?? Number.NaN) / 2 ** 20
+}
+
 /** Runs the workload on a new cluster, checks the requirements that hold at every size, and returns its time. */
 function measure({ name, namespace, run }: Workload, size: number): Promise<number> {
-  return withCluster(new UpCluster('bench'), async (cluster) => {
+  const cluster = new UpCluster(clusterName)
+  return withCluster(cluster, async () => {
     console.log(`${name}, ${size} pods on ${nodes} nodes`)
     const pids = await startWarm(cluster)
     const countNotReady = await watchNotReadyNodes(cluster)
@@ -49,6 +58,7 @@ function measure({ name, namespace, run }: Workload, size: number): Promise<numb
     const work = (): Promise<number> => run(cluster, size).finally(() => clearInterval(progress))
     const { result: seconds, single, list } = await probeLatencies(cluster, lists, work)
     figure('  all pods Ready', seconds, 's')
+    figure('  data in the store at the end', await storedMiB(cluster), 'MiB')
     check('  99th percentile of single-object calls', single, 's', 'at most', 1)
     check('  99th percentile of lists', list, 's', 'at most', 30)
     check('  peak memory', total(pids, peakRssMiB), 'MiB', 'at most', 5 * 1024)

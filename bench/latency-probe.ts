@@ -4,6 +4,8 @@ import { clock, secondsSince } from './processes.js'
 
 const configMaps = '/api/v1/namespaces/default/configmaps'
 const singleEveryMs = 200
+/** Overlapping writes to one object would conflict and be retried, which measures the probe's contention with itself. */
+const names: readonly string[] = Array.from({ length: 50 }, (_, i) => `probe-${i}`)
 /** A list of 150,000 pods is 650 MB. Frequent lists would make the workload itself grow with the square of its size. */
 const listEveryMs = 60_000
 
@@ -19,11 +21,14 @@ export async function probeLatencies<T>(
   lists: readonly string[],
   work: () => Promise<T>,
 ): Promise<Latencies & { result: T }> {
-  await cluster.request('POST', configMaps, { metadata: { name: 'probe' } })
+  for (const name of names) await cluster.request('POST', configMaps, { metadata: { name } })
   const stopping = new AbortController()
   let tick = 0
-  const write = () => cluster.request('PUT', `${configMaps}/probe`, { metadata: { name: 'probe' }, data: { tick: String(tick++) } })
-  const read = () => cluster.request('GET', `${configMaps}/probe`)
+  const write = () => {
+    const name = names[tick % names.length]
+    return cluster.request('PUT', `${configMaps}/${name}`, { metadata: { name }, data: { tick: String(tick++) } })
+  }
+  const read = () => cluster.request('GET', `${configMaps}/${names[0]}`)
   const singles = Promise.all([write, read].map((call) => sample(call, singleEveryMs, stopping.signal)))
   const listed = Promise.all(lists.map((path) => sample(() => cluster.download(path), listEveryMs, stopping.signal)))
   const result = await work().finally(() => stopping.abort())
