@@ -26,9 +26,9 @@ const forLargeHeap = {
   // young generation, and waits longer between full collections.
   'semi-space-growth-factor': 2,
   'heap-growing-percent': 70,
-  // The task schedules the whole heap to be marked within half a second, which almost stops the main thread until that is done. Without
-  // it, marking advances in proportion to allocation, and other threads do most of it.
-  'incremental-marking-task': false,
+  // In Node.js 20, the task schedules the whole heap to be marked within half a second, which almost stops the main thread. Without it,
+  // marking advances in proportion to allocation, and other threads do most of it. Later versions gain nothing from turning it off.
+  'incremental-marking-task': !process.versions.node.startsWith('20.'),
 }
 
 /**

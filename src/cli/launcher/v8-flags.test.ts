@@ -37,7 +37,8 @@ it('collects less often once an elastic heap is large, also after more code is l
   heap.space_used_size = 64 * 2 ** 20
   vi.advanceTimersByTime(5_000)
   load()
-  expect(flags).toMatchObject({ 'semi-space-growth-factor': '2', 'heap-growing-percent': '70', 'incremental-marking-task': 'off' })
+  expect(flags).toMatchObject({ 'semi-space-growth-factor': '2', 'heap-growing-percent': '70' })
+  expect(flags['incremental-marking-task']).toBe(process.version.startsWith('v20.') ? 'off' : 'on')
   expect(vi.getTimerCount()).toBe(0)
 })
 
