@@ -17,7 +17,7 @@ const clusterName = 'bench'
 const nodes = setting('NODES', 5_000)
 const pods = setting('PODS', 150_000)
 
-// The store keeps every version of the last five to ten minutes, which can exceed its default quota of 2 GiB.
+// The store keeps every version of the last five to ten minutes, which can exceed its default quota of 2 GiB on a fast host.
 process.env['ETCD_QUOTA_BACKEND_BYTES'] ??= String(8 * 2 ** 30)
 
 interface Workload {
