@@ -12,7 +12,7 @@ export function itemsOf({ items }: JSONSchemaProps): JSONSchemaProps | undefined
 }
 
 export function propertiesOf({ properties }: JSONSchemaProps): readonly (readonly [string, JSONSchemaProps])[] {
-  // For an object with thousands of keys, this is several times faster than Object.entries.
+  // For an object with thousands of keys, this is about twice as fast as Object.entries.
   return Object.keys(properties ?? {}).map((name) => [name, properties?.[name] as JSONSchemaProps])
 }
 

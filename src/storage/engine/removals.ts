@@ -10,6 +10,7 @@ export class Removals {
   readonly #remove: (revisions: readonly number[]) => Promise<void>
   readonly #stopping = new AbortController()
   #queued: number[] = []
+  #lastStep: Promise<void> = Promise.resolve()
   #working: Promise<void> | undefined
 
   constructor(clock: Clock, remove: (revisions: readonly number[]) => Promise<void>) {
@@ -18,28 +19,29 @@ export class Removals {
   }
 
   /** Queues records, and takes the first step. Records that a crash leaves behind are removed by the next compaction. */
-  async add(revisions: readonly number[]): Promise<void> {
+  add(revisions: readonly number[]): Promise<void> {
     // The oldest go first. Otherwise a crash could leave a put without the deletion that followed it, and the key would come back.
     this.#queued = this.#queued.concat(revisions.toSorted((a, b) => a - b))
-    await this.#step()
-    if (this.#queued.length === 0 || this.#working) return
-    this.#working = this.#work()
+    const first = this.#step()
+    this.#working ??= this.#work()
     // A failed write stops the engine, which reports it to every later call.
     this.#working.catch(() => undefined)
+    return first
   }
 
-  /** Resolves when no record is queued. */
+  /** Resolves when all records have been removed. */
   async finished(): Promise<void> {
-    await this.#working
+    await Promise.all([this.#working, this.#lastStep])
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort()
-    await this.#working?.catch(() => undefined)
+    await Promise.allSettled([this.#working, this.#lastStep])
   }
 
   async #work(): Promise<void> {
     try {
+      await this.#lastStep
       while (this.#queued.length > 0) {
         await this.#clock.sleep(pauseMs, this.#stopping.signal)
         await this.#step()
@@ -49,7 +51,10 @@ export class Removals {
     }
   }
 
+  /** The steps of overlapping compactions run one at a time, which keeps their order. */
   #step(): Promise<void> {
-    return this.#remove(this.#queued.splice(0, stepRecords))
+    const revisions = this.#queued.splice(0, stepRecords)
+    this.#lastStep = this.#lastStep.then(() => this.#remove(revisions))
+    return this.#lastStep
   }
 }

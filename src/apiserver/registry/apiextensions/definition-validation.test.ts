@@ -315,3 +315,7 @@ it('takes the status subresource from the first of two versions with the same na
   expect(inSchemas(withChoice, withStatus)).toEqual([])
   expect(inSchemas(withStatus, withChoice)).toEqual(['Invalid spec.versions[1].schema.openAPIV3Schema'])
 })
+
+it('lets a large write pause after each walk of a schema', () => {
+  expect([...validateCustomResourceDefinition(definition(), undefined)]).toHaveLength(5)
+})
