@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { copyStore, open, put, readStore, temporaryDirectories } from './testdata/stores.js'
+import { copyStore, open, put, readStore, snapshotBytes, temporaryDirectories } from './testdata/stores.js'
 
 const newDir = temporaryDirectories()
 
@@ -16,7 +16,7 @@ async function withDeletedKeys() {
 }
 
 async function storedBytes(store) {
-  await store.snapshot()
+  await snapshotBytes(store)
   return store.sizeBytes()
 }
 
@@ -36,7 +36,7 @@ it('rejects old reads immediately, and removes a long history in steps', async (
 it('brings no deleted key back after a crash between two steps, and removes the rest later', async () => {
   const { dir, store } = await withDeletedKeys()
   await store.compact(store.durableRevision)
-  await store.snapshot()
+  await snapshotBytes(store)
   const crashed = copyStore(dir, newDir())
   await store.close()
   expect(await readStore(crashed)).toEqual({ '/kept': '1' })
