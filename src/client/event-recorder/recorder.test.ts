@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { notFound } from '../../api/status.js'
 import type { Event } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
@@ -39,24 +38,6 @@ describe('event recorder', () => {
     await clock.advance(1_000)
     return (await api.client.resource<Event>(resources.events).list({ namespace: 'default' })).items
   }
-
-  it('waits for the default namespace of a new cluster, and for no other', async () => {
-    const missing = ['deleted']
-    const request = async (sent) => {
-      const name = missing.shift()
-      if (!name) return api.transport.request(sent)
-      const { status } = notFound({ group: '', resource: 'namespaces' }, name)
-      return { status: 404, headers: { 'content-type': 'application/json' }, body: Buffer.from(JSON.stringify(status)) }
-    }
-    transport = { request }
-    const events = recorder()
-    for (const reason of ['Rejected', 'Next']) events.event(about('web'), 'Normal', reason, reason)
-    expect((await written()).map(({ reason }) => reason)).toEqual(['Next'])
-
-    missing.push('default', 'default')
-    events.event(about('web'), 'Normal', 'Retried', 'Retried')
-    expect((await written()).map(({ reason }) => reason)).toEqual(['Next', 'Retried'])
-  })
 
   it('records the source, message and object, and names the event after the object and the time', async () => {
     recorder().event(about('web'), 'Normal', 'SuccessfulCreate', 'Created pod: web-1')

@@ -19,7 +19,6 @@ const queueMax = 1000
 const lanesCount = 8
 const triesMax = 12
 const retryMs = 10_000
-const namespaceRetryMs = 200
 
 export interface EventRecorderOptions extends ComponentDeps {
   readonly client: Client
@@ -148,10 +147,6 @@ class BackgroundRecorder implements EventRecorder {
         this.#correlator().written(correlated.key, written.metadata.name ?? '')
         return
       } catch (error) {
-        if (lacksDefaultNamespace(error) && tries < triesMax) {
-          await clock.sleep(tries * namespaceRetryMs, signal)
-          continue
-        }
         if (error instanceof StatusError) {
           // A duplicate event or a terminating namespace is not worth logging.
           if (hasReason(error, 'AlreadyExists') || isNamespaceTerminating(error)) return
@@ -185,12 +180,6 @@ class BackgroundRecorder implements EventRecorder {
 function referenceTo({ apiVersion, kind, metadata }: EventObject): ObjectReference {
   const { namespace, name, uid, resourceVersion } = metadata
   return { apiVersion, kind, namespace, name, uid, resourceVersion }
-}
-
-/** The API server of a new cluster can register a node before it has created the namespace for the node's events. */
-function lacksDefaultNamespace(error: unknown): boolean {
-  const details = error instanceof StatusError && hasReason(error, 'NotFound') ? error.status.details : undefined
-  return details?.kind === 'namespaces' && details.name === 'default'
 }
 
 function isNamespaceTerminating(error: StatusError): boolean {

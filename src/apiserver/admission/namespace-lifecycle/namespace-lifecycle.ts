@@ -1,7 +1,9 @@
 import { StatusError, forbidden, notFound } from '../../../api/status.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
+import { silentLogger } from '../../../base/logger.js'
 import { resources } from '../../../client/resources.js'
 import type { ServerAccess } from '../../access.js'
+import { bootstrapNamespaces } from '../../bootstrap/bootstrap.js'
 import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { admissionForbidden } from '../plugin.js'
@@ -15,6 +17,12 @@ const unaffected = new Set(['localsubjectaccessreviews.authorization.k8s.io'])
 /** Rejects new objects in missing or terminating namespaces, and protects the system namespaces from deletion. */
 export function namespaceLifecycle(access: ServerAccess): AdmissionPlugin {
   const find = liveObject<Namespace>(access, resources.namespaces)
+  // A client of a new cluster, such as a kubelet that records an event, can be faster than the hook that creates the system namespaces.
+  const createIfImmortal = async (name: string): Promise<Namespace | undefined> => {
+    if (!immortal.has(name)) return undefined
+    await bootstrapNamespaces(access, silentLogger)
+    return find('', name)
+  }
   return {
     name: 'NamespaceLifecycle',
     handles: (operation) => operation === 'CREATE' || operation === 'UPDATE' || operation === 'DELETE',
@@ -28,7 +36,8 @@ export function namespaceLifecycle(access: ServerAccess): AdmissionPlugin {
       if (namespace === '' || operation !== 'CREATE') return undefined
       if (unaffected.has(`${resource.resource}.${resource.group}`)) return undefined
       const found = find('', namespace)
-      return found instanceof Promise ? found.then((settled) => check(settled, request)) : check(found, request)
+      if (!(found instanceof Promise)) return check(found, request)
+      return found.then(async (stored) => check(stored ?? (await createIfImmortal(namespace)), request))
     },
   }
 }
