@@ -38,3 +38,12 @@ it('never changes the JSON of an object, or of an earlier one', () => {
   })
   fc.assert(unchanged, { numRuns: 300 })
 })
+
+it('leaves an object alone that another component has compacted', () => {
+  const [a, b] = [pod('a', 'web:1'), pod('b', 'web:1')]
+  compactObjects()(b)
+  const other = compactObjects()
+  other(a)
+  other(b)
+  expect(b.spec).not.toBe(a.spec)
+})

@@ -11,10 +11,16 @@ import { ownMember } from '../../api/same-json.js'
 export function compactObjects(): (object: KubeObject) => void {
   const previous = new Map<string | undefined, KubeObject>()
   return (object) => {
+    if (isCompacted(object)) return
     object.metadata.managedFields = undefined
     shared(object, previous.get(object.kind))
     previous.set(object.kind, object)
   }
+}
+
+/** Returns whether another component of this process has compacted the object. Parsed JSON never has a member that is undefined. */
+function isCompacted({ metadata }: KubeObject): boolean {
+  return metadata.managedFields === undefined && Object.hasOwn(metadata, 'managedFields')
 }
 
 type Members = Record<string, unknown>
