@@ -41,7 +41,7 @@ export async function create(deps: ObjectStoreDeps, request: WriteRequest, objec
   const allocation = strategy.beforeWrite && (await strategy.beforeWrite(object, undefined, context))
   try {
     if (pacer.isDue()) await pacer.pause()
-    const paused = pacer.run(assertValid(deps, request, object, undefined))
+    const paused = assertValid(deps, request, object, undefined)
     if (paused) await paused
     if (pacer.isDue()) await pacer.pause()
     append(request.warnings, strategy.warnings?.(object, undefined))

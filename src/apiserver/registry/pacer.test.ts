@@ -3,7 +3,7 @@ import { step } from '../../base/steps.js'
 import { Pacer } from './pacer.js'
 
 /** Each step takes 30 ms. The log has the numbers of the steps, and a "|" for each pause. */
-function run(bodyBytes) {
+function pacedWork(bodyBytes) {
   let nowMs = 0
   const log = []
   const defer = (proceed) => {
@@ -12,11 +12,17 @@ function run(bodyBytes) {
   }
   const pacer = new Pacer({ clock: { monotonic: () => nowMs }, defer })
   pacer.measure(new Uint8Array(bodyBytes))
+  const work = [1, 2, 3, 4, 5].map((number) => () => {
+    nowMs += 30
+    log.push(number)
+  })
+  return { pacer, work, log }
+}
+
+function run(bodyBytes) {
+  const { pacer, work, log } = pacedWork(bodyBytes)
   function* steps() {
-    for (let i = 1; i <= 5; i++) {
-      nowMs += 30
-      yield* step(log.push(i))
-    }
+    for (const part of work) yield* step(part())
     return log.join('')
   }
   return pacer.run(steps())
@@ -28,4 +34,13 @@ it('runs the steps of a small write without a pause or a promise', () => {
 
 it('pauses a large write after each 50 ms of steps', async () => {
   expect(await run(2 ** 20)).toBe('12|34|5')
+})
+
+it.each([
+  [1_000, '12345'],
+  [2 ** 20, '12|34|5'],
+])('runs a list of steps for a write of %i bytes as %s', async (bodyBytes, expected) => {
+  const { pacer, work, log } = pacedWork(bodyBytes)
+  await pacer.runInOrder(work, undefined)
+  expect(log.join('')).toBe(expected)
 })

@@ -48,6 +48,16 @@ export class Pacer {
     }
   }
 
+  /** Calls each function with the state, and pauses before and after each one when a pause is due. */
+  async runInOrder<State>(steps: readonly ((state: State) => void | Promise<void>)[], state: State): Promise<void> {
+    for (const step of steps) {
+      if (this.isDue()) await this.pause()
+      const pending = step(state)
+      if (pending) await pending
+    }
+    if (this.isDue()) await this.pause()
+  }
+
   async pause(): Promise<void> {
     for (let turn = 0; turn < pauseTurns; turn++) await new Promise<void>(this.#deps.defer)
     this.#sinceMs = this.#deps.clock.monotonic()

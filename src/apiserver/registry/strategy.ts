@@ -26,10 +26,11 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   defaultTimes?(object: T, nowMs: number): void
   /** Holds the kind's validation rules. If they are set, they replace the generic validation against the schema. */
   readonly rules?: KindRules<T>
-  /** Returns the field errors that `rules` does not cover. `old` is undefined for a create. */
-  validate?(object: T, old: T | undefined, context: StrategyContext): FieldError[]
-  /** Replaces `validate` for a kind whose validation takes so long that a large write must pause during it. */
-  validateInSteps?(object: T, old: T | undefined): Steps<FieldError[]>
+  /**
+   * Returns the field errors that `rules` does not cover. `old` is undefined for a create. A validation that takes so long that a large
+   * write must pause during it returns its steps instead.
+   */
+  validate?(object: T, old: T | undefined, context: StrategyContext): FieldError[] | Steps<FieldError[]>
   /** Prepares an update of the status subresource. The spec has already been restored from `old`. */
   prepareForStatusUpdate?(object: T, old: T, context: StrategyContext): void
   /** Returns the field errors of an update of the status subresource. */
@@ -62,11 +63,7 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
    * runs after a successful update and releases the allocations that only the old object used. In a dry run, this method can fill in the
    * object but must not store anything.
    */
-  beforeWrite?(
-    object: T,
-    old: T | undefined,
-    context: StrategyContext,
-  ): Promise<{ undo(): Promise<void>; done?(): Promise<void> } | undefined>
+  beforeWrite?(object: T, old: T | undefined, context: StrategyContext): Promise<Allocation | undefined>
   /**
    * If true, defaults are applied again just before the object is stored. This is for defaults that depend on fields that are filled in
    * later, such as a Job's labels, which come from its template. Kubernetes gets the same result by defaulting every object that it reads.
@@ -132,4 +129,10 @@ export interface StrategyContext {
   readonly subresource: string
   /** Adds a warning that the client receives even if the object is rejected. For other warnings, use `Strategy.warnings`. */
   readonly warn: (message: string) => void
+}
+
+/** The resources that `Strategy.beforeWrite` has allocated. */
+export interface Allocation {
+  undo(): Promise<void>
+  done?(): Promise<void>
 }

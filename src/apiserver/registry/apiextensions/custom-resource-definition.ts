@@ -1,7 +1,7 @@
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Strategy } from '../strategy.js'
-import { nonScalarSetTypes, unknownFormats } from './schema-validation.js'
+import { schemaWarnings } from './schema-validation.js'
 import { validateCustomResourceDefinition, validateCustomResourceDefinitionStatus } from './definition-validation.js'
 
 /** Blocks a CRD's deletion until its custom resources are deleted. */
@@ -26,11 +26,11 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
     // An administrator can remove stored versions, but the list must not be empty.
     if (!definition.status?.storedVersions?.length) rememberStoredVersion(definition)
   },
-  validateInSteps: validateCustomResourceDefinition,
+  validate: validateCustomResourceDefinition,
   validateStatus: validateCustomResourceDefinitionStatus,
   warnings(definition, old) {
-    const known = new Set(old && schemaWarnings(old))
-    return schemaWarnings(definition).filter((warning) => !known.has(warning))
+    const known = new Set(old && warningsOf(old))
+    return warningsOf(definition).filter((warning) => !known.has(warning))
   },
   countsDeletion: false,
   ignoresFirstPolicy: true,
@@ -52,15 +52,8 @@ export const customResourceDefinitionStrategy: Strategy<Definition> = {
   },
 }
 
-function schemaWarnings({ spec }: Definition): string[] {
-  const schemas = (spec.versions ?? []).map(({ schema }) => schema?.openAPIV3Schema ?? {})
-  const setTypes = [...new Set(schemas.flatMap(nonScalarSetTypes))].sort()
-  return [
-    ...schemas.flatMap(unknownFormats).map((format) => `unrecognized format ${JSON.stringify(format)}`),
-    ...setTypes.map(
-      (type) => `x-kubernetes-list-type: set for items of type "${type}" is not supported by server-side apply or CEL validation rules`,
-    ),
-  ]
+function warningsOf({ spec }: Definition): string[] {
+  return schemaWarnings((spec.versions ?? []).map(({ schema }) => schema?.openAPIV3Schema ?? {}))
 }
 
 /** Adds the storage version to status.storedVersions. Only an administrator removes entries, through the status subresource. */

@@ -228,16 +228,19 @@ function validateListMember(schema: Schema, path: string): FieldError[] {
   return errors
 }
 
-/** Returns the unrecognized formats in a schema tree. */
-export function unknownFormats(schema: Schema): string[] {
-  const { format } = schema
-  const inner = innerSchemas(schema).flatMap(unknownFormats)
-  return format && !checkedFormat(schema) ? [format, ...inner] : inner
-}
-
-/** Returns the item types of the sets in a schema tree whose items are not scalars. */
-export function nonScalarSetTypes(schema: Schema): string[] {
-  const type = schema['x-kubernetes-list-type'] === 'set' ? itemsOf(schema)?.type : undefined
-  const inner = innerSchemas(schema).flatMap(nonScalarSetTypes)
-  return type === 'object' || type === 'array' ? [type, ...inner] : inner
+/** Returns the warnings about unrecognized formats, and about sets whose items are not scalars. */
+export function schemaWarnings(roots: readonly Schema[]): string[] {
+  const warnings: string[] = []
+  const setItemTypes = new Set<string | undefined>()
+  const visit = (schema: Schema): void => {
+    if (schema.format && !checkedFormat(schema)) warnings.push(`unrecognized format ${JSON.stringify(schema.format)}`)
+    if (schema['x-kubernetes-list-type'] === 'set') setItemTypes.add(itemsOf(schema)?.type)
+    innerSchemas(schema).forEach(visit)
+  }
+  roots.forEach(visit)
+  for (const type of ['array', 'object']) {
+    if (setItemTypes.has(type))
+      warnings.push(`x-kubernetes-list-type: set for items of type "${type}" is not supported by server-side apply or CEL validation rules`)
+  }
+  return warnings
 }

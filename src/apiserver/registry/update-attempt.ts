@@ -1,0 +1,194 @@
+/** The steps of one attempt to update an object: admission, validation and the write. */
+import { cloneJson } from '../../api/clone-json.js'
+import { holdsEmptied } from '../../api/codec/emptied.js'
+import { append } from '../../api/lists.js'
+import type { UnknownObject } from '../../api/object.js'
+import { keepNullGrpcServices } from '../../api/pods/grpc-probes.js'
+import { sameJson } from '../../api/same-json.js'
+import { invalid } from '../../api/status.js'
+import type { AdmissionRequest } from '../admission/admission.js'
+import { isReadyForRemoval } from './delete.js'
+import { assertVersion, dropDuplicateOwners, isAsRead, keepSystemMetadata, nextGeneration } from './metadata.js'
+import { encodeWithinLimit } from './object-size.js'
+import { commit, failCleanup, hasUnknownOutcome, type Progress, readBack, written } from './persistence.js'
+import { objectKey } from './resource.js'
+import { ignoresMetadata, keepMetadata } from './status-writes.js'
+import { asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
+import type { Allocation, StrategyContext } from './strategy.js'
+import { assertValid } from './validation.js'
+import { admissionRequest, type ObjectStoreDeps, type Stored, strategyContext, type WriteRequest } from './write-context.js'
+
+interface Update {
+  readonly deps: ObjectStoreDeps
+  readonly request: WriteRequest
+  readonly object: UnknownObject
+  readonly old: UnknownObject
+  readonly progress: Progress
+}
+
+/** An update with the results that its steps leave for later steps. */
+interface Attempt extends Update {
+  /** The UID that a patch tried to set. */
+  otherUid?: string
+  /** Undefined if the request has already passed admission. */
+  admission?: AdmissionRequest
+  allocation?: Allocation | undefined
+  /** Undefined after a conflict. */
+  stored?: Stored
+}
+
+const steps = [checkPreconditions, mutate, prepare, allocate, validate, addWarnings, admit, store]
+
+/** Returns the stored object, or "conflict" if `old` is no longer the stored version. */
+export async function tryUpdate(update: Update): Promise<Stored | 'conflict'> {
+  const attempt: Attempt = update
+  try {
+    await update.request.pacer.runInOrder(steps, attempt)
+  } catch (error) {
+    if (!hasUnknownOutcome(error)) await attempt.allocation?.undo()
+    throw error
+  }
+  const { stored, allocation } = attempt
+  if (!stored) await allocation?.undo()
+  else if (stored.written) await allocation?.done?.().catch(failCleanup)
+  return stored ?? 'conflict'
+}
+
+function checkPreconditions(attempt: Attempt): void {
+  const { request, object, old } = attempt
+  const { info, stored } = request.served
+  // resourceVersion "0" requests an unconditional update.
+  if (object.metadata.resourceVersion === '0') delete object.metadata.resourceVersion
+  const { uid } = object.metadata
+  if (request.isPatch && uid && uid !== old.metadata.uid) {
+    attempt.otherUid = uid
+    object.metadata.uid = old.metadata.uid as string
+  }
+  assertVersion(info, object, old)
+  if (!object.metadata.resourceVersion && stored.strategy.allowUnconditionalUpdate === false) {
+    // This upstream error names the resource instead of the kind.
+    throw invalid({ group: info.group, kind: info.resource }, object.metadata.name ?? '', [
+      { path: 'metadata.resourceVersion', reason: 'FieldValueInvalid', value: 0, detail: 'must be specified for an update' },
+    ])
+  }
+}
+
+/** Runs mutating admission on the object as it was sent. `prepare` then reverts any changes that the client could not make either. */
+function mutate(attempt: Attempt): void | Promise<void> {
+  const { deps, request, object, old } = attempt
+  const { served, subresource, form } = request
+  const systemFieldsFlag = isAsRead(object, old) ? {} : { hasDifferentSystemFields: true as const }
+  keepSystemMetadata(object, old)
+  // An empty list must compare equal to an omitted one in the stored object.
+  clearEmptyLists(served, object)
+  // An action's own body has already passed admission in `admitAction`.
+  const isAdmitted = request.isAdmitted || served.stored.strategy.actions?.[subresource] !== undefined
+  if (!isAdmitted) attempt.admission = { ...admissionRequest(request, 'UPDATE', object, old), ...form?.sent(), ...systemFieldsFlag }
+  dropDuplicateOwners(object.metadata, request.warnings)
+  return attempt.admission && deps.admission.mutate(attempt.admission)
+}
+
+function prepare({ deps, request, object, old, admission }: Attempt): void {
+  const { served, subresource, form } = request
+  if (admission?.object) form?.into(object, admission.object)
+  dropDuplicateOwners(object.metadata, request.warnings)
+  if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)
+  prepareForUpdate(request, object, old, strategyContext(deps, request))
+  // A status update never increases the generation, so that a controller does not trigger itself.
+  const generation = subresource === 'status' ? old.metadata.generation : nextGeneration(object, old, served.stored.strategy)
+  if (generation !== undefined) object.metadata.generation = generation
+}
+
+async function allocate(attempt: Attempt): Promise<void> {
+  const { deps, request, object, old } = attempt
+  const { strategy } = request.served.stored
+  if (request.subresource === '' && strategy.beforeWrite)
+    attempt.allocation = await strategy.beforeWrite(object, old, strategyContext(deps, request))
+}
+
+function validate({ deps, request, object, old, otherUid }: Attempt): void | Promise<void> {
+  const reportedUid = request.subresource === 'status' && ignoresMetadata(request.served.info) ? undefined : otherUid
+  return assertValid(deps, request, object, old, reportedUid)
+}
+
+function addWarnings({ request: { served, subresource, warnings }, object, old }: Attempt): void {
+  const { strategy } = served.stored
+  if (subresource === '' || subresource === 'scale') append(warnings, strategy.warnings?.(object, old))
+  else if (subresource === 'status') append(warnings, strategy.rules?.statusWarnings?.(object))
+}
+
+/** Runs validating admission. */
+async function admit({ deps, request: { served, form }, object, old, admission }: Attempt): Promise<void> {
+  object.metadata.resourceVersion ||= old.metadata.resourceVersion
+  if (admission) await deps.admission.validate(form ? { ...admission, object: form.of(object), oldObject: form.of(old) } : admission)
+  defaultAgain(served, object)
+}
+
+async function store(attempt: Attempt): Promise<void> {
+  const outcome = await commitUpdate(attempt)
+  if (outcome !== 'conflict') attempt.stored = outcome
+}
+
+async function commitUpdate({ deps, request, object, old, progress }: Update): Promise<Stored | 'conflict'> {
+  const { stored, info } = request.served
+  object.metadata.resourceVersion = old.metadata.resourceVersion
+  const kept = asStored(request.served, object)
+  const gone = isReadyForRemoval(request, object)
+  // Upstream clears selfLink when it stores an object, so a dry run and an update that completes a deletion keep it.
+  if (!request.dryRun && !gone) delete kept.metadata.selfLink
+  const key = stored.prefix + objectKey(info, old.metadata.namespace ?? '', old.metadata.name ?? '')
+  const expect = Number(old.metadata.resourceVersion)
+  // As upstream, applying empty labels to a custom resource counts as a change, even if only a managedFields time differs.
+  const hasEmptiedMetadata = info.typeId === 'custom' && holdsEmptied(object.metadata)
+  const equals = hasEmptiedMetadata ? sameJson : isSame
+  const trip = stored.webhook && !gone ? await stored.webhook.roundTrip(kept) : undefined
+  if (!gone && equals(trip?.read ?? kept, old) && !(await stored.store.isStale?.(key))) {
+    // The write can still change fields that only the storage version has.
+    const present = trip && (await stored.webhook?.readStored(key))
+    if (!trip || (present && equals(trip.stored, present))) return { object: old, revision: expect, written: false }
+  }
+  if (request.dryRun) {
+    encodeWithinLimit(trip?.stored ?? kept, old)
+    return { object: trip?.read ?? kept, revision: expect, written: false }
+  }
+  const value = gone ? undefined : encodeWithinLimit(trip?.stored ?? kept, old)
+  const result = await commit(request, value ? { key, expect, value } : { key, expect }, progress)
+  if (!result.ok) return 'conflict'
+  if (gone) await stored.strategy.afterDelete?.(object, strategyContext(deps, request)).catch(failCleanup)
+  return written(request, { object: kept, old, value, ...readBack(trip) }, result.revision)
+}
+
+function prepareForUpdate(request: WriteRequest, object: UnknownObject, old: UnknownObject, context: StrategyContext): void {
+  const { info, stored } = request.served
+  const { strategy } = stored
+  if (request.subresource === '') {
+    if (info.subresources.has('status')) copyMember(object, old, 'status')
+    strategy.prepareForUpdate?.(object, old, context)
+  } else if (request.subresource === 'status') {
+    for (const member of new Set([...Object.keys(object), ...Object.keys(old)]))
+      if (member !== 'status' && member !== 'metadata') copyMember(object, old, member)
+    keepMetadata(info, object, old)
+    strategy.prepareForStatusUpdate?.(object, old, context)
+  } else if (request.subresource === 'scale') {
+    strategy.prepareForUpdate?.(object, old, context)
+  } else {
+    strategy.subresources?.[request.subresource]?.prepareForUpdate(object, old, context)
+  }
+}
+
+function copyMember(object: UnknownObject, old: UnknownObject, member: string): void {
+  if (member in old) object[member] = cloneJson(old[member])
+  else delete object[member]
+}
+
+/** Compares two objects and ignores managedFields times, so that a no-op update is not written. */
+function isSame(object: UnknownObject, old: UnknownObject): boolean {
+  const { metadata, ...rest } = object
+  const { metadata: oldMetadata, ...oldRest } = old
+  // Metadata first: it is small, and most writes change it.
+  return sameJson(withoutTimes(metadata), withoutTimes(oldMetadata)) && sameJson(rest, oldRest)
+}
+
+function withoutTimes(metadata: UnknownObject['metadata']): unknown {
+  return { ...metadata, managedFields: metadata.managedFields?.map(({ time: _, ...entry }) => entry) }
+}
