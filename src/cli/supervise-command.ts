@@ -1,7 +1,7 @@
 /** The hidden command `quorate supervise -- COMMAND ...` keeps a Quorate command running on a host without a service manager. */
-import { spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import type { Command } from 'commander'
+import { spawn } from '../base/node/child-process.js'
 import { makeDirectory, writeFileAtomically } from '../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import { processStart } from '../base/node/process-start.js'

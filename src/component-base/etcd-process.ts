@@ -1,7 +1,7 @@
 /** Runs the host's etcd binary as a child process that never outlives this process. */
-import { spawnSync } from 'node:child_process'
 import { type BoundChild, spawnBound } from '../base/node/bound-child.js'
 import { QuorateError } from '../base/errors.js'
+import { spawnSync } from '../base/node/child-process.js'
 import type { HostedDeps } from '../client/hosted.js'
 
 const program = process.env.QUORATE_ETCD ?? 'etcd'

@@ -1,5 +1,6 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { messageOf } from '../base/errors.js'
+import { spawn, spawnSync } from '../base/node/child-process.js'
 
 const outputLengthMax = 4_000
 
@@ -44,9 +45,12 @@ export class Operator {
 
   kill(): void {
     const pid = this.#child?.pid
+    const isAlive = this.#child?.exitCode === null
     this.#child = undefined
     process.off('exit', this.#killOnExit)
     if (pid === undefined) return
+    // Windows has no process groups.
+    if (process.platform === 'win32' && isAlive) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'], { stdio: 'ignore' })
     try {
       process.kill(process.platform === 'win32' ? pid : -pid, 'SIGKILL')
     } catch {

@@ -1,5 +1,5 @@
 /** Checks etcd's additional flags with the etcd that is installed on this host, because the flags differ between its versions. */
-import { spawnSync } from 'node:child_process'
+import { spawnSync } from '../../base/node/child-process.js'
 import { scaled } from '../../base/timeout-scale.js'
 import { etcdEnvironment } from '../../base/etcd-environment.js'
 import type { Arg } from './types.js'

@@ -1,6 +1,6 @@
 /** Detects the hostname, address and etcd version of this host. */
-import { execFileSync } from 'node:child_process'
 import { hostname, networkInterfaces } from 'node:os'
+import { execFileSync } from '../../base/node/child-process.js'
 import { type EtcdVersion, etcdVersionOf } from '../../manifests/etcd.js'
 import { QuorateError } from '../../base/errors.js'
 import { etcdEnvironment } from '../../base/etcd-environment.js'

@@ -1,9 +1,9 @@
 /** Identifies a build by the SHA-256 digest of its bundle, because every commit between two releases has the same version. */
-import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { readFileSync, realpathSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
+import { spawnSync } from '../../base/node/child-process.js'
 
 const bundle = 'dist/quorate.cjs'
 const bundleBytesMax = 64 * 2 ** 20

@@ -1,10 +1,10 @@
 /** The npm tarball that hosts install. It contains Quorate only: npm on each host downloads the dependencies. */
-import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { spawnSync } from '../../base/node/child-process.js'
 
 interface Manifest {
   readonly name: string
@@ -63,11 +63,7 @@ function copyPackage(root: string, target: string): Manifest {
 
 function runNpmPack(cwd: string): void {
   const args = ['pack', '--offline', '--no-update-notifier', '--loglevel=error', '--cache=.npm', '--pack-destination=.']
-  // On Windows, npm is a batch file, which only cmd.exe can run.
-  const { error, status, stderr } =
-    process.platform === 'win32'
-      ? spawnSync('cmd.exe', ['/d', '/c', 'npm', ...args], { cwd, encoding: 'utf8' })
-      : spawnSync('npm', args, { cwd, encoding: 'utf8' })
+  const { error, status, stderr } = spawnSync('npm', args, { cwd, encoding: 'utf8' })
   if (status === 0) return
   throw new QuorateError(
     error ? 'ProgramMissing' : 'ProgramFailed',

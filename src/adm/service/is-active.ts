@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { spawnSync } from '../../base/node/child-process.js'
 
 /** Returns whether systemd reports the service as running. It is false on a host without systemctl. */
 export function isServiceActive(name: string): boolean {

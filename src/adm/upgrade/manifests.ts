@@ -1,5 +1,5 @@
 /** Pairs the static pod manifests of the installed Quorate with the current ones, which a rollback restores. */
-import { spawnSync } from 'node:child_process'
+import { spawnSync } from '../../base/node/child-process.js'
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../manifests/control-plane.js'
 import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { flagIn, memberManifestPath } from '../etcd/own-member.js'

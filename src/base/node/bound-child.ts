@@ -2,8 +2,9 @@
  * Child processes that exit with this process, even if it crashes or is killed. Windows does this automatically. Elsewhere, a shell kills
  * the child when a pipe that only this process holds is closed.
  */
-import { type ChildProcessByStdio, spawn } from 'node:child_process'
+import type { ChildProcessByStdio } from 'node:child_process'
 import type { Readable } from 'node:stream'
+import { spawn } from './child-process.js'
 
 export type BoundChild = ChildProcessByStdio<null, Readable, Readable>
 

@@ -1,6 +1,6 @@
 /** Reads a process's start time, which distinguishes it from a later process with the same PID. A zombie counts as exited. */
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { execFileSync } from './child-process.js'
 import { markOf } from './process-marks.js'
 
 /** The host operations that this module uses. Tests supply their own. */

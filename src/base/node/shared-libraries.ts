@@ -1,7 +1,7 @@
 /** Finds the shared libraries that must accompany Node.js into another root file system. Some builds, such as conda's, have their own. */
-import { spawnSync } from 'node:child_process'
 import { realpathSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
+import { spawnSync } from './child-process.js'
 
 export interface SharedLibrary {
   /** The real path of the file. */

@@ -94,7 +94,7 @@ async function withClient({ kubeconfig, dryRun }: ClusterFlags, work: (client: C
   // Dry-run messages go to stderr, because scripts read stdout.
   const around = (transport: Transport) => dryTransport(transport, (line) => console.error(line))
   const { platform, kubeconfigVariable: variable } = localContext()
-  const usual = kubeconfigFiles({ given: kubeconfig, variable, listSeparator: platform.listSeparator, home: platform.home() })
+  const usual = kubeconfigFiles({ given: kubeconfig, variable, listSeparator: platform.listSeparator, home: platform.kubectlHome() })
   const access = readUserKubeconfig(usual, { env: process.env })
   const options = dryRun ? { around } : {}
   const fallback = kubeconfig === undefined ? [...usual, adminPath] : usual

@@ -1,6 +1,6 @@
 /** Runs Quorate's own commands for the dashboard. In a child process, they cannot delay the measurements of the timeline. */
-import { execFile } from 'node:child_process'
 import { QuorateError } from '../../base/errors.js'
+import { execFile } from '../../base/node/child-process.js'
 import type { LocalContext } from '../../local/context.js'
 
 const outputBytesMax = 64 * 1024 * 1024

@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process'
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
+import { spawn } from '../../base/node/child-process.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { LiveCluster } from '../../dashboard/live-cluster.js'
 import { readAssets } from '../../dashboard/server/assets.js'

@@ -45,7 +45,7 @@ export async function accessOf(context: LocalContext, { cluster, kubeconfig, con
     given: kubeconfig,
     variable: kubeconfigVariable,
     listSeparator: platform.listSeparator,
-    home: platform.home(),
+    home: platform.kubectlHome(),
   })
   const access = readUserKubeconfig(files, { context: chosen, env: process.env })
   if (!access)

@@ -1,7 +1,7 @@
 /** `quorate ssh`: runs a root shell or a command on a lab's host. It enters the host's namespaces, so the host needs no SSH server. */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
+import { spawn } from '../../base/node/child-process.js'
 import type { LocalNode } from '../../local/cluster.js'
 
 /**

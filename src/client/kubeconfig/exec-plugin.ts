@@ -1,8 +1,9 @@
 /** Credentials from a command: client-go's credential plugins (`users[].user.exec`). */
-import { dirname, resolve } from 'node:path'
+import { dirname, isAbsolute, resolve } from 'node:path'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
+import { findProgram, thisProgramHost } from '../../base/node/find-program.js'
 import { isRecord } from '../../base/record.js'
 import type { Cluster, User } from './config.js'
 import { type Credentials, CredentialSource } from './credentials.js'
@@ -36,6 +37,8 @@ export function execCredentials(exec: NonNullable<User['exec']>, reader: EntryRe
     const spec = { interactive, ...(exec.provideClusterInfo && { cluster: clusterInfo(cluster) }) }
     const variables = {
       ...process.env,
+      // A batch file would otherwise search the current directory for the programs that it starts.
+      ...(process.platform === 'win32' && { NoDefaultCurrentDirectoryInExePath: '1' }),
       ...Object.fromEntries(env.map(({ name, value = '' }) => [name, value])),
       KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
     }
@@ -67,9 +70,12 @@ interface Invocation {
 
 /** Returns the standard output. Standard error goes to the user, because plugins print their prompts and login URLs there. */
 async function run({ command, args, env, interactive }: Invocation, clock: Clock, fail: Fail): Promise<Buffer> {
-  const { spawn } = await import('node:child_process')
+  const { spawn } = await import('../../base/node/child-process.js')
+  // kubectl searches only its own PATH. Some kubeconfigs set another in exec.env, for clients that search that one.
+  const file = isAbsolute(command) ? command : (findProgram(command) ?? findProgram(command, { ...thisProgramHost, env }))
+  if (file === undefined) throw fail('was not found')
   return new Promise((done, reject) => {
-    const child = spawn(command, args, { env, stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'] })
+    const child = spawn(file, args, { env, stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'] })
     const stop = (problem: string) => {
       cancelTimer?.()
       child.kill('SIGKILL')

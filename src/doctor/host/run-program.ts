@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process'
+import { delimiter } from 'node:path'
+import { execFile } from '../../base/node/child-process.js'
 import { type ProgramResult, unreadable } from './view.js'
 
 export const programTimeoutMs = 10_000
@@ -7,7 +8,7 @@ const outputBytesMax = 64 * 2 ** 20
 /** Runs a program on this machine without input. Throws HostUnreadable if it exceeds the limit for time or output. */
 export function runProgram([program = '', ...args]: readonly string[], timeoutMs: number = programTimeoutMs): Promise<ProgramResult> {
   // An ordinary user's PATH lacks the sbin directories, and checks match messages in English.
-  const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin`, LC_ALL: 'C' }
+  const env = { ...process.env, PATH: [process.env.PATH, '/usr/sbin', '/sbin'].join(delimiter), LC_ALL: 'C' }
   return new Promise((resolve, reject) => {
     const options = { env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: outputBytesMax } as const
     const child = execFile(program, args, options, (error, stdout, stderr) => {

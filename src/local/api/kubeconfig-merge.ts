@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { splitPathList } from '../../base/path-list.js'
 import { isRecord } from '../../base/record.js'
 import { kubeconfigData } from '../../client/kubeconfig/config.js'
 import { changeKubeconfigFile } from '../../client/kubeconfig/edit-file.js'
@@ -78,7 +79,7 @@ export interface KubeconfigPlace {
 /** The files that kubectl reads. */
 export function kubeconfigFiles({ given, variable, listSeparator, home }: KubeconfigPlace): string[] {
   if (given !== undefined) return [given]
-  const listed = (variable ?? '').split(listSeparator).filter((file) => file !== '')
+  const listed = splitPathList(variable ?? '', listSeparator)
   return listed.length > 0 ? listed : [join(home, '.kube', 'config')]
 }
 

@@ -17,7 +17,7 @@ export interface ClusterFiles {
 }
 
 function userKubeconfigs({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
-  return kubeconfigFiles({ given, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.home() })
+  return kubeconfigFiles({ given, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.kubectlHome() })
 }
 
 /** Returns the file that receives new entries and current-context. */

@@ -17,6 +17,7 @@ function machine(os: NodeJS.Platform, given: Partial<Machine> = {}): Machine {
     markOf: () => undefined,
     signal: () => undefined,
     isExecutable: () => false,
+    modeOf: () => undefined,
     makePrivate: () => undefined,
     ...given,
   }
@@ -108,5 +109,22 @@ describe('a program', () => {
     expect(platformOf(machine('darwin')).etcdAdvice).toMatch(/brew install etcd/)
     expect(platformOf(machine('linux')).etcdAdvice).toMatch(/apt-get install etcd-server/)
     expect(platformOf(machine('win32')).etcdAdvice).toMatch(/etcd\.exe/)
+  })
+})
+
+describe("kubectl's home directory", () => {
+  const env = { HOME: 'C:\\home', HOMEDRIVE: 'H:', HOMEPATH: '\\ada', USERPROFILE: 'C:\\profile' }
+  const [file, writable, readOnly] = [0o100666, 0o40666, 0o40444]
+
+  it.each<[string, Record<string, number>]>([
+    ['C:\\home', { 'C:\\home\\.kube\\config': file, 'C:\\profile\\.kube\\config': file }],
+    ['H:\\ada', { 'C:\\home': writable, 'H:\\ada\\.kube\\config': file, 'C:\\profile\\.kube\\config': file }],
+    ['C:\\profile', { 'C:\\home': readOnly, 'H:\\ada': writable, 'C:\\profile': writable }],
+    ['H:\\ada', { 'H:\\ada': readOnly }],
+    ['C:\\home', {}],
+  ])('is %s on Windows with the files %j', (home, modes) => {
+    const platform = platformOf(machine('win32', { env, modeOf: (path) => modes[path] }))
+    expect(platform.kubectlHome()).toBe(home)
+    expect(platform.home()).toBe('/home/ada')
   })
 })

@@ -3,9 +3,10 @@
  * interface, so a test can simulate any operating system by passing a fake `Machine` to `platformOf`.
  */
 import { createHash } from 'node:crypto'
-import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs'
+import { chmodSync, constants, mkdirSync, statSync } from 'node:fs'
 import { homedir, tmpdir, userInfo } from 'node:os'
 import { posix, win32 } from 'node:path'
+import { findProgram, type ProgramHost, thisProgramHost, windowsVariable } from '../../base/node/find-program.js'
 import { newMark, type ProcessMark } from '../../base/node/process-marks.js'
 import { pipePath } from '../../base/local-socket.js'
 import { type ProcessMachine, processStart, thisMachine } from '../../base/node/process-start.js'
@@ -33,23 +34,26 @@ export interface Platform {
   readonly etcdAdvice: string
   /** Returns the user's home directory. */
   home(): string
+  /** Returns the directory in which kubectl expects .kube/config. */
+  kubectlHome(): string
   /** The character that separates the paths in $KUBECONFIG. */
   readonly listSeparator: string
 }
 
 /** The system calls and environment that a `Platform` is built on. Tests replace them with fakes. */
-export interface Machine extends ProcessMachine {
-  readonly env: Readonly<Record<string, string | undefined>>
+export interface Machine extends ProcessMachine, ProgramHost {
   home(): string
   temporaryDirectory(): string
   userName(): string
-  isExecutable(path: string): boolean
+  /** Returns the type and permission bits of a file, or undefined if it does not exist. */
+  modeOf(path: string): number | undefined
   /** Creates a directory that only the current user can access. */
   makePrivate(path: string): void
 }
 
 /** sockaddr_un holds 104 bytes on macOS and 108 on Linux, including the terminating null byte. */
 const socketPathMax = 100
+const writableDirectory = constants.S_IFDIR | 0o200
 
 /** Returns the `Platform` for the operating system of `machine`. */
 export function platformOf(machine: Machine): Platform {
@@ -73,9 +77,10 @@ export function platformOf(machine: Machine): Platform {
     suspend: (pid) => send(pid, 'SIGSTOP'),
     resume: (pid) => send(pid, 'SIGCONT'),
     socketAddress: (path) => (windows ? pipePath(`quorate-${digest(path)}`) : shortSocket(machine, path)),
-    findProgram: (name) => findProgram(machine, name),
+    findProgram: (name) => findProgram(name, machine),
     etcdAdvice: etcdAdvice(os),
     home: () => machine.home(),
+    kubectlHome: () => (windows ? windowsKubectlHome(machine) : machine.home()),
     listSeparator: windows ? ';' : ':',
   }
 }
@@ -87,16 +92,15 @@ function shortSocket(machine: Machine, path: string): string {
   return posix.join(dir, `${digest(path)}.sock`)
 }
 
-function findProgram(machine: Machine, name: string): string | undefined {
-  const windows = machine.os === 'win32'
-  const { join } = windows ? win32 : posix
-  const path = machine.env.PATH ?? machine.env.Path ?? ''
-  for (const dir of path.split(windows ? ';' : ':')) {
-    if (dir === '') continue
-    const file = join(dir, windows ? `${name}.exe` : name)
-    if (machine.isExecutable(file)) return file
-  }
-  return undefined
+/** Follows client-go, which considers three directories on Windows. Node.js knows only %USERPROFILE%. */
+function windowsKubectlHome(machine: Machine): string {
+  const [home, profile, drive, path] = ['HOME', 'USERPROFILE', 'HOMEDRIVE', 'HOMEPATH'].map((name) => windowsVariable(machine.env, name))
+  const onDrive = drive && path && drive + path
+  const exists = (file: string): boolean => machine.modeOf(file) !== undefined
+  const withConfig = [home, onDrive, profile].find((dir) => dir && exists(win32.join(dir, '.kube', 'config')))
+  const candidates = [home, profile, onDrive].filter((dir): dir is string => Boolean(dir))
+  const isWritable = (dir: string): boolean => ((machine.modeOf(dir) ?? 0) & writableDirectory) === writableDirectory
+  return withConfig ?? candidates.find(isWritable) ?? candidates.find(exists) ?? candidates[0] ?? machine.home()
 }
 
 function etcdAdvice(os: NodeJS.Platform): string {
@@ -114,16 +118,15 @@ function digest(text: string): string {
 export function thisPlatform(): Platform {
   return platformOf({
     ...thisMachine,
-    env: process.env,
+    ...thisProgramHost,
     home: homedir,
     temporaryDirectory: tmpdir,
     userName: () => String(process.getuid?.() ?? userInfo().username),
-    isExecutable(path) {
+    modeOf(path) {
       try {
-        accessSync(path, constants.X_OK)
-        return true
+        return statSync(path).mode
       } catch {
-        return false
+        return undefined
       }
     },
     makePrivate(path) {

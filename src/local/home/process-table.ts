@@ -2,11 +2,11 @@
  * Starts and stops the detached processes of a cluster. Each has a record in run/ with its PID and start time, so that later commands can
  * find it and no process is left untracked.
  */
-import { spawn } from 'node:child_process'
 import { existsSync, fstatSync, writeFileSync } from 'node:fs'
 import { parse } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
+import { spawn } from '../../base/node/child-process.js'
 import { makeDirectory, readIfPresent, remove, writeFileAtomically } from '../../base/node/files.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../../base/node/process-log.js'
 import { pollUntil } from '../../base/poll.js'

@@ -1,9 +1,9 @@
 /** Exports an image from Docker or Podman, so that `quorate load` can take its name. */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { spawn } from '../../base/node/child-process.js'
 import { remove } from '../../base/node/files.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Platform } from '../home/platform.js'

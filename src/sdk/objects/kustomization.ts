@@ -2,10 +2,10 @@
  * Reads Kustomize directories. Quorate follows a kustomization that only lists local resources, such as Kubebuilder's `config/crd`, so
  * that tests need no binary for it. Kustomize itself builds every other one.
  */
-import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
+import { spawnSync } from '../../base/node/child-process.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
 

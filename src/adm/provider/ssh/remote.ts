@@ -1,6 +1,6 @@
 /** Runs commands on a remote host through the local ssh client, with the user's keys, agent and configuration. */
-import { spawn } from 'node:child_process'
 import { homedir } from 'node:os'
+import { spawn } from '../../../base/node/child-process.js'
 import { shellWord } from '../../../base/shell-word.js'
 import type { HostEntry, SshSettings } from './hosts-file.js'
 

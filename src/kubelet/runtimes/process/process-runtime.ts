@@ -2,13 +2,13 @@
  * Runs containers as the current user's processes on the host's file system and network, without isolation or limits. The image is ignored,
  * and `command` is a path or a name in PATH. Unsupported features are rejected before the start.
  */
-import { spawn } from 'node:child_process'
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import type { ComponentDeps } from '../../../base/component.js'
 import { relay } from '../../../base/node/backpressure.js'
+import { spawn } from '../../../base/node/child-process.js'
 import { accountDirectory, serviceAccountKubeconfig } from '../../../pki/kubeconfig.js'
 import { type CommandResult, type ExecRequest, type ExitStatus, RuntimeError, type SandboxOptions, type Streams } from '../../runtime.js'
 import { podDirectory, type PodResources } from '../../volumes/pod-resources.js'

@@ -1,9 +1,9 @@
 /** Creates the files of a new cluster: its state, certificates, kubeconfigs and manifests. Nothing runs yet. */
-import { execFileSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { etcdEnvironment } from '../../../base/etcd-environment.js'
+import { execFileSync } from '../../../base/node/child-process.js'
 import { makeDirectory, remove, writeFileAtomically } from '../../../base/node/files.js'
 import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'

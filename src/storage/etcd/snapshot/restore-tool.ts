@@ -1,7 +1,7 @@
 /** The etcd program that turns a snapshot into a member's data directory. */
-import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
+import { spawnSync } from '../../../base/node/child-process.js'
 
 /**
  * Finds etcdutl or etcdctl, first in `directory` and then on the PATH. In etcd 3.6, only etcdutl restores. It can also bump the revision,
