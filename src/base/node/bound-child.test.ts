@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
-import { transformSync } from 'esbuild'
+import { buildSync } from 'esbuild'
 import { describe, expect, it, vi } from 'vitest'
 import { spawnBound } from './bound-child.js'
 
@@ -36,7 +35,8 @@ describe.skipIf(process.platform === 'win32')('a bound child', () => {
   })
 
   it('exits when its parent is killed', async () => {
-    const { code: source } = transformSync(readFileSync(moduleFile, 'utf8'), { loader: 'ts' })
+    const { outputFiles } = buildSync({ entryPoints: [moduleFile], bundle: true, platform: 'node', format: 'esm', write: false })
+    const source = outputFiles[0]?.text
     const code = `${source}\nconst child = spawnBound('sleep', ['60']); console.log(child.pid); setInterval(() => {}, 1000)`
     const parent = spawn(process.execPath, ['--input-type=module', '-e', code], { stdio: ['ignore', 'pipe', 'inherit'] })
     const [chunk] = (await once(parent.stdout, 'data')) as [Buffer]

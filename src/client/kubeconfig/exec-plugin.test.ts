@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import type { RequestListener } from 'node:http'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import type { TLSSocket } from 'node:tls'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
@@ -109,4 +109,14 @@ test.each([
   await expect(failure).rejects.toMatchObject({ code: 'CredentialPluginFailed', remedy: installHint })
   await expect(failure).rejects.toThrow(expected)
   await expect(failure).rejects.not.toThrow('secret')
+})
+
+test('a plugin is found only through the absolute entries of PATH', async () => {
+  symlinkSync(process.execPath, join(folder, 'cloud-login'))
+  const tokenWith = async (value: string) => {
+    const exec = { command: 'cloud-login', env: [{ name: 'PATH', value }] }
+    return (await connect(`console.log('{"status":{"token":"found"}}')`, { exec })).get()
+  }
+  expect(await tokenWith(folder)).toBe('found')
+  await expect(tokenWith(relative('.', folder))).rejects.toThrow('cloud-login was not found')
 })
