@@ -27,6 +27,8 @@ export interface FlagTable {
   readonly definitions: readonly FlagDefinition[]
   /** The names of the flags that may have any value. The other flags must have their default. */
   readonly implemented: ReadonlySet<string>
+  /** Whether -name means the same as --name, as in programs that use Go's flag package. */
+  readonly allowsSingleDash?: boolean
 }
 
 /** The --v flag of Quorate's own components. The code that starts a component reads it to create the logger. */
@@ -86,7 +88,7 @@ export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
         'Write each flag as --name=value.',
       )
     const [, dashes, name = '', inline] = match
-    const definition = dashes === '--' ? known.get(name) : short.get(name)
+    const definition = dashes === '--' || table.allowsSingleDash ? known.get(name) : short.get(name)
     if (!definition) throw new FlagError(`unknown flag: ${dashes}${name}`, `Run "quorate ${table.component} --help" to list the flags.`)
     let value = inline
     if (value === undefined) {

@@ -16,6 +16,12 @@ const definitions: readonly FlagDefinition[] = [
     help: 'Directory that holds the data. Only one process can use it at a time.',
   },
   {
+    name: 'wal-dir',
+    type: 'string',
+    section: 'member',
+    help: 'Accepted for compatibility with etcd and ignored, because the store has no write-ahead log.',
+  },
+  {
     name: 'listen-client-urls',
     type: 'strings',
     default: '',
@@ -62,6 +68,24 @@ const definitions: readonly FlagDefinition[] = [
     default: '',
     section: 'clustering',
     help: 'Client URLs to report in the member list. Defaults to the URL that the client connected to.',
+  },
+  {
+    name: 'initial-advertise-peer-urls',
+    type: 'strings',
+    section: 'clustering',
+    help: 'Accepted for compatibility with etcd and ignored, because the store has no peers.',
+  },
+  {
+    name: 'initial-cluster',
+    type: 'strings',
+    section: 'clustering',
+    help: 'Members of the cluster, as NAME=URL. The store is not replicated, so only one name is allowed.',
+  },
+  {
+    name: 'initial-cluster-token',
+    type: 'string',
+    section: 'clustering',
+    help: 'Accepted for compatibility with etcd and ignored, because the store has no peers.',
   },
   {
     name: 'initial-cluster-state',
@@ -114,7 +138,7 @@ export const table: DocumentedFlags = {
   description:
     "Serve Quorate's embedded store over the etcd v3 API. Several API servers can share the store, but it has one member and is not replicated.",
   example: '--data-dir=/var/lib/quorate-store --listen-client-urls=http://127.0.0.1:2379',
-
+  allowsSingleDash: true,
   definitions,
   implemented: new Set(definitions.map(({ name }) => name).filter((name) => !notImplemented.has(name))),
 }

@@ -43,6 +43,19 @@ describe('quorate etcd and --etcd-servers', () => {
     }
   }
 
+  it("starts with the flags of Java's kube-api-test, some of which have a single dash", async () => {
+    const [url, peer] = [`unix://${dir}/store.sock`, 'http://localhost:2380']
+    const peers = ['--initial-cluster', `default=${peer}`, '--initial-advertise-peer-urls', peer, '--listen-peer-urls', peer]
+    await start('-data-dir', `${dir}/java`, '-wal-dir', `${dir}/wal`, '--listen-client-urls', url, ...peers)
+    expect(await roundTrip({ servers: [url] })).toEqual(['/registry/a'])
+    expect(statSync(`${dir}/java`).isDirectory()).toBe(true)
+  })
+
+  it('rejects an initial cluster of several members', async () => {
+    const starting = start(`--listen-client-urls=unix://${dir}/store.sock`, '--initial-cluster=a=http://a:2380,b=http://b:2380')
+    await expect(starting).rejects.toThrow('lists 2 members, but the embedded store is not replicated')
+  })
+
   it('serves one store over a private socket, gRPC with TLS, and the framed protocol with TLS', async () => {
     const nowMs = clock.now()
     const issuingCa = await createCa('etcd-ca', { nowMs })
@@ -107,6 +120,6 @@ describe('quorate etcd and --etcd-servers', () => {
     const run = (...argv: string[]) => etcd.start(argv, { clock, random: seededRandom(1), logger, resolvePath })
     expect(() => run('--listen-client-urls=ftp://a:1')).toThrow(/invalid listen URL/)
     expect(() => run('--listen-client-urls=https://127.0.0.1:1')).toThrow(/--cert-file and --key-file are required/)
-    expect(() => run('--initial-cluster=a=http://127.0.0.1:2380')).toThrow('unknown flag: --initial-cluster')
+    expect(() => run('--discovery-srv=example.com')).toThrow('unknown flag: --discovery-srv')
   })
 })

@@ -48,6 +48,7 @@ export const etcd: ComponentMain = {
     const clusterState = flags.string('initial-cluster-state')
     if (clusterState !== 'new' && clusterState !== 'existing')
       throw new FlagError(`--initial-cluster-state=${clusterState}: unknown state`, 'Specify "new" or "existing".')
+    checkSingleMember(flags)
     const quotaBytes = quotaOf(flags, deps)
     const tls = tlsOf(flags, urls, deps)
     const logger = loggerFrom(logLevel(flags), deps.logger)
@@ -128,6 +129,16 @@ function tlsOf(flags: Flags, urls: readonly string[], { resolvePath }: HostedDep
     return { cert, key, ca }
   }
   return { cert, key }
+}
+
+/** Several members would each keep their own data, while the user takes them for replicas. */
+function checkSingleMember(flags: Flags): void {
+  const names = new Set(flags.list('initial-cluster').map((member) => member.split('=')[0]))
+  if (names.size > 1)
+    throw new FlagError(
+      `--initial-cluster lists ${names.size} members, but the embedded store is not replicated`,
+      'List only this member, or install etcd for a cluster of several members.',
+    )
 }
 
 /** Returns 0 for no quota. */
