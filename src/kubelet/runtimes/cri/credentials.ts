@@ -1,4 +1,5 @@
 import { decodeText } from '../../../base/decode-text.js'
+import { isRecord } from '../../../base/record.js'
 import type { AuthConfig } from './api/types.js'
 import type { ImageName } from './image-name.js'
 import type { PullSecret } from './pull-records/pull-records.js'
@@ -19,39 +20,49 @@ export interface PullSecrets {
   readonly missing: readonly string[]
 }
 
-interface DockerEntry {
-  readonly username?: string
-  readonly password?: string
-  readonly auth?: string
-  readonly identitytoken?: string
-  readonly registrytoken?: string
+const malformed = 'each registry must map to an object whose credentials are strings'
+
+/** Returns the credentials in a Docker config.json. Throws an error that never quotes the document if it is malformed. */
+export function credentialsOf(document: unknown): Credential[] {
+  const auths = isRecord(document) ? (fieldOf(document, 'auths') ?? {}) : undefined
+  if (!isRecord(auths)) throw new Error(malformed)
+  return Object.entries(auths).flatMap(([server, entry]) => (entry === null ? [] : [{ pattern: patternOf(server), auth: authOf(entry) }]))
 }
 
-/** Parses the data of a kubernetes.io/dockerconfigjson or kubernetes.io/dockercfg Secret. */
-export function credentialsOf(document: unknown): Credential[] {
-  const auths = ((document as { auths?: unknown })?.auths ?? document) as Readonly<Record<string, DockerEntry>>
-  return Object.entries(auths ?? {}).flatMap(([server, entry]) => {
-    if (typeof entry !== 'object' || entry === null) return []
-    const [username = '', ...rest] = entry.auth ? atob(entry.auth).split(':') : []
-    return [
-      {
-        pattern: patternOf(server),
-        auth: {
-          username: entry.username ?? username,
-          password: entry.password ?? rest.join(':'),
-          ...(entry.identitytoken ? { identityToken: entry.identitytoken } : {}),
-          ...(entry.registrytoken ? { registryToken: entry.registrytoken } : {}),
-        },
-      },
-    ]
-  })
+function authOf(entry: unknown): AuthConfig {
+  const text = (name: string): string => {
+    const value = isRecord(entry) ? (fieldOf(entry, name) ?? '') : undefined
+    if (typeof value !== 'string') throw new Error(malformed)
+    return value
+  }
+  const [auth, identityToken, registryToken] = ['auth', 'identitytoken', 'registrytoken'].map(text)
+  return {
+    // As in Kubernetes, "auth" overrides the separate fields.
+    ...(auth ? decodeAuth(auth) : { username: text('username'), password: text('password') }),
+    ...(identityToken ? { identityToken } : {}),
+    ...(registryToken ? { registryToken } : {}),
+  }
+}
+
+function decodeAuth(auth: string): AuthConfig {
+  const login = /^[A-Za-z\d+/]*={0,2}$/.test(auth.replace(/\s/g, '')) ? Buffer.from(auth, 'base64').toString() : ''
+  const colon = login.indexOf(':')
+  if (colon < 0) throw new Error('an "auth" value is not USERNAME:PASSWORD in base64')
+  return { username: login.slice(0, colon), password: login.slice(colon + 1) }
+}
+
+/** Returns a field as Go's JSON decoder finds it: in any letter case, and the last one wins. */
+function fieldOf(object: Record<string, unknown>, name: string): unknown {
+  return Object.entries(object).findLast(([key, value]) => key.toLowerCase() === name && value !== null)?.[1]
 }
 
 /** Returns the credentials of an image pull Secret, or none if it is malformed. `read` returns the decoded value of a key. */
 export function credentialsInSecret(read: (key: string) => Uint8Array | undefined): Credential[] {
   const bytes = read('.dockerconfigjson') ?? read('.dockercfg')
   try {
-    return bytes ? credentialsOf(JSON.parse(decodeText(bytes, 'the Secret'))) : []
+    const document: unknown = bytes ? JSON.parse(decodeText(bytes, 'the Secret')) : {}
+    // The legacy format has the registries at its top level.
+    return credentialsOf(isRecord(document) && fieldOf(document, 'auths') ? document : { auths: document })
   } catch {
     // The error would quote the contents of the Secret.
     return []

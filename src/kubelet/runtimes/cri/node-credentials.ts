@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
-import { isRecord } from '../../../base/record.js'
 import { type Credential, credentialsOf } from './credentials.js'
 
 export interface CredentialDirectories {
@@ -39,24 +38,13 @@ export function nodeCredentials(files: readonly string[], logger: Logger): Crede
   return []
 }
 
-/** The errors have fixed messages, because those of JSON.parse quote the input. */
 function parse(text: string, isLegacy: boolean): Credential[] {
-  const document: unknown = attempt(() => JSON.parse(text), 'the file is not valid JSON')
-  const auths = isLegacy || !isRecord(document) ? document : (document.auths ?? {})
-  if (!isRecord(auths) || !Object.values(auths).every(isEntry))
-    throw new Error('the file must map each registry to an object whose credentials are strings')
-  return attempt(() => credentialsOf({ auths }), 'an "auth" value is not valid base64')
-}
-
-function isEntry(entry: unknown): boolean {
-  const names = ['username', 'password', 'auth', 'identitytoken', 'registrytoken']
-  return isRecord(entry) && names.every((name) => typeof (entry[name] ?? '') === 'string')
-}
-
-function attempt<T>(work: () => T, message: string): T {
+  let document: unknown
   try {
-    return work()
+    document = JSON.parse(text)
   } catch {
-    throw new Error(message)
+    // The original error quotes the input.
+    throw new Error('the file is not valid JSON')
   }
+  return credentialsOf(isLegacy ? { auths: document } : document)
 }
