@@ -88,7 +88,8 @@ function secureContext({ ca, cert, key, insecureSkipVerify }: TlsOptions): Secur
   return createSecureContext({ minVersion: 'TLSv1.2', ca: trusted, ...partialChainTrust, ...(cert === undefined ? {} : { cert, key }) })
 }
 
-async function connectByProxy(route: Route, proxy: URL, target: Address): Promise<Socket> {
+/** Returns a connection that leads through the proxy to the target, without TLS to the target. Throws ProxyError. */
+export async function connectByProxy(route: Route, proxy: URL, target: Address): Promise<Socket> {
   const { tls, clock } = route
   const address = addressOf(proxy)
   try {

@@ -1,9 +1,10 @@
 import type { HostsFile, RegistryRelay } from '../../config/layout/registries.js'
 import type { Mount } from '../../config/layout/settings.js'
 import type { ServiceAccessConfig } from '../../services/service-access.js'
+import type { ProxySettings } from './https-proxy.js'
 
 /** The configuration that `quorate machine --config FILE` reads for a container host, a node that runs containers in Linux namespaces. */
-export interface ContainerHostConfig {
+export interface ContainerHostConfig extends ProxySettings {
   readonly kind: 'containers'
   /** The name of the node. */
   readonly name: string
@@ -25,8 +26,6 @@ export interface ContainerHostConfig {
   readonly rootless: boolean
   /** The directory of the CNI plugins. */
   readonly cniDir: string
-  /** The proxy that this machine must use for HTTPS (HTTPS_PROXY). */
-  readonly httpsProxy: string | undefined
   readonly services: ServiceAccessConfig
   readonly registries: readonly RegistryRelay[]
   readonly hostsFiles: readonly HostsFile[]

@@ -128,12 +128,12 @@ function hostCommand({ root, name, addresses: own, apiServers, command, mounts }
   return ['--user', 'sh', '-c', waitScript, 'sh', join(dir, mappedName), 'unshare', ...host]
 }
 
-async function openRelays(config: ContainerHostConfig, { logger }: ComponentDeps) {
-  const { addresses, apiServers, kubeletPort, httpsProxy, registries, services } = config
+async function openRelays(config: ContainerHostConfig, { clock, logger }: ComponentDeps) {
+  const { addresses, apiServers, kubeletPort, registries, services } = config
   const ports = new Set(apiServers.map(({ port }) => port))
   const opened: Promise<Relay>[] = [...ports].map((port) => relay({ path: socketNames.api(port) }, { host: '127.0.0.1', port }))
   opened.push(relay({ host: '127.0.0.1', port: kubeletPort }, { path: socketNames.kubelet }))
-  opened.push(serveHttpsProxy({ socket: socketNames.proxy, parent: httpsProxy, logger }))
+  opened.push(serveHttpsProxy({ socket: socketNames.proxy, settings: config, clock, logger }))
   opened.push(...registries.map(({ socket, target }) => relay({ path: socket }, target)))
   // The path in the node's directory can be too long for other processes to connect to.
   if (services.tunnel) opened.push(relay({ path: services.tunnel }, { path: socketNames.tunnel }))

@@ -1,15 +1,19 @@
 /**
  * An HTTP proxy for image pulls that supports only CONNECT (RFC 9110). It uses this machine's network and DNS servers, and blocks its
- * loopback addresses.
+ * loopback addresses. It logs in to this machine's own proxy, if there is one, so containerd does not need the password.
  */
 import { lookup } from 'node:dns/promises'
+import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { BlockList, connect, type Socket } from 'node:net'
 import { rmSync } from 'node:fs'
+import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
-import { withoutBrackets } from '../../../base/host-port.js'
 import type { Logger } from '../../../base/logger.js'
-import { join, type Relay, relay } from './relay.js'
+import { type Address, addressOf } from '../../../client/https/address.js'
+import { connectByProxy } from '../../../client/https/dial.js'
+import { proxyFromEnvironment } from '../../../client/https/proxy-settings.js'
+import { join, type Relay } from './relay.js'
 
 const closed = new BlockList()
 closed.addSubnet('127.0.0.0', 8, 'ipv4')
@@ -17,18 +21,27 @@ closed.addAddress('0.0.0.0', 'ipv4')
 closed.addAddress('::1', 'ipv6')
 closed.addAddress('::', 'ipv6')
 
+/** This machine's own proxy settings. */
+export interface ProxySettings {
+  /** The value of HTTPS_PROXY, which can contain a password. */
+  readonly httpsProxy?: string | undefined
+  /** The value of NO_PROXY. */
+  readonly noProxy?: string | undefined
+}
+
+export function proxySettingsOf(env: NodeJS.ProcessEnv): ProxySettings {
+  return { httpsProxy: env.HTTPS_PROXY || env.https_proxy, noProxy: env.NO_PROXY || env.no_proxy }
+}
+
 export interface HttpsProxyOptions {
   readonly socket: string
-  /** The proxy that this machine must use. Connections are forwarded to it unchanged. */
-  readonly parent: string | undefined
+  readonly settings: ProxySettings
+  readonly clock: Clock
   readonly logger: Logger
 }
 
-export async function serveHttpsProxy({ socket, parent, logger }: HttpsProxyOptions): Promise<Relay> {
-  if (parent !== undefined) {
-    const { hostname, port, protocol } = new URL(parent)
-    return relay({ path: socket }, { host: hostname, port: Number(port || (protocol === 'https:' ? 443 : 80)) })
-  }
+export async function serveHttpsProxy(options: HttpsProxyOptions): Promise<Relay> {
+  const { socket, logger } = options
   rmSync(socket, { force: true })
   const server = createServer((_, response) => response.writeHead(405, { allow: 'CONNECT' }).end())
   const open = new Set<Socket>()
@@ -38,9 +51,10 @@ export async function serveHttpsProxy({ socket, parent, logger }: HttpsProxyOpti
   })
   server.on('connect', (request, client: Socket, head: Buffer) => {
     client.on('error', () => client.destroy())
-    tunnel(request.url ?? '', client, head).catch((error: unknown) => {
+    tunnel(request.url ?? '', client, head, options).catch((error: unknown) => {
       logger.warn('Failed to connect to an image registry', { address: request.url ?? '', error: messageOf(error) })
-      client.end('HTTP/1.1 502 Bad Gateway\r\n\r\n')
+      // containerd reports the reason phrase, so the cause appears in the pod's events.
+      client.end(`HTTP/1.1 502 Bad Gateway: ${messageOf(error).replace(/[^ -~]/g, ' ')}\r\n\r\n`)
     })
   })
   await new Promise<void>((resolve, reject) => {
@@ -55,17 +69,21 @@ export async function serveHttpsProxy({ socket, parent, logger }: HttpsProxyOpti
   }
 }
 
-async function tunnel(target: string, client: Socket, head: Buffer): Promise<void> {
-  const { hostname, port } = new URL(`https://${target}`)
-  const { address, family } = await lookup(withoutBrackets(hostname))
-  if (closed.check(address, family === 6 ? 'ipv6' : 'ipv4'))
-    throw new Error(`the proxy does not connect to ${address}, which is a local address of the host`)
-  const upstream = connect({ host: address, port: Number(port || 443), allowHalfOpen: true })
-  await new Promise<void>((resolve, reject) => {
-    upstream.once('connect', resolve)
-    upstream.once('error', reject)
-  })
+async function tunnel(target: string, client: Socket, head: Buffer, { settings, clock }: HttpsProxyOptions): Promise<void> {
+  const url = new URL(`https://${target}`)
+  const proxy = proxyFromEnvironment(url.href, { HTTPS_PROXY: settings.httpsProxy, NO_PROXY: settings.noProxy })
+  const upstream = await (proxy ? connectByProxy({ url, tls: {}, clock }, proxy, addressOf(url)) : connectDirectly(addressOf(url)))
+  if (client.destroyed) return void upstream.destroy()
   client.write('HTTP/1.1 200 Connection Established\r\n\r\n')
   upstream.write(head)
   join(client, upstream)
+}
+
+async function connectDirectly({ host, port }: Address): Promise<Socket> {
+  const { address, family } = await lookup(host)
+  if (closed.check(address, family === 6 ? 'ipv6' : 'ipv4'))
+    throw new Error(`the proxy does not connect to ${address}, which is a local address of the host`)
+  const upstream = connect({ host: address, port, allowHalfOpen: true })
+  await once(upstream, 'connect')
+  return upstream
 }

@@ -11,7 +11,7 @@ import type { Logger } from '../../../base/logger.js'
 import { type BoundChild, spawnBound } from '../../../base/node/bound-child.js'
 import type { LossyWrite } from '../../../base/node/log-writer.js'
 import { running } from '../../../component-base/components/component.js'
-import { serveHttpsProxy } from '../../linux/container-host/https-proxy.js'
+import { type ProxySettings, serveHttpsProxy } from '../../linux/container-host/https-proxy.js'
 import { join, type Relay, relay, serveConnections } from '../../linux/container-host/relay.js'
 import { recordVariable } from '../../home/run-record.js'
 import { serveTunnel } from '../../linux/container-host/tunnel.js'
@@ -28,11 +28,9 @@ export interface OuterGatewayConfig {
   readonly services: ServiceAccessConfig
   readonly registries: readonly RegistryRelay[]
   /** Undefined for an offline lab. */
-  readonly egress?: {
+  readonly egress?: ProxySettings & {
     /** A process in the lab's network namespace. */
     readonly fabricPid: number
-    /** The proxy that this machine must use for HTTPS. */
-    readonly httpsProxy?: string
   }
 }
 
@@ -75,13 +73,13 @@ table ip egress {
 `
 
 export function startOuterGateway(config: OuterGatewayConfig, deps: ComponentDeps, write: LossyWrite): RunningComponent {
-  const { logger } = deps
+  const { clock, logger } = deps
   return running(async (fail) => {
     // Relative names keep the socket paths within the length limit.
     process.chdir(config.dir)
     const { egress } = config
     const relays: Relay[] = [await relay({ host: '127.0.0.1', port: config.apiPort }, { path: apiSocket })]
-    if (egress) relays.push(await serveHttpsProxy({ socket: proxySocket, parent: egress.httpsProxy, logger }))
+    if (egress) relays.push(await serveHttpsProxy({ socket: proxySocket, settings: egress, clock, logger }))
     for (const { socket, target } of config.registries) relays.push(await relay({ path: socket }, target))
     const services = await startServiceAccess(config.services, deps)
     const [program = '', ...args] = config.innerCommand

@@ -10,6 +10,7 @@ import { registryRelays } from '../../config/layout/registries.js'
 import { startLimitMs } from '../../context.js'
 import { servicesSocket } from '../../home/paths.js'
 import { becomesFree, portInUse, isPortFree } from '../../home/port-allotment.js'
+import { proxySettingsOf } from '../../linux/container-host/https-proxy.js'
 import { programPath } from '../../linux/container-needs.js'
 import { mappingForwards } from '../../services/forwards.js'
 import { apiSocket, type InnerGatewayConfig, type OuterGatewayConfig, tunnelSocket } from './gateway.js'
@@ -77,8 +78,7 @@ function writeOuterConfig(lab: Lab): string[] {
   const apiAddresses = init ? [virtualIp] : [virtualIp, ...controlPlaneAddresses()]
   const registries = registryRelays(lab.state.settings)
   const innerCommand = lab.fabric.command(writeConfig(lab, { kind: 'inner-gateway', dir, apiAddresses, offline, registries }))
-  const httpsProxy = process.env.HTTPS_PROXY || process.env.https_proxy
-  const egress = { fabricPid: lab.fabric.pid as number, ...(httpsProxy ? { httpsProxy } : {}) }
+  const egress = { fabricPid: lab.fabric.pid as number, ...proxySettingsOf(process.env) }
   const services = {
     kubeconfig: lab.paths.kubeconfig,
     controlSocket: lab.context.platform.socketAddress(lab.paths.socket(servicesSocket)),

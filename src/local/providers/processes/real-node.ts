@@ -22,6 +22,7 @@ import { controlPlanePorts, realNodePort } from '../../home/port-allotment.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from '../../linux/container-host/config.js'
 import { cgroupRootOf, removeCgroups, removeNodeFiles } from '../../linux/container-host/cleanup.js'
 import { delegatedCgroup } from '../../linux/container-host/delegation.js'
+import { proxySettingsOf } from '../../linux/container-host/https-proxy.js'
 import { cniDirectory } from '../../linux/container-needs.js'
 import { mappingForwards } from '../../services/forwards.js'
 import type { ServiceAccessConfig } from '../../services/service-access.js'
@@ -135,7 +136,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     apiServers: [{ host: '127.0.0.1', port: state.apiPort }, ...controlPlanes],
     command: [realpathSync(launcher.node), realpathSync(launcher.entry)],
     cniDir: cniDirectory() ?? '',
-    httpsProxy: process.env.HTTPS_PROXY || process.env.https_proxy,
+    ...proxySettingsOf(process.env),
     services: serviceAccess(context, cluster, node),
     registries: registryRelays(state.settings),
     hostsFiles: hostsFiles(state.settings, '127.0.0.1'),
