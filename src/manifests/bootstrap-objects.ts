@@ -34,6 +34,11 @@ export function adminBinding(): UnknownObject {
   return clusterBinding('kubeadm:cluster-admins', 'cluster-admin', group('kubeadm:cluster-admins'))
 }
 
+/** Returns the binding that lets the API server call kubelets, for logs and exec. Clusters of the first release lack it. */
+export function kubeletClientBinding(): UnknownObject {
+  return clusterBinding('kubeadm:apiserver-kubelet-client', 'system:kubelet-api-admin', user('kube-apiserver-kubelet-client'))
+}
+
 /**
  * Returns the objects that let a node with a bootstrap token discover the cluster and get its certificate approved automatically. They also
  * let the API server call its kubelet.
@@ -49,8 +54,7 @@ export function bootstrapTokenObjects({ serverUrl, caPem }: JoinOptions): Unknow
     clusterBinding('kubeadm:kubelet-bootstrap', 'system:node-bootstrapper', group(bootstrappers)),
     clusterBinding('kubeadm:node-autoapprove-bootstrap', `${requests}:nodeclient`, group(bootstrappers)),
     clusterBinding('kubeadm:node-autoapprove-certificate-rotation', `${requests}:selfnodeclient`, group('system:nodes')),
-    // kubeadm issues the certificate of this user without a group. Quorate's keeps one, so it also works in a cluster without this binding.
-    clusterBinding('kubeadm:apiserver-kubelet-client', 'system:kubelet-api-admin', user('kube-apiserver-kubelet-client')),
+    kubeletClientBinding(),
     ...published('kubeadm:bootstrap-signer-clusterinfo', {
       object: { ...head('v1', 'ConfigMap', 'cluster-info', 'kube-public'), data: { kubeconfig: clusterInfo(serverUrl, caPem) } },
       to: [user('system:anonymous')],

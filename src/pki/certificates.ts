@@ -29,8 +29,8 @@ export interface LeafOptions extends Subject {
   readonly keys?: KeySource
 }
 
-/** An algorithm to generate a key with, or a pool of pregenerated keys. */
-export type KeySource = KeyAlgorithm | KeyPool
+/** An algorithm to generate a key with, a pool of pregenerated keys, or the keys themselves. */
+export type KeySource = KeyAlgorithm | KeyPool | Promise<Keys>
 
 const caDays = 3650
 const leafDays = 365
@@ -156,7 +156,8 @@ export async function createSigningKey(source?: KeySource): Promise<{ key: strin
 }
 
 function newKeys(source: KeySource = 'ECDSA-P256'): Promise<Keys> {
-  return source instanceof KeyPool ? source.take() : generateKeys(source)
+  if (typeof source === 'string') return generateKeys(source)
+  return source instanceof KeyPool ? source.take() : source
 }
 
 export interface Unsigned {
@@ -186,7 +187,7 @@ function signed({ issuer, subject, notBeforeMs, notAfterMs, publicKey, signingKe
 }
 
 /** Encodes the organizations and then the common name, each in its own set. Go reads a multi-valued set differently. */
-function nameOf({ commonName, organizations = [] }: Subject): Der {
+export function nameOf({ commonName, organizations = [] }: Subject): Der {
   const part = (type: string, value: string) => set(sequence(oid(type), utf8(value)))
   return sequence(...organizations.map((organization) => part(oids.organization, organization)), part(oids.commonName, commonName))
 }

@@ -33,7 +33,7 @@ describe('the PKI of a cluster', () => {
     })
     expect(of('apiserver').checkHost('api.example.internal')).toBe('api.example.internal')
     expect(of('apiserver').checkIP('10.96.0.1')).toBe('10.96.0.1')
-    expect(of('apiserver-kubelet-client').subject).toBe('O=kubeadm:cluster-admins\nCN=kube-apiserver-kubelet-client')
+    expect(of('apiserver-kubelet-client').subject).toBe('CN=kube-apiserver-kubelet-client')
     expect(of('etcd/peer').checkIP('::1')).toBe('::1')
     for (const file of Object.keys(files).filter((each) => each.endsWith('.crt')))
       expect(files[file.replace(/crt$/, 'key')], file).toContain('PRIVATE KEY')

@@ -6,6 +6,9 @@
  */
 import { createCa, createLeaf, createSigningKey, type KeyPair, type LeafOptions } from './certificates.js'
 
+/** The user as which the API server calls kubelets. It is in no group, and a binding grants it only the kubelet API. */
+export const kubeletClientUser = 'kube-apiserver-kubelet-client'
+
 export interface ClusterPki {
   /** Signs the API server, its clients and the kubelets: `ca.crt`. */
   readonly ca: KeyPair
@@ -66,10 +69,7 @@ export async function apiServerFiles(pki: ClusterPki, names: ControlPlaneNames, 
           ipAddresses: [...new Set([names.serviceIp, ...names.ipAddresses])],
         },
       ],
-      'apiserver-kubelet-client': [
-        pki.ca,
-        { commonName: 'kube-apiserver-kubelet-client', organizations: ['kubeadm:cluster-admins'], usages: ['client'] },
-      ],
+      'apiserver-kubelet-client': [pki.ca, { commonName: kubeletClientUser, usages: ['client'] }],
       'front-proxy-client': [pki.frontProxyCa, { commonName: 'front-proxy-client', usages: ['client'] }],
     },
     nowMs,

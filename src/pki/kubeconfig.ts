@@ -1,4 +1,5 @@
 /** Kubeconfig files with a client certificate inside, named as kubeadm names clusters, users and contexts. */
+import { createPrivateKey } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { createLeaf, type KeyPair, type KeySource } from './certificates.js'
 
@@ -48,7 +49,7 @@ export async function createKubeconfig(options: KubeconfigOptions): Promise<Kube
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [{ name: cluster, cluster: { server, 'certificate-authority-data': base64(ca.cert) } }],
-    users: [{ name: userName, user: { 'client-certificate-data': base64(leaf.cert), 'client-key-data': base64(leaf.key) } }],
+    users: [{ name: userName, user: { 'client-certificate-data': base64(leaf.cert), 'client-key-data': base64(withTypeLabel(leaf.key)) } }],
     contexts: [{ name: context, context: { cluster, user: userName } }],
     'current-context': context,
   }
@@ -71,6 +72,12 @@ export function serviceAccountKubeconfig(
 
 export function kubeconfigText(config: Kubeconfig): string {
   return writeYaml(config)
+}
+
+/** Returns an ECDSA key as an "EC PRIVATE KEY", as kubeadm writes it. Java's fabric8 client takes a key with any other label for RSA. */
+function withTypeLabel(pem: string): string {
+  const key = createPrivateKey(pem)
+  return key.asymmetricKeyType === 'ec' ? (key.export({ type: 'sec1', format: 'pem' }) as string) : pem
 }
 
 function base64(text: string): string {

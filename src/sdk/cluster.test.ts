@@ -1,3 +1,4 @@
+import { createPrivateKey } from 'node:crypto'
 import { AuthenticationV1Api, KubeConfig } from '@kubernetes/client-node'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { VirtualClock } from '../base/virtual-clock.js'
@@ -62,6 +63,8 @@ describe('a cluster in one process', () => {
     cluster = await startCluster({ nodes: 0, serve: true })
     const config = new KubeConfig()
     config.loadFromString(cluster.served?.kubeconfig ?? '')
+    // Java's fabric8 client reads no other type.
+    expect(createPrivateKey(atob(config.getCurrentUser()?.keyData ?? '')).asymmetricKeyType).toBe('rsa')
     const { status } = await config.makeApiClient(AuthenticationV1Api).createSelfSubjectReview({ body: {} })
     expect(status?.userInfo?.username).toBe('kubernetes-admin')
     expect(status?.userInfo?.groups).toContain('system:masters')

@@ -5,7 +5,9 @@ import { ClientCertificates } from '../apiserver/http/certificate.js'
 import { listen } from '../apiserver/http/listen.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
+import { generateAdminKeys } from '../pki/admin-key.js'
 import { createLeaf } from '../pki/certificates.js'
+import type { Keys } from '../pki/key-pool.js'
 import { createKubeconfig, kubeconfigText } from '../pki/kubeconfig.js'
 import { validAtAnyTime } from '../pki/validity.js'
 import { maxRequestBytes } from './runtime/control-plane.js'
@@ -22,9 +24,12 @@ export interface ServedCluster {
 }
 
 const host = '127.0.0.1'
+/** The clusters of a process share this key, because it is slow to generate. Each trusts only the certificate from its own CA. */
+let adminKeys: Promise<Keys> | undefined
 
 export async function serve(runtime: Runtime, port: number): Promise<ServedCluster> {
   const { ca, clock } = runtime
+  const keys = (adminKeys ??= generateAdminKeys())
   const names = { dnsNames: ['localhost', 'kubernetes.default.svc'], ipAddresses: [host] }
   const leaf = await createLeaf(ca, { commonName: 'kube-apiserver', usages: ['server'], ...names, ...validAtAnyTime })
   const listening = await listen({
@@ -36,7 +41,7 @@ export async function serve(runtime: Runtime, port: number): Promise<ServedClust
     handle: (request, responder) => runtime.handle(request, responder),
   })
   const url = `https://${host}:${listening.port}`
-  const config = await createKubeconfig({ ca, server: url, user: 'kubernetes-admin', groups: ['system:masters'], ...validAtAnyTime })
+  const config = await createKubeconfig({ ca, server: url, user: 'kubernetes-admin', groups: ['system:masters'], keys, ...validAtAnyTime })
   return { url, kubeconfig: kubeconfigText(config), close: () => listening.close(0) }
 }
 

@@ -2,11 +2,10 @@
  * Renews certificates regardless of their remaining validity (kubeadm certs renew). The common name and SANs come from the existing
  * certificates, because the cluster's configuration may be unavailable.
  */
-import type { X509Certificate } from 'node:crypto'
 import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { QuorateError } from '../../base/errors.js'
 import { readCertificateNames } from '../../pki/certificate-names.js'
-import type { LeafOptions } from '../../pki/certificates.js'
+import { kubeletClientUser } from '../../pki/cluster-pki.js'
 import { kubeconfigText } from '../../pki/kubeconfig.js'
 import { kubeconfigPath, type KubeconfigName, type KubeconfigOwner, makeKubeconfig } from '../kubeconfigs/kubeconfigs.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -18,8 +17,18 @@ export function renewableNames(): string[] {
   return [...renewedKubeconfigs.map((name) => `${name}.conf`), ...leaves.map(({ name }) => name)].toSorted()
 }
 
+export interface RenewOptions {
+  /** Set if the cluster is known to have the binding kubeadm:apiserver-kubelet-client. */
+  readonly hasKubeletClientBinding?: boolean
+}
+
 /** Renews one of `renewableNames`. Returns false if the certificate does not exist. */
-export async function renew(name: string, owner: CertificateOwner & KubeconfigOwner, files: NodeFiles): Promise<boolean> {
+export async function renew(
+  name: string,
+  owner: CertificateOwner & KubeconfigOwner,
+  files: NodeFiles,
+  options: RenewOptions = {},
+): Promise<boolean> {
   const directory = new CertificateDirectory(files, owner.cluster, owner.nowMs)
   const config = renewedKubeconfigs.find((each) => `${each}.conf` === name)
   if (config) return renewKubeconfig(config, owner, { directory, files })
@@ -30,7 +39,10 @@ export async function renew(name: string, owner: CertificateOwner & KubeconfigOw
     })
   const before = directory.certificateOf(spec.file)
   if (before === undefined) return false
-  await directory.makeLeaf(spec, owner, namesOf(before))
+  const { commonName, organizations, dnsNames, ipAddresses } = readCertificateNames(before)
+  // Without a binding for its user, the API server can call kubelets only through the groups that it has.
+  const keepsGroups = name === 'apiserver-kubelet-client' && !(options.hasKubeletClientBinding && commonName === kubeletClientUser)
+  await directory.makeLeaf(spec, owner, { commonName, dnsNames, ipAddresses, ...(keepsGroups && { organizations }) })
   return true
 }
 
@@ -49,9 +61,4 @@ async function renewKubeconfig(
 /** Returns the server of a kubeconfig's current context. */
 export function serverIn(text: string, source: string): string | undefined {
   return currentCluster(parseKubeconfig(text, source))?.value.server
-}
-
-function namesOf(certificate: X509Certificate): Pick<LeafOptions, 'commonName' | 'dnsNames' | 'ipAddresses'> {
-  const { commonName, dnsNames, ipAddresses } = readCertificateNames(certificate)
-  return { commonName, dnsNames, ipAddresses }
 }

@@ -5,6 +5,7 @@
 import { parseCidr, formatIp, parseIp } from '../../api/ip.js'
 import { withoutBrackets } from '../../base/host-port.js'
 import type { LeafOptions } from '../../pki/certificates.js'
+import { kubeletClientUser } from '../../pki/cluster-pki.js'
 import type { ApiEndpoint, ClusterConfiguration } from '../config/types.js'
 
 /** The node for which certificates are generated. */
@@ -62,7 +63,7 @@ export const leaves: readonly LeafSpec[] = [
     file: 'apiserver-kubelet-client',
     authority: 'ca',
     purpose: 'the API server to connect to kubelets',
-    leaf: () => ({ commonName: 'kube-apiserver-kubelet-client', organizations: ['kubeadm:cluster-admins'], usages: ['client'] }),
+    leaf: () => ({ commonName: kubeletClientUser, usages: ['client'] }),
   },
   {
     name: 'front-proxy-client',

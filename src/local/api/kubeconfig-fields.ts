@@ -4,7 +4,12 @@ import { kubeconfigData } from '../../client/kubeconfig/config.js'
 import { editKubeconfig } from '../../client/kubeconfig/edit-text.js'
 
 const source = 'the kubeconfig'
-const entryKinds = { server: 'cluster', 'certificate-authority-data': 'cluster', 'client-certificate-data': 'user' } as const
+const entryKinds = {
+  server: 'cluster',
+  'certificate-authority-data': 'cluster',
+  'client-certificate-data': 'user',
+  'client-key-data': 'user',
+} as const
 type Field = keyof typeof entryKinds
 
 /** Returns the field's value in each entry that has it. Text that does not parse has no entries. */

@@ -69,7 +69,7 @@ describe('the files of a new control plane', () => {
   it("have the same subjects, issuers, usages and SANs as kubeadm's", () => {
     // kubeadm authorizes this client with its own ClusterRoleBinding. Quorate still puts it in the group of administrators.
     const differences: Record<string, object> = {
-      '/etc/kubernetes/pki/apiserver-kubelet-client.crt': { subject: 'O=kubeadm:cluster-admins\nCN=kube-apiserver-kubelet-client' },
+      '/etc/kubernetes/pki/apiserver-kubelet-client.crt': { subject: 'CN=kube-apiserver-kubelet-client' },
     }
     for (const [path, expected] of Object.entries(kubeadmFacts('certificates'))) {
       const { subject, issuer, subjectAltName, keyUsage, validTo } = new X509Certificate(read(path))

@@ -3,9 +3,11 @@ import type { Secret } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
+import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import { controlPlaneWarnings } from '../../config/review/stored.js'
 import { addMember, connectMembers, memberEndpoints, promoteMember } from '../../etcd/membership.js'
 import { memberPod, peerUrlOf, writePod } from '../../manifests/manifests.js'
+import { ensureObjects } from '../../objects/ensure.js'
 import { assertShared, kubeadmCertsName, writeShared } from '../../objects/kubeadm-certs.js'
 import { checksFor, runChecks } from '../../preflight/check.js'
 import { controlPlaneChecks, evenMembersText } from '../../preflight/init-checks.js'
@@ -124,6 +126,8 @@ export const controlPlaneJoinPhase: Phase<JoinContext> = {
   name: 'control-plane-join',
   description: 'Join this host as a control plane node',
   when: isControlPlane,
+  // This node's API server needs the binding, which a cluster that was never upgraded may lack.
+  run: async (context) => ensureObjects(await context.admin(), [kubeletClientBinding()]),
   phases: [
     {
       name: 'mark-control-plane',

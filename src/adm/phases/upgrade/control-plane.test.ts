@@ -2,12 +2,17 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import type { KubeObject } from '../../../api/object.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'
+import type { Client } from '../../../client/client.js'
+import { renew } from '../../certs/renew.js'
+import { type LeafSpec, leaves } from '../../certs/specs.js'
 import { loadInit } from '../../config/load.js'
 import { type NodeFiles, nodeFiles } from '../../machine/node-files.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import { parseVersion, type Version } from '../../upgrade/versions.js'
 import { certsPhase } from '../init/certs.js'
+import { certificatesOf, ownerOf } from '../init/context.js'
 import { controlPlanePhase } from '../init/control-plane.js'
 import { runPhases } from '../phase.js'
 import type { UpgradeContext } from './context.js'
@@ -108,4 +113,26 @@ it('a control plane that does not become healthy is rolled back and restarted', 
   expect(started).toHaveLength(2)
   expect(started[0]).not.toContain('of the version before')
   expect(started[1]).toBe(old)
+})
+
+it('the kubelet client certificate keeps its group until an upgrade has created its binding', async () => {
+  const clock = new VirtualClock()
+  const made = context(nodeFiles(root), clock, [])
+  await runPhases([certsPhase, controlPlanePhase], made)
+  const spec = leaves.find(({ name }) => name === 'apiserver-kubelet-client') as LeafSpec
+  const subject = () => certificatesOf(made).certificateOf(spec.file)?.subject
+  await certificatesOf(made).makeLeaf(spec, ownerOf(made), { organizations: ['kubeadm:cluster-admins'] })
+  await renew(spec.name, ownerOf(made), made.files)
+  const created: unknown[] = []
+  const client = { resource: () => ({ create: async ({ metadata }: KubeObject) => created.push([metadata.name, subject()]) }) }
+  const upgrade = runPhases([upgradeControlPlanePhase], {
+    ...made,
+    renewsCertificates: true,
+    client: async () => client as unknown as Client,
+  })
+  await expect(withTimePassing(clock, upgrade)).rejects.toMatchObject({ code: 'UpgradeFailed' })
+  expect(created).toEqual([['kubeadm:apiserver-kubelet-client', 'O=kubeadm:cluster-admins\nCN=kube-apiserver-kubelet-client']])
+  expect(subject()).toBe('CN=kube-apiserver-kubelet-client')
+  await renew(spec.name, ownerOf(made), made.files)
+  expect(subject()).toBe('CN=kube-apiserver-kubelet-client')
 })

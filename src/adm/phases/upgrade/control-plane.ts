@@ -6,6 +6,7 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { retry } from '../../../base/poll.js'
 import { scaled, scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
 import { networkProbe } from '../../../kubelet/runtimes/native/network-probe.js'
+import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
 import { renew, renewableNames } from '../../certs/renew.js'
 import { etcdAccess } from '../../etcd/access.js'
@@ -14,6 +15,7 @@ import { moveLeader, saveSnapshot } from '../../etcd/operations.js'
 import { surveyMembers } from '../../etcd/survey.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import { manifestDirectory, writePod } from '../../manifests/manifests.js'
+import { ensureObjects } from '../../objects/ensure.js'
 import { failureOutput, withComponents } from '../../service/components.js'
 import { type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
 import { ownerOf, patched } from '../init/context.js'
@@ -36,6 +38,8 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     const directory = `/etc/kubernetes/tmp/quorate-backup-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
     for (const { path, before } of changes) files.write(join(directory, path.slice(manifestDirectory.length)), before)
     print(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
+    // The renewed kubelet client certificate depends on this binding, also after a rollback.
+    if (context.renewsCertificates) await ensureObjects(await context.client(), [kubeletClientBinding()])
     await transferLeadership(context, changes, directory)
     const rollback = interruptedRollback(files) ?? {
       manifests: Object.fromEntries(changes.map(({ path, before }) => [path, before])),
@@ -73,7 +77,8 @@ async function renewAll(context: UpgradeContext): Promise<void> {
   const { files, print } = context
   for (const name of renewableNames())
     try {
-      if (await renew(name, ownerOf(context), files)) print(`[upgrade/staticpods] Renewing ${name} certificate`)
+      if (await renew(name, ownerOf(context), files, { hasKubeletClientBinding: true }))
+        print(`[upgrade/staticpods] Renewing ${name} certificate`)
     } catch (error) {
       // Only an external CA can renew the certificates that it has signed.
       if (!(error instanceof QuorateError) || error.code !== 'CertificateMissing') throw error

@@ -81,7 +81,7 @@ function wrongSubject(
   if (role.name === 'apiserver-kubelet-client') {
     // The binding kubeadm:apiserver-kubelet-client grants access to the kubelet API to this user, which then needs no group.
     const isAuthorized = isAdmin || commonName === 'kube-apiserver-kubelet-client'
-    return isAuthorized ? undefined : `has the subject ${actual}, but needs the group kubeadm:cluster-admins to call the kubelets`
+    return isAuthorized ? undefined : `has the subject ${actual}, but needs CN=kube-apiserver-kubelet-client to call the kubelets`
   }
   if (!kubeconfig || isAdmin) return undefined
   const { user, group } = kubeconfig.role.identity

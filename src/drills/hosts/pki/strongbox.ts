@@ -2,7 +2,7 @@ import type { Secret } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import type { DrillContext, Drill } from '../../drill.js'
 import { create } from '../../objects.js'
-import { pki, readCa } from './credentials.js'
+import { readCa } from './credentials.js'
 import { encryptionFile, removeEncryption, saveUnencrypted, storedValues } from './encryption.js'
 
 const secret: Secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'payment-provider' }, data: { account: btoa('shop-4711') } }
@@ -46,11 +46,15 @@ export const strongbox: Drill = {
   undo: removeEncryption,
 }
 
+/** Writes the certificate and key of admin.conf to the private file $pair. */
+const extractAdminPair = `pair=$(mktemp); sed -n 's/^ *client-[a-z]*-data: //p' /etc/kubernetes/admin.conf | base64 -d >"$pair"`
+
 /** Calls one API server directly, because the load balancer would hide one that is configured differently. */
 async function symptomsOf(context: DrillContext, node: string): Promise<string[]> {
   const { cluster, namespace } = context
-  const [client, url] = [`${pki}/apiserver-kubelet-client`, `https://127.0.0.1:6443/api/v1/namespaces/${namespace}/secrets`]
-  const curl = (args: string) => cluster.node(node).shell(`${sh`curl -sk -m 10 --cert ${client}.crt --key ${client}.key`} ${args} || true`)
+  const url = `https://127.0.0.1:6443/api/v1/namespaces/${namespace}/secrets`
+  const curl = (args: string) =>
+    cluster.node(node).shell(`${extractAdminPair}; curl -sk -m 10 --cert "$pair" ${args} || true; rm -f "$pair"`)
   if (!(await curl(sh`${url}/${secret.metadata.name}`)).includes(secret.data?.account ?? ''))
     return [`the API server on ${node} does not return the contents of the Secret ${secret.metadata.name}`]
   const name = `written-by-${node}`

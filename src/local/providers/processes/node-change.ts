@@ -3,7 +3,9 @@ import { QuorateError } from '../../../base/errors.js'
 import { remove } from '../../../base/node/files.js'
 import { progressLimit } from '../../../base/progress-limit.js'
 import { quorumOf, toleratedLosses } from '../../../base/quorum.js'
+import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import { deleteNodeObject } from '../../api/api-access.js'
+import { createObjects } from '../../api/objects.js'
 import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
 import { inZones } from '../../config/layout/zones.js'
 import { maxWorkers } from '../../config/node-addresses.js'
@@ -146,6 +148,8 @@ async function waitFor(
   try {
     const wait = { signal: late.signal, forReady: true, onProgress: ({ ready }: { ready: number }) => reached(`${ready} nodes`) }
     await Promise.race([waitForNodes(context, { ...cluster, state: only }, client, wait), ...started.map(failure)])
+    // A new API server needs the binding, which a cluster that an earlier release started may lack.
+    if (only.controlPlanes.length > 0) await createObjects(context, client, [kubeletClientBinding()], late.signal)
   } finally {
     late.abort()
     cancel()

@@ -15,6 +15,7 @@ import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../ho
 import type { StartedProcess } from '../../home/process-table.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
 import { killOutdatedBalancer } from './balancer-backends.js'
+import { giveAdminRsaKey, restrictKubeletClients } from './certificates/outdated.js'
 import { renewalMessage, renewCertificates } from './certificates/renewal.js'
 import { checkWorkers, createCluster } from './create.js'
 import { deleteFiles } from './delete.js'
@@ -72,6 +73,8 @@ interface Prepared {
   readonly ownsDirectory: boolean
   readonly hasMoved: boolean
   readonly renewed: readonly string[]
+  /** The warnings about certificates and kubeconfigs that were already printed. */
+  readonly warnings: readonly string[]
 }
 
 interface Launched extends Prepared {
@@ -91,7 +94,7 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   }
   if (!existing) {
     const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
-    return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [] }
+    return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [], warnings: [] }
   }
   const resumed = resumeAll(existing)
   if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
@@ -103,7 +106,8 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   const { renewed, stopped, warnings } = await renewCertificates(context, cluster)
   if (renewed.length > 0) progress.done(renewalMessage(renewed.length) + (stopped.length > 0 ? `; restarting ${stopped.join(', ')}` : ''))
   for (const warning of warnings) progress.done(`Warning: ${warning}`)
-  return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed }
+  restrictKubeletClients(cluster, context.clock.now())
+  return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed, warnings }
 }
 
 /** Makes the processes and files agree with cluster.json after a command was killed. */
@@ -122,6 +126,8 @@ async function launch(context: LocalContext, prepared: Prepared, options: UpOpti
   const launched: Launched = { ...prepared, started }
   try {
     await startMissing(context, cluster, (process) => started.push(process))
+    const warnings = await giveAdminRsaKey(context, cluster)
+    for (const warning of warnings) if (!prepared.warnings.includes(warning)) progress.done(`Warning: ${warning}`)
     launched.written = await writeContext(context, cluster, options.kubeconfig)
     signal.throwIfAborted()
   } catch (error) {

@@ -1,6 +1,7 @@
 /** The files in which a cluster keeps the certificates that `quorate up` issued. */
 import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
+import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
 import { pemCertificates } from '../../../../base/pem.js'
 import { readCertificateNames } from '../../../../pki/certificate-names.js'
 import { fieldValues, replaceField } from '../../../api/kubeconfig-fields.js'
@@ -75,5 +76,14 @@ export function parseCertificate(pem: string | Buffer): X509Certificate | undefi
     return new X509Certificate(pem)
   } catch {
     return undefined
+  }
+}
+
+/** Returns '' for an unreadable file. The component that needs the file reports it. */
+export function readOrEmpty(path: string): string {
+  try {
+    return readTextFileIfPresent(path) ?? ''
+  } catch {
+    return ''
   }
 }

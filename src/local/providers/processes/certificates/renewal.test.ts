@@ -6,11 +6,14 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { VirtualClock } from '../../../../base/virtual-clock.js'
 import { createCa, createLeaf } from '../../../../pki/certificates.js'
 import { keyPairError } from '../../../../pki/key-pair.js'
+import { fieldValues } from '../../../api/kubeconfig-fields.js'
 import { writeContext } from '../../../api/user-kubeconfig.js'
 import type { LocalContext } from '../../../context.js'
 import { thisPlatform } from '../../../home/platform.js'
 import { createCluster } from '../create.js'
 import type { ProcessCluster } from '../process-cluster.js'
+import { readClusterPki } from './credentials.js'
+import { giveAdminRsaKey, restrictKubeletClients } from './outdated.js'
 import { dueCertificates, renewCertificates } from './renewal.js'
 
 const dayMs = 24 * 3600_000
@@ -123,4 +126,34 @@ it('changes nothing when the CA has expired or its key is missing', async () => 
     remedy: expect.stringContaining('snapshot save'),
   })
   expect(read(cluster.paths.kubeconfig)).toBe(before)
+})
+
+it("gives the administrator an RSA key once, in every copy of the administrator's kubeconfig", async () => {
+  const files = [cluster.paths.kubeconfig, onNode('admin.conf'), context.kubeconfigVariable as string]
+  expect(await giveAdminRsaKey(context, cluster)).toEqual([])
+  const texts = files.map(read)
+  for (const text of texts) {
+    const [cert = '', key = ''] = [...fieldValues(text, 'client-certificate-data'), ...fieldValues(text, 'client-key-data')].map(atob)
+    expect(new X509Certificate(cert).publicKey.asymmetricKeyType).toBe('rsa')
+    expect(new X509Certificate(cert).subject).toBe('O=kubeadm:cluster-admins\nCN=kubernetes-admin')
+    expect(keyPairError(cert, key)).toBeUndefined()
+  }
+  await giveAdminRsaKey(context, cluster)
+  expect(files.map(read)).toEqual(texts)
+})
+
+it("keeps the administrator's ECDSA key, which has kubeadm's label, if the CA key is missing", async () => {
+  rmSync(join(cluster.paths.pki, 'ca.key'))
+  await giveAdminRsaKey(context, cluster)
+  expect(fieldValues(read(cluster.paths.kubeconfig), 'client-key-data').map(atob)).toEqual([expect.stringContaining('EC PRIVATE KEY')])
+})
+
+it("removes the administrators' group from the kubelet client certificate of an earlier release", async () => {
+  const subject = { commonName: 'kube-apiserver-kubelet-client', organizations: ['kubeadm:cluster-admins'] }
+  const old = await createLeaf(readClusterPki(cluster.paths).ca, { ...subject, usages: ['client'], nowMs: clock.now() })
+  const file = onNode('pki/apiserver-kubelet-client.crt')
+  writeFileSync(file, old.cert)
+  restrictKubeletClients(cluster, clock.now())
+  expect(new X509Certificate(read(file)).subject).toBe('CN=kube-apiserver-kubelet-client')
+  expect(keyPairError(read(file), old.key)).toBeUndefined()
 })

@@ -7,13 +7,12 @@ import { join } from 'node:path'
 import { dayMs } from '../../../../base/duration.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { readIfPresent, writeFileAtomically } from '../../../../base/node/files.js'
-import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
 import { keyPairError } from '../../../../pki/key-pair.js'
-import { lifetimeMs, reissue } from '../../../../pki/reissue.js'
+import { hasShortLifetime, reissue } from '../../../../pki/reissue.js'
 import { commandOn, type LocalContext } from '../../../context.js'
 import { stopProcesses } from '../down.js'
 import type { ProcessCluster } from '../process-cluster.js'
-import { adminUser, type CertificateFile, certificateFiles, certificatesIn, parseCertificate } from './certificate-files.js'
+import { adminUser, type CertificateFile, certificateFiles, certificatesIn, parseCertificate, readOrEmpty } from './certificate-files.js'
 import { refreshMergedContexts } from './merged-contexts.js'
 
 const renewWithinDays = 30
@@ -76,7 +75,7 @@ export function dueCertificates(cluster: ClusterFiles, nowMs: number): DueCertif
     for (const { certificate, replacedBy } of certificatesIn(readOrEmpty(file.path), file.user)) {
       const ca = renewerOf(certificate, cas, nowMs)
       if (!ca) continue
-      const isReplaced = endOf(certificate) - startOf(certificate) < lifetimeMs
+      const isReplaced = hasShortLifetime(certificate)
       return [{ ...file, isInvalid: !isValid(certificate, nowMs), isReplaced, renewedText: () => replacedBy(sign(certificate, ca, nowMs)) }]
     }
     return []
@@ -138,15 +137,6 @@ function readCas({ paths }: ClusterFiles): Ca[] {
     const certificate = parseCertificate(readOrEmpty(`${path}.crt`))
     return certificate ? [{ path, certificate }] : []
   })
-}
-
-/** The component that needs an unreadable file reports it. */
-function readOrEmpty(path: string): string {
-  try {
-    return readTextFileIfPresent(path) ?? ''
-  } catch {
-    return ''
-  }
 }
 
 const startOf = ({ validFrom }: X509Certificate): number => Date.parse(validFrom)
