@@ -131,6 +131,30 @@ describe('node ports', () => {
     await other.take([given[0] ?? 0], true)
   })
 
+  it.each([
+    [20000, 32767],
+    [30003, 30100],
+    [40000, 40010],
+  ])('stay allocated while another server uses the range %i-%i', async (first, last) => {
+    const { store, ports } = setUp()
+    const other = nodePortAllocator(store, { first, last, random: seededRandom(7) })
+    await ports.take([30000, 30080, 32767], true)
+    await other.take([first], true)
+    await other.release([32767])
+    await expect(other.take([30080], true)).rejects.toThrow('provided port is')
+    const { freed } = await ports.repair(() => new Set())
+    expect(new Set(freed)).toEqual(new Set([30000, 30080, first]))
+  })
+
+  it('are released by a server that has not seen their allocation', async () => {
+    const { store, ports } = setUp()
+    const other = nodePortAllocator(store, { first: 30000, last: 32767, random: seededRandom(7) })
+    await other.take([30001], true)
+    await ports.take([30002], true)
+    await other.release([30002])
+    await expect(ports.take([30002], true)).resolves.toBeUndefined()
+  })
+
   it('are rejected outside the range, and repaired from the ports in use', async () => {
     const { ports } = setUp()
     await expect(ports.take([80], true)).rejects.toThrow('30000-32767')

@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.js'
 import type { Store } from '../../storage/store.js'
-import { getBit, setBit } from './port-bitmap.js'
+import type { PortRange } from './port-bitmap.js'
 import { PortUnavailable, sharedBitmap } from './shared-bitmap.js'
 
 export { PortUnavailable }
@@ -19,30 +19,26 @@ export interface NodePortAllocator {
 
 /**
  * Allocates node ports, including health check node ports, from a stored bitmap. Compare-and-swap makes this safe with concurrent API
- * servers.
+ * servers. The range limits only new allocations: a port outside it stays allocated until it is released.
  */
-export function nodePortAllocator(
-  store: Store,
-  options: { readonly first: number; readonly last: number; readonly random: Random },
-): NodePortAllocator {
+export function nodePortAllocator(store: Store, options: PortRange & { readonly random: Random }): NodePortAllocator {
   const { first, last, random } = options
-  const size = last - first + 1
   const bitmap = sharedBitmap(store, options)
 
-  const pick = (bits: Uint8Array): number => {
-    const index = freeIndex(bits, size, random)
-    if (index === undefined) throw new PortUnavailable('range is full')
-    setBit(bits, index, true)
-    return first + index
+  const pick = (taken: Set<number>): number => {
+    const port = freePort(taken, options, random)
+    if (port === undefined) throw new PortUnavailable('range is full')
+    taken.add(port)
+    return port
   }
-  const takeAll = (ports: readonly number[], reserve: boolean) => (bits: Uint8Array) => {
+  const takeAll = (ports: readonly number[], reserve: boolean) => (taken: Set<number>) => {
     for (const port of ports) {
       const isOutside = port < first || port > last
       // As upstream, a dry run does not check the range.
       if (isOutside && !reserve) continue
       if (isOutside) throw new PortUnavailable(`provided port is not in the valid range. The range of valid ports is ${first}-${last}`)
-      if (getBit(bits, port - first)) throw new PortUnavailable('provided port is already allocated')
-      setBit(bits, port - first, true)
+      if (taken.has(port)) throw new PortUnavailable('provided port is already allocated')
+      taken.add(port)
     }
   }
   return {
@@ -51,25 +47,24 @@ export function nodePortAllocator(
     next: () => bitmap.edit(pick),
     take: (ports, reserve) => (reserve ? bitmap.edit(takeAll(ports, true)) : bitmap.look(takeAll(ports, false))),
     release: (ports) =>
-      bitmap.edit((bits) => {
-        for (const port of ports) if (port >= first && port <= last) setBit(bits, port - first, false)
+      bitmap.edit((taken) => {
+        for (const port of ports) taken.delete(port)
       }),
     repair: (keep) =>
-      bitmap.edit((bits) => {
-        const taken = new Set<number>()
-        for (let index = 0; index < size; index++) if (getBit(bits, index)) taken.add(first + index)
+      bitmap.edit((taken) => {
         const wanted = keep(taken)
-        for (let index = 0; index < size; index++) setBit(bits, index, wanted.has(first + index))
-        return {
-          freed: [...taken].filter((port) => !wanted.has(port)),
-          added: [...wanted].filter((port) => port >= first && port <= last && !taken.has(port)),
-        }
+        const freed = [...taken].filter((port) => !wanted.has(port))
+        const added = [...wanted].filter((port) => !taken.has(port))
+        for (const port of freed) taken.delete(port)
+        for (const port of added) taken.add(port)
+        return { freed, added }
       }),
   }
 }
 
-/** Returns a random free index, and uses the static band only if the rest is full (KEP-3668). */
-function freeIndex(bits: Uint8Array, size: number, random: Random): number | undefined {
+/** Returns a random free port, and uses the static band only if the rest is full (KEP-3668). */
+function freePort(taken: ReadonlySet<number>, { first, last }: PortRange, random: Random): number | undefined {
+  const size = last - first + 1
   const band = size <= 16 ? 0 : Math.min(Math.max(16, Math.floor(size / 32)), 128)
   for (const [from, count] of [
     [band, size - band],
@@ -77,8 +72,8 @@ function freeIndex(bits: Uint8Array, size: number, random: Random): number | und
   ] as const) {
     const start = Math.floor(random.next() * count)
     for (let at = 0; at < count; at++) {
-      const index = from + ((start + at) % count)
-      if (!getBit(bits, index)) return index
+      const port = first + from + ((start + at) % count)
+      if (!taken.has(port)) return port
     }
   }
   return undefined

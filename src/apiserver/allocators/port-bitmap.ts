@@ -1,36 +1,43 @@
-/** A bitmap of allocated ports, and its storage format. */
+/**
+ * The storage format of the allocated node ports: a core/v1 RangeAllocation, whose bitmap starts at the first port of its `range`. That
+ * range can differ from the reader's --service-node-port-range.
+ */
 
-export function getBit(bits: Uint8Array, index: number): boolean {
-  return ((bits[index >> 3] ?? 0) & (1 << (index & 7))) !== 0
+export interface PortRange {
+  readonly first: number
+  readonly last: number
 }
 
-export function setBit(bits: Uint8Array, index: number, on: boolean): void {
-  const byte = bits[index >> 3] ?? 0
-  bits[index >> 3] = on ? byte | (1 << (index & 7)) : byte & ~(1 << (index & 7))
-}
-
-export function sameBits(a: Uint8Array, b: Uint8Array): boolean {
-  return a.every((byte, index) => byte === b[index])
-}
-
-/** Encodes the bitmap as a core/v1 RangeAllocation, so that it looks familiar in `etcdctl get`. */
-export function encode(bits: Uint8Array, { first, last }: { first: number; last: number }): Uint8Array {
+/** Returns the stored value. Its range is widened to include the ports that were allocated from another range. */
+export function encode(ports: ReadonlySet<number>, range: PortRange): Uint8Array {
+  let { first, last } = range
+  for (const port of ports) {
+    first = Math.min(first, port)
+    last = Math.max(last, port)
+  }
+  const bits = new Uint8Array(Math.ceil((last - first + 1) / 8))
+  for (const port of ports) {
+    const index = port - first
+    bits[index >> 3] = (bits[index >> 3] ?? 0) | (1 << (index & 7))
+  }
   const data = btoa(String.fromCharCode(...bits))
   return new TextEncoder().encode(
     JSON.stringify({ kind: 'RangeAllocation', apiVersion: 'v1', metadata: {}, range: `${first}-${last}`, data }),
   )
 }
 
-/** Decodes the bitmap. An unreadable value counts as empty, and the repair loop rebuilds it from the Services. */
-export function decode(value: Uint8Array | undefined, size: number): Uint8Array {
-  const bits = new Uint8Array(Math.ceil(size / 8))
-  if (!value) return bits
+/** Returns the allocated ports. An unreadable value counts as empty, and the repair loop rebuilds it from the Services. */
+export function decode(value: Uint8Array | undefined): Set<number> {
+  const ports = new Set<number>()
+  if (!value) return ports
   try {
-    const { data } = JSON.parse(new TextDecoder().decode(value)) as { data?: string }
-    const bytes = Uint8Array.from(atob(data ?? ''), (char) => char.charCodeAt(0))
-    bits.set(bytes.subarray(0, bits.length))
+    const { range, data } = JSON.parse(new TextDecoder().decode(value)) as { range: string; data: string }
+    const first = Number.parseInt(range, 10)
+    const bytes = atob(data)
+    for (let index = 0; index < bytes.length * 8 && first + index <= 65535; index++)
+      if (bytes.charCodeAt(index >> 3) & (1 << (index & 7))) ports.add(first + index)
+    return ports
   } catch {
-    return new Uint8Array(Math.ceil(size / 8))
+    return new Set()
   }
-  return bits
 }

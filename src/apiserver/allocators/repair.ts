@@ -38,6 +38,12 @@ export function allocationRepair(deps: RepairDeps): { pass(): Promise<void> } {
   }
 }
 
+/** Records the node ports that Services use and the bitmap lacks. It releases none. */
+export async function recordNodePorts(deps: RepairDeps): Promise<void> {
+  const { items } = await deps.access.client.resource<Service>(resources.services).list({ fieldSelector: 'spec.type!=ClusterIP' })
+  if (items.length > 0) await repairPorts(deps, items, new Set())
+}
+
 async function repairPorts(
   { ports, logger }: RepairDeps,
   services: readonly Service[],

@@ -5,7 +5,7 @@ import type { Store } from '../../storage/store.js'
 import type { ServerAccess } from '../access.js'
 import type { ClusterIpAllocator } from '../allocators/cluster-ip.js'
 import type { NodePortAllocator } from '../allocators/node-port.js'
-import { allocationRepair, repairIntervalMs } from '../allocators/repair.js'
+import { allocationRepair, recordNodePorts, repairIntervalMs } from '../allocators/repair.js'
 import { type AuthenticationInfo, publishAuthenticationInfo } from './authentication-info.js'
 import { bootstrapNamespaces, bootstrapSet } from './bootstrap.js'
 import { endpointReconciler } from './endpoint-reconciler.js'
@@ -142,15 +142,20 @@ function kubernetesServiceHook(deps: HookDeps, inNamespaces: InNamespaces): Post
   }
 }
 
-/** Repairs allocations in the background, so that startup does not wait for a pass over all Services. */
+/**
+ * Repairs allocations in the background. Startup waits only for the node ports in use, which the bitmap can lack if an earlier release
+ * wrote it after a change of the range.
+ */
 function repairHook(deps: HookDeps): PostStartHook {
   const repair = allocationRepair(deps)
   const work = () => repair.pass()
   return {
     name: 'start-service-ip-repair-controllers',
-    start(signal) {
+    async start(signal) {
+      await recordNodePorts(deps).catch((error: unknown) =>
+        deps.logger.warn('Failed to record the node ports in use', { error: messageOf(error) }),
+      )
       repeat(deps, { everyMs: repairIntervalMs, signal, work, failure: 'Failed to repair the cluster IP and node port allocations' })
-      return Promise.resolve()
     },
   }
 }

@@ -12,6 +12,7 @@ import { admissionOf } from './admission.js'
 import { remoteAuthentication } from './authentication.js'
 import { auditOptions } from './audit.js'
 import { readFlagFile, readFlagPath } from '../../component-base/flags/flag-files.js'
+import { nodePortRange } from './node-port-range.js'
 import { reportedVersion } from './reported-version.js'
 import { runtimeConfig } from './runtime-config.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -49,7 +50,7 @@ export function serverOptions(
   const signingKeyPem = read('service-account-signing-key-file')
   const tokenFile = read('token-auth-file')
   const keyPems = flags.list('service-account-key-file').map((file) => readFlagPath('service-account-key-file', resolvePath(file)))
-  const [first = 30000, last = 32767] = flags.string('service-node-port-range').split('-').map(Number)
+  const { first, last } = nodePortRange(flags.string('service-node-port-range'))
   const maxTokenMs = flags.durationMs('service-account-max-token-expiration')
   const audit = auditOptions(flags, deps, metrics)
   if (audit)
