@@ -39,6 +39,26 @@ describe('NodeRestriction', () => {
     expect(await rejection(admit({ user: kubelet, object: pod({ nodeName: 'n1' }) }))).toMatch(/can only create mirror pods/)
   })
 
+  it('lets a mirror pod have only volumes and claims that need no API object', async () => {
+    const { admit, access } = setUp({ enable: ['NodeRestriction'] })
+    access.add(resources.nodes, { metadata: { name: 'n1', uid: 'u1' } })
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'Node', name: 'n1', uid: 'u1', controller: true }]
+    const metadata = { annotations: { 'kubernetes.io/config.mirror': 'h' }, ownerReferences }
+    const mirror = (spec: object) => admit({ user: kubelet, object: pod({ nodeName: 'n1', ...spec }, metadata) })
+    const withVolume = (source: object) => mirror({ volumes: [{ name: 'v', ...source }] })
+    await withVolume({ hostPath: { path: '/a' } })
+    await withVolume({ projected: { sources: [{ downwardAPI: {} }] } })
+    for (const [source, message] of [
+      [{ csi: { driver: 'd' } }, 'csidrivers (via CSI volumes)'],
+      [{ glusterfs: { endpoints: 'e', path: '/' } }, 'endpoints (via glusterFS volumes)'],
+      [{ ephemeral: {} }, 'persistentvolumeclaims (via ephemeral volumes)'],
+      [{ projected: { sources: [{}] } }, 'unknown source for projected volume'],
+      [{}, 'unknown volume type'],
+    ] as const)
+      expect(await rejection(withVolume(source))).toContain(message)
+    expect(await rejection(mirror({ resourceClaims: [{ name: 'c', resourceClaimTemplateName: 't' }] }))).toContain('resourceclaims')
+  })
+
   it("requires a kubelet's own name in CSRs for the kubelet signers", async () => {
     const { admit } = setUp({ enable: ['NodeRestriction'] })
     const ask = async (commonName: string, signerName: string) =>

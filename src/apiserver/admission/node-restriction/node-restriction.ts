@@ -7,12 +7,12 @@ import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import { readRequest } from '../../../pki/signing-requests.js'
 import { nodeNameOf } from '../../authz/node/identity.js'
-import { podReferences } from '../../../api/pods/references.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, nameOf, admissionForbidden, resourceText } from '../plugin.js'
 import { checkTokenRequest } from './token.js'
 import { forbiddenLabels } from './labels.js'
+import { checkMirrorPodReferences } from './mirror-pod-references.js'
 import { checkPodCertificateRequest } from './pod-certificate.js'
 
 /** Resources that are checked only on creation, because the relevant fields are immutable. */
@@ -94,20 +94,6 @@ function checkMirrorPodOwner(node: string, request: AdmissionRequest, pod: Pod, 
   const known = nodes.get(node)
   if (!known) throw notFound({ group: '', resource: 'node' }, node)
   if (known.metadata.uid !== owner.uid) throw refuse('an owner reference with the UID of its Node')
-}
-
-function checkMirrorPodReferences(node: string, request: AdmissionRequest, pod: Pod): void {
-  const refuse = (what: string) => admissionForbidden(request, `node "${node}" can not create pods that reference ${what}`)
-  const references = podReferences(pod)
-  if (references.serviceAccount) throw refuse('a service account')
-  if (references.secrets.size > 0) throw refuse('secrets')
-  if (references.configMaps.size > 0) throw refuse('configmaps')
-  if (references.persistentVolumeClaims.size > 0) throw refuse('persistentvolumeclaims')
-  if (references.resourceClaims.size > 0) throw refuse('resourceclaims')
-  if (pod.spec?.volumes?.some((volume) => volume.projected?.sources?.some((source) => source.clusterTrustBundle)))
-    throw refuse('clustertrustbundles')
-  if (pod.spec?.volumes?.some((volume) => volume.projected?.sources?.some((source) => source.podCertificate)))
-    throw refuse('podcertificates')
 }
 
 function onPodStatus(node: string, request: AdmissionRequest): void {
