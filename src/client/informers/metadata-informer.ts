@@ -24,7 +24,7 @@ export interface MetadataInformerOptions {
 export function metadataInformer(of: GroupVersionResource, options: MetadataInformerOptions): Informer<KubeObject> {
   const { client, ...rest } = options
   const informer = new SharedInformer<KubeObject>(options.logger)
-  void new Reflector<KubeObject>({ ...rest, informer, selection: {}, resource: slimResource(client, of) }).run()
+  void new Reflector<KubeObject>({ ...rest, informer, selection: {}, isDiscovered: true, resource: slimResource(client, of) }).run()
   return informer
 }
 

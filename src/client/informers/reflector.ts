@@ -29,6 +29,8 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly random: Random
   readonly logger: Logger
   readonly signal: AbortSignal
+  /** Is set for a resource from discovery, for which 404 is expected until the owner next runs discovery and stops the reflector. */
+  readonly isDiscovered?: boolean
   readonly onError?: ((error: unknown) => void) | undefined
 }
 
@@ -157,7 +159,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   #failed(error: unknown): 'at once' | 'later' {
-    const { resource, logger } = this.#options
+    const { resource, logger, isDiscovered } = this.#options
     const wasCurrent = this.#current
     const isStatusError = error instanceof StatusError
     // A restored store reuses versions, so a resumed watch could follow a different history. A restore needs an outage, so resuming is safe
@@ -169,7 +171,9 @@ export class Reflector<T extends KubeObject> {
       logger.info('The resource version of the watch has expired; relisting', { resource: resource.of.resource })
       return 'at once'
     }
-    logger.warn('Failed to watch', { resource: resource.of.resource, error: messageOf(error) })
+    if (isDiscovered && isStatusError && error.code === 404)
+      logger.info('The watched resource is not served', { resource: resource.of.resource })
+    else logger.warn('Failed to watch', { resource: resource.of.resource, error: messageOf(error) })
     return 'later'
   }
 }

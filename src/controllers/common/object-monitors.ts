@@ -41,8 +41,24 @@ function nameOf(of: GroupVersionResource): string {
 
 export interface ObjectMonitor {
   readonly informer: Informer<KubeObject>
+  /** Resolves when the informer has synced or the monitor is closed. The informer of a deleted CRD never syncs. */
+  readonly settled: Promise<void>
   /** Releases the monitor. The watch stops when its last user releases it. */
   close(): void
+}
+
+function monitorOf(informer: Informer<KubeObject>, release: () => void): ObjectMonitor {
+  let settle = (): void => undefined
+  const settled = new Promise<void>((resolve) => (settle = resolve))
+  informer.whenSynced(settle)
+  return {
+    informer,
+    settled,
+    close() {
+      settle()
+      release()
+    },
+  }
 }
 
 interface Entry {
@@ -59,23 +75,20 @@ export class ObjectMonitors {
   /** Opens a monitor. The watch uses the client of the first caller. */
   open(of: GroupVersionResource, view: View): ObjectMonitor {
     const name = nameOf(of)
-    if (fullyCached.has(name)) return { informer: view.informer(of), close: () => undefined }
+    if (fullyCached.has(name)) return monitorOf(view.informer(of), () => undefined)
     let entry = this.#entries.get(name)
     if (!entry || entry.ending.signal.aborted) this.#entries.set(name, (entry = this.#start(of, view)))
     const used = entry
     used.users++
     let closed = false
-    return {
-      informer: used.informer,
-      close: () => {
-        if (closed) return
-        closed = true
-        if (--used.users > 0) return
-        used.ending.abort(new Error('the resource is no longer watched'))
-        this.#openedBy.get(view.signal)?.delete(used.ending)
-        if (this.#entries.get(name) === used) this.#entries.delete(name)
-      },
-    }
+    return monitorOf(used.informer, () => {
+      if (closed) return
+      closed = true
+      if (--used.users > 0) return
+      used.ending.abort(new Error('the resource is no longer watched'))
+      this.#openedBy.get(view.signal)?.delete(used.ending)
+      if (this.#entries.get(name) === used) this.#entries.delete(name)
+    })
   }
 
   #start(of: GroupVersionResource, { client, clock, random, logger, signal }: View): Entry {

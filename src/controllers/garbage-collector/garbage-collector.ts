@@ -35,6 +35,8 @@ export function garbageCollector(monitors: ObjectMonitors): Controller {
     async reconcile(key, view) {
       if (!running) throw new Error('assertion failed: reconcile before start')
       await running.watched.filled()
+      // A stop also ends that wait, with an incomplete graph.
+      if (view.signal.aborted) return undefined
       try {
         await attempt(key, running)
         undecided.delete(key)

@@ -1,16 +1,13 @@
 /** The watches that fill the graph: one for every resource that can be deleted, following discovery as CRDs come and go. */
 import { apiVersionOf, keyOf, type KubeObject } from '../../api/object.js'
-import type { Cancel } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { discover, type DiscoveredResource, type Discovery, supports } from '../../client/served-resources.js'
+import { scheduleDiscovery } from '../common/discovery-schedule.js'
 import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js'
 import type { View } from '../controller.js'
 import { Kinds } from './kinds.js'
 import type { Node } from './node.js'
 
-/** Discovery runs at this interval, as it does upstream, and `changedMs` after a CRD or APIService changes. */
-const resyncMs = 30_000
-const changedMs = 500
 /** The longest time that deletions wait for a new watch to sync. */
 const fillMsMax = 10_000
 /** Events are numerous and have no owners or dependents. */
@@ -37,13 +34,15 @@ export class WatchedResources {
   readonly #watched = new Map<string, Watched>()
   #filled: Promise<void>
   #syncing: Promise<void> | undefined
-  #cancelNext: Cancel = () => undefined
+  readonly #syncSoon: () => void
 
   constructor(view: View, monitors: ObjectMonitors, sink: Sink) {
     this.#view = view
     this.#monitors = monitors
     this.#sink = sink
     this.kinds = new Kinds(view.clock, () => this.sync())
+    // A discovery that is under way may have missed the change.
+    this.#syncSoon = scheduleDiscovery(view, () => void Promise.resolve(this.#syncing).then(() => this.sync()))
     this.#filled = this.#initialSync()
     this.#filled.catch(() => undefined)
     view.signal.addEventListener('abort', () => this.#stop(), { once: true })
@@ -65,7 +64,6 @@ export class WatchedResources {
   sync(): Promise<void> {
     this.#syncing ??= this.#sync().finally(() => {
       this.#syncing = undefined
-      this.#schedule(resyncMs)
     })
     return this.#syncing
   }
@@ -119,7 +117,7 @@ export class WatchedResources {
   #open(resource: DiscoveredResource): Watched {
     const monitor = this.#monitors.open(resource, this.#view)
     const changesServing = servingResources.has(nameOf(resource))
-    const changed = () => changesServing && this.#schedule(changedMs)
+    const changed = () => changesServing && this.#syncSoon()
     const removeHandler = monitor.informer.addHandler({
       onAdd: (object) => {
         this.#sink.observe(resource, object)
@@ -139,24 +137,15 @@ export class WatchedResources {
 
   #waitForSync(watched: readonly Watched[], msMax: number | undefined): Promise<void> {
     return new Promise((resolve) => {
-      let left = watched.length
       const cancel = msMax === undefined ? () => undefined : this.#view.clock.timer(msMax, resolve)
-      for (const { monitor } of watched)
-        monitor.informer.whenSynced(() => {
-          if (--left > 0) return
-          cancel()
-          resolve()
-        })
+      void Promise.all(watched.map(({ monitor }) => monitor.settled)).then(() => {
+        cancel()
+        resolve()
+      })
     })
   }
 
-  #schedule(ms: number): void {
-    this.#cancelNext()
-    if (!this.#view.signal.aborted) this.#cancelNext = this.#view.clock.timer(ms, () => void this.sync())
-  }
-
   #stop(): void {
-    this.#cancelNext()
     for (const watched of this.#watched.values()) close(watched)
   }
 }

@@ -1,65 +1,86 @@
-/** Lists objects for object count quotas. A metadata watch starts when a quota first needs the resource. */
+/**
+ * Lists objects for object count quotas. A metadata watch starts when a quota first needs the resource, and ends when its version is no
+ * longer the one that discovery prefers.
+ */
 import type { KubeObject } from '../../api/object.js'
+import { messageOf } from '../../base/errors.js'
+import { resources } from '../../client/resources.js'
 import { discover, type DiscoveredResource, supports } from '../../client/served-resources.js'
+import { scheduleDiscovery } from '../common/discovery-schedule.js'
 import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js'
 import type { View } from '../controller.js'
 
-/** How long discovery results are cached. They change as CRDs are added and removed. */
-const discoveryMs = 30_000
-
-type OnChange = (namespace: string, change: 'add' | 'delete') => void
+export interface CountHandlers {
+  onObjectChange(namespace: string, change: 'add' | 'delete'): void
+  /** Called when a resource that a quota has needed appears, disappears or changes its version. */
+  onResourceChange(): void
+}
 
 export class ObjectCounts {
   readonly #view: View
   readonly #monitors: ObjectMonitors
-  readonly #onChange: OnChange
-  readonly #open = new Map<string, Promise<ObjectMonitor>>()
-  #served: Promise<ReadonlyMap<string, DiscoveredResource>> | undefined
-  #discoveredAtMs = 0
+  readonly #handlers: CountHandlers
+  /** The resources that quotas have needed. One that is not served has no monitor. */
+  readonly #needed = new Map<string, ObjectMonitor | undefined>()
+  #served: ReadonlyMap<string, DiscoveredResource> | undefined
+  /** The latest discovery. Each waits for the previous one, so that an older result cannot replace a newer one. */
+  #discovery: Promise<void> | undefined
 
-  constructor(view: View, monitors: ObjectMonitors, onChange: OnChange) {
+  constructor(view: View, monitors: ObjectMonitors, handlers: CountHandlers) {
     this.#view = view
     this.#monitors = monitors
-    this.#onChange = onChange
+    this.#handlers = handlers
+    view.signal.addEventListener('abort', () => this.#needed.forEach((monitor) => monitor?.close()), { once: true })
   }
 
   /** Returns the objects in the namespace, or undefined if the resource is not served. */
   async objects(of: { readonly group: string; readonly resource: string }, namespace: string): Promise<readonly KubeObject[] | undefined> {
+    if (!this.#discovery) this.#followDiscovery()
+    if (!this.#served) await this.#discover()
+    this.#view.signal.throwIfAborted()
     const name = nameOf(of)
-    const resource = (await this.#discovered()).get(name)
-    if (!resource) {
-      const closing = this.#open.get(name)
-      this.#open.delete(name)
-      void closing?.then((monitor) => monitor.close())
-      return undefined
-    }
-    let opening = this.#open.get(name)
-    if (!opening) this.#open.set(name, (opening = this.#watch(resource)))
-    return (await opening).informer.lister.list(namespace)
+    const resource = this.#served?.get(name)
+    if (!this.#needed.has(name)) this.#needed.set(name, resource && this.#watch(resource))
+    const monitor = this.#needed.get(name)
+    if (!monitor) return undefined
+    await monitor.settled
+    return monitor.informer.synced ? monitor.informer.lister.list(namespace) : this.objects(of, namespace)
   }
 
-  #discovered(): Promise<ReadonlyMap<string, DiscoveredResource>> {
-    const { client, clock } = this.#view
-    if (this.#served && clock.monotonic() - this.#discoveredAtMs < discoveryMs) return this.#served
-    this.#discoveredAtMs = clock.monotonic()
-    const served = discover(client).then(
-      ({ preferred }) =>
-        new Map(preferred.filter((of) => of.namespaced && supports(of, 'create', 'delete', 'list', 'watch')).map((of) => [nameOf(of), of])),
-    )
-    served.catch(() => (this.#served = undefined))
-    return (this.#served = served)
-  }
-
-  async #watch(of: DiscoveredResource): Promise<ObjectMonitor> {
-    const monitor = this.#monitors.open(of, this.#view)
-    const { informer } = monitor
-    await new Promise<void>((resolve, reject) => {
-      this.#view.signal.addEventListener('abort', () => reject(this.#view.signal.reason as Error), { once: true })
-      informer.whenSynced(resolve)
+  #followDiscovery(): void {
+    const { logger, signal } = this.#view
+    const soon = scheduleDiscovery(this.#view, () => {
+      this.#discover().catch((error: unknown) => {
+        if (!signal.aborted) logger.warn('API discovery failed, keeping the current watches', { error: messageOf(error) })
+      })
     })
-    informer.addHandler({
-      onAdd: ({ metadata }, initial) => initial || this.#onChange(metadata.namespace ?? '', 'add'),
-      onDelete: ({ metadata }) => this.#onChange(metadata.namespace ?? '', 'delete'),
+    const { informer } = this.#monitors.open(resources.customResourceDefinitions, this.#view)
+    informer.addHandler({ onAdd: soon, onUpdate: soon, onDelete: soon })
+  }
+
+  #discover(): Promise<void> {
+    const run = async (): Promise<void> => this.#setServed((await discover(this.#view.client)).preferred)
+    this.#discovery = this.#discovery?.then(run, run) ?? run()
+    return this.#discovery
+  }
+
+  #setServed(preferred: readonly DiscoveredResource[]): void {
+    const countable = preferred.filter((of) => of.namespaced && supports(of, 'create', 'delete', 'list', 'watch'))
+    const served = new Map(countable.map((of) => [nameOf(of), of]))
+    const changed = [...this.#needed].filter(([name]) => served.get(name)?.version !== this.#served?.get(name)?.version)
+    this.#served = served
+    for (const [name, monitor] of changed) {
+      this.#needed.delete(name)
+      monitor?.close()
+    }
+    if (changed.length > 0) this.#handlers.onResourceChange()
+  }
+
+  #watch(of: DiscoveredResource): ObjectMonitor {
+    const monitor = this.#monitors.open(of, this.#view)
+    monitor.informer.addHandler({
+      onAdd: ({ metadata }, initial) => initial || this.#handlers.onObjectChange(metadata.namespace ?? '', 'add'),
+      onDelete: ({ metadata }) => this.#handlers.onObjectChange(metadata.namespace ?? '', 'delete'),
     })
     return monitor
   }

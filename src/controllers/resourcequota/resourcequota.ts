@@ -81,7 +81,10 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
       { resource: resources.deviceClasses, toKeys: () => [] },
     ],
     start(view) {
-      counts = new ObjectCounts(view, monitors, (namespace, change) => wake(namespace, view, change))
+      counts = new ObjectCounts(view, monitors, {
+        onObjectChange: (namespace, change) => wake(namespace, view, change),
+        onResourceChange: () => enqueueAll(view),
+      })
       resync(view, syncPeriodMs)
     },
     async reconcile(key, view): Promise<Outcome | undefined> {
@@ -113,6 +116,10 @@ export function resourceQuotaController({ syncPeriodMs, monitors }: ResourceQuot
   }
 }
 
+function enqueueAll(view: View): void {
+  for (const quota of view.lister<ResourceQuota>(resources.resourceQuotas).list()) view.enqueue(keyOf(quota))
+}
+
 function surroundings(view: View): ClaimLookups {
   return {
     deviceClass: (name) => view.lister<DeviceClass>(resources.deviceClasses).get(name),
@@ -131,7 +138,7 @@ function isLower(used: Readonly<Record<string, string>> = {}, before: Readonly<R
  */
 function resync(view: View, periodMs: number): void {
   const cancel = view.clock.timer(periodMs, () => {
-    for (const quota of view.lister<ResourceQuota>(resources.resourceQuotas).list()) view.enqueue(keyOf(quota))
+    enqueueAll(view)
     view.signal.removeEventListener('abort', cancel)
     if (!view.signal.aborted) resync(view, periodMs)
   })

@@ -11,7 +11,7 @@ export interface Counted {
   readonly objects: readonly KubeObject[]
 }
 
-/** Returns the quota's new status, or undefined if it is up to date. Resources that are not served get no usage entry. */
+/** Returns the quota's new status, or undefined if it is up to date. A resource that is not served keeps its last usage, if it has one. */
 export function quotaStatus(
   quota: ResourceQuota,
   counted: readonly Counted[],
@@ -27,6 +27,7 @@ export function quotaStatus(
   for (const name of Object.keys(hard)) {
     const by = countedBy(name)
     if (by && known.has(`${by.resource}.${by.group}`)) used[name] = formatAmount(usage.get(name) ?? zero)
+    else if (by && quota.status?.used?.[name] !== undefined) used[name] = quota.status.used[name]
   }
   const { status = {} } = quota
   if (status.hard && status.used && sameAmounts(hard, status.hard) && sameAmounts(used, status.used)) return undefined
