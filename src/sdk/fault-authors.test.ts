@@ -102,18 +102,26 @@ it("does not let a user change the patch of an administrator's rule, or the CRD"
   )
 })
 
-it('does not write for a rule that was stored without an author', async () => {
+it('deactivates a rule that was stored without an author, and reports why', async () => {
   const { cluster, rules, trigger, data } = await setUp()
   await rules.create(rule({ resource: 'configmaps', patch: { data: { key: 'other' } } }))
   // A write under the schema of earlier releases stores the rule as they did. The restart installs today's schema.
-  const body = [{ op: 'remove', path: '/spec/versions/0/schema/openAPIV3Schema/properties/author' }]
+  const body = ['author', 'status/properties/writeError'].map((field) => ({
+    op: 'remove',
+    path: `/spec/versions/0/schema/openAPIV3Schema/properties/${field}`,
+  }))
   await cluster.client.resource(resources.customResourceDefinitions).patch('', 'faultrules.test.quorate.dev', { type: 'json', body })
   await cluster.settle()
   await rules.patch('', 'rule', merge({ metadata: { labels: { release: 'earlier' } } }))
   await cluster.kill('cp-1')
   await cluster.start('cp-1')
   await cluster.client.resource(faultRules).patch('', 'rule', merge({ metadata: { labels: null }, author: forged }))
-  await expect(trigger()).rejects.toThrow('Delete the rule and create it again.')
+  await trigger()
+  expect((await rules.get('', 'rule')).status).toEqual({
+    matched: 0,
+    fired: 0,
+    writeError: expect.stringMatching(/inactive.*Delete the rule and create it again/),
+  })
   expect(await data()).toEqual({ key: 'value' })
 })
 

@@ -80,6 +80,7 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
     const scale = version.subresources?.scale
     const resource: ServedResource = {
       info,
+      generation: definition.metadata.generation,
       stored: shared ?? seenAs(info, schema),
       codec: codecOf(schema, scale, !shared || version === storage),
       schema: { hash: deps.fingerprint, read: sourceOf(version) },

@@ -3,7 +3,7 @@ import type { ResourceClient } from '../../client/client.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import { authorOf } from './author.js'
 import type { FaultRule, FaultRuleSpec } from './fault-rule.js'
-import { firesOn, firingsMax } from './selection.js'
+import { firesOn, firingsMax, writesAsAuthor } from './selection.js'
 
 const writeErrorLengthMax = 1024
 
@@ -12,6 +12,8 @@ export class ActiveRule {
   readonly name: string
   readonly spec: FaultRuleSpec
   readonly author: UserInfo | undefined
+  /** Is true if the rule never fires, because there is no user as whom it could write. */
+  readonly lacksAuthor: boolean
   /** Resolves when the rule has been deleted. */
   readonly removed: Promise<void>
   readonly remove: () => void
@@ -25,6 +27,7 @@ export class ActiveRule {
     this.name = metadata.name ?? ''
     this.spec = spec
     this.author = authorOf(rule)
+    this.lacksAuthor = writesAsAuthor(spec) && !this.author
     this.#uid = metadata.uid
     this.#rules = rules
     let remove = (): void => undefined
@@ -34,6 +37,7 @@ export class ActiveRule {
 
   /** Counts one matching request, and returns whether the rule fires on it. */
   take(): Promise<boolean> {
+    if (this.lacksAuthor) return Promise.resolve(false)
     const result = this.#counting.then(() => this.#count())
     this.#counting = result.catch(() => undefined)
     return result

@@ -15,7 +15,7 @@ export type ClientAs = (user: UserInfo) => Client
 /** A write that fails is recorded in the rule's status and fails the request, because the test would otherwise miss its fault. */
 export async function compete(rule: ActiveRule, rest: RestRequest, patch: MergePatch, clientAs: ClientAs): Promise<void> {
   try {
-    if (!rule.author) throw new Error('an earlier release stored the rule without its author. Delete the rule and create it again.')
+    if (!rule.author) throw new Error('assertion failed: a rule without an author fired')
     await write(clientAs(rule.author), rest, patch)
   } catch (error) {
     if (isMissing(error, rest)) return

@@ -4,12 +4,12 @@ import { expired, ignoreNotFound } from '../../api/status.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'
 import type { ResourceClient } from '../../client/client.js'
-import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import type { PostStartHook } from '../bootstrap/post-start-hook.js'
 import { isFromKubernetes, testHelperUser, requestUserAgent } from '../control-plane-users.js'
 import type { Responder } from '../handler.js'
+import type { ServedResource } from '../registry/resource.js'
 import type { Resources } from '../resources.js'
 import { parseBody } from '../rest/body.js'
 import type { RestRequest } from '../rest/context.js'
@@ -34,6 +34,8 @@ export type Serve = (rest: RestRequest) => Promise<void>
 
 /** The API server needs its own requests to apply the rules, and a test needs its helpers to observe their effects. */
 const exemptUsers = new Set(['system:apiserver', testHelperUser])
+
+const noAuthor = 'the rule is inactive, because an earlier release stored it without its author. Delete the rule and create it again.'
 
 const isForWatches = ({ spec }: ActiveRule): boolean => spec.effect.endsWith('Watch')
 
@@ -80,20 +82,45 @@ export class FaultInjector {
   async #start(signal: AbortSignal): Promise<void> {
     const { access, resources: served } = this.#deps
     const patch = { type: 'apply', body: faultRuleDefinition, force: true } as const
-    await access.client
+    const { metadata } = await access.client
       .resource(resources.customResourceDefinitions)
       .patch('', faultRuleDefinition.metadata.name ?? '', patch, { fieldManager: 'kube-apiserver' })
+    // The schema that an earlier release stored would prune the newer fields of a rule.
     await new Promise<void>((resolve) => {
-      const check = (): void => served.find(faultRules) && resolve()
+      const check = (): void => {
+        if ((served.find(faultRules)?.generation ?? 0) >= (metadata.generation ?? 1)) resolve()
+      }
       served.onChange(check)
       check()
     })
-    const informers = informerFactory({ ...this.#deps, client: access.client, signal })
-    const reload = (): void => void this.reload().catch(() => undefined)
-    informers.informer(faultRules).addHandler({ onAdd: reload, onDelete: reload })
-    informers.start()
+    this.#followRules(signal)
     signal.addEventListener('abort', () => this.clear())
     await this.reload()
+  }
+
+  /** Reloads when a rule is created or deleted. Each change to the CRD replaces the cache that reports this. */
+  #followRules(signal: AbortSignal): void {
+    const reload = (): void => void this.reload().catch(() => undefined)
+    let followed: ServedResource | undefined
+    const follow = (): void => {
+      const served = this.#deps.resources.find(faultRules)
+      if (served === followed || signal.aborted) return
+      followed = served
+      served?.stored.cacher.onChange((_, rule, old) => {
+        if (rule?.metadata.uid !== old?.metadata.uid) reload()
+      })
+      reload()
+    }
+    this.#deps.resources.onChange(follow)
+    follow()
+  }
+
+  async #reportInactive(rule: ActiveRule): Promise<void> {
+    const { logger } = this.#deps
+    logger.warn('Ignoring a FaultRule', { name: rule.name, reason: noAuthor })
+    await rule
+      .recordWriteError(noAuthor)
+      .catch((error: unknown) => logger.warn('Failed to update the FaultRule status', { name: rule.name, error: messageOf(error) }))
   }
 
   async #load(): Promise<void> {
@@ -108,6 +135,7 @@ export class FaultInjector {
     for (const item of items.filter(({ metadata }) => !this.#rules.has(metadata.uid ?? ''))) {
       const rule = new ActiveRule(item, this.#client)
       this.#rules.set(item.metadata.uid ?? '', rule)
+      if (rule.lacksAuthor) await this.#reportInactive(rule)
       if (!isForWatches(rule)) continue
       for (const [watch, target] of [...this.#watches]) if (matches(rule.spec, target) && (await rule.take())) watch.apply(rule)
     }

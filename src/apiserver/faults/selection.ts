@@ -23,8 +23,12 @@ export function matches(spec: FaultRuleSpec, target: FaultTarget): boolean {
   if (!verbs.includes(target.verb) || !target.userAgent.startsWith(spec.userAgent ?? '')) return false
   if (target.isFromKubernetes && spec.user === undefined && spec.userAgent === undefined) return false
   if (spec.effect === 'LoseLease' && target.resource !== 'leases') return false
-  if (target.isDryRun && (spec.effect === 'CompetingWrite' || spec.effect === 'LoseLease')) return false
+  if (target.isDryRun && writesAsAuthor(spec)) return false
   return exactSelectors.every((key) => spec[key] === undefined || spec[key] === target[key])
+}
+
+export function writesAsAuthor({ effect }: FaultRuleSpec): boolean {
+  return effect === 'CompetingWrite' || effect === 'LoseLease'
 }
 
 export function firingsMax({ effect, nth, times }: FaultRuleSpec): number {

@@ -72,6 +72,8 @@ export interface CustomSchema {
 
 /** One API version of a resource. */
 export interface ServedResource {
+  /** The generation of the CRD that defines a custom resource. */
+  readonly generation?: number | undefined
   readonly info: ResourceInfo
   readonly stored: StoredResource
   readonly codec: ObjectCodec
