@@ -7,6 +7,9 @@ import type { Authorizer, Decision } from './authz/authorizer.js'
 /** Exponential buckets, from 1 ms to about 16 seconds. */
 const buckets = Array.from({ length: 15 }, (_, power) => 0.001 * 2 ** power)
 
+/** Upstream's buckets for the remaining lifetime of a certificate, from 0 to 360 days. */
+const lifetimeBuckets = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * 3600)
+
 export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, clock: Clock): Authenticator {
   const attempts = metrics.counter('authentication_attempts', 'Number of authentication attempts, by result.', ['result'])
   const durations = metrics.histogram(
@@ -16,6 +19,14 @@ export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, cl
     buckets,
   )
   const users = metrics.counter('authenticated_user_requests', 'Number of authenticated requests, by category of user.', ['username'])
+  const observeLifetime = metrics
+    .histogram(
+      'apiserver_client_certificate_expiration_seconds',
+      'Time until the client certificate of a request expires, in seconds.',
+      [],
+      lifetimeBuckets,
+    )
+    .of([])
   const recorder = (result: string) => {
     const [count, observe] = [attempts.of([result]), durations.of([result])]
     return (ms: number) => {
@@ -46,6 +57,8 @@ export function measuredAuthenticator(inner: Authenticator, metrics: Metrics, cl
   return {
     name: inner.name,
     authenticate(credentials) {
+      const notAfter = credentials.certificate?.notAfter
+      if (notAfter) observeLifetime((notAfter.getTime() - clock.now()) / 1000)
       try {
         const user = inner.authenticate(credentials)
         return user instanceof Promise ? later(user) : done(user, synchronousMs)

@@ -29,7 +29,7 @@ import { type ApiRequest, type Headers, type Responder, sizeOf } from './handler
 import type { NonResources } from './non-resources.js'
 import { type RequestInfo, requestInfo } from './request-info.js'
 import type { RestRequest } from './rest/context.js'
-import { RequestMetrics } from './request-metrics.js'
+import { countWait, RequestMetrics, type Waits } from './request-metrics.js'
 import type { ServedResource } from './registry/resource.js'
 import type { Resources } from './resources.js'
 
@@ -82,6 +82,9 @@ interface Exchange {
   readonly served: ServedResource | undefined
   /** Is undefined if auditing is disabled. */
   readonly audit: RequestAudit | undefined
+  /** The arrival time on the monotonic clock. */
+  readonly arrivedMs: number
+  readonly waits: Waits
 }
 
 export class FilterChain {
@@ -91,8 +94,9 @@ export class FilterChain {
 
   constructor(deps: FilterChainDeps) {
     this.#deps = deps
-    const { metrics, flowControl } = deps
+    const { metrics, flowControl, resources } = deps
     this.#measures = new RequestMetrics(metrics, deps.clock)
+    resources.onChange(() => this.#measures.retain((resource) => resources.find(resource) !== undefined))
     this.#deadlines = new Deadlines(deps.routineClock, deps.requestTimeoutMs)
     metrics.gaugeOf('apiserver_current_inflight_requests', 'Number of requests in progress, by request kind.', ['request_kind'], () => [
       [['mutating'], flowControl.counts.mutating],
@@ -105,13 +109,13 @@ export class FilterChain {
     const info = requestInfo(request.method, request.path, request.query)
     const served = info.isResource ? this.#deps.resources.get(info.group, info.version, info.resource) : undefined
     const audit = this.#deps.auditor?.begin(request, info)
-    const measured = { request, info, served, arrivedMs: this.#deps.clock.monotonic() }
     const once: RespondOnce = new RespondOnce(audit ? audit.watched(plain) : plain, (status, body) => {
-      this.#measures.record(measured, status, body && sizeOf(body))
+      this.#measures.record(this.#measured(exchange), status, body && sizeOf(body))
       this.#deps.onResponse?.({ request, info, user: once.user, status, body })
     })
+    const exchange: Exchange = { request, once, info, served, audit, arrivedMs: this.#deps.clock.monotonic(), waits: { totalMs: 0 } }
     try {
-      await this.#run({ request, once, info, served, audit })
+      await this.#run(exchange)
     } catch (error) {
       // After a timeout, the response has already been sent.
       if (!once.answered) respondWithError(once, error instanceof UnknownPathError && !this.#deps.knowsAllPaths() ? tooEarly() : error)
@@ -142,7 +146,7 @@ export class FilterChain {
       if ((isWatch || !isLongRunning) && !request.isNested) {
         once.place = flowControl.classify({ request, info, user, stored: served?.stored.cacher })
         const entering = once.place.enter()
-        admitted = entering instanceof Promise ? await entering : entering
+        admitted = entering instanceof Promise ? await countWait(exchange.waits, this.#deps.clock, entering) : entering
         // The request timed out in the queue.
         if (once.answered) return
       }
@@ -154,7 +158,10 @@ export class FilterChain {
         await this.#authorize({ ...attributes, verb: 'create' })
       await this.#serve(exchange, user, warnings)
     } catch (error) {
-      if (error instanceof StatusError) error.warnings = warnings
+      if (!(error instanceof StatusError)) throw error
+      error.warnings = warnings
+      const isRejectedByFlowControl = once.place && !admitted && !once.answered
+      if (isRejectedByFlowControl) this.#measures.recordTermination(this.#measured(exchange), error.code)
       throw error
     } finally {
       cancel?.()
@@ -162,10 +169,20 @@ export class FilterChain {
     }
   }
 
-  #limitTime({ request, once }: Exchange): Cancel {
+  /** Returns the request as the metrics count it. A request that outlives its CRD must not bring back the deleted series. */
+  #measured(exchange: Exchange): Exchange {
+    const info = exchange.served?.info
+    return info?.typeId === 'custom' && !this.#deps.resources.find(info) ? { ...exchange, served: undefined } : exchange
+  }
+
+  #limitTime(exchange: Exchange): Cancel {
+    const { request, once } = exchange
     const { clock, requestTimeoutMs } = this.#deps
     const ms = timeoutOf(request, requestTimeoutMs)
-    const fail = () => once.fail(timeout('request did not complete within the allotted timeout'))
+    const fail = (): void => {
+      if (!once.answered) this.#measures.recordTermination(this.#measured(exchange), 504)
+      once.fail(timeout('request did not complete within the allotted timeout'))
+    }
     return ms < requestTimeoutMs ? clock.timer(ms, fail) : this.#deadlines.add(fail)
   }
 
@@ -192,7 +209,7 @@ export class FilterChain {
     return impersonate(real, headers, { request: attributesOf(real, info, request), authorizer: this.#deps.authorizer })
   }
 
-  #serve({ request, once: responder, info, served, audit }: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
+  #serve({ request, once: responder, info, served, audit, waits }: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
     const elsewhere = this.#deps.aggregation.serve(request, responder, info, user)
     if (elsewhere) return elsewhere
     if (!info.isResource) return this.#deps.nonResources.serve(request, responder)
@@ -201,7 +218,7 @@ export class FilterChain {
     // Without a namespace, a namespaced resource supports only list and watch.
     if (served.info.namespaced && info.namespace === '' && info.verb !== 'list' && info.verb !== 'watch')
       throw served.info.typeId === 'custom' || info.name !== '' ? this.#unknown(info) : wrongMethod()
-    return this.#deps.serve({ served, info, request, responder, user, warnings, annotate: audit?.annotate })
+    return this.#deps.serve({ served, info, request, responder, user, warnings, waits, annotate: audit?.annotate })
   }
 
   #isOff({ info }: ServedResource, user: UserInfo): boolean {

@@ -14,7 +14,7 @@ function counted(requests: readonly (readonly [method: string, target: string])[
     const { pathname, searchParams: query } = new URL(target, 'https://host')
     const info = requestInfo(method, pathname, query)
     const served = info.resource === 'pods' ? { info: { subresources: new Set(['status']) } } : undefined
-    measures.record({ request: { method, query }, info, served, arrivedMs: 0 }, 401, 10)
+    measures.record({ request: { method, query }, info, served, arrivedMs: 0, waits: { totalMs: 0 } }, 401, 10)
   }
   return metrics.text().match(/(?<=^apiserver_request_total).*/gm) ?? []
 }

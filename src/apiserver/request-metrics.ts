@@ -1,10 +1,13 @@
 /** Records request metrics with upstream's names and labels. */
+import type { GroupVersionResource } from '../api/object.js'
 import type { Clock } from '../base/clock.js'
-import type { Counter, Histogram, Metrics } from '../base/metrics.js'
+import { type Counter, type Histogram, type LabelValues, latencyBuckets, type Metrics } from '../base/metrics.js'
 import type { ApiRequest } from './handler.js'
 import type { RequestInfo } from './request-info.js'
 
 const labels = ['component', 'dry_run', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
+const withoutDryRun = (values: LabelValues): string[] => values.filter((_, i) => labels[i] !== 'dry_run')
+const sliBuckets = latencyBuckets.filter((seconds) => seconds >= 0.05)
 /** Response size buckets, from 1 kB to 1 GB. */
 const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9]
 
@@ -22,7 +25,21 @@ const verbs: ReadonlyMap<string, string> = new Map([
 interface Series {
   readonly count: () => void
   readonly seconds: (value: number) => void
+  /** Is undefined for dry runs, which the SLI leaves out. */
+  readonly sliSeconds: ((value: number) => void) | undefined
   readonly bytes: (value: number) => void
+}
+
+/** The time that a request has waited in flow control queues and for admission webhooks. The latency SLI does not count it. */
+export interface Waits {
+  totalMs: number
+}
+
+/** Settles like `work`, and adds the time until then to `waits`. */
+export function countWait<T>(waits: Waits | undefined, clock: Clock, work: Promise<T>): Promise<T> {
+  if (!waits) return work
+  const startMs = clock.monotonic()
+  return work.finally(() => (waits.totalMs += clock.monotonic() - startMs))
 }
 
 /** The parts of a request that the metrics need. */
@@ -33,12 +50,15 @@ interface Measured {
   readonly served: { readonly info: { readonly subresources: { has(name: string): boolean } } } | undefined
   /** The arrival time on the monotonic clock. */
   readonly arrivedMs: number
+  readonly waits: Waits
 }
 
 export class RequestMetrics {
   readonly #clock: Clock
   readonly #total: Counter
   readonly #durations: Histogram
+  readonly #sliDurations: Histogram
+  readonly #terminations: Counter
   readonly #sizes: Histogram
   readonly #series = new Map<string, Series>()
 
@@ -49,16 +69,45 @@ export class RequestMetrics {
       ...labels,
     ])
     this.#durations = metrics.histogram('apiserver_request_duration_seconds', 'Time taken to respond to a request, in seconds.', labels)
-    const sized = labels.filter((label) => label !== 'dry_run')
-    this.#sizes = metrics.histogram('apiserver_response_sizes', 'Size of a response, in bytes.', sized, sizeBuckets)
+    this.#sliDurations = metrics.histogram(
+      'apiserver_request_sli_duration_seconds',
+      'Time taken to respond to a request, without its waits in flow control queues and for admission webhooks, in seconds.',
+      withoutDryRun(labels),
+      sliBuckets,
+    )
+    this.#terminations = metrics.counter(
+      'apiserver_request_terminations_total',
+      'Number of requests that timed out or that flow control rejected.',
+      ['code', ...withoutDryRun(labels)],
+    )
+    this.#sizes = metrics.histogram('apiserver_response_sizes', 'Size of a response, in bytes.', withoutDryRun(labels), sizeBuckets)
   }
 
   /** Records a response. `bytes` is undefined for a stream. */
   record(measured: Measured, status: number, bytes?: number): void {
     const series = this.#seriesOf(status, labelsOf(measured))
     series.count()
-    if (measured.info.verb !== 'watch') series.seconds((this.#clock.monotonic() - measured.arrivedMs) / 1000)
     if (bytes !== undefined) series.bytes(bytes)
+    if (measured.info.verb === 'watch') return
+    const elapsedMs = this.#clock.monotonic() - measured.arrivedMs
+    series.seconds(elapsedMs / 1000)
+    // The webhook calls for the items of a collection overlap, so their sum can exceed the elapsed time.
+    series.sliSeconds?.(Math.max(0, elapsedMs - measured.waits.totalMs) / 1000)
+  }
+
+  /** Records that the server ended a request to protect itself. */
+  recordTermination(measured: Measured, status: number): void {
+    this.#terminations.inc([String(status), ...withoutDryRun(labelsOf(measured))])
+  }
+
+  /** Deletes the series of the resources that are no longer served. */
+  retain(isServed: (resource: GroupVersionResource) => boolean): void {
+    this.#series.clear()
+    for (const family of [this.#total, this.#durations, this.#sliDurations, this.#terminations, this.#sizes])
+      family.forget((values) => {
+        const label = (name: string): string => values[family.labels.indexOf(name)] ?? ''
+        return label('resource') !== '' && !isServed({ group: label('group'), version: label('version'), resource: label('resource') })
+      })
   }
 
   #seriesOf(status: number, values: readonly string[]): Series {
@@ -68,7 +117,8 @@ export class RequestMetrics {
       series = {
         count: this.#total.of([String(status), ...values]),
         seconds: this.#durations.of(values),
-        bytes: this.#sizes.of(values.filter((_, i) => labels[i] !== 'dry_run')),
+        sliSeconds: values[labels.indexOf('dry_run')] ? undefined : this.#sliDurations.of(withoutDryRun(values)),
+        bytes: this.#sizes.of(withoutDryRun(values)),
       }
       this.#series.set(key, series)
     }
@@ -76,7 +126,7 @@ export class RequestMetrics {
   }
 }
 
-/** Never uses a client-chosen string as a label value, because unauthenticated requests are counted too and series are never removed. */
+/** Never uses a client-chosen string as a label value, because unauthenticated requests are counted too. */
 function labelsOf({ request: { method, query }, info, served }: Measured): string[] {
   const verb = !methods.has(method) ? 'other' : (verbs.get(info.verb) ?? (info.isResource ? info.verb.toUpperCase() : method))
   const isServed = !info.isResource || (served && (info.subresource === '' || served.info.subresources.has(info.subresource)))

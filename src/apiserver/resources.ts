@@ -3,6 +3,8 @@ import type { ResourceInfo } from '../api/kinds.js'
 import type { GroupVersionResource } from '../api/object.js'
 import type { ServedResource } from './registry/resource.js'
 
+const keyOf = ({ group, version, resource }: GroupVersionResource): string => `${group}/${version}/${resource}`
+
 export class Resources {
   readonly #served = new Map<string, ServedResource>()
   #infos: readonly ResourceInfo[] | undefined
@@ -33,13 +35,13 @@ export class Resources {
   }
 
   add(served: ServedResource): void {
-    const { group, version, resource } = served.info
-    this.#served.set(`${group}/${version}/${resource}`, served)
-    this.#changed()
+    this.replace([], [served])
   }
 
-  remove({ group, version, resource }: GroupVersionResource): void {
-    this.#served.delete(`${group}/${version}/${resource}`)
+  /** Removes and adds resources as one change, so that listeners never take an updated resource for a deleted one. */
+  replace(removed: readonly ServedResource[], added: readonly ServedResource[]): void {
+    for (const { info } of removed) this.#served.delete(keyOf(info))
+    for (const served of added) this.#served.set(keyOf(served.info), served)
     this.#changed()
   }
 

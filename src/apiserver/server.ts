@@ -12,6 +12,7 @@ import type { Random } from '../base/random.js'
 import { within } from '../base/within.js'
 import { hasReason, internalError, StatusError, serviceUnavailable, timeout } from '../api/status.js'
 import type { Client, Transport } from '../client/client.js'
+import { queueMetrics, requestMetrics } from '../client/client-metrics.js'
 import { restClient } from '../client/rest-client.js'
 import { UnreadableValueError } from '../storage/encryption/transformer.js'
 import { type Store, StoreUnavailableError } from '../storage/store.js'
@@ -32,9 +33,10 @@ import type { AuthenticationInfo } from './bootstrap/authentication-info.js'
 import type { PostStartHook } from './bootstrap/post-start-hook.js'
 import type { ServerAddress } from './bootstrap/server-endpoints.js'
 import { addBuiltinResources, type CacherDeps } from './builtin-resources.js'
-import type { Cacher } from './cacher/cacher.js'
+import { type Cacher, CacheStoppedError } from './cacher/cacher.js'
 import { Freshness } from './cacher/freshness.js'
 import { CustomResources } from './crd/custom-resources.js'
+import { followingCrdUpdates } from './crd/follow-updates.js'
 import {
   type AllocationOptions,
   type AuthenticationOptions,
@@ -181,11 +183,10 @@ export class ApiServer {
     this.metrics = options.metrics ?? new Metrics()
     const { store, clock, random, logger, defer, limits, intercept, routineClock = clock } = options
     this.cacherDeps = { store, freshness: new Freshness(store), clock: routineClock, logger, defer }
+    const serverAddress = joinHostPort(options.self.ip, options.self.port)
+    const loopback = requestMetrics(this.metrics, clock)(this.transport(apiserverUser), serverAddress)
     let client: Client | undefined
-    const access = serverAccess(
-      this.resources,
-      () => (client ??= restClient(this.transport(apiserverUser), { userAgent: 'kube-apiserver' })),
-    )
+    const access = serverAccess(this.resources, () => (client ??= restClient(loopback, { userAgent: 'kube-apiserver' })))
     this.access = access
     const deps = { access, clock, random }
     const allocators = defaultAllocators(deps, store, options.allocation)
@@ -227,7 +228,7 @@ export class ApiServer {
     const connect = options.connect?.(this.access)
     const observed = new Map([['/componentstatuses', componentStatuses(options.componentProbes ?? {}, clock)]])
     const dispatched = { rest, virtual, observed, ...(connect ? { connect } : {}) }
-    const { issuers: [issuer = ''] = [], jwksUri = `https://${joinHostPort(options.self.ip, options.self.port)}/openid/v1/jwks` } =
+    const { issuers: [issuer = ''] = [], jwksUri = `https://${serverAddress}/openid/v1/jwks` } =
       options.authentication.serviceAccounts ?? {}
     const flow = flowControlOf({ access, clock, routineClock, random, logger, metrics: this.metrics }, limits)
     this.#flowControl = flow.control
@@ -240,7 +241,7 @@ export class ApiServer {
     const clientAs = (user: UserInfo): Client => restClient(this.transportOf({ user, isNested: true }), { userAgent: 'competing-writer' })
     const faults = options.faults ? new FaultInjector({ access, clock, random, logger, clientAs, resources: this.resources }) : undefined
     this.faults = faults
-    const handle: Serve = (request) => dispatch(request, dispatched)
+    const handle = followingCrdUpdates(this.resources, (request) => dispatch(request, dispatched))
     const withFaults: Serve = faults ? (request) => faults.serve(request, handle) : handle
     const serve: Serve = intercept ? (request) => intercept(request, withFaults) : withFaults
     this.#chain = new FilterChain({
@@ -280,7 +281,7 @@ export class ApiServer {
           paths: ['/healthz', '/livez', '/metrics', '/readyz', '/version'],
         }),
         remotes: aggregation.remotes,
-        serverAddress: joinHostPort(options.self.ip, options.self.port),
+        serverAddress,
         buildDate: '2026-01-01T00:00:00Z',
         openId: openIdDocuments(issuer, jwksUri, authentication.keys),
       }),
@@ -289,7 +290,15 @@ export class ApiServer {
     this.#synced = async () => void (await Promise.all([authorization.synced(), access.synced()]))
     this.#stopAuthorization = () => authorization.stop()
     const call = options.webhooks ?? (() => Promise.reject(new Error('this API server is not configured to call webhooks')))
-    const custom = new CustomResources({ ...deps, call, simulated, resources: this.resources, cacherDeps: this.cacherDeps, logger })
+    const custom = new CustomResources({
+      ...deps,
+      call,
+      simulated,
+      resources: this.resources,
+      cacherDeps: this.cacherDeps,
+      logger,
+      observeQueue: queueMetrics(this.metrics, clock),
+    })
     this.#pathHooks = [custom.hook(), ...aggregation.hooks]
     this.#hooks = [
       ...this.#pathHooks,
@@ -328,7 +337,11 @@ export class ApiServer {
 
   /** Resolves when the server's caches, and so its authorizers and admission plugins, have seen every acknowledged write. */
   async catchUp(): Promise<void> {
-    await Promise.all(this.#cachers().map((cacher) => this.#retryUntilStoreReady(() => cacher.fresh())))
+    // A cache that replaces a stopped one starts from the store, so it needs no wait.
+    const ignoreStopped = (error: unknown): void => {
+      if (!(error instanceof CacheStoppedError)) throw error
+    }
+    await Promise.all(this.#cachers().map((cacher) => this.#retryUntilStoreReady(() => cacher.fresh().catch(ignoreStopped))))
   }
 
   /** A starting server waits for a store that is unavailable. It also waits for an unreadable object, so that a client can delete it. */

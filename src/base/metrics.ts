@@ -104,7 +104,7 @@ export class Counter implements Family {
     return this.#cell(values).value
   }
 
-  /** Deletes the matching series. Do not use it on a series that `of` has bound. */
+  /** Deletes the matching series. Discard the functions that `of` returned for them, which no longer have an effect. */
   forget(isGone: (values: LabelValues) => boolean): void {
     forgetCells(this.#cells, isGone)
   }

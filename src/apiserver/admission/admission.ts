@@ -5,6 +5,7 @@
 import type { GroupVersionKind, GroupVersionResource, UnknownObject } from '../../api/object.js'
 import type { Annotate } from '../audit/event.js'
 import type { UserInfo } from '../authn/authenticator.js'
+import type { Waits } from '../request-metrics.js'
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT'
 
@@ -36,6 +37,8 @@ export interface AdmissionRequest {
   warn(message: string): void
   /** Adds an annotation, with a key of the form "PLUGIN/name", to the audit event. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
+  /** Collects the time that the request waits for webhooks. */
+  readonly waits?: Waits
 }
 
 /** The state that the mutating plugins share during one request. */

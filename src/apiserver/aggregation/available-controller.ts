@@ -66,9 +66,10 @@ class AvailableController {
       'Number of times that an APIService was marked unavailable, by name and reason.',
       ['name', 'reason'],
     )
-    metrics.gaugeOf('aggregator_unavailable_apiservice', 'Whether the APIService is unavailable (1) or available (0).', ['name'], () =>
-      remotes.all.map(({ name, isAvailable }) => [[name], isAvailable ? 0 : 1]),
-    )
+    metrics.gaugeOf('aggregator_unavailable_apiservice', 'Whether the APIService is unavailable (1) or available (0).', ['name'], () => {
+      const unavailable = new Set(remotes.all.filter(({ isAvailable }) => !isAvailable).map(({ name }) => name))
+      return this.#services.list().map(({ metadata: { name = '' } }) => [[name], Number(unavailable.has(name))])
+    })
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -111,7 +112,8 @@ class AvailableController {
     const api = this.#deps.remotes.all.find((each) => each.name === name)
     const service = this.#services.get(name)
     if (!api || !service) return this.#forget(name)
-    const availability = await this.#probe(api)
+    const availability = await this.#probe(api).catch((error: unknown) => failedDiscovery(messageOf(error)))
+    if (this.#signal?.aborted) return
     const isGood = (await this.#write(service, availability)) && availability === passed
     const known = this.#next.get(name)
     if (!known) return
@@ -199,6 +201,7 @@ class AvailableController {
   #forget(name: string): void {
     this.#next.get(name)?.cancel()
     this.#next.delete(name)
+    this.#unavailable.forget(([each]) => each === name)
   }
 
   #stop(): void {

@@ -6,10 +6,11 @@
  * - Readers see revisions in increasing order.
  * - A consistent read includes every write that was acknowledged before the read began.
  * - A watch receives every event or ends with 410 Expired.
+ * - No reader waits for a stopped cache. It gets a CacheStoppedError instead.
  *
  * A watch from an old revision can also get 410 Expired, after which the client must relist.
  */
-import { expired, StatusError, timeout } from '../../api/status.js'
+import { expired, serviceUnavailable, StatusError, timeout } from '../../api/status.js'
 import { type KubeObject, parseApiVersion, type UnknownObject } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
 import type { Cancel, Clock } from '../../base/clock.js'
@@ -76,6 +77,13 @@ export type ChangeHandler = (key: string, object: UnknownObject | undefined, old
 /** An error that retrying alone cannot fix, such as a failed decryption or conversion. */
 type PersistentError = StatusError | UnreadableValueError
 
+/** The cache stopped before it could serve a read, because its CRD changed or the server is shutting down. */
+export class CacheStoppedError extends StatusError {
+  constructor(kind: string) {
+    super(serviceUnavailable(`the watch cache for ${kind} has stopped, please try again`, 1).status)
+  }
+}
+
 export class Cacher {
   readonly layout: Layout
   readonly #options: CacherOptions
@@ -83,7 +91,7 @@ export class Cacher {
   readonly #watchers = new Watchers()
   readonly #handlers = new Set<ChangeHandler>()
   readonly #abort = new AbortController()
-  readonly #waiting: { revision: number; resolve(): void }[] = []
+  readonly #waiting: { revision: number; resolve(): void; reject(error: Error): void }[] = []
   #ring: CacheEvent[] = []
   #ringBytes = 0
   /** Every event after this revision is in the ring. */
@@ -134,8 +142,11 @@ export class Cacher {
       })
       // Not every caller awaits the promise.
       this.#ready.catch(() => undefined)
-      void this.#run()
-      this.#scheduleBookmarks()
+      if (this.#abort.signal.aborted) this.#rejectReaders()
+      else {
+        void this.#run()
+        this.#scheduleBookmarks()
+      }
     }
     return this.#ready
   }
@@ -209,12 +220,17 @@ export class Cacher {
           cancel()
           resolve()
         },
+        reject: (error: Error) => {
+          cancel()
+          reject(error)
+        },
       }
       const cancel = this.#options.clock.timer(timeoutMs, () => {
         this.#waiting.splice(this.#waiting.indexOf(waiter), 1)
         reject(this.#persistentError ?? tooLargeRevision(revision, this.#revision))
       })
       this.#waiting.push(waiter)
+      if (this.#abort.signal.aborted) this.#rejectReaders()
     })
   }
 
@@ -291,6 +307,14 @@ export class Cacher {
     this.#retryNow?.abort()
     this.#cancelBookmarks?.()
     this.endWatches()
+    this.#rejectReaders()
+  }
+
+  #rejectReaders(): void {
+    if (!this.started) return
+    const error = new CacheStoppedError(this.#options.kind.kind)
+    this.#rejectReady(error)
+    for (const waiter of this.#waiting.splice(0)) waiter.reject(error)
   }
 
   /** Follows the store. After a lost connection it resumes from the store's history; when that is impossible it relists. */

@@ -9,6 +9,7 @@ import type { CustomResourceDefinition, CustomResourceDefinitionNames } from '..
 import { messageOf } from '../../base/errors.js'
 import { fingerprint } from '../../base/fingerprint.js'
 import type { Logger } from '../../base/logger.js'
+import type { QueueObserver } from '../../client/work-queue/work-queue.js'
 import type { ServerLister } from '../access.js'
 import type { PostStartHook } from '../bootstrap/post-start-hook.js'
 import type { CacherDeps } from '../builtin-resources.js'
@@ -32,6 +33,7 @@ export interface CustomResourcesDeps extends WebhookDeps {
   readonly resources: Resources
   readonly cacherDeps: CacherDeps
   readonly logger: Logger
+  readonly observeQueue: (name: string, queue: { working(): Iterable<number> }) => QueueObserver
 }
 
 interface Serving {
@@ -53,7 +55,10 @@ export class CustomResources {
   readonly #apiServices: LocalApiServices
   readonly #serving = new Map<string, Serving>()
   readonly #named = new Map<string, Named>()
-  readonly #dirty = new Set<string>()
+  /** The CRDs that wait for a sync and those in one, each with the monotonic time at which that began. */
+  readonly #dirty = new Map<string, number>()
+  readonly #syncing = new Map<string, number>()
+  readonly #observer: QueueObserver
   readonly #busy = new Map<string, Promise<void>>()
   #patterns: PatternCompiler | undefined
   #stopped = false
@@ -62,6 +67,7 @@ export class CustomResources {
     this.#deps = deps
     this.#lister = deps.access.lister<Definition>(definitions)
     this.#apiServices = new LocalApiServices(deps)
+    this.#observer = deps.observeQueue('crd_controller', { working: () => this.#syncing.values() })
   }
 
   /** Returns the post-start hook, which completes when all existing CRDs are served. */
@@ -108,7 +114,10 @@ export class CustomResources {
 
   /** Queues a CRD and resolves after an attempt to sync it. */
   #enqueue(name: string): Promise<void> {
-    this.#dirty.add(name)
+    if (!this.#dirty.has(name)) {
+      this.#dirty.set(name, this.#deps.clock.monotonic())
+      this.#observer.added(this.#dirty.size)
+    }
     const running = this.#busy.get(name)
     if (running) return running
     const work = this.#work(name)
@@ -117,7 +126,8 @@ export class CustomResources {
   }
 
   async #work(name: string): Promise<void> {
-    while (this.#dirty.delete(name) && !this.#stopped) {
+    while (this.#dirty.has(name) && !this.#stopped) {
+      const done = this.#take(name)
       try {
         if (await this.#sync(name)) continue
         this.#retry(name)
@@ -125,12 +135,29 @@ export class CustomResources {
         if (hasReason(error, 'Conflict') || hasReason(error, 'NotFound')) continue
         this.#deps.logger.warn('Failed to reconcile the CustomResourceDefinition', { name, error: messageOf(error) })
         this.#retry(name)
+      } finally {
+        done()
       }
     }
     this.#busy.delete(name)
   }
 
+  /** Takes a CRD from the queue, and returns a function to call after its sync. */
+  #take(name: string): () => void {
+    const { clock } = this.#deps
+    const startMs = clock.monotonic()
+    const waitedMs = startMs - (this.#dirty.get(name) ?? startMs)
+    this.#dirty.delete(name)
+    this.#syncing.set(name, startMs)
+    this.#observer.taken(waitedMs, this.#dirty.size)
+    return () => {
+      this.#syncing.delete(name)
+      this.#observer.done(clock.monotonic() - startMs)
+    }
+  }
+
   #retry(name: string): void {
+    this.#observer.retried()
     this.#deps.clock.timer(retryMs, () => {
       if (!this.#stopped) void this.#enqueue(name)
     })
@@ -179,26 +206,23 @@ export class CustomResources {
       converter: (webhook) => conversionWebhook(webhook, this.#deps),
     })
     this.#serving.set(name, { fingerprint: hash, versions })
-    const { resources } = this.#deps
-    for (const old of before?.versions ?? []) resources.remove(old.info)
-    for (const version of versions) {
-      const known = resources.find(version.info)
-      // A CRD cannot replace a built-in resource.
-      if (!known || known.info.typeId === 'custom') resources.add(version)
-    }
-    for (const { stored } of before?.versions ?? []) stored.cacher.stop()
-    for (const { info } of [...(before?.versions ?? []), ...versions]) this.#apiServices.update(info)
+    this.#replace(before?.versions ?? [], versions)
   }
 
   #withdraw(name: string): void {
     const serving = this.#serving.get(name)
     if (!serving) return
     this.#serving.delete(name)
-    for (const { info, stored } of serving.versions) {
-      this.#deps.resources.remove(info)
-      stored.cacher.stop()
-    }
-    for (const { info } of serving.versions) this.#apiServices.update(info)
+    this.#replace(serving.versions, [])
+  }
+
+  #replace(before: readonly ServedResource[], after: readonly ServedResource[]): void {
+    const { resources } = this.#deps
+    // A CRD can neither replace nor remove a built-in resource.
+    const isCustom = ({ info }: ServedResource): boolean => (resources.find(info)?.info ?? info).typeId === 'custom'
+    resources.replace(before.filter(isCustom), after.filter(isCustom))
+    for (const { stored } of before) stored.cacher.stop()
+    for (const { info } of [...before, ...after]) this.#apiServices.update(info)
   }
 
   /** Deletes the objects of a terminating CRD and then removes its finalizer. Returns false while objects remain. */

@@ -6,6 +6,7 @@ import type { LeaseId } from '../../storage/store.js'
 import type { AdmissionRequest } from '../admission/admission.js'
 import type { Annotate } from '../audit/event.js'
 import type { UserInfo } from '../authn/authenticator.js'
+import type { Waits } from '../request-metrics.js'
 import type { AdmissionChain } from './admission-chain.js'
 import type { Pacer } from './pacer.js'
 import type { ServedResource } from './resource.js'
@@ -37,6 +38,8 @@ export interface WriteRequest {
   readonly isAdmitted?: true
   /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
+  /** Collects the time that the request waits for webhooks. */
+  readonly waits?: Waits
   readonly form?: AdmittedForm
 }
 
@@ -93,5 +96,6 @@ export function admissionRequest(
     options,
     warn: (message) => void request.warnings.push(message),
     annotate,
+    waits: request.waits,
   }
 }

@@ -9,6 +9,7 @@ import type { ObjectStore } from '../registry/object-store.js'
 import type { Pacer } from '../registry/pacer.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { RequestInfo } from '../request-info.js'
+import type { Waits } from '../request-metrics.js'
 
 /** The dependencies that all REST handlers share. */
 export interface RestDeps {
@@ -41,4 +42,6 @@ export interface RestRequest {
   readonly pacer: Pacer
   /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
+  /** Collects the time that the request waits for webhooks. */
+  readonly waits?: Waits
 }

@@ -1,5 +1,6 @@
 /** Handles watch requests. */
 import { StatusError } from '../../api/status.js'
+import { CacheStoppedError } from '../cacher/cacher.js'
 import type { Watcher } from '../cacher/watcher.js'
 import { isTrue } from '../request-info.js'
 import type { RestDeps, RestRequest } from './context.js'
@@ -58,6 +59,8 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
     watcher = cacher.watch({ sink, filter, form, bookmarks }, startOf(asked, initialEvents, bookmarks) ?? { from: cacher.revision })
   } catch (error) {
     if (!(error instanceof StatusError)) throw error
+    // Like the open watches of a stopped cache, this one ends so that its client resumes.
+    if (error instanceof CacheStoppedError) return sink.end()
     // The response has started, so report the error as an event.
     sink.write(form.error(error.status))
     sink.end()

@@ -27,6 +27,7 @@ export function writeRequest(rest: RestRequest, name = rest.info.name): WriteReq
     options: givenOptions(request.query),
     warnings,
     annotate,
+    waits: rest.waits,
   }
 }
 

@@ -50,6 +50,9 @@ export class ParamSource {
     try {
       await lister.synced()
     } catch (error) {
+      // A CRD update has replaced the cache.
+      const current = resourceOfKind(this.#catalog, kind)
+      if (current && current !== served) return this.find(kind, ref, namespace)
       return { error: `cannot read parameters of kind ${served.info.kind}: ${messageOf(error)}` }
     }
     const found = ref.name

@@ -8,6 +8,7 @@ import { jsonPatch } from '../../../api/patch/json-patch.js'
 import { sameJson } from '../../../api/same-json.js'
 import { internalError, StatusError, unexplained } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
+import { countWait } from '../../request-metrics.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
 import { isExempt } from '../policies/matching.js'
@@ -36,9 +37,8 @@ export function validatingAdmissionWebhook(admission: AdmissionDeps, call: Webho
 async function validate(matched: readonly MatchedHook[], request: AdmissionRequest, deps: DispatchDeps): Promise<void> {
   const asked: MatchedHook[] = []
   for (const each of matched) if (await shouldCallHook(each, request, deps)) asked.push(each)
-  const outcomes = await Promise.allSettled(
-    asked.map((each, index) => callHook(each, request, deps, { phase: 'validating', round: 0, index })),
-  )
+  const calls = asked.map((each, index) => callHook(each, request, deps, { phase: 'validating', round: 0, index }))
+  const outcomes = await countWait(request.waits, deps.admission.clock, Promise.allSettled(calls))
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
 }
 
@@ -72,7 +72,7 @@ function mutatorOf(matched: MatchedHook, request: AdmissionRequest, deps: Dispat
 }
 
 async function change(matched: MatchedHook, request: AdmissionRequest, deps: DispatchDeps, call: Call): Promise<void> {
-  const answer = await callHook(matched, request, deps, call)
+  const answer = await countWait(request.waits, deps.admission.clock, callHook(matched, request, deps, call))
   if (!answer || !request.object) return
   const { view, hook } = matched
   const who = { configuration: hook.configuration, webhook: hook.webhook.name }
