@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { VirtualClock } from '../../base/virtual-clock.js'
+import { CompactedError } from '../store.js'
 import { copyStore, open, put, readStore, snapshotBytes, temporaryDirectories } from './testdata/stores.js'
 
 const newDir = temporaryDirectories()
@@ -45,4 +46,13 @@ it('brings no deleted key back after a crash between two steps, and removes the 
   for (const value of ['2', '3']) await reopened.compact(await put(reopened, '/kept', value))
   expect(await storedBytes(reopened)).toBeLessThan(5_000)
   await reopened.close()
+})
+
+it('rejects the older of two compactions that wait for the same write', async () => {
+  const store = await open(newDir())
+  const [old, middle, latest] = [await put(store, '/a', '1'), await put(store, '/a', '2'), await put(store, '/a', '3')]
+  const results = await Promise.allSettled([put(store, '/b', '1'), store.compact(latest), store.compact(old)])
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected'])
+  await expect(store.get('/a', { at: middle })).rejects.toThrow(CompactedError)
+  await store.close()
 })

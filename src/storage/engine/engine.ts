@@ -298,9 +298,10 @@ export class Engine implements Store {
   /** Resolves when the compacted revision is durable. A long history is then removed in the background, as in etcd. */
   async compact(revision: number): Promise<void> {
     this.#assertOpen()
-    if (revision <= this.#compacted) throw new CompactedError(this.#compacted)
     if (revision > this.#durable) throw new FutureRevisionError(this.#durable)
     await this.#settled()
+    // This check follows the wait, during which another compaction can pass this revision.
+    if (revision <= this.#compacted) throw new CompactedError(this.#compacted)
     this.#compacted = revision
     await this.#removals.add(this.#index.compact(revision))
   }

@@ -1,5 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { VirtualClock } from '../../base/virtual-clock.js'
+import { openMemoryStore } from '../memory/memory.js'
 import { inRange, type KeyRange } from './key-bytes.js'
 import { type Subscription, WatchHub } from './watch-hub.js'
 
@@ -22,4 +24,19 @@ it('notifies each subscription of exactly the keys in its range, whenever it was
       }
     }),
   )
+})
+
+it.each([
+  ['is up to date', 2, 1],
+  ['reads history', 1, 1],
+  ['drops its buffer', 2, 10_001],
+])('reports progress, but never behind an earlier event, to a subscription that %s', async (_, from, length) => {
+  const store = openMemoryStore({ clock: new VirtualClock() })
+  const subscription = store.subscribe('/', from)
+  await store.requestProgress()
+  await Promise.all(Array.from({ length }, () => store.commit({ key: '/a', expect: 'any', value: new Uint8Array(1) })))
+  const batches = []
+  while (subscription.readable) batches.push(...subscription.take())
+  expect(batches.at(-1)).toEqual({ revision: 1 + length, events: [] })
+  await store.close()
 })

@@ -103,6 +103,8 @@ export class Subscription {
   #buffer: Batch[] = []
   #bufferedEvents = 0
   #progress = 0
+  /** The last revision that was buffered or read from history. */
+  #reached = 0
   #error: Error | undefined
   #closed = false
   /** Called when `take` would return batches or throw. */
@@ -124,7 +126,8 @@ export class Subscription {
     this.#buffer = []
     this.#bufferedEvents = 0
     if (this.#progress > 0) {
-      batches.push({ revision: this.#progress, events: [] })
+      // Events can follow the request for progress, and the revisions of a watch must never go backward.
+      batches.push({ revision: Math.max(this.#progress, this.#reached), events: [] })
       this.#progress = 0
     }
     return batches
@@ -141,13 +144,13 @@ export class Subscription {
     for (const batch of batches) {
       if (batch.revision < this.#from) continue
       this.#buffer.push(batch)
+      this.#reached = batch.revision
       this.#bufferedEvents += batch.events.length
     }
     if (this.#bufferedEvents > bufferedEventsMax) {
       this.#behindFrom = (this.#buffer[0] as Batch).revision
       this.#buffer = []
       this.#bufferedEvents = 0
-      this.#progress = 0
     }
     if (this.readable) this.onReadable?.()
   }
@@ -186,6 +189,7 @@ export class Subscription {
     })
     this.#behindFrom = next <= to ? next : undefined
     this.#from = next
+    this.#reached = next - 1
     return batches
   }
 }
