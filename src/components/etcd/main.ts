@@ -61,7 +61,7 @@ export const etcd: ComponentMain = {
         quotaBytes,
         mustExist: clusterState === 'existing',
         logger,
-        onDamage: fail,
+        onFailure: fail,
       })
       const servers: Closable[] = []
       const close = async () => {

@@ -3,7 +3,7 @@ import { shownLines, errorLine } from '../log-lines.js'
 import { apiServiceSubject, componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../subject.js'
 import { clipped } from '../text.js'
 import { componentUnit } from './component-unit.js'
-import { fatalErrorIn } from './fatal-error.js'
+import { type FatalError, fatalErrorIn } from './fatal-error.js'
 import type { Host, HostComponent, Hosts, SharedPart } from './host.js'
 import { ifReadable } from './per-host.js'
 import { lastLinesOn } from './pod-logs.js'
@@ -29,8 +29,15 @@ export const sharedParts: Check<Hosts> = {
   run: async ({ shared }) => shared.filter(({ isServing }) => !isServing).map(sharedPartFinding),
 }
 
-function sharedPartFinding({ name, message, startCommand, logFile }: SharedPart): Finding {
-  const error = logFile === undefined ? undefined : fatalErrorIn(logFile)
+/** The log is usually on the same disk as the data, so it cannot record that the disk is full. */
+function fatalErrorOf({ logFile, fullDirectory }: SharedPart): FatalError | undefined {
+  if (fullDirectory === undefined) return logFile === undefined ? undefined : fatalErrorIn(logFile)
+  return { message: `the disk of ${fullDirectory} is full`, remedy: 'Free up space on that disk, but delete nothing in that directory.' }
+}
+
+function sharedPartFinding(part: SharedPart): Finding {
+  const { name, message, startCommand } = part
+  const error = fatalErrorOf(part)
   return {
     cause: `the cluster's ${name} is down${error ? `: ${error.message}` : ''}`,
     about: [processSubject(name)],

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runProgram } from './run-program.js'
 import { diagnose, examine } from '../diagnose.js'
 import { hostChecks } from './checks.js'
-import { components as componentsCheck } from './components.js'
+import { components as componentsCheck, sharedParts } from './components.js'
 import { directoryView } from './directory-view.js'
 import type { Host } from './host.js'
 import { surveyStaticPods } from './survey.js'
@@ -123,4 +123,11 @@ test('a store that cannot be queried for alarms is listed as not checked', async
   const storeAnswers = async () => [{ url: 'unix:///store.sock', node: 'store', problem: 'no response', isUnknown: true }]
   const { notChecked } = await examine(hostChecks, { nowMs, hosts: [], shared: [], storeAnswers })
   expect(notChecked).toEqual([{ check: 'store-alarms', why: 'cannot query etcd at unix:///store.sock: no response' }])
+})
+
+test('a store that is down is explained by its full disk, although its log says nothing', async () => {
+  const store = { name: 'store', isServing: false, message: '', startCommand: 'quorate start store', fullDirectory: '/data/store' } as const
+  expect(await sharedParts.run({ nowMs, hosts: [], shared: [store] })).toMatchObject([
+    { cause: "the cluster's store is down: the disk of /data/store is full", remedy: expect.stringContaining('Free up space') },
+  ])
 })

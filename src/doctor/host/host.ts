@@ -37,6 +37,8 @@ export interface SharedPart extends HostComponent {
   readonly startCommand: string
   /** The log of its process, if it is a single process. */
   readonly logFile?: string
+  /** Its data directory, if the disk of that directory is full. */
+  readonly fullDirectory?: string
 }
 
 export interface Hosts {

@@ -1,6 +1,7 @@
 /** A cluster's nodes as machines, for the doctor: what runs on each, known from their processes and kubelets when no API server answers. */
 import { statfs } from 'node:fs/promises'
 import type { Clock } from '../../base/clock.js'
+import { isDiskFull } from '../../base/node/full-disk.js'
 import { quotedWord, sh } from '../../base/shell-word.js'
 import type { LocalCluster, LocalNode } from '../../local/cluster.js'
 import { commandOn } from '../../local/context.js'
@@ -68,6 +69,7 @@ function storePart({ name, paths }: LocalCluster, { store }: ClusterStatus): Sha
     isServing: healthy >= store.quorum,
     startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : sh`quorate up ${name}`,
     logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
+    fullDirectory: isDiskFull(paths.store) ? paths.store : undefined,
     message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
   }
 }

@@ -138,7 +138,7 @@ describe('a damaged data file', () => {
   it('is reported when it is damaged while the store is open', async () => {
     const dir = copyStore(crashed, newDir())
     const reported: string[] = []
-    const store = await open(dir, { onDamage: ({ message }) => reported.push(message) })
+    const store = await open(dir, { onFailure: ({ message }) => reported.push(message) })
     const file = openSync(join(dir, 'data.mdb'), 'r+')
     writeSync(file, '?', readFileSync(file).indexOf('data-value-7-'))
     closeSync(file)

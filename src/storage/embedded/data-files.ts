@@ -2,6 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { isDiskFull } from '../../base/node/full-disk.js'
 import { sh } from '../../base/shell-word.js'
 import type { ByteSource } from './format/lmdb-file.js'
 import { check, FormatError, formatVersion, NewerFormatError } from './format/version.js'
@@ -34,6 +35,17 @@ export function logAdvice(dir: string): string {
 /** Returns the error for a data directory that cannot be opened without losing data. */
 export function damageError(problem: string, remedy: string): QuorateError {
   return new QuorateError('StoreUnusable', problem, { remedy })
+}
+
+/** Returns the error for a write to the data directory that has failed. */
+export function writeError(dir: string, cause: unknown): QuorateError {
+  if (cause instanceof QuorateError) return cause
+  const isFull = (cause as NodeJS.ErrnoException).code === 'ENOSPC' || isDiskFull(dir)
+  const problem = isFull ? `the disk of ${dir} is full: no space left on device` : `cannot write to ${dir}: ${messageOf(cause)}`
+  const step = isFull
+    ? 'Free up space on that disk, but delete nothing in that directory.'
+    : 'Check its permissions, its disk and any disk quota.'
+  return new QuorateError('StoreUnusable', problem, { remedy: `${step} Then start the store again.`, cause })
 }
 
 /** Runs `read`, and converts its parser and I/O errors to errors that name the file. */

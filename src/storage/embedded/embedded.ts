@@ -28,8 +28,8 @@ export interface EmbeddedOptions {
   /** When true, a directory without a store is an error, unless it contains a creation permit (data-files.ts). */
   readonly mustExist?: boolean
   readonly logger?: Logger
-  /** Called when a read finds that the data file was damaged while the store is open. */
-  readonly onDamage?: (error: Error) => void
+  /** Called when the store cannot continue, because a write has failed or a read has found damage. */
+  readonly onFailure?: (error: Error) => void
 }
 
 /**
@@ -55,13 +55,13 @@ export async function openEmbeddedStore(options: EmbeddedOptions): Promise<Engin
 }
 
 async function openBackend(options: EmbeddedOptions): Promise<LoggedBackend> {
-  const { dir, clock, syncs, onDamage = () => undefined } = options
+  const { dir, clock, syncs, onFailure = () => undefined } = options
   const found = (await prepareFiles(options)) ?? inspectDirectory(dir)
   assert(found, 'the data files must exist after they are installed')
   rmSync(join(dir, creationPermitName), { force: true })
   const table = await RecordTable.open(join(dir, dataName), found.data)
   const log = new WriteAheadLog(dir, clock, { storeId: found.data.state.storeId, sequence: found.changes.sequence, syncs })
-  const backend = new LoggedBackend(table, log, clock, onDamage)
+  const backend = new LoggedBackend(table, log, clock, onFailure)
   await backend.replay(found).catch(async (error: unknown) => {
     await backend.close()
     throw error

@@ -3,6 +3,7 @@ import { chmodSync, closeSync, mkdirSync, openSync, readFileSync, rmSync, writeS
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { processStart } from '../../base/node/process-start.js'
+import { writeError } from './data-files.js'
 
 /** Creates a lock file that identifies this process. A lock whose process has exited is stale, and is replaced. */
 export function takeLock(dir: string): { release(): void } {
@@ -23,7 +24,9 @@ export function takeLock(dir: string): { release(): void } {
       closeSync(descriptor)
       return { release: () => rmSync(file, { force: true }) }
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || tries > 2)
+      const { code } = error as NodeJS.ErrnoException
+      if (code === 'ENOSPC') throw writeError(dir, error)
+      if (code !== 'EEXIST' || tries > 2)
         throw new QuorateError('StoreUnusable', `the data directory ${dir} cannot be locked: ${messageOf(error)}`, { cause: error })
       const holder = holderOf(readFileSync(file, 'utf8'))
       if (holder !== undefined && holder !== process.pid) {

@@ -9,7 +9,7 @@ import { assert, messageOf } from '../../base/errors.js'
 import type { Backend, PutEvent, Recovered, RevisionRecord, Snapshot, WriteBatch } from '../engine/backend.js'
 import type { StoreEvent } from '../store.js'
 import { Changes } from './changes.js'
-import { damageError, restoreAdvice } from './data-files.js'
+import { damageError, restoreAdvice, writeError } from './data-files.js'
 import { encodeBatch, type LoggedBatch } from './format/batch.js'
 import { decodeRecord } from './format/record.js'
 import type { Inspection } from './inspect.js'
@@ -26,7 +26,7 @@ export class LoggedBackend implements Backend {
   readonly #table: RecordTable
   readonly #log: WriteAheadLog
   readonly #clock: Clock
-  readonly #onDamage: (error: Error) => void
+  readonly #onFailure: (error: Error) => void
   #waiting = new Changes()
   /** The changes that are being applied to the database. */
   #applying: Changes | undefined
@@ -37,9 +37,9 @@ export class LoggedBackend implements Backend {
   #cancelTimer: Cancel | undefined
   #failure: unknown
 
-  /** `onDamage` is called when a read finds that the database was damaged while it is open. */
-  constructor(table: RecordTable, log: WriteAheadLog, clock: Clock, onDamage: (error: Error) => void) {
-    this.#onDamage = onDamage
+  /** `onFailure` is called when a write fails, or when a read finds that the database was damaged while it is open. */
+  constructor(table: RecordTable, log: WriteAheadLog, clock: Clock, onFailure: (error: Error) => void) {
+    this.#onFailure = onFailure
     this.#table = table
     this.#log = log
     this.#clock = clock
@@ -71,8 +71,16 @@ export class LoggedBackend implements Backend {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#waiting.sizeBytes > behindBytesMax) return this.applyAll().then(() => this.write(batch))
     const { entry, batch: logged } = encodeBatch(batch)
-    const written = this.#log.append(entry, batch.records.length + batch.leases.size === 1)
-    if (written) return written.then(() => this.#take(logged))
+    try {
+      const written = this.#log.append(entry, batch.records.length + batch.leases.size === 1)
+      if (written)
+        return written.then(
+          () => this.#take(logged),
+          (error: unknown) => Promise.reject(this.#fail(error)),
+        )
+    } catch (error) {
+      throw this.#fail(error)
+    }
     this.#take(logged)
     return undefined
   }
@@ -143,11 +151,16 @@ export class LoggedBackend implements Backend {
       return decodeRecord(bytes, revision, { wants })
     } catch (error) {
       const { file } = this.#table
-      const damage = damageError(`${file} is damaged: ${messageOf(error)}`, restoreAdvice(dirname(file)))
-      this.#failure ??= damage
-      this.#onDamage(damage)
-      throw damage
+      throw this.#fail(damageError(`${file} is damaged: ${messageOf(error)}`, restoreAdvice(dirname(file))))
     }
+  }
+
+  /** Returns the error for the user, after it has stopped all later writes and reported the failure. */
+  #fail(cause: unknown): Error {
+    const error = writeError(dirname(this.#table.file), cause)
+    this.#failure ??= error
+    this.#onFailure(error)
+    return error
   }
 
   #take(batch: LoggedBatch): void {
@@ -157,15 +170,12 @@ export class LoggedBackend implements Backend {
     else this.#cancelTimer ??= this.#clock.timer(applyAfterMs, () => this.#applySoon())
   }
 
-  /** If applying fails, the next write stops the store. */
   #applySoon(): void {
     if (this.#isApplyQueued) return
     this.#isApplyQueued = true
     void this.#enqueue(() => {
       this.#isApplyQueued = false
-      return this.#applyWaiting().catch((error: unknown) => {
-        this.#failure = error
-      })
+      return this.#applyWaiting().catch((error: unknown) => this.#fail(error))
     })
   }
 

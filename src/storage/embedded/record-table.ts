@@ -4,6 +4,7 @@ import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Database, open as openLmdb, RootDatabase } from 'lmdb'
 import { syncDirectory } from '../../base/node/files.js'
+import { isDiskFull } from '../../base/node/full-disk.js'
 import type { Snapshot } from '../engine/backend.js'
 import type { Changes } from './changes.js'
 import { lmdbLockSuffix, withFileErrors, restoreAdvice, stagedSuffix, withSource } from './data-files.js'
@@ -73,7 +74,10 @@ export class RecordTable {
   /** Applies the changes atomically, and resolves when they are durable. */
   async apply(changes: Changes): Promise<void> {
     const { root } = this.#databases
-    await root.batch(() => this.#write(changes, changes.sequence))
+    const write = (): void => this.#write(changes, changes.sequence)
+    // lmdb prints a stack trace if a commit fails in the background. Pages can take twice the space of their records.
+    if (isDiskFull(this.file, 2 * changes.sizeBytes)) root.transactionSync(write)
+    else await root.batch(write).catch(throwCommitError)
     await root.flushed
     if (this.#removedBytes >= reopenAtBytes) await this.#reopen()
   }
@@ -166,7 +170,8 @@ export class RecordTable {
 
   #openDatabases(path = this.file): Databases {
     // Without `overlappingSync` the newest commit is always complete, even after a power cut.
-    const root = this.#open({ path, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, overlappingSync: false })
+    // With `eventTurnBatching`, a failed commit rejects a promise inside lmdb that nothing can handle.
+    const root = this.#open({ path, noSubdir: true, mapSize: mapBytesMax, maxDbs: 4, overlappingSync: false, eventTurnBatching: false })
     return root.transactionSync(() => ({
       root,
       records: root.openDB<Buffer, Buffer>({ name: 'records', encoding: 'binary', keyEncoding: 'binary' }),
@@ -208,4 +213,10 @@ export class RecordTable {
       throw error
     }
   }
+}
+
+/** lmdb reports the cause of a failed commit through a second promise, which would end the process if nothing handled it. */
+async function throwCommitError(error: Error & { readonly commitError?: Promise<never> }): Promise<never> {
+  await Promise.race([error.commitError, nextTurn()])
+  throw error
 }
