@@ -8,6 +8,7 @@ import { ConnectionError } from '../client/client.js'
 import type { Area, Check, Finding, Found } from './check.js'
 import { joinCauses } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
+import { isOutOfReach } from './out-of-reach.js'
 import { PartlyChecked } from './partly-checked.js'
 import { rootCauses } from './root-causes.js'
 import { isInfrastructure, subjectText } from './subject.js'
@@ -91,9 +92,9 @@ async function examineOne<C>({ id, area, run }: Check<C>, context: C): Promise<E
   }
 }
 
-/** A missing permission is normal for a restricted user. Any other error from the API, and any bug, may hide a failure. */
+/** A missing permission is normal for a restricted user, as is a missing read in an older bundle. Any other error or bug may hide a failure. */
 function failureOf(error: unknown): { readonly why: string; readonly isIncomplete: boolean } {
-  if (error instanceof StatusError) return { why: whyNot(error), isIncomplete: error.code !== 403 }
+  if (error instanceof StatusError) return { why: whyNot(error), isIncomplete: !isOutOfReach(error) }
   if (error instanceof QuorateError && (error.code === 'EtcdUnreachable' || error.code === 'HostUnreadable'))
     return { why: error.message, isIncomplete: error instanceof PartlyChecked && error.isIncomplete }
   return { why: `the check failed unexpectedly: ${messageOf(error)}`, isIncomplete: true }

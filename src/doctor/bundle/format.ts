@@ -4,6 +4,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileAtomically } from '../../base/node/files.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import type { Finding } from '../check.js'
+import type { Diagnosis } from '../diagnose.js'
 import { subjectText } from '../subject.js'
 
 export const bundleKind = 'DoctorBundle'
@@ -28,6 +29,8 @@ export interface Bundle {
   readonly calls: Readonly<Record<string, Outcome>>
   /** The ways in which the redacted data gives another diagnosis than the cluster did. Absent in the bundles of earlier releases. */
   readonly gaps?: readonly Gap[] | undefined
+  /** The verdict on the cluster. Absent in the bundles of earlier releases. */
+  readonly verdict?: Diagnosis['verdict'] | undefined
 }
 
 /** A check that needs a value that the bundle lacks. */
@@ -123,6 +126,7 @@ const fields: Record<Exclude<keyof Bundle, 'kind'>, (value: unknown) => boolean>
   isSelected: (value) => typeof value === 'boolean',
   machines: (value) => isRecord(value) && isListOf(value['hosts'], 'node') && isListOf(value['shared'], 'name'),
   calls: (value) => isRecord(value) && Object.values(value).every(isRecord),
+  verdict: (value) => value === undefined || isString(value),
   gaps: (value) =>
     value === undefined || (Array.isArray(value) && value.every((gap) => isRecord(gap) && /^[a-z-]+$/.test(`${gap['check']}`))),
 }

@@ -38,7 +38,7 @@ export async function collectBundle(
     return outcome
   }
   const gaps = await gapsOf(diagnosis, redacted, (gaps) => replayCalls({ ...run, gaps }, outcomeOf))
-  return { diagnosis, bundle: { kind: bundleKind, version: bundleVersion, ...run, gaps, calls } }
+  return { diagnosis, bundle: { kind: bundleKind, version: bundleVersion, ...run, verdict: diagnosis.verdict, gaps, calls } }
 }
 
 function recordedApi({ access, client }: DoctorTarget, tape: Tape): Omit<DoctorTarget, 'machines'> {

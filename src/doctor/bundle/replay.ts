@@ -11,6 +11,7 @@ import type { Diagnosis, Examination } from '../diagnose.js'
 import { examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
 import { withSudo } from '../host/scripts.js'
 import { type HostView, unreadable } from '../host/view.js'
+import { notRecordedStatus } from '../out-of-reach.js'
 import { clipped } from '../text.js'
 import {
   type Bundle,
@@ -33,8 +34,17 @@ const knownWrapper = /^(?:quorate ssh \w[\w.-]*(?: -c \w[\w.-]*)? -- |ssh (?:-t 
 
 /** `path` names the bundle in errors. Throws QuorateError BundleInvalid if its contents make no sense. */
 export async function diagnoseBundle(bundle: Bundle, path: string): Promise<Diagnosis> {
+  const { calls, gaps = [], verdict: recorded = 'healthy' } = bundle
+  let lacksReads = false
+  const outcomeOf: OutcomeOf = (key) => {
+    lacksReads ||= calls[key] === undefined
+    return calls[key]
+  }
   try {
-    return withGaps(await replayCalls(bundle, (key) => bundle.calls[key]), bundle.gaps ?? [])
+    const diagnosis = withGaps(await replayCalls(bundle, outcomeOf), gaps)
+    // The check that found the recorded failure may be one that now lacks a read.
+    const mayHideFailure = lacksReads && recorded !== 'healthy' && diagnosis.verdict === 'healthy'
+    return mayHideFailure ? { ...diagnosis, verdict: 'inconclusive' } : diagnosis
   } catch (error) {
     throw invalid(path, `is damaged: ${messageOf(error)}`)
   }
@@ -117,8 +127,8 @@ function apiOf(server: string, outcomeOf: OutcomeOf): Omit<DoctorTarget, 'machin
   }
 }
 
-/** A later release may read more than the one that collected the bundle. Its result is then inconclusive. */
-const notRecorded: Reply = { status: 501, json: { kind: 'Status', code: 501, message: 'the bundle does not contain this resource' } }
+/** A later release may read more than the one that collected the bundle. The checks that need such a read are listed as not checked. */
+const notRecorded: Reply = { status: notRecordedStatus.code, json: notRecordedStatus }
 
 function withKnownCommands<T>(data: T): T {
   const isKnown = (command: unknown) => typeof command === 'string' && knownCommand.test(command)

@@ -8,6 +8,7 @@ import { resources } from '../../../client/resources.js'
 import { msSince } from '../../age.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { isOutOfReach } from '../../out-of-reach.js'
 import { PartlyChecked } from '../../partly-checked.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
@@ -61,7 +62,7 @@ export const terminatingObjects: Check = {
     const failed = unlisted.filter(({ error }) => error.code !== 403)
     const [first] = failed
     const why = first ? `cannot list ${namesOf(failed)}: ${first.error.message}` : `no permission to read ${namesOf(unlisted)}`
-    throw new PartlyChecked(why, findings, first !== undefined)
+    throw new PartlyChecked(why, findings, !failed.every(({ error }) => isOutOfReach(error)))
   },
 }
 

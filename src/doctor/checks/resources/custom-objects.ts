@@ -4,6 +4,7 @@ import { builtinResources } from '../../../api/registry.js'
 import { StatusError } from '../../../api/status.js'
 import type { APIGroupList, APIResourceList } from '../../../api/types/meta-v1.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { isOutOfReach } from '../../out-of-reach.js'
 import { readObject } from '../../read-object.js'
 import { type Subject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
@@ -83,11 +84,11 @@ async function listCustomObjects(cluster: ClusterView): Promise<CustomObjects> {
   }
 }
 
-function gapOf(of: CustomKind, { code, message }: StatusError): Gap {
+function gapOf(of: CustomKind, error: StatusError): Gap {
   const name = qualifiedName(of)
-  return code === 403
+  return error.code === 403
     ? { why: `no permission to read ${name}`, isFailure: false }
-    : { why: `cannot list ${name}: ${message}`, isFailure: true }
+    : { why: `cannot list ${name}: ${error.message}`, isFailure: !isOutOfReach(error) }
 }
 
 async function customApis(cluster: ClusterView): Promise<readonly { readonly name: string; readonly kinds?: readonly CustomKind[] }[]> {

@@ -7,6 +7,7 @@ import { resources } from '../../../../client/resources.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { needsAddons } from './addons.js'
 import { jsonIn } from '../../../json-text.js'
+import { notRecordedStatus } from '../../../out-of-reach.js'
 
 const sampleSize = 30
 
@@ -47,6 +48,6 @@ async function answerOf(cluster: ClusterView, node: Node): Promise<KubeletAnswer
   // A kubelet without debugging handlers responds with 404 or 405, and 429 comes from a busy API server.
   if ([404, 405, 429].includes(status)) return { node }
   // A kubelet rejects a request in plain text. A Status is the API server's response to the user.
-  if (status === 403 && json?.kind === 'Status') throw new StatusError(json)
+  if (json?.kind === 'Status' && (status === 403 || json.message === notRecordedStatus.message)) throw new StatusError(json)
   return { node, error: json?.message ?? `HTTP ${status}: ${body.trim()}` }
 }

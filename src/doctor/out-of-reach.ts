@@ -1,0 +1,10 @@
+/** Separates the reads that a run cannot make from those that fail. Only a failure makes the diagnosis inconclusive. */
+import { StatusError } from '../api/status.js'
+
+/** The response of a bundle to a request that the release which collected it did not send. */
+export const notRecordedStatus = { kind: 'Status', code: 501, message: 'the bundle does not contain this resource' } as const
+
+/** Returns whether a read failed only because the user lacks a permission, or because a bundle lacks the response. */
+export function isOutOfReach(error: unknown): boolean {
+  return error instanceof StatusError && (error.code === 403 || error.message === notRecordedStatus.message)
+}
