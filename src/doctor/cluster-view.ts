@@ -31,6 +31,8 @@ export interface ClusterView {
   secretKeys(namespace: string, name: string): Promise<readonly string[]>
   /** Present only with --read-secrets. */
   readonly secretData?: SecretData | undefined
+  /** True with --show-values. */
+  readonly showsValues?: boolean | undefined
   /** The objects of a kind that are being deleted, with only their names, finalizers and deletion times. */
   terminating(of: TypedResource<KubeObject>): Promise<readonly KubeObject[]>
   /** Returns an object's events, newest first. */
@@ -65,9 +67,10 @@ export interface ClusterViewOptions {
   readonly namespace?: string
   readonly local?: LocalAccess
   readonly readsSecrets?: boolean
+  readonly showsValues?: boolean
 }
 
-export function viewCluster(client: Client, { nowMs, namespace, local, readsSecrets }: ClusterViewOptions): ClusterView {
+export function viewCluster(client: Client, { nowMs, namespace, local, readsSecrets, showsValues }: ClusterViewOptions): ClusterView {
   const lists = new Map<string, Promise<readonly KubeObject[]>>()
   const once = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean): Promise<readonly T[]> => {
     const name = `${of.group}/${of.resource}/${metadataOnly}`
@@ -89,6 +92,7 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
     nowMs,
     namespace,
     local,
+    showsValues,
     list: (of) => once(of, false),
     names: async (of) => new Set((await once(of, true)).map(keyOf)),
     metadata: (of) => once(of, true),

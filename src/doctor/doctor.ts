@@ -38,6 +38,8 @@ export interface ExamineOptions {
   readonly probe?: TestAccess
   /** Allows the doctor to read the values of Secrets. A bundle must not record such a run. */
   readonly readsSecrets?: boolean
+  /** Shows all old and new values of changed objects other than Secrets, although they can be credentials. */
+  readonly showsValues?: boolean
   readonly target?: KubectlTarget
   /** Changes or removes findings before root causes are separated from effects. */
   readonly review?: (found: readonly Found[]) => readonly Found[]

@@ -33,6 +33,12 @@ export function addDoctor(program: Command): void {
         'Also check the contents of the Secrets of failing pods, Ingresses and Helm releases. No secret value is printed or saved',
       ).conflicts(['bundle', 'fromBundle']),
     )
+    .addOption(
+      new Option(
+        '--show-values',
+        'Print all old and new values of changed fields, except in Secrets. They can include passwords',
+      ).conflicts('fromBundle'),
+    )
     .addOption(new Option('--bundle <file>', 'File in which to save the redacted data of this run').conflicts('probe'))
     .addOption(
       new Option('--from-bundle <file>', 'Bundle to diagnose instead of a cluster').conflicts([

@@ -1,5 +1,6 @@
 /** Formats a diagnosis as text. */
 import { escapeLine } from '../../base/terminal-text.js'
+import { hiddenText } from '../../doctor/changes/difference-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
 import { subjectText } from '../../doctor/subject.js'
 import { grouped } from '../../doctor/workloads.js'
@@ -13,6 +14,7 @@ export function reportText(
 ): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
+  const hidesValues = [...recentChanges, ...causes.flatMap(({ changes }) => changes)].some((change) => change.includes(hiddenText))
   const summary = {
     healthy: 'no failures found',
     unhealthy: `${counted(failures.length, 'root cause')} found`,
@@ -25,6 +27,7 @@ export function reportText(
     ...(verdict === 'inconclusive' ? [inconclusiveText] : []),
     ...(tooYoung.length > 0 ? [tooYoungText(tooYoung)] : []),
     ...(recentChanges.length > 0 ? [['Changed in the last hour:', ...recentChanges.map(indented)].map(escapeLine).join('\n')] : []),
+    ...(hidesValues ? [hiddenValuesText] : []),
     ...(notChecked.length > 0 ? [notCheckedText(notChecked)] : []),
     ...(trafficTried === false ? [noTrafficText] : []),
   ].join('\n\n')
@@ -54,6 +57,9 @@ const inconclusiveText = [
   'If you lack permissions, ask for the view role, or pass --namespace with a namespace that you can read.',
   'To read the files of a node, the doctor needs root, or sudo without a password over SSH.',
 ].join('\n')
+
+const hiddenValuesText =
+  'Changed values that could be credentials are hidden. To print them, run the doctor on the cluster with --show-values.'
 
 const noTrafficText = 'No traffic was tried. With --probe, the doctor tests DNS, Services and the pod network from temporary pods.'
 

@@ -1,6 +1,8 @@
 import { humanDuration } from '../../api/tables/human-duration.js'
 import { type Subject, subjectText } from '../subject.js'
-import { type Difference, differenceText } from './differences.js'
+import { differenceText } from './difference-text.js'
+import type { Difference } from './differences.js'
+import type { Disclosure } from './disclosure.js'
 
 /** The latest change of one object. */
 export interface Change {
@@ -20,9 +22,10 @@ export interface Change {
 
 const differencesMax = 4
 
-export function changeText({ subject, verb, atMs, manager, revision, differences }: Change, nowMs: number): string {
+export function changeText({ subject, verb, atMs, manager, revision, differences }: Change, nowMs: number, disclosure: Disclosure): string {
   const more = differences.length - differencesMax
-  const fields = [...differences.slice(0, differencesMax).map(differenceText), ...(more > 0 ? [`and ${more} more`] : [])]
+  const described = differences.slice(0, differencesMax).map((difference) => differenceText(difference, disclosure))
+  const fields = [...described, ...(more > 0 ? [`and ${more} more`] : [])]
   return [
     `${subjectText(subject)} was ${verb}`,
     atMs === undefined ? '' : ` ${humanDuration(Math.max(0, nowMs - atMs))} ago`,

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
-import { differences, differenceText, drift } from './differences.js'
+import { differenceText } from './difference-text.js'
+import { differences, drift } from './differences.js'
+import { fullDisclosure, safeDisclosures } from './disclosure.js'
 
-const texts = (before, after) => differences(before, after).map(differenceText)
+const texts = (before, after, disclosure = fullDisclosure) => differences(before, after).map((each) => differenceText(each, disclosure))
 
 test('the items of a list are matched by name, whatever their order', () => {
   const [a, b] = [
@@ -30,7 +32,8 @@ test('credentials outside Secrets are not shown', () => {
     args: [`--api-token=${secret}`],
     data: { API_KEY: secret, 'app.ini': `user=shop\npassword=${secret}\n` },
   })
-  const shown = [...texts(object('hunter2'), object('hunter3')), ...texts(object('hunter2'), { env: [], args: [], data: {} })]
+  const disclosure = safeDisclosures([])({ kind: 'ConfigMap', namespace: 'shop', name: 'web' })
+  const shown = [object('hunter3'), { env: [], args: [], data: {} }].flatMap((after) => texts(object('hunter2'), after, disclosure))
   expect(shown).toHaveLength(10)
   expect(shown.join()).not.toContain('hunter')
 })
@@ -39,7 +42,9 @@ test('defaults, empty values and canonical quantities are no drift', () => {
   const manifest = { ports: [{ port: 80 }], hard: { cpu: 0.5 }, paused: false, selector: { app: 'web' }, resources: { limits: {} } }
   const live = { ports: [{ port: 80, protocol: 'TCP' }], hard: { cpu: '500m' }, type: 'ClusterIP', selector: { app: 'web' } }
   expect(drift(manifest, live)).toEqual([])
-  expect(drift(manifest, { ...live, selector: {} }).map(differenceText)).toEqual(['selector.app was removed (it was "web")'])
+  expect(drift(manifest, { ...live, selector: {} }).map((each) => differenceText(each, fullDisclosure))).toEqual([
+    'selector.app was removed (it was "web")',
+  ])
 })
 
 test('only quantity fields are compared as quantities', () => {
@@ -50,4 +55,8 @@ test('only quantity fields are compared as quantities', () => {
     volumes: [{ name: 'tmp', emptyDir: { sizeLimit: value } }],
   })
   expect(texts(object('1.0'), object('1'))).toEqual(['env[VERSION].value went from "1.0" to "1"', 'data.sizeLimit went from "1.0" to "1"'])
+})
+
+test('a setting of a custom resource is no quantity just because its parent is named like a map of them', () => {
+  expect(texts({ default: { version: '1.10' } }, { default: { version: '1.1' } })).toEqual(['default.version went from "1.10" to "1.1"'])
 })

@@ -1,8 +1,7 @@
-/** Compares two versions of an object, and describes each field that differs. */
+/** Compares two versions of an object, and finds each field that differs. */
 import { compareAmounts, parseAmount } from '../../api/resource-usage/amount.js'
 import { sameJson } from '../../api/same-json.js'
 import { isRecord } from '../../base/record.js'
-import { redact } from '../host/redact.js'
 
 /** A key of a map, or an item of a list by its name or index. */
 export type Step = string | { readonly item: string }
@@ -17,8 +16,6 @@ export interface Difference {
 
 /** Stands for a value that is not recorded, or must not be read. */
 export const unknown = Symbol('unknown')
-
-const valueMax = 120
 
 export function differences(before: unknown, after: unknown, path: readonly Step[] = []): readonly Difference[] {
   if (isRecord(before) && isRecord(after))
@@ -37,13 +34,15 @@ function isEmpty(value: unknown): boolean {
   return typeof value === 'object' && value !== null ? Object.values(value).every(isEmpty) : !value
 }
 
-/** The maps from resource names to quantities. Custom resources use the same names. */
-const quantityMaps = /^(?:requests|limits|overhead|hard|capacity|min|max|default|defaultRequest|maxLimitRequestRatio)$/
-const quantityFields = /^(?:emptyDir\.sizeLimit|resourceFieldRef\.divisor|target\.(?:value|averageValue))$/
+/** The maps from resource names to quantities. A custom resource can have other settings under these names, such as default.version. */
+const quantityMaps = /^(?:requests|limits|overhead|capacity|min|max|default|defaultRequest|maxLimitRequestRatio)$/
+const resourceName = /^(?:cpu|memory|(?:ephemeral-)?storage|hugepages-.+|.+\/.+)$/
+const quantityFields = /^(?:hard\..+|emptyDir\.sizeLimit|resourceFieldRef\.divisor|target\.(?:value|averageValue))$/
 
 function isQuantityField(path: readonly Step[]): boolean {
   const [parent, field] = [path.at(-2), path.at(-1)]
-  return typeof parent === 'string' && typeof field === 'string' && (quantityMaps.test(parent) || quantityFields.test(`${parent}.${field}`))
+  if (typeof parent !== 'string' || typeof field !== 'string') return false
+  return (quantityMaps.test(parent) && resourceName.test(field)) || quantityFields.test(`${parent}.${field}`)
 }
 
 /** The API server stores a quantity such as 0.5 in its canonical form, 500m. */
@@ -58,8 +57,11 @@ function isSameValue(before: unknown, after: unknown, path: readonly Step[]): bo
 
 const nameOf = (item: unknown): string | undefined => (isRecord(item) && typeof item.name === 'string' ? item.name : undefined)
 
+/** Returns the step to the item at an index of a list. */
+export const itemStep = (item: unknown, at: number): Step => ({ item: nameOf(item) ?? String(at) })
+
 function listDifferences(before: readonly unknown[], after: readonly unknown[], path: readonly Step[]): readonly Difference[] {
-  const stepOf = (item: unknown, at: number): readonly Step[] => [...path, { item: nameOf(item) ?? String(at) }]
+  const stepOf = (item: unknown, at: number): readonly Step[] => [...path, itemStep(item, at)]
   if (before.length === after.length) {
     const byName = new Map(after.map((item) => [nameOf(item), item]))
     const isReordered = byName.size === after.length && before.every((item) => nameOf(item) && byName.has(nameOf(item)))
@@ -83,39 +85,4 @@ function listDifferences(before: readonly unknown[], after: readonly unknown[], 
 export function pathText(path: readonly Step[]): string {
   const steps = path.map((step) => (typeof step !== 'string' ? `[${step.item}]` : /^[\w-]+$/.test(step) ? `.${step}` : `[${step}]`))
   return steps.join('').replace(/^\./, '')
-}
-
-export function differenceText({ path, before, after }: Difference): string {
-  const field = pathText(path)
-  const shown = (value: unknown): string => valueText(path, value)
-  if (path[0] === 'binaryData') return `${field} was ${after === undefined ? 'removed' : 'changed'}`
-  if (after === undefined) return `${field} was removed${before === unknown ? '' : ` (it was ${shown(before)})`}`
-  if (after === unknown) return `${field} was ${before === undefined ? 'added' : 'changed'}`
-  if (before === undefined) return `${field} was added as ${shown(after)}`
-  if (before === unknown) return `${field} was ${isFile(after) ? 'changed' : `set to ${shown(after)}`}`
-  if (!isFile(before) || !isFile(after)) return `${field} went from ${shown(before)} to ${shown(after)}`
-  const [old = [], now = []] = [before, after].map((text) => redact(text).split('\n'))
-  const at = (old.length > now.length ? old : now).findIndex((_, line) => old[line] !== now[line])
-  return `line ${at + 1} of ${field} went from ${shown(old[at]?.trim() ?? '')} to ${shown(now[at]?.trim() ?? '')}`
-}
-
-const isFile = (value: unknown): value is string => typeof value === 'string' && value.trimEnd().includes('\n')
-
-function valueText(path: readonly Step[], value: unknown): string {
-  const step = path.at(path.at(-1) === 'value' ? -2 : -1) ?? ''
-  const text = JSON.stringify(withoutCredentials(typeof step === 'string' ? step : step.item, value))
-  return text.length > valueMax ? `${text.slice(0, valueMax)} ...` : text
-}
-
-/** People put passwords in variables and ConfigMaps too, and only the name shows it. */
-function withoutCredentials(name: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return Number(value)
-  if (Array.isArray(value)) return value.map((item) => withoutCredentials(name, item))
-  if (isRecord(value)) {
-    const entries = Object.entries(value).map(([key, item]) => [key, withoutCredentials((key === 'value' && nameOf(value)) || key, item)])
-    return Object.fromEntries(entries)
-  }
-  if (typeof value !== 'string') return value
-  const sample = `${name}=sample`
-  return redact(sample) === sample ? redact(value) : '(hidden)'
 }

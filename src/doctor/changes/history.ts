@@ -10,6 +10,7 @@ import { readObject } from '../read-object.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import type { Change } from './change.js'
 import { type Dependencies, dependenciesOf, type Member } from './dependencies.js'
+import { type Disclosure, fullDisclosure, safeDisclosures } from './disclosure.js'
 import { editOf, editorsOf, lastApplied } from './edits.js'
 import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
 import { helmHistories, isHelmRecord, releaseAnnotation } from './helm-records.js'
@@ -22,6 +23,8 @@ export interface History {
   readonly configMaps: readonly ConfigMap[]
   readonly changes: readonly Change[]
   readonly dependencies: Dependencies
+  /** Returns the parts of an object's changes that the report may show. */
+  readonly disclosureOf: (subject: Subject) => Disclosure
 }
 
 const listedKinds: Readonly<Record<string, TypedResource<KubeObject>>> = {
@@ -51,7 +54,10 @@ export function historyOf(cluster: ClusterView, namespace: string): Promise<Hist
   histories.set(cluster, known)
   if (!known.has(namespace) && (known.size < namespacesMax || namespace === cluster.namespace))
     known.set(namespace, readHistory(cluster, namespace))
-  return known.get(namespace) ?? Promise.resolve({ objects: new Map(), configMaps: [], changes: [], dependencies: new Map() })
+  return (
+    known.get(namespace) ??
+    Promise.resolve({ objects: new Map(), configMaps: [], changes: [], dependencies: new Map(), disclosureOf: safeDisclosures([]) })
+  )
 }
 
 /** The history only adds detail, so a kind that cannot be read is left out. */
@@ -91,7 +97,8 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
   ]
   // Other objects can still refer to one that was deleted.
   const deleted = changes.flatMap(({ verb, subject }) => (verb === 'deleted' ? [{ subject, object: { metadata: {} } }] : []))
-  return { objects, configMaps: configMaps ?? [], changes, dependencies: dependenciesOf([...all, ...deleted]) }
+  const disclosureOf = cluster.showsValues ? () => fullDisclosure : safeDisclosures(all)
+  return { objects, configMaps: configMaps ?? [], changes, dependencies: dependenciesOf([...all, ...deleted]), disclosureOf }
 }
 
 /** They are too large to list in all namespaces. */

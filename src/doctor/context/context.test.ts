@@ -76,7 +76,7 @@ test('an edited ConfigMap is the suspect when a restart reveals it hours later',
   await wait(90)
   await create(resources.deployments, web(reader, crashing('fatal: unknown mode fats')))
   await wait(2)
-  const { changes, rollback, advice } = await firstCause()
+  const { changes, rollback, advice } = await firstCause({ showsValues: true })
   expect(changes).toEqual(['ConfigMap default/settings was changed 92m ago by kubectl-edit: data.MODE went from "fast" to "fats"'])
   expect(rollback).toEqual([
     'kubectl apply view-last-applied configmap settings -n default | kubectl apply -f -',
@@ -91,7 +91,7 @@ test('without a manifest, the managed fields name the field, but never the value
   await patch(resources.secrets, 'login', { stringData: { code: 'wrong' } })
   await create(resources.deployments, web({ envFrom: [{ secretRef: { name: 'login' } }] }, crashing('fatal: rejected')))
   await wait(2)
-  expect(await firstCause({ readsSecrets: true })).toMatchObject({
+  expect(await firstCause({ readsSecrets: true, showsValues: true })).toMatchObject({
     changes: ['Secret default/login was changed 2m ago by kubectl-patch: data.code was changed'],
     rollback: [],
   })
@@ -106,6 +106,18 @@ test('a change after the failure began is no suspect, and an unrelated one gets 
   await wait(3)
   await patch(resources.configMaps, 'settings', { data: { MODE: 'slow' } })
   expect(await firstCause()).toMatchObject({ changes: [expect.stringMatching(/^ConfigMap default\/other /)], rollback: [] })
+})
+
+test('no part of a cause has the old or new password of a rollout, unless the user asks for it', async () => {
+  const login = (password) => ({ env: [{ name: 'LOGIN', value: password }], args: ['-a', password] })
+  await create(resources.deployments, web(login('hunter2')))
+  await wait(1)
+  await patch(resources.deployments, 'web', { spec: web(login('hunter3'), crashing('fatal: rejected')).spec })
+  await wait(2)
+  const cause = await firstCause()
+  expect(JSON.stringify(cause)).not.toContain('hunter')
+  expect(cause.changes[0]).toContain('env[LOGIN].value went from (hidden) to (hidden)')
+  expect((await firstCause({ showsValues: true })).changes[0]).toContain('env[LOGIN].value went from "hunter2" to "hunter3"')
 })
 
 const helmRecord = (number, status, release) => ({
@@ -132,7 +144,7 @@ test('a Helm upgrade is rolled back with Helm, and its records have the fields',
     rollback: ['helm rollback shop 1 -n default', 'kubectl rollout restart deployment web -n default'],
     advice: expect.stringContaining('The Helm release shop manages ConfigMap default/settings and would undo an edit'),
   })
-  expect((await firstCause({ readsSecrets: true })).changes).toEqual([
+  expect((await firstCause({ readsSecrets: true, showsValues: true })).changes).toEqual([
     'ConfigMap default/settings was changed 2m ago by helm (revision 2 of release shop): data.MODE went from "fast" to "slow"',
     'Secret default/login was changed 2m ago by helm (revision 2 of release shop): stringData.code was changed',
   ])
@@ -200,7 +212,7 @@ test('a change is found through the host names in configuration files', async ()
   await patch(resources.configMaps, 'settings', { data: { MODE: 'slow' } })
   expect(
     (await examineCluster(withScriptedLogs(patient.client), { nowMs: patient.clock.now(), namespace: 'default' })).recentChanges,
-  ).toEqual(['ConfigMap default/settings was changed 0s ago by kubectl-patch: data.MODE went from "fast" to "slow"'])
+  ).toEqual(['ConfigMap default/settings was changed 0s ago by kubectl-patch: data.MODE went from (hidden) to (hidden)'])
   await create(resources.deployments, web({}, crashing('fatal: no luck'), { volumes: [{ name: 'config', configMap: { name: 'routes' } }] }))
   await wait(2)
   expect((await firstCause()).rollback[0]).toContain('view-last-applied configmap settings')

@@ -61,11 +61,12 @@ async function extendAll(cluster: ClusterView, found: readonly Found[], young: r
 /** A failure that only clients outside the cluster see leaves no other trace, so a healthy namespace is reported with its changes. */
 async function recentChanges(cluster: ClusterView): Promise<readonly string[]> {
   if (cluster.namespace === undefined) return []
-  return (await historyOf(cluster, cluster.namespace)).changes
+  const { changes, disclosureOf } = await historyOf(cluster, cluster.namespace)
+  return changes
     .filter(({ verb, atMs = 0 }) => verb !== 'created' && cluster.nowMs - atMs < recentMs)
     .sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0))
     .slice(0, recentMax)
-    .map((change) => changeText(change, cluster.nowMs))
+    .map((change) => changeText(change, cluster.nowMs, disclosureOf(change.subject)))
 }
 
 async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Symptom> {
@@ -83,13 +84,14 @@ async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Sym
 
 async function extended(cluster: ClusterView, finding: Found, symptom: Symptom): Promise<Ranked> {
   const { changes, distance, reach } = await suspectsOf(cluster, symptom)
+  const { disclosureOf } = await historyOf(cluster, symptom.namespace)
   const [suspect] = Number.isFinite(distance) ? changes : []
   const [pod] = symptom.pods
   const origin = pod && (await originOf(cluster, pod, finding))
   const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
   const context = {
     remedy: [finding.remedy, origin, manager].filter(Boolean).join(' '),
-    changes: changes.map((change) => changeText(change, cluster.nowMs)),
+    changes: changes.map((change) => changeText(change, cluster.nowMs, disclosureOf(change.subject))),
     rollback: suspect ? await rollbackOf(cluster, suspect) : [],
   }
   return { finding: { ...finding, ...context }, distance, reach }

@@ -11,6 +11,15 @@ export function isCustomList(path: string): boolean {
   return group !== undefined && isCustomGroup(group)
 }
 
+/** The parts of a reference such as `issuerRef`, and the fields whose name implies the kind that they refer to. */
+const referenceField =
+  /^(?:apiGroup|apiVersion|group|name|namespace|(?:secret|service|serviceAccount|claim|cluster|class|(?:gateway|ingress|priority|runtime|storage)Class)Name)$/
+
+/** Returns whether a string in a reduced spec identifies another object, by its field and by its form. */
+export function isReferencePart(field: string, value: string): boolean {
+  return field === 'kind' ? /^[A-Za-z][A-Za-z\d]*$/.test(value) : referenceField.test(field) && /^[a-z\d.:-]+(?:\/v\w+)?$/.test(value)
+}
+
 export function reducedList({ metadata, items }: Fields): Fields {
   return { metadata, items: itemsOf(items).map(reduced) }
 }

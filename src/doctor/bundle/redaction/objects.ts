@@ -1,6 +1,7 @@
 /** Chooses the treatment of each string in an API response. A string in a field that this file does not list is replaced whole. */
+import { type Fields, itemsOf } from '../../checks/resources/fields.js'
 import { isRecord, type Reply } from '../format.js'
-import { isCustomList, reducedList } from './custom-resources.js'
+import { isCustomList, isReferencePart, reducedList } from './custom-resources.js'
 import type { Treatment } from './treatment.js'
 
 const fieldSet = (fields: string): ReadonlySet<string> => new Set(fields.split(/\s+/))
@@ -27,7 +28,7 @@ const nameFields = fieldSet(`accessModes acquireTime action add address addressT
 const textFields = fieldSet('message note path url nonResourceURLs')
 const portFields = fieldSet('port targetPort containerPort hostPort nodePort')
 const quantityMaps = fieldSet(
-  'allocatable allocatedResources capacity default defaultRequest limits max maxLimitRequestRatio min overhead requests',
+  'allocatable allocatedResources capacity default defaultRequest hard limits max maxLimitRequestRatio min overhead requests',
 )
 /** The user chooses the keys of these maps, so a key such as "name" says nothing about its value. */
 const freeFormMaps = fieldSet('attachmentMetadata binaryData extra options parameters staticPodURLHeader userAnnotations volumeAttributes')
@@ -53,9 +54,28 @@ export function treatReply([, path = '', form]: readonly string[], reply: Reply,
   if (status !== 200) return { status, json: treatAll(json, (value) => treatment.text(value)) }
   // A server may ignore the request for metadata and return whole objects.
   const isMetadata = form === 'metadata' || /^\/api\/v1\/(?:namespaces\/[^/]+\/)?secrets\b/.test(path)
-  const kept = isMetadata ? metadataOf(json) : isCustomList(path) ? reducedList(json) : json
-  return { status, json: treatObject(kept, treatment) }
+  if (isMetadata) return { status, json: treatObject(metadataOf(json), treatment) }
+  return { status, json: isCustomList(path) ? treatCustomList(reducedList(json), treatment) : treatObject(json, treatment) }
 }
+
+function treatCustomList({ metadata, items }: Fields, treatment: Treatment): unknown {
+  const treated = itemsOf(items).map((item) =>
+    mapEntries(item, (key, part) => [key, key === 'spec' ? treatCustomSpec(part, treatment, key) : treatObject(part, treatment, key)]),
+  )
+  return { metadata: treatObject(metadata, treatment), items: treated }
+}
+
+/** The author of a CRD chooses the names of its fields, so the rules for built-in kinds do not apply. Only references and selectors stay. */
+function treatCustomSpec(value: unknown, treatment: Treatment, field: string): unknown {
+  if (Array.isArray(value)) return value.map((item) => treatCustomSpec(item, treatment, field))
+  if (typeof value === 'string') return isReferencePart(field, value) ? treatment.name(value) : treatment.hidden(value)
+  if (!isRecord(value)) return value
+  if (isSelector(value, field)) return treatObject(value, treatment, field)
+  return mapEntries(value, (key, item) => [key, treatCustomSpec(item, treatment, key)])
+}
+
+const isSelector = (map: Fields, field: string): boolean =>
+  /^(?:matchLabels|nodeSelector|selector)$/.test(field) && Object.values(map).every((item) => typeof item === 'string')
 
 function metadataOf({ metadata, items }: Record<string, unknown>): unknown {
   const { annotations: _, ...rest } = isRecord(metadata) ? metadata : {}
@@ -111,8 +131,7 @@ function mapTreatment(
   if (field === 'annotations') return (key, value) => (annotationsRead.test(key) ? treatment.name(value) : treatment.hidden(value))
   if (quantityMaps.has(field)) return (_, value) => treatment.name(value)
   if (freeFormMaps.has(field) && !('kind' in map && 'apiGroup' in map)) return (_, value) => treatment.hidden(value)
-  if (!/^(?:matchLabels|nodeSelector|selector)$/.test(field) || !Object.values(map).every((item) => typeof item === 'string'))
-    return undefined
+  if (!isSelector(map, field)) return undefined
   return (key, value) => {
     treatment.selectorKey(key)
     return treatment.name(value)

@@ -1,0 +1,80 @@
+/**
+ * Decides which values the description of a change shows. A string is shown only if a bundle would keep it whole, so the allowlist in
+ * bundle/redaction/ is the only one. The names of fields and the keys of maps are always shown.
+ */
+import { builtinResources } from '../../api/registry.js'
+import { sameJson } from '../../api/same-json.js'
+import { kindSchema, type Schema } from '../../api/schema/schema.js'
+import { Names } from '../bundle/redaction/names.js'
+import { treatObject } from '../bundle/redaction/objects.js'
+import { Placeholders } from '../bundle/redaction/placeholders.js'
+import { Redactor } from '../bundle/redaction/redactor.js'
+import { fieldsOf } from '../checks/resources/fields.js'
+import { linksIn } from '../checks/resources/references.js'
+import { type Subject, subjectText } from '../subject.js'
+import type { Member } from './dependencies.js'
+import type { Step } from './differences.js'
+
+/** The parts of one object that a report may show. */
+export interface Disclosure {
+  /** Returns whether a value is shown. The entries of a list or map that is shown are then checked one by one. */
+  showsValue(path: readonly Step[], value: unknown): boolean
+  /** Returns whether a path may have this name, key or index of a list's item. */
+  showsItem(item: string): boolean
+}
+
+/** The disclosure for --show-values. A change never has the values of a Secret. */
+export const fullDisclosure: Disclosure = { showsValue: () => true, showsItem: () => true }
+
+/** Returns the default disclosure of each object in a namespace, which has these members. */
+export function safeDisclosures(members: readonly Member[]): (subject: Subject) => Disclosure {
+  const names = new Names()
+  for (const { object, isCustom } of members) treatObject(isCustom ? { metadata: object.metadata } : object, names)
+  const redactor = new Redactor(names, new Placeholders())
+  const custom = new Set(members.filter(({ isCustom }) => isCustom).map(({ subject }) => subjectText(subject)))
+  const objectNames = new Set(members.map(({ subject }) => subject.name))
+  return (subject) => {
+    // A custom resource can have the kind of a built-in one, as Knative's Service does.
+    const builtin = custom.has(subjectText(subject)) ? undefined : builtinResources().find(({ kind }) => kind === subject.kind)
+    const schema = builtin && kindSchema(builtin)
+    return schema ? builtinDisclosure(schema, redactor) : customDisclosure(objectNames)
+  }
+}
+
+function builtinDisclosure(root: Schema, redactor: Redactor): Disclosure {
+  return {
+    showsItem: () => true,
+    showsValue(path, value) {
+      // A recorded manifest can have fields and types that the API server never accepted.
+      const schema = path.reduce<Schema | undefined>(schemaOfStep, root)
+      if (schema?.kind !== 'scalar') return schema !== undefined && typeof value === 'object'
+      if (typeof value === 'object') return value === null
+      const object = objectWith(path, schema.scalar === 'string' ? String(value) : value)
+      return sameJson(treatObject(object, redactor), object)
+    },
+  }
+}
+
+/** Any string or number in a custom resource can be a credential, unless it is a reference to an object that exists. */
+function customDisclosure(objectNames: ReadonlySet<string>): Disclosure {
+  return {
+    showsItem: (item) => /^\d{1,2}$/.test(item),
+    showsValue: (path, value) =>
+      typeof value === 'boolean' ||
+      (typeof value === 'string' && objectNames.has(value) && linksIn(fieldsOf(objectWith(path, value)).spec).length > 0),
+  }
+}
+
+function schemaOfStep(parent: Schema | undefined, step: Step): Schema | undefined {
+  if (typeof step !== 'string') return parent?.kind === 'list' ? parent.element : undefined
+  if (parent?.kind === 'struct') return parent.byName.get(step)?.schema
+  return parent?.kind === 'map' ? parent.element : undefined
+}
+
+/** Returns an object that has only this value. A variable also gets its name, on which the treatment of its value depends. */
+function objectWith(path: readonly Step[], value: unknown): unknown {
+  return path.reduceRight<unknown>((inner, step, at) => {
+    if (typeof step === 'string') return { [step]: inner }
+    return [path[at - 1] === 'env' ? { name: step.item, ...fieldsOf(inner) } : inner]
+  }, value)
+}
