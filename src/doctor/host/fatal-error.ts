@@ -10,11 +10,13 @@ export interface FatalError {
 const tailBytes = 16_384
 /** The prefix with which the command prints the error that ends it. */
 const fatalPrefix = 'quorate: '
+/** LMDB prints this text without a line break, so the store's own error continues its line. */
+const lmdbWriteError = /^Write error: .*? size \d+/gm
 const klogLine = /^[EFIW]\d{4} /
 
 /** Returns the error that a process's log ends with. An error that log lines follow belongs to an earlier run. */
 export function fatalErrorIn(logFile: string): FatalError | undefined {
-  const lines = tailOf(logFile).split('\n')
+  const lines = tailOf(logFile).replace(lmdbWriteError, '').split('\n')
   const at = lines.findLastIndex((line) => line.startsWith(fatalPrefix))
   const [first, ...rest] = at < 0 ? [] : lines.slice(at)
   if (first === undefined || rest.some((line) => klogLine.test(line))) return undefined

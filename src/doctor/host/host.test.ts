@@ -131,3 +131,10 @@ test('a store that is down is explained by its full disk, although its log says 
     { cause: "the cluster's store is down: the disk of /data/store is full", remedy: expect.stringContaining('Free up space') },
   ])
 })
+
+test('after space was freed, the log still explains why the store is down', async () => {
+  write('store.log', 'Write error: No space left on device position 24576, size 262144quorate: the disk of /data/store is full\n')
+  const store = { name: 'store', isServing: false, message: '', startCommand: '', logFile: join(root, 'store.log') } as const
+  const [finding] = await sharedParts.run({ nowMs, hosts: [], shared: [store] })
+  expect(finding?.cause).toBe("the cluster's store is down: the disk of /data/store is full")
+})
