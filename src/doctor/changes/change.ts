@@ -1,8 +1,7 @@
 import { humanDuration } from '../../api/tables/human-duration.js'
 import { type Subject, subjectText } from '../subject.js'
-import { differenceText } from './difference-text.js'
+import { type Disclosure, differenceText } from './difference-text.js'
 import type { Difference } from './differences.js'
-import type { Disclosure } from './disclosure.js'
 
 /** The latest change of one object. */
 export interface Change {

@@ -1,7 +1,14 @@
 /** Describes a changed field. Every value passes through a `Disclosure`. */
 import { isRecord } from '../../base/record.js'
 import { type Difference, itemStep, pathText, type Step, unknown } from './differences.js'
-import type { Disclosure } from './disclosure.js'
+
+/** The parts of one object that a report may show. */
+export interface Disclosure {
+  /** Returns whether a value is shown. The entries of a list or map that is shown are then checked one by one. */
+  showsValue(path: readonly Step[], value: unknown): boolean
+  /** Returns whether a path may have this name, key or index of a list's item. */
+  showsItem(item: string): boolean
+}
 
 /** Stands for a value that could be a credential. */
 export const hiddenText = '(hidden)'

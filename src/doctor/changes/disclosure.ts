@@ -13,15 +13,8 @@ import { fieldsOf } from '../checks/resources/fields.js'
 import { linksIn } from '../checks/resources/references.js'
 import { type Subject, subjectText } from '../subject.js'
 import type { Member } from './dependencies.js'
+import type { Disclosure } from './difference-text.js'
 import type { Step } from './differences.js'
-
-/** The parts of one object that a report may show. */
-export interface Disclosure {
-  /** Returns whether a value is shown. The entries of a list or map that is shown are then checked one by one. */
-  showsValue(path: readonly Step[], value: unknown): boolean
-  /** Returns whether a path may have this name, key or index of a list's item. */
-  showsItem(item: string): boolean
-}
 
 /** The disclosure for --show-values. A change never has the values of a Secret. */
 export const fullDisclosure: Disclosure = { showsValue: () => true, showsItem: () => true }
