@@ -79,6 +79,13 @@ describe('devices for a claim', () => {
     expect(chosen(wants(2), world([shared, parts]))).toEqual(['r=p0', 'r=p1'])
     expect(chosen(wants(3), world([shared, parts]))).toBeUndefined()
   })
+  it('use up a fractional counter exactly', () => {
+    const consumesCounters = [{ counterSet: 'card', counters: { cores: { value: '100m' } } }]
+    const parts = ['p0', 'p1', 'p2', 'p3'].map((name) => gpu(name, 'x', { consumesCounters }))
+    const slices = [slice('a', parts, { sharedCounters: [{ name: 'card', counters: { cores: { value: '300m' } } }] })]
+    expect(chosen(wants(3), world(slices))).toHaveLength(3)
+    expect(chosen(wants(4), world(slices))).toBeUndefined()
+  })
   it('can be shared by consumable capacity (KEP-5075)', () => {
     const requestPolicy = { default: '1Gi', validRange: { min: '1Gi', step: '2Gi' } }
     const shared = gpu('g0', 'x', { allowMultipleAllocations: true, capacity: { memory: { value: '8Gi', requestPolicy } } })

@@ -2,7 +2,7 @@
  * Allocates devices on one node for all of a pod's ResourceClaims, with an exhaustive backtracking search. Its only side effect is
  * generating share IDs.
  */
-import { quantityValue } from '../../../api/quantity.js'
+import { amountOf } from '../../../api/resource-usage/amount.js'
 import { toleratesDeviceTaint } from '../../../api/selectors/device.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type {
@@ -195,21 +195,22 @@ class Allocation {
     const sets = new Map(pool.slices.flatMap(({ spec }) => (spec.sharedCounters ?? []).map((set) => [set.name, set.counters] as const)))
     return (device.consumesCounters ?? []).every(({ counterSet, counters }) =>
       Object.entries(counters).every(([name, { value }]) => {
-        const total = quantityValue(sets.get(counterSet)?.[name]?.value)
-        return quantityValue(value) + this.#consumed(pool, counterSet, name) <= total
+        const total = amountOf(sets.get(counterSet)?.[name]?.value).nanos
+        return amountOf(value).nanos + this.#consumed(pool, counterSet, name) <= total
       }),
     )
   }
 
-  #consumed({ key, slices }: Pool, counterSet: string, name: string): number {
+  /** Returns how much of a counter the devices in use consume, in billionths. A device with several shares counts once. */
+  #consumed({ key, slices }: Pool, counterSet: string, name: string): bigint {
     const chosen = new Set(this.#chosen.flat().map(({ id }) => id))
-    let sum = 0
+    let sum = 0n
     for (const { spec } of slices) {
       for (const device of spec.devices ?? []) {
         const id = `${key}/${device.name}`
-        if (!chosen.has(id) && !this.#snapshot.allocated.has(id)) continue
+        if (!chosen.has(id) && !this.#snapshot.allocated.has(id) && !this.#snapshot.shares.has(id)) continue
         for (const each of device.consumesCounters ?? [])
-          if (each.counterSet === counterSet) sum += quantityValue(each.counters[name]?.value)
+          if (each.counterSet === counterSet) sum += amountOf(each.counters[name]?.value).nanos
       }
     }
     return sum

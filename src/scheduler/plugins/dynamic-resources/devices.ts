@@ -81,10 +81,10 @@ export class Devices {
     const results = allocations.flatMap((allocation) => allocation?.devices?.results ?? []).filter(({ adminAccess }) => !adminAccess)
     const allocated = new Set<string>()
     const shares = new Map<string, Capacities[]>()
-    for (const { driver, pool, device, shareID, consumedCapacity } of results) {
+    for (const { driver, pool, device, shareID, consumedCapacity = {} } of results) {
       const id = deviceId(driver, pool, device)
       if (!shareID) allocated.add(id)
-      else if (consumedCapacity) shares.set(id, [...(shares.get(id) ?? []), consumedCapacity])
+      else shares.set(id, [...(shares.get(id) ?? []), consumedCapacity])
     }
     return {
       slices: withRuleTaints(this.#slices.lister.list(), this.#taintRules.lister.list()),

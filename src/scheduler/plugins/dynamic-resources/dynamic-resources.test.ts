@@ -116,3 +116,37 @@ describe('extended resources that are devices (KEP-5004)', () => {
     expect((await claims()).map(({ metadata: { name } }) => name)).toEqual([status?.extendedResourceClaimStatus?.resourceClaimName])
   })
 })
+
+it.each([
+  { kind: 'with', capacity: { memory: { value: '8Gi', requestPolicy: { default: '1Gi' } } } },
+  { kind: 'without', capacity: {} },
+])('charges the counters of a shared device $kind capacity once for all its claims', async ({ capacity }) => {
+  const wanted = { first: 'left', second: 'left', third: 'right' }
+  running = await testScheduler({}, async (client) => {
+    await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
+    await createNode(client, node('a'))
+    await client.resource<DeviceClass>(resources.deviceClasses).create({ metadata: { name: 'gpu' }, spec: {} })
+    const spec = { driver: 'gpu.test', nodeName: 'a', pool: { name: 'p', generation: 1, resourceSliceCount: 2 } }
+    const counters = { memory: { value: '8Gi' } }
+    const partition = { allowMultipleAllocations: true, capacity, consumesCounters: [{ counterSet: 'card', counters }] }
+    const devices = ['left', 'right'].map((name) => ({ ...partition, name, attributes: { id: { string: name } } }))
+    const slices = client.resource<ResourceSlice>(resources.resourceSlices)
+    await slices.create({ metadata: { name: 'counters' }, spec: { ...spec, sharedCounters: [{ name: 'card', counters }] } })
+    await slices.create({ metadata: { name: 'devices' }, spec: { ...spec, devices } })
+    for (const [name, id] of Object.entries(wanted)) {
+      const selectors = [{ cel: { expression: `device.attributes['gpu.test'].id == '${id}'` } }]
+      const requests = [{ name: 'r', exactly: { deviceClassName: 'gpu', selectors } }]
+      await client
+        .resource<ResourceClaim>(resources.resourceClaims)
+        .create({ metadata: { name, namespace: 'default' }, spec: { devices: { requests } } })
+    }
+  })
+  const { client } = running
+  const scheduled: string[] = []
+  for (const name of Object.keys(wanted)) {
+    await createPod(client, pod(name, { resourceClaims: [{ name: 'c', resourceClaimName: name }] }))
+    const condition = async () => (await client.resource<Pod>(resources.pods).get('default', name)).status?.conditions?.[0]
+    scheduled.push((await vi.waitUntil(condition, { timeout: 10_000 })).status)
+  }
+  expect(scheduled).toEqual(['True', 'True', 'False'])
+})
