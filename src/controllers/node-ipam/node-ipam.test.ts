@@ -1,5 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import type { Event, Node } from '../../api/types/core-v1.js'
+import { VirtualClock } from '../../base/virtual-clock.js'
+import { ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { CidrSet } from './cidr-set.js'
@@ -37,6 +39,58 @@ describe('node-ipam-controller', () => {
   afterEach(() => run.stop())
   const cidrs = async () =>
     (await run.list<Node>(resources.nodes)).map(({ metadata, spec }) => [metadata.name, spec?.podCIDR, spec?.podCIDRs])
+
+  describe('after a write with an unknown outcome', () => {
+    const [first, second] = ['10.0.0.0/24', '10.0.1.0/24']
+    const create = async (name: string) => {
+      await run.client.resource<Node>(resources.nodes).create({ metadata: { name } })
+      await run.settled()
+    }
+    const assigned = async () => (await cidrs()).map(([, cidr]) => cidr)
+
+    /** Creates the node "a" and fails its first patch. `deliver` lets that patch reach the server late. */
+    async function start() {
+      const clock = new VirtualClock()
+      let deliver: (() => Promise<unknown>) | undefined
+      run = await runTestControllers({
+        clock,
+        controllers: [nodeIpamController({ clusterCidrs: ['10.0.0.0/23'], serviceCidrs: [], maskSizeIpv4: 24, maskSizeIpv6: 64 })],
+        through: (server) => ({
+          request(request) {
+            if (deliver || request.method !== 'PATCH') return server.request(request)
+            deliver = () => server.request(request)
+            return Promise.reject(new ConnectionError('connection reset'))
+          },
+          stream: (request) => server.stream(request),
+          close: () => server.close(),
+        }),
+      })
+      await create('a')
+      await run.eventually(() => expect(deliver).toBeDefined())
+      return { clock, deliver: () => deliver?.() }
+    }
+
+    it('gives the CIDR to no other node', async () => {
+      const { deliver } = await start()
+      for (const name of ['b', 'c']) await create(name)
+      await deliver()
+      expect(await assigned()).toEqual([first, second, undefined])
+    })
+
+    it('writes the same CIDR again', async () => {
+      const { clock } = await start()
+      await clock.advance(1_000)
+      await run.eventually(async () => expect(await assigned()).toEqual([first]))
+    })
+
+    it('releases the CIDR when the node gets another one', async () => {
+      await start()
+      await run.client.resource(resources.nodes).patch('', 'a', { type: 'merge', body: { spec: { podCIDR: second } } })
+      await run.settled()
+      await create('b')
+      expect(await assigned()).toEqual([second, first])
+    })
+  })
 
   it('allocates pod CIDRs, respects existing ones, and releases those of deleted nodes', async () => {
     run = await runTestControllers({

@@ -45,6 +45,8 @@ class Allocator {
   readonly #sets: readonly CidrSet[]
   /** The allocated CIDRs by node name, including those that are still being written. */
   readonly #held = new Map<string, readonly string[]>()
+  /** The nodes whose last write failed. It may still take effect, so they keep their CIDRs, and the retry writes the same ones. */
+  readonly #unconfirmed = new Set<string>()
   /** The nodes that are waiting for a free CIDR. */
   readonly #waiting = new Set<string>()
 
@@ -56,8 +58,11 @@ class Allocator {
   occupyCidrs(node: Node): void {
     const cidrs = cidrsOf(node)
     if (cidrs.length === 0) return
+    const name = keyOf(node)
+    // A node's CIDRs are immutable, so a write of other CIDRs can no longer take effect.
+    if (this.#unconfirmed.delete(name)) this.#releaseCidrs(this.#held.get(name) ?? [])
     cidrs.forEach((cidr, index) => this.#sets[index]?.occupy(cidr))
-    this.#held.set(keyOf(node), cidrs)
+    this.#held.set(name, cidrs)
   }
 
   /** Releases a node's CIDRs, and returns the key of the next waiting node. */
@@ -66,6 +71,7 @@ class Allocator {
     const cidrs = this.#held.get(name) ?? cidrsOf(node)
     cidrs.forEach((cidr, index) => this.#sets[index]?.release(cidr))
     this.#held.delete(name)
+    this.#unconfirmed.delete(name)
     this.#waiting.delete(name)
     const [next] = this.#waiting
     return next === undefined ? [] : [next]
@@ -75,18 +81,20 @@ class Allocator {
     const node = view.lister<Node>(resources.nodes).get(name)
     if (!node) return
     if (cidrsOf(node).length > 0) return this.occupyCidrs(node)
+    const isRetry = this.#unconfirmed.delete(name)
     // The CIDRs are already allocated, but the cache is stale.
-    if (this.#held.has(name)) return
-    const cidrs = this.#allocate()
+    if (this.#held.has(name) && !isRetry) return
+    const cidrs = this.#held.get(name) ?? this.#allocate()
     if (!cidrs) return this.#wait(node, view)
     this.#waiting.delete(name)
     this.#held.set(name, cidrs)
     try {
-      const body = { spec: { podCIDR: cidrs[0], podCIDRs: cidrs } }
+      // The UID keeps a late write from reaching a new node of the same name.
+      const body = { metadata: { uid: node.metadata.uid }, spec: { podCIDR: cidrs[0], podCIDRs: cidrs } }
       await view.client.resource(resources.nodes).patch('', name, { type: 'strategic', body })
     } catch (error) {
-      this.#held.delete(name)
-      this.#releaseCidrs(cidrs)
+      // The node may have been deleted in the meantime, which released its CIDRs.
+      if (this.#held.has(name)) this.#unconfirmed.add(name)
       recordStatusChange(node, 'CIDRAssignmentFailed', view)
       throw error
     }
