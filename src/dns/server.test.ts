@@ -1,6 +1,11 @@
 /** Tests the behavior that is independent of plugins: routing by zone, rejected queries and malformed packets. */
+import { once } from 'node:events'
+import { connect } from 'node:net'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { framed } from './sockets/framing.js'
+import { listenDns } from './sockets/listener.js'
+import type { Serve } from './sockets/network.js'
 import { queryBytes, replyOf, type TestDns, testDns } from './testdata/dns-server.js'
 
 const answers = (ip: string) => `template IN ANY {\n answer "{{ .Name }} 60 IN A ${ip}"\n }`
@@ -48,6 +53,12 @@ describe('queries go to the longest zone of the port', () => {
     ['anything.at.all', 5353, '10.0.0.3'],
   ])('%s on port %i', async (name, port, ip) => {
     expect((await dns.ask(name, 'A', { port })).answers).toEqual([`${name}. 60 A ${ip}`])
+  })
+
+  it('where a dot inside a label starts no zone', async () => {
+    const query = queryBytes('x-deep.example.org', 'A')
+    query.write('x.deep', query.indexOf('x-deep'))
+    expect(replyOf((await raw(query)) as Buffer).answers).toEqual([expect.stringContaining('A 10.0.0.1')])
   })
 
   it('and get REFUSED if no zone matches', async () => {
@@ -99,6 +110,19 @@ describe('rejections', () => {
     const update = Buffer.from(good)
     update[2] = 0x28
     expect((((await raw(update)) as Buffer)[3] as number) & 15).toBe(4)
+  })
+
+  it('dropped messages do not stall a TCP connection', async () => {
+    const listening = await listenDns('127.0.0.1', 0, dns.network.dns.get(':53') as Serve)
+    onTestFinished(() => listening.close())
+    const socket = connect(listening.port, '127.0.0.1')
+    onTestFinished(() => void socket.destroy())
+    const dropped = Array.from({ length: 100 }, () => Buffer.alloc(5))
+    for (let round = 0; round < 2; round++) {
+      socket.write(Buffer.concat([...dropped, queryBytes('example.org', 'A')].map(framed)))
+      const [reply] = (await once(socket, 'data')) as [Buffer]
+      expect(replyOf(reply.subarray(2)).answers).toHaveLength(1)
+    }
   })
 
   it('no packet crashes the server', async () => {

@@ -11,6 +11,7 @@ import type { DnsMetrics } from './metrics.js'
 import type { Link } from './plugin.js'
 import type { Serve } from './sockets/network.js'
 import { classes, rcodes, types } from './wire/constants.js'
+import { labelEnd } from './wire/name.js'
 import { type Client, type Query, readQuery } from './wire/reader.js'
 import { MessageWriter, errorResponse } from './wire/writer.js'
 
@@ -55,14 +56,18 @@ export class DnsServer {
   readonly serve: Serve = (bytes, client, send) => {
     const startedAtMs = this.#options.clock.monotonic()
     const packet = readQuery(bytes, client)
-    if (!packet) return
-    if ('refuse' in packet) return send(errorResponse(bytes, rcodes[packet.refuse]))
+    if (!packet) return false
+    if ('refuse' in packet) {
+      send(errorResponse(bytes, rcodes[packet.refuse]))
+      return true
+    }
     const { query } = packet
     const site = this.#siteOf(query.key)
     const finish = (answer: Answer) => this.#finish(site, query, answer, startedAtMs, send)
     const answer = this.#handle(site, query)
     if (answer instanceof Promise) answer.then(finish, (error: unknown) => finish(this.#internalError(error)))
     else finish(answer)
+    return true
   }
 
   /** Resolves an internal query through the same chain, without encoding it. */
@@ -101,8 +106,7 @@ export class DnsServer {
     for (let from = 0; from < key.length; ) {
       const site = this.#sites.get(from === 0 ? key : key.slice(from))
       if (site) return site
-      const dot = key.indexOf('.', from)
-      from = dot < 0 ? key.length : dot + 1
+      from = labelEnd(key, from) + 1
     }
     return this.#sites.get('.') ?? this.#unmatchedSite
   }

@@ -110,15 +110,13 @@ function serveConnection(socket: Socket, serve: Serve): void {
     'data',
     unframer((bytes) => {
       open++
-      flow()
-      let answered = false
-      serve(bytes, client, (reply) => {
-        if (answered) return
-        answered = true
+      const willReply = serve(bytes, client, (reply) => {
         open--
         if (socket.writable) socket.write(framed(reply))
         flow()
       })
+      if (!willReply) open--
+      flow()
     }),
   )
 }

@@ -15,8 +15,8 @@ export interface Network {
   localAddresses(): readonly string[]
 }
 
-/** Handles a packet. It calls `send` at most once and never throws. */
-export type Serve = (bytes: Buffer, client: Client, send: (reply: Buffer) => void) => void
+/** Handles a packet. Returns false if it drops the packet, and otherwise calls `send` once, now or later. It never throws. */
+export type Serve = (bytes: Buffer, client: Client, send: (reply: Buffer) => void) => boolean
 
 export interface Listening {
   readonly port: number

@@ -28,6 +28,13 @@ export function isWithin(key: string, zone: string): boolean {
   return dot < 0 || (key.charCodeAt(dot) === 46 && !isEscaped(key, dot))
 }
 
+/** Returns the index of the first dot at or after `from` that is not escaped, or the name's length if there is none. */
+export function labelEnd(name: string, from: number): number {
+  let dot = name.indexOf('.', from)
+  while (dot >= 0 && isEscaped(name, dot)) dot = name.indexOf('.', dot + 1)
+  return dot < 0 ? name.length : dot
+}
+
 function isEscaped(name: string, at: number): boolean {
   let before = at
   while (name.charCodeAt(before - 1) === 92) before--
