@@ -43,6 +43,11 @@ export function etcdAccess(flags: EtcdAccessFlags, files: NodeFiles): EtcdAccess
   return { endpoints, tls: tlsOf(isGiven ? flags : (found ?? {}), files) }
 }
 
+/** Returns whether the host is a control plane node or runs an etcd member, even while its manifests are moved aside for a repair. */
+export function usesEtcd(files: NodeFiles): boolean {
+  return files.exists('/etc/kubernetes/pki/etcd') || (ofApiServer(files) ?? ownMember(files)) !== undefined
+}
+
 function ofApiServer(files: NodeFiles): EtcdAccessFlags | undefined {
   const text = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver')) ?? ''
   const endpoints = flagIn(text, 'etcd-servers')

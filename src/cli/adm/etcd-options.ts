@@ -1,11 +1,13 @@
 /** The flags and environment variables that the `quorate etcd` commands share. They have etcdctl's names. */
 import { type Command, Option } from 'commander'
-import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
+import { type EtcdAccessFlags, etcdAccess, usesEtcd } from '../../adm/etcd/access.js'
 import { localDiskError } from '../../adm/etcd/own-disk.js'
 import type { SurveyOptions } from '../../adm/etcd/survey.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { realClock } from '../../base/real-clock.js'
 import { openCluster } from '../../local/clusters.js'
+import { impliedClusterName } from '../../local/context.js'
+import { listClusterNames } from '../../local/home/cluster-state.js'
 import { localContext } from '../local/context.js'
 import { listOption } from './options.js'
 
@@ -15,10 +17,25 @@ export interface AccessFlags extends EtcdAccessFlags {
 
 /** Adds the connection flags of a command that can run on any host. */
 export function withAccess(command: Command): Command {
-  return withEndpoints(command).option(
-    '-c, --cluster <name>',
+  return withLocalCluster(
+    withEndpoints(command),
     'Name of a local cluster created by "quorate up". Replaces --endpoints and the certificate flags',
   )
+}
+
+/** Adds `-c`. It defaults to the same cluster as in other commands, unless a flag, a variable or this host's setup selects a store. */
+export function withLocalCluster(command: Command, description: string): Command {
+  const implied = '(default on a host without etcd or a control plane: the only cluster, otherwise "default")'
+  return command.option('-c, --cluster <name>', `${description} ${implied}`).hook('preAction', () => {
+    const hasTarget = ['cluster', 'endpoints', 'cacert', 'cert', 'key', 'dataDir'].some((key) => command.getOptionValue(key) !== undefined)
+    // `snapshot restore` has no --endpoints, but the variable still shows that the user works with another store.
+    if (hasTarget || process.env.ETCDCTL_ENDPOINTS || usesEtcd(nodeFiles())) return
+    const context = localContext()
+    if (listClusterNames(context.home).length === 0) return
+    const name = impliedClusterName(context)
+    console.error(`Using the local cluster "${name}". To select another one, pass -c NAME.`)
+    command.setOptionValue('cluster', name)
+  })
 }
 
 export function withEndpoints(command: Command): Command {
