@@ -1,6 +1,6 @@
 /** Pure functions that derive an etcd cluster's leader, replication lag and failure tolerance from the statuses of its members. */
 import { quorumOf, remainingLosses } from '../../base/quorum.js'
-import type { MemberStatus } from '../../storage/etcd/member-client.js'
+import type { MemberAlarm, MemberStatus } from '../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 
 export interface MemberResponse {
@@ -58,15 +58,19 @@ export function clusterStateOf(answers: readonly MemberResponse[]): EtcdClusterS
   const members = answers.map((answer) => memberState(answer, { leaderId: latest?.leaderId, indexMax }))
   const voters = members.filter((_, at) => !answers[at]?.member.isLearner)
   const healthy = voters.filter((member) => member.healthy).length
-  // Every member reports all alarms, so duplicates are removed.
-  const alarms = new Map(statuses.flatMap((status) => status.alarms.map((each) => [`${each.memberId} ${each.alarm}`, each] as const)))
   return {
     clusterId: hexId(statuses[0]?.clusterId ?? '0'),
     ...(latest ? { leader: nameOf(latest.leaderId) } : {}),
     quorum: { voters: voters.length, needed: quorumOf(voters.length), healthy, margin: remainingLosses(voters.length, healthy) },
     members,
-    alarms: [...alarms.values()].map(({ memberId, alarm }) => ({ member: nameOf(memberId), alarm })),
+    alarms: activeAlarms(answers).map(({ memberId, alarm }) => ({ member: nameOf(memberId), alarm })),
   }
+}
+
+/** Returns each alarm that any member reports, once. A member that lags may not know them all. */
+export function activeAlarms(answers: readonly MemberResponse[]): MemberAlarm[] {
+  const reported = answers.flatMap(({ status }) => status?.alarms ?? [])
+  return [...new Map(reported.map((each) => [`${each.memberId} ${each.alarm}`, each])).values()]
 }
 
 function memberState(

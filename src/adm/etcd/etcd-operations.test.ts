@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { Channel } from '../../base/node/grpc/channel.js'
+import { freePort } from '../../base/testdata/free-ports.js'
 import { alarmRequest, methods, putRequest } from '../../storage/etcd/rpc.js'
 import { readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type EtcdCluster, etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
@@ -104,6 +105,16 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     for (let times = 0; times < 2; times++) expect(await defragment(options, () => undefined)).toBe(0)
     expect(Math.max(...(await sizes()))).toBeLessThan(4 * megabyte)
     expect(await disarm(options)).toEqual([{ memberId: id, alarm: 'NOSPACE' }])
+    expect((await state()).alarms).toEqual([])
+  })
+
+  it('disarms the alarms of all members when the first endpoint is down', async () => {
+    const channel = new Channel({ url: cluster.endpoints[0] ?? '', clock: options.clock })
+    for (const { member } of await surveyMembers(options))
+      await channel.unary(methods.alarm, alarmRequest.encode({ action: 1, memberId: member.id, alarm: 1 }), 5_000)
+    channel.close()
+    const endpoints = [`http://127.0.0.1:${await freePort()}`, ...cluster.endpoints]
+    expect(await disarm({ ...options, access: { endpoints } })).toHaveLength(3)
     expect((await state()).alarms).toEqual([])
   })
 

@@ -8,8 +8,8 @@ import { syncDirectory } from '../../base/node/files.js'
 import { type MemberAlarm, describeMemberError } from '../../storage/etcd/member-client.js'
 import { type EtcdMember, type EtcdMembers, etcdMembers } from '../../storage/etcd/members.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
-import { clusterStateOf, hexId, type MemberResponse, type MemberState } from './cluster-state.js'
-import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
+import { activeAlarms, clusterStateOf, hexId, type MemberResponse, type MemberState } from './cluster-state.js'
+import { errorAt, memberClient, surveyMembers, type SurveyOptions } from './survey.js'
 
 export interface SavedSnapshot extends SnapshotInfo {
   readonly member: string
@@ -148,15 +148,29 @@ function noLeader(margin: number): QuorateError {
 
 /** Disarms all alarms and returns them. etcd raises an alarm again if its cause persists. */
 export async function disarm(options: SurveyOptions): Promise<readonly MemberAlarm[]> {
-  const statuses = (await surveyMembers(options)).flatMap(({ status }) => (status ? [status] : []))
-  const alarms = statuses[0]?.alarms ?? []
-  const client = memberClient(options.access.endpoints[0] ?? '', options)
-  try {
-    for (const alarm of alarms) await client.disarm(alarm)
-    return alarms
-  } finally {
-    client.close()
+  const answers = await surveyMembers(options)
+  if (!answers.some(({ status }) => status)) throw new QuorateError('EtcdUnreachable', 'no etcd member is reachable')
+  const alarms = activeAlarms(answers)
+  if (alarms.length === 0) return alarms
+  const { members, quorum } = clusterStateOf(answers)
+  // The request goes through Raft, so any healthy voting member can disarm the alarms of all members.
+  const voters = members.filter(({ healthy, role }) => healthy && role !== 'learner')
+  if (voters.length === 0) throw noLeader(quorum.margin)
+  const errors: string[] = []
+  for (const url of voters.flatMap(({ endpoints }) => endpoints)) {
+    const client = memberClient(url, options)
+    try {
+      for (const alarm of alarms) await client.disarm(alarm)
+      return alarms
+    } catch (error) {
+      errors.push(errorAt(url, error))
+    } finally {
+      client.close()
+    }
   }
+  throw new QuorateError('EtcdRefused', `cannot disarm the etcd alarms:\n  ${errors.join('\n  ')}`, {
+    remedy: 'Run "quorate etcd status" to check the members.',
+  })
 }
 
 /** Finds a member by name or hexadecimal ID. Throws QuorateError TargetUnknown, which lists the members. */

@@ -72,7 +72,8 @@ async function queryMember(member: EtcdMember, options: SurveyOptions): Promise<
   return { member, fault: errors.join('; ') }
 }
 
-function errorAt(url: string, error: unknown): string {
+/** Returns a description of a member's error that includes its URL. */
+export function errorAt(url: string, error: unknown): string {
   const text = describeMemberError(error)
   return text.includes(url) ? text : `${url}: ${text}`
 }
