@@ -13,13 +13,14 @@ import { resources } from '../../client/resources.js'
 import { parseResponse } from '../../client/rest-client.js'
 import { TimerQueue } from '../timer-queue.js'
 import type { WriteQueue } from '../write-queue.js'
+import { advertisedResourcesPatch } from './advertised-resources.js'
 import { leasePath, newLease, renewBody, renewMs, renewPeriodMs, versionIn } from './lease-body.js'
 import { annotationsOf, conditionsMatch, newNode, nodeStatusPatch, standardLabels, statusOfNode } from './node-object.js'
 import type { NodeEvent, NodeRecord } from './node-record.js'
 
 /**
  * Registers Nodes and sends their heartbeats. It renews each Lease every ten seconds. It reports the status every five minutes, and
- * immediately if another client overwrites the conditions. A fleet's heartbeats are spread over time.
+ * immediately if another client overwrites the conditions or advertises a resource. A fleet's heartbeats are spread over time.
  */
 export interface NodeStatusManagerOptions {
   readonly clock: Clock
@@ -107,7 +108,7 @@ export class NodeStatusManager {
       // The status update counts as a heartbeat, so a fleet can spread its first renewals over a whole period.
       record.nextRenewMs = this.#batched(nowMs + renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
       this.#recordReboot(record, node)
-    } else if (!conditionsMatch(node, record.description)) this.#queueStatus(record)
+    } else if (!isUpToDate(record, node)) this.#queueStatus(record)
     this.#schedule(record)
   }
 
@@ -168,7 +169,7 @@ export class NodeStatusManager {
   }
 
   #needsStatus(record: NodeRecord, node: Node): boolean {
-    const isCurrent = conditionsMatch(node, record.description)
+    const isCurrent = isUpToDate(record, node)
     if (!isCurrent || !record.registers)
       return !isCurrent || node.status?.nodeInfo?.kubeletVersion !== record.description.info.kubeletVersion
     const patch = nodeStatusPatch(node.status ?? {}, statusOfNode(record.description, node.status, this.#options.clock.now()))
@@ -206,9 +207,9 @@ export class NodeStatusManager {
 
   #queueStatus(record: NodeRecord): void {
     this.#options.writes.put(`node/${record.name}`, 'Error updating node status', async () => {
-      const { node, description, isReportDue } = record
+      const { node, isReportDue } = record
       // A write that was in flight when this one was queued may have corrected the status already.
-      if (!isReportDue && node && conditionsMatch(node, description)) return
+      if (!isReportDue && node && isUpToDate(record, node)) return
       record.isReportDue = false
       try {
         await this.#syncNodeStatus(record)
@@ -265,9 +266,14 @@ export class NodeStatusManager {
     try {
       if (metadata && record.registers) await this.#nodes.patch('', name, { type: 'merge', body: { metadata } })
       const wanted = record.registers ? statusOfNode(record.description, node.status, nowMs) : adoptedStatus(record, node, nowMs)
-      const body = { ...(metadata && !record.registers ? { metadata } : {}), status: nodeStatusPatch(node.status ?? {}, wanted) }
+      const status = nodeStatusPatch(node.status ?? {}, wanted)
+      const advertised = advertisedResourcesPatch(record, node)
+      if (advertised) status.allocatable = { ...wanted.allocatable, ...advertised }
+      const body = { ...(metadata && !record.registers ? { metadata } : {}), status }
       const written = await this.#nodes.patch('', name, { type: 'strategic', body }, { subresource: 'status' })
-      if (record.node) record.node = written
+      // The watch may have delivered a later change before this response arrived.
+      const isOvertaken = record.node !== node && Number(record.node?.metadata.resourceVersion) > Number(written.metadata.resourceVersion)
+      if (record.node && !isOvertaken) record.node = written
       const ready = readyOf(wanted)
       if (readyOf(node.status) !== ready) this.#recordStatusEvent(record, ready === 'True' ? 'NodeReady' : 'NodeNotReady')
     } catch (error) {
@@ -321,6 +327,11 @@ export class NodeStatusManager {
       record.leaseVersion = written.metadata.resourceVersion
     }
   }
+}
+
+/** Returns false if the Node has a change that must not wait for the next periodic report. */
+function isUpToDate(record: NodeRecord, node: Node): boolean {
+  return conditionsMatch(node, record.description) && advertisedResourcesPatch(record, node) === undefined
 }
 
 function readyOf(status: NodeStatus | undefined): string | undefined {
