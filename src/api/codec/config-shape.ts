@@ -56,6 +56,15 @@ export function shaped(shape: Shape, value: unknown, path = '', dialect = compon
   return { value: known(shape, value, path, { ...found, dialect }), ...found }
 }
 
+/** Returns the known fields as Go decodes them: a null field is absent, and a null list item is an empty string or object. */
+export function decodeNulls(shape: Shape, value: unknown): unknown {
+  return shaped(shape, value, '', {
+    ...componentDialect,
+    isOmitted: (member) => member === null,
+    decode: (itemShape, item) => item ?? (itemShape === 'string' ? '' : {}),
+  }).value
+}
+
 /** Checks a value against a shape and treats unknown fields as errors. */
 export function validateShape(shape: Shape, value: unknown): FieldError[] {
   const { errors, unknown } = shaped(shape, value)

@@ -1,6 +1,9 @@
 /** Upstream's KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with its defaults. */
+import { decodeNulls } from '../../api/codec/config-shape.js'
 import { QuorateError } from '../../base/errors.js'
 import { type ExtenderConfig, extenderErrors } from './extenders.js'
+import { type PluginConfig, pluginConfigErrors } from './plugin-args.js'
+import { schedulerConfigShape } from './shape.js'
 
 export interface PluginSet {
   readonly enabled?: readonly { readonly name: string; readonly weight?: number }[]
@@ -26,7 +29,7 @@ export interface ProfileConfig {
   readonly schedulerName?: string
   readonly percentageOfNodesToScore?: number
   readonly plugins?: Readonly<Partial<Record<ExtensionPoint, PluginSet>>>
-  readonly pluginConfig?: readonly { readonly name: string; readonly args?: Readonly<Record<string, unknown>> }[]
+  readonly pluginConfig?: readonly PluginConfig[]
 }
 
 export interface LeaderElectionConfig {
@@ -78,7 +81,9 @@ export function schedulerConfigOf(document: unknown): SchedulerConfig {
     throw new ConfigError(
       `no kind "${String(document['kind'])}" is registered for version "${String(document['apiVersion'])}" (want KubeSchedulerConfiguration of ${apiVersion})`,
     )
-  const given = document as Partial<Omit<SchedulerConfig, 'kubeconfig'>> & { readonly clientConnection?: { readonly kubeconfig?: string } }
+  const given = decodeNulls(schedulerConfigShape, document) as Partial<Omit<SchedulerConfig, 'kubeconfig'>> & {
+    readonly clientConnection?: { readonly kubeconfig?: string }
+  }
   const profiles = given.profiles?.length ? given.profiles : defaultConfig.profiles
   const config: SchedulerConfig = {
     percentageOfNodesToScore: given.percentageOfNodesToScore ?? defaultConfig.percentageOfNodesToScore,
@@ -86,7 +91,7 @@ export function schedulerConfigOf(document: unknown): SchedulerConfig {
     podMaxBackoffSeconds: given.podMaxBackoffSeconds ?? defaultConfig.podMaxBackoffSeconds,
     unschedulableMsMax: defaultConfig.unschedulableMsMax,
     profiles: profiles.map((profile) => ({ schedulerName: defaultSchedulerName, ...profile })),
-    extenders: (given.extenders ?? []).map((extender) => ({ ...extender })),
+    extenders: given.extenders ?? [],
     kubeconfig: given.clientConnection?.kubeconfig ?? '',
     leaderElection: given.leaderElection ?? {},
   }
@@ -106,7 +111,10 @@ function validate(config: SchedulerConfig): void {
   if (!(config.podInitialBackoffSeconds > 0)) throw new ConfigError('podInitialBackoffSeconds: Invalid value: must be greater than 0')
   if (!(config.podMaxBackoffSeconds >= config.podInitialBackoffSeconds))
     throw new ConfigError('podMaxBackoffSeconds: Invalid value: must be greater than or equal to PodInitialBackoffSeconds')
-  const errors = extenderErrors(config.extenders)
+  const errors = [
+    ...config.profiles.flatMap(({ pluginConfig = [] }, index) => pluginConfigErrors(`profiles[${index}].pluginConfig`, pluginConfig)),
+    ...extenderErrors(config.extenders),
+  ]
   if (errors.length > 0) throw new ConfigError(errors.join('; '))
 }
 

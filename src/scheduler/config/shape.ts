@@ -23,6 +23,18 @@ const resources: Shape = { list: { fields: { name: 'string', weight: 'integer' }
 const utilizationPoints: Shape = { list: { fields: { utilization: 'integer', score: 'integer' } } }
 const requirements: Shape = { list: { fields: { key: 'string', operator: 'string', values: { list: 'string' } } } }
 const nodeSelectorTerm: Shape = { fields: { matchExpressions: requirements, matchFields: requirements } }
+const spreadConstraint: Shape = {
+  fields: {
+    maxSkew: 'integer',
+    topologyKey: 'string',
+    whenUnsatisfiable: 'string',
+    labelSelector: 'any',
+    minDomains: 'integer',
+    nodeAffinityPolicy: 'string',
+    nodeTaintsPolicy: 'string',
+    matchLabelKeys: { list: 'string' },
+  },
+}
 
 /** The arguments of all plugins together. */
 const pluginArgs: Shape = {
@@ -36,7 +48,7 @@ const pluginArgs: Shape = {
     ignoredResources: { list: 'string' },
     ignoredResourceGroups: { list: 'string' },
     scoringStrategy: { fields: { type: 'string', resources, requestedToCapacityRatio: { fields: { shape: utilizationPoints } } } },
-    defaultConstraints: { list: 'any' },
+    defaultConstraints: { list: spreadConstraint },
     defaultingType: 'string',
     resources,
     bindTimeoutSeconds: 'integer',

@@ -1,18 +1,19 @@
 /** Prefers nodes where the pod makes resource utilization more even. A node that is out of memory wastes its CPU. */
 import { hints, type Plugin, scoreMax } from '../../framework/plugin.js'
 import type { Devices } from '../dynamic-resources/devices.js'
-import { defaultResources, plainInput, type ResourceWeight } from './scoring.js'
+import { plainInput, type ResourceWeight, withDefaults } from './scoring.js'
 
 export interface BalancedAllocationArgs {
   readonly resources?: readonly ResourceWeight[]
 }
 
-export function balancedAllocation({ resources = defaultResources }: BalancedAllocationArgs, devices: Pick<Devices, 'counter'>): Plugin {
+export function balancedAllocation(args: BalancedAllocationArgs, devices: Pick<Devices, 'counter'>): Plugin {
+  const resources = withDefaults(args.resources)
   return {
     name: 'NodeResourcesBalancedAllocation',
     events: hints({}),
     score(pod, slots, { nodes }, into) {
-      const inputs = resources.flatMap(({ name, weight = 1 }) => plainInput(name, weight, { pod, nodes, slots, devices }))
+      const inputs = resources.flatMap(({ name, weight }) => plainInput(name, weight, { pod, nodes, slots, devices }))
       // Skip pods without requests, which would all prefer the same node (kubernetes#129138).
       if (inputs.every(({ own }) => own === 0)) return false
       const fractions = new Float64Array(inputs.length)

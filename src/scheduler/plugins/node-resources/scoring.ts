@@ -12,9 +12,9 @@ export interface ResourceWeight {
 
 export interface ShapePoint {
   /** The utilization in percent. */
-  readonly utilization: number
+  readonly utilization?: number
   /** From 0 to 10. */
-  readonly score: number
+  readonly score?: number
 }
 
 export interface ScoringStrategy {
@@ -23,20 +23,25 @@ export interface ScoringStrategy {
   readonly requestedToCapacityRatio?: { readonly shape?: readonly ShapePoint[] }
 }
 
-export const defaultResources: readonly ResourceWeight[] = [
+const defaultResources: readonly ResourceWeight[] = [
   { name: 'cpu', weight: 1 },
   { name: 'memory', weight: 1 },
 ]
 
+/** Returns the resources to score. As upstream, an empty list means CPU and memory, and a weight of 0 means 1. */
+export function withDefaults(resources: readonly ResourceWeight[] = []): Required<ResourceWeight>[] {
+  return (resources.length > 0 ? resources : defaultResources).map(({ name, weight }) => ({ name, weight: weight || 1 }))
+}
+
 export interface StrategyScorer {
-  readonly resources: readonly ResourceWeight[]
+  readonly resources: readonly Required<ResourceWeight>[]
   /** Returns one resource's score from 0 to 100, or undefined to exclude it from the average. */
   of(requested: number, allocatable: number): number | undefined
   average(sum: number, weights: number): number
 }
 
 export function strategyScorer(strategy: ScoringStrategy = {}): StrategyScorer {
-  const resources = strategy.resources?.length ? strategy.resources : defaultResources
+  const resources = withDefaults(strategy.resources)
   const average = (sum: number, weights: number) => Math.floor(sum / weights)
   switch (strategy.type) {
     case 'MostAllocated':
@@ -66,7 +71,7 @@ export function strategyScorer(strategy: ScoringStrategy = {}): StrategyScorer {
  * Returns a function that interpolates linearly between the points and is constant outside them. It multiplies the shape's scores by 10.
  */
 export function curveOf(shape: readonly ShapePoint[]): (percent: number) => number {
-  const points = shape.map(({ utilization, score }) => ({ at: utilization, score: score * 10 }))
+  const points = shape.map(({ utilization = 0, score = 0 }) => ({ at: utilization, score: score * 10 }))
   return (percent) => {
     let before: (typeof points)[number] | undefined
     for (const point of points) {
@@ -97,7 +102,7 @@ interface Input {
 
 export function scoreNodes(scoring: Scoring, scorer: StrategyScorer): void {
   const { pod, slots, nodes, into } = scoring
-  const inputs = scorer.resources.flatMap(({ name, weight = 1 }): Input[] => {
+  const inputs = scorer.resources.flatMap(({ name, weight }): Input[] => {
     const { requests } = pod
     if (name === 'cpu') return [{ weight, allocatable: nodes.cpu.allocatable, requested: nodes.nonZeroMilliCpu, own: requests.ownMilliCpu }]
     if (name === 'memory')

@@ -44,8 +44,8 @@ export class Constraints {
   /** Whether the built-in defaults apply. With them, a node without a zone label is still scored by hostname. */
   readonly areSystemDefaults: boolean
 
-  constructor({ defaultingType = 'System', defaultConstraints = [] }: PodTopologySpreadArgs, listers: OwnerListers) {
-    this.areSystemDefaults = defaultingType === 'System'
+  constructor({ defaultingType, defaultConstraints = [] }: PodTopologySpreadArgs, listers: OwnerListers) {
+    this.areSystemDefaults = defaultingType !== 'List'
     this.#defaults = this.areSystemDefaults ? systemDefaults : defaultConstraints
     this.#listers = listers
   }
