@@ -2,7 +2,8 @@
 import type { Client } from '../client/client.js'
 import type { Flags } from '../component-base/flags/flags.js'
 import type { HostedDeps } from '../client/hosted.js'
-import { connectKubeconfig } from '../client/kubeconfig/connect.js'
+import { connectAccess } from '../client/kubeconfig/connect.js'
+import { componentAccess } from '../client/kubeconfig/in-cluster.js'
 import type { ServeOptions } from '../apiserver/component-server/serve.js'
 import { certificateFiles } from '../apiserver/http/certificate-files.js'
 import { requestHeaderOptions } from './request-header-flags.js'
@@ -51,13 +52,23 @@ export type FlagServing = Pick<
   | 'lookupAuthorities'
 >
 
+interface ServingComponent {
+  readonly component: string
+  /** If true, delegated authentication and authorization also default to the pod's ServiceAccount. */
+  readonly usesServiceAccount: boolean
+}
+
 /** Returns the serving options. `close` closes the clients for delegated authentication and authorization. */
-export function servingOf(flags: Flags, deps: HostedDeps, component: string): FlagServing & { close(): Promise<void> } {
+export function servingOf(
+  flags: Flags,
+  deps: HostedDeps,
+  { component, usesServiceAccount }: ServingComponent,
+): FlagServing & { close(): Promise<void> } {
   const read = (name: string) => readFlagFile(flags, name, deps.resolvePath)
   const clients: Client[] = []
   const clientOf = (name: string) => {
-    if (flags.string(name) === '') return undefined
-    const client = connectKubeconfig(flags.string(name), deps, { userAgent: component })
+    if (flags.string(name) === '' && !usesServiceAccount) return undefined
+    const client = connectAccess(componentAccess(flags.string(name), deps), deps, { userAgent: component })
     clients.push(client)
     return client
   }

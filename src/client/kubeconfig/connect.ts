@@ -53,7 +53,10 @@ export function kubeconfigTransport(file: string, deps: HostedDeps, options: Omi
 
 /** Like `connectKubeconfig`, for a kubeconfig that has been read. */
 export function connectAccess(access: ClusterAccess, deps: HostedDeps, options: KubeconfigClientOptions): Client {
-  return restClient(retryingAccessTransport(access, deps, options), { userAgent: userAgentOf(options.userAgent) })
+  return restClient(retryingAccessTransport(access, deps, options), {
+    userAgent: userAgentOf(options.userAgent),
+    sharedEvents: options.sharedEvents,
+  })
 }
 
 function retryingAccessTransport(found: ClusterAccess, deps: HostedDeps, options: Omit<KubeconfigClientOptions, 'userAgent'>): Transport {
@@ -70,8 +73,7 @@ export function userAgentOf(component: string): string {
 }
 
 /** Returns a transport without the kubeconfig's credentials. Each request must carry its own token. */
-export function bareTransport(file: string, deps: HostedDeps): Transport {
-  const { server, proxy, ca, serverName, insecureSkipVerify } = readKubeconfig(deps.resolvePath(file), deps.resolvePath)
+export function bareTransport({ server, proxy, ca, serverName, insecureSkipVerify }: ClusterAccess, deps: HostedDeps): Transport {
   return retryingAccessTransport({ server, proxy, ca, serverName, insecureSkipVerify, headers: {} }, deps, {})
 }
 

@@ -1,7 +1,7 @@
 /** Translates the flags of kube-controller-manager into ControllerOptions. */
 import { controllerMakers } from '../../controllers/registry.js'
 import { type ClusterSigning, type ControllerOptions, defaultControllerOptions, type SigningPair } from '../../controllers/options.js'
-import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
+import { componentAccess } from '../../client/kubeconfig/in-cluster.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagFile } from '../../component-base/flags/flag-files.js'
@@ -67,9 +67,7 @@ export function concurrencyFlags(definitions: readonly FlagDefinition[]): { flag
 export function controllerOptions(flags: Flags, deps: HostedDeps): ControllerOptions {
   const serviceAccountPrivateKey = readFlagFile(flags, 'service-account-private-key-file', deps.resolvePath)
   // As upstream, the root CA defaults to the CA in the manager's own kubeconfig.
-  const rootCa =
-    readFlagFile(flags, 'root-ca-file', deps.resolvePath) ??
-    readKubeconfig(deps.resolvePath(flags.string('kubeconfig')), deps.resolvePath).ca
+  const rootCa = readFlagFile(flags, 'root-ca-file', deps.resolvePath) ?? componentAccess(flags.string('kubeconfig'), deps).ca
   const clusterCidrs = listOf(flags.string('cluster-cidr'))
   const allocateNodeCidrs = flags.bool('allocate-node-cidrs')
   if (allocateNodeCidrs && clusterCidrs.length === 0)

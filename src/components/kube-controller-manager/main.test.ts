@@ -19,7 +19,7 @@ import { kubeControllerManager } from './main.js'
 import { freePort } from '../../base/testdata/free-ports.js'
 
 const clock = realClock()
-const deps: HostedDeps = { clock, random: realRandom(), logger: silentLogger, resolvePath: (path) => path }
+const deps: HostedDeps = { clock, random: realRandom(), logger: silentLogger, env: {}, resolvePath: (path) => path }
 
 describe('kube-controller-manager', () => {
   let served: ServedApi

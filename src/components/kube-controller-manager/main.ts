@@ -14,7 +14,9 @@ import { FlagError, type FlagDefinition, type Flags, parseFlags } from '../../co
 import type { HostedDeps } from '../../client/hosted.js'
 import type { ComponentMain } from '../../component-base/components/component.js'
 import { concurrencyFlags, controllerFlags, controllerOptions, loadBalancerRange, signerFlags } from './controller-options.js'
-import { bareTransport, connectKubeconfig, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { bareTransport, connectAccess, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { componentAccess, isInCluster } from '../../client/kubeconfig/in-cluster.js'
+import type { ClusterAccess } from '../../client/kubeconfig/read-kubeconfig.js'
 import { servingFlags, servingOf } from '../serving-flags.js'
 import { queueMetrics, requestMetrics } from '../../client/client-metrics.js'
 import { serve, type Serving } from '../../apiserver/component-server/serve.js'
@@ -78,9 +80,9 @@ export const kubeControllerManager: ComponentMain = {
   start(argv, deps) {
     const flags = parseFlags(table, argv)
     const enabled = enabledControllers(flags)
-    if (flags.string('kubeconfig') === '')
+    if (flags.string('kubeconfig') === '' && !isInCluster(deps))
       throw new FlagError(
-        '--kubeconfig is required',
+        '--kubeconfig is required outside a pod',
         'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/controller-manager.conf.',
       )
     checkElection(flags)
@@ -122,14 +124,15 @@ async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: Ho
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
   const options = { ...controllerOptions(flags, deps), volumeMetrics: new VolumeMetrics(metrics) }
   const kubeconfig = flags.string('kubeconfig')
-  const client = connectKubeconfig(kubeconfig, deps, { userAgent: name, observe, sharedEvents: deps.sharedEvents })
-  const accounts = flags.bool('use-service-account-credentials') ? accountClients(kubeconfig, client, deps) : undefined
+  const access = componentAccess(kubeconfig, deps)
+  const client = connectAccess(access, deps, { userAgent: name, observe, sharedEvents: deps.sharedEvents })
+  const accounts = flags.bool('use-service-account-credentials') ? accountClients(access, client, deps) : undefined
   const electing = flags.bool('leader-elect')
   // Leader election has a separate client, so that a renewal never waits behind the controllers' requests.
-  const electionClient = connectKubeconfig(kubeconfig, deps, { userAgent: `${name}-leader-election`, observe })
+  const electionClient = connectAccess(access, deps, { userAgent: `${name}-leader-election`, observe })
   if (electing) leads.set([flags.string('leader-elect-resource-name')], 0)
 
-  const serving = servingOf(flags, deps, name)
+  const serving = servingOf(flags, deps, { component: name, usesServiceAccount: kubeconfig === '' })
   const health = new Health()
   const server = serving.port === 0 ? undefined : await startServer()
   const manager = startControllerManager({
@@ -180,8 +183,8 @@ function electionOf(flags: Flags) {
   }
 }
 
-function accountClients(kubeconfig: string, root: Client, deps: HostedDeps) {
-  const transport = bareTransport(kubeconfig, deps)
+function accountClients(access: ClusterAccess, root: Client, deps: HostedDeps) {
+  const transport = bareTransport(access, deps)
   const clientOf = serviceAccountClients({ root, transport, userAgent: userAgentOf(name), clock: deps.clock })
   return { clientOf, close: () => transport.close() }
 }

@@ -140,7 +140,7 @@ describe('quorate kube-proxy', () => {
       "cannot use --ipvs-scheduler: the flag is not implemented in Quorate's kube-proxy",
     )
     expect(() => kubeProxy.start(['--no-such-flag'], deps)).toThrow('unknown flag')
-    expect(() => kubeProxy.start([], deps)).toThrow('--kubeconfig is required, or clientConnection.kubeconfig')
+    expect(() => kubeProxy.start([], { ...deps, env: {} })).toThrow('--kubeconfig is required, or clientConnection.kubeconfig')
     expect(kubeProxy.help()).toContain('--cluster-cidr')
   })
 })

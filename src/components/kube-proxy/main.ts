@@ -18,7 +18,8 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { healthPages, metricPages, type Pages, servePlain } from '../../proxy/pages.js'
 import type { KubeProxyConfig } from '../../proxy/config.js'
-import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
+import { connectAccess } from '../../client/kubeconfig/connect.js'
+import { componentAccess, isInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { requestMetrics } from '../../client/client-metrics.js'
 import { versionLine } from '../../api/version.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
@@ -47,7 +48,7 @@ export const kubeProxy: ComponentMain = {
     logIgnored(deps.logger, ignored)
     if (flags.bool('cleanup')) return task(removeTables(deps))
     if (flags.bool('init-only')) return task(prepareKernel(config, deps))
-    if (config.kubeconfig === '')
+    if (config.kubeconfig === '' && !isInCluster(deps))
       throw new FlagError(
         '--kubeconfig is required, or clientConnection.kubeconfig if you use --config',
         'Specify a kubeconfig file, for example --kubeconfig=/var/lib/kube-proxy/kubeconfig.conf.',
@@ -71,7 +72,7 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
   features.measure(metrics)
   const own = proxyMetrics(metrics, families)
   // An invalid kubeconfig fails here, with its path in the error.
-  const client = connectKubeconfig(config.kubeconfig, deps, { userAgent: name, observe: requestMetrics(metrics, clock) })
+  const client = connectAccess(componentAccess(config.kubeconfig, deps), deps, { userAgent: name, observe: requestMetrics(metrics, clock) })
   await prepareKernel(config, deps)
   const ending = new AbortController()
   const events = eventRecorder({ client, clock, random, logger, component: name, signal: ending.signal })

@@ -41,7 +41,7 @@ describe('quorate kube-scheduler', () => {
 
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'quorate-scheduler-'))
-    deps = { clock: realClock(), random: seededRandom(1), logger: silentLogger, resolvePath: (path) => join(dir, path) }
+    deps = { clock: realClock(), random: seededRandom(1), logger: silentLogger, env: {}, resolvePath: (path) => join(dir, path) }
     port = await freePort()
     writeFileSync(join(dir, 'tokens.csv'), 'admintoken,admin,admin-uid,"system:masters"\n')
     writeFileSync(join(dir, 'scheduler.conf'), kubeconfig(port))

@@ -16,7 +16,8 @@ import { featuresOf } from '../../component-base/features/feature-gates.js'
 import { durationMs, FlagError, type FlagDefinition, type Flags, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { ComponentMain } from '../../component-base/components/component.js'
-import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
+import { connectAccess } from '../../client/kubeconfig/connect.js'
+import { componentAccess, isInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { servingFlags, servingOf } from '../serving-flags.js'
 import { requestMetrics } from '../../client/client-metrics.js'
 import { serve } from '../../apiserver/component-server/serve.js'
@@ -74,9 +75,9 @@ export const kubeScheduler: ComponentMain = {
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
-    if (flags.string('kubeconfig') === '' && flags.string('config') === '')
+    if (flags.string('kubeconfig') === '' && flags.string('config') === '' && !isInCluster(deps))
       throw new FlagError(
-        '--kubeconfig or --config is required',
+        '--kubeconfig or --config is required outside a pod',
         'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/scheduler.conf.',
       )
     return runCandidate(deps, (candidacy) => startScheduler(flags, deps, candidacy))
@@ -89,8 +90,8 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
   const settings = electionOf(flags, config)
   const election = settings && scaledElection({ ...settings, identity })
   const kubeconfig = config.kubeconfig || flags.string('kubeconfig')
-  if (kubeconfig === '')
-    throw new QuorateError('FlagMissing', 'a kubeconfig file is required', {
+  if (kubeconfig === '' && !isInCluster(deps))
+    throw new QuorateError('FlagMissing', 'a kubeconfig file is required outside a pod', {
       remedy: 'Pass --kubeconfig, or set clientConnection.kubeconfig in the --config file.',
     })
   const ending = new AbortController()
@@ -99,7 +100,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
   featuresOf(flags, { component: name, logger }).measure(metrics)
   logIgnored(logger, ignoredFlags(flags, { component: name }))
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
-  const client = connectKubeconfig(kubeconfig, deps, {
+  const client = connectAccess(componentAccess(kubeconfig, deps), deps, {
     userAgent: name,
     observe: requestMetrics(metrics, clock),
     sharedEvents: deps.sharedEvents,
@@ -113,7 +114,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
   const health = new Health()
   health.add({ name: 'leaderElection', check: () => checkElection(elected) }, 'healthz', 'livez')
   health.add({ name: 'sched-handler-sync', check: () => undefined }, 'readyz')
-  const serving = servingOf(flags, deps, name)
+  const serving = servingOf(flags, deps, { component: name, usesServiceAccount: kubeconfig === '' })
   const server = serving.port === 0 ? undefined : await serve({ ...serving, component: name, deps, health, metrics })
 
   const work = (signal: AbortSignal) => {

@@ -11,9 +11,8 @@ import { UsageStore } from '../../metrics-server/usage.js'
 import { nativeImage } from '../../manifests/images.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
-import { inClusterAccess } from '../../client/kubeconfig/in-cluster.js'
+import { componentAccess } from '../../client/kubeconfig/in-cluster.js'
 import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
-import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { printedManifests } from '../printed-manifests.js'
 import { serve } from '../../apiserver/component-server/serve.js'
 import { metricsRoutes } from '../../metrics-server/routes.js'
@@ -78,9 +77,8 @@ export const metricsServer: ComponentMain = {
 }
 
 async function start(flags: Flags, deps: HostedDeps) {
-  const { clock, logger, resolvePath } = deps
-  const kubeconfig = flags.string('kubeconfig')
-  const access = kubeconfig === '' ? inClusterAccess(deps) : readKubeconfig(resolvePath(kubeconfig), resolvePath)
+  const { clock, logger } = deps
+  const access = componentAccess(flags.string('kubeconfig'), deps)
   const client = restClient(retryingTransport(accessTransport(access, deps), { clock }), { userAgent: userAgentOf(name) })
   const store = new UsageStore()
   const connect = (host: string, port: number) => {
