@@ -133,6 +133,17 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     renameSync(join(cluster.home, 'manifest'), manifest())
   }
 
+  it('runs the etcd commands on the only cluster, unless a flag selects another store', slow, async () => {
+    const file = join(cluster.home, 'backup.db')
+    expect(await cluster.quorate('etcd', 'snapshot', 'save', file)).toContain('Saved a snapshot')
+    expect(JSON.parse(await cluster.quorate('etcd', 'health', '-o', 'json'))).toMatchObject([{ health: true }])
+    expect(await cluster.tryQuorate('etcd', 'snapshot', 'restore', file)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('--force'),
+    })
+    expect((await cluster.tryQuorate('etcd', 'health', '--endpoints=ftp://127.0.0.1')).stderr).toContain('is not a valid etcd URL')
+  })
+
   it('replaces an API server that waits for a wrong --etcd-servers', slow, async () => {
     // The grace period is longer than the test, so only an interrupted start frees the port.
     const good = readFileSync(manifest(), 'utf8')
@@ -177,6 +188,18 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     await cluster.quorate('down', 'dev')
     saveManifest(good)
     expect(outcome).toMatchObject({ code: 1, stderr: expect.stringMatching(/kube-apiserver\/cp-1 .*unknown flag: --no-such-flag/) })
+  })
+
+  it("fails with the scheduler's own error when it cannot start, also if the cluster is running", slow, async () => {
+    await cluster.quorate('down', 'dev')
+    const file = manifest().replace('kube-apiserver', 'kube-scheduler')
+    const good = readFileSync(file, 'utf8')
+    writeFileSync(file, good.replace('--kubeconfig', '--no-such-flag'))
+    const outcomes = [await cluster.tryQuorate('up', 'dev'), await cluster.tryQuorate('up', 'dev')]
+    await cluster.quorate('down', 'dev')
+    writeFileSync(file, good)
+    for (const outcome of outcomes)
+      expect(outcome).toMatchObject({ code: 1, stderr: expect.stringMatching(/kube-scheduler\/cp-1 .*unknown flag: --no-such-flag/) })
   })
 
   it('moves to free ports when its own were taken while it was stopped', slow, async () => {

@@ -2,6 +2,7 @@
 import type { ContainerStatus, Pod } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { pollUntil } from '../../../base/poll.js'
+import { retryUntilAborted } from '../../api/objects.js'
 import { commandOn, type LocalContext } from '../../context.js'
 import { isListening } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
@@ -16,6 +17,9 @@ const startFailureMs = 10_000
 const linesPerProcess = 3
 /** A control plane node cannot serve without these static pods. */
 const vitalComponents = ['etcd', 'kube-apiserver']
+/** The components that take part in a leader election. */
+const candidates = ['kube-controller-manager', 'kube-scheduler']
+const killedExitCode = 137
 
 /** Rejects with the process's last error when the process exits. */
 export async function failure({ name, ended }: StartedProcess): Promise<never> {
@@ -28,37 +32,75 @@ export function withLoggedProblems({ code, message, remedy }: QuorateError, star
   return new QuorateError(code, message + quotes.join(''), remedy === undefined ? {} : { remedy })
 }
 
-/** Rejects when etcd or the API server of a started node keeps crashing. Resolves when the signal is aborted. */
+/** Rejects when a control plane component of a started node keeps crashing. Resolves when the signal is aborted. */
 export async function watchStaticPods(
   context: LocalContext,
   cluster: ProcessCluster,
   started: readonly StartedProcess[],
   signal: AbortSignal,
 ): Promise<void> {
-  const { name: clusterName, controlPlanes } = cluster.state
-  const nodes = controlPlanes.filter(({ name }) => started.some((each) => each.name === name))
+  const nodes = cluster.state.controlPlanes.filter(({ name }) => started.some((each) => each.name === name))
   for (;;) {
     await context.clock.sleep(podPollMs, signal).catch(() => undefined)
     if (signal.aborted) return
     for (const { name: node } of nodes) {
       const pods = await machinePods(context, cluster, node, podPollMs).catch((): Pod[] => [])
-      const containers = pods.flatMap(({ status }) => status?.containerStatuses ?? [])
-      const crashing = containers.find((each) => each.state?.waiting?.reason === 'CrashLoopBackOff' && isFatal(each, cluster))
-      if (!crashing) continue
-      const { exitCode, message = '' } = crashing.lastState?.terminated ?? {}
-      const target = `${crashing.name}/${node}`
-      throw new QuorateError('NotReady', `${target} keeps exiting with code ${exitCode}: ${message.trim()}`, {
-        remedy: `The cluster is still running. To find the cause, run \`${commandOn(clusterName, `logs ${target}`)}\`.`,
-      })
+      const crashing = containersOf(pods).find((each) => isFatal(each, cluster))
+      if (crashing) throw keepsExiting(cluster, node, crashing)
     }
   }
 }
 
-/** Upstream's controller manager and scheduler also exit when they lose their Lease, but only after they have run for a while. */
-function isFatal({ name, lastState }: ContainerStatus, { state }: ProcessCluster): boolean {
-  const { startedAt = '', finishedAt = '' } = lastState?.terminated ?? {}
+/**
+ * Waits until the node's controller manager and scheduler have started, and rejects if one keeps failing to start. It does not wait for
+ * a component without a manifest, or for the backoff of one that exited for another reason.
+ */
+export async function untilCandidatesStarted(
+  context: LocalContext,
+  cluster: ProcessCluster,
+  node: string,
+  signal: AbortSignal,
+): Promise<void> {
+  for (;;) {
+    const pods = await retryUntilAborted(context, signal, () => machinePods(context, cluster, node, podPollMs))
+    const stopped = containersOf(pods).filter(({ name, started }) => candidates.includes(name) && !started)
+    const crashing = stopped.find((each) => isFatal(each, cluster))
+    if (crashing) throw keepsExiting(cluster, node, crashing)
+    const starting = stopped.find((each) => !isBackingOff(each))
+    if (!starting) return
+    await context.clock.sleep(listenPollMs, signal).catch(() => {
+      throw notReady(cluster, `${starting.name}/${node}`, 'did not start in time')
+    })
+  }
+}
+
+function containersOf(pods: readonly Pod[]): ContainerStatus[] {
+  return pods.flatMap(({ status }) => status?.containerStatuses ?? [])
+}
+
+function isBackingOff({ state }: ContainerStatus): boolean {
+  return state?.waiting?.reason === 'CrashLoopBackOff'
+}
+
+/** Returns whether a crash loop fails the start. A candidate also exits when it is killed, or when it later loses its Lease. */
+function isFatal(container: ContainerStatus, { state }: ProcessCluster): boolean {
+  if (!isBackingOff(container)) return false
+  if (vitalComponents.includes(container.name)) return true
+  const { startedAt = '', finishedAt = '', exitCode } = container.lastState?.terminated ?? {}
   const exitedAtStart = Date.parse(finishedAt) - Date.parse(startedAt) < startFailureMs
-  return vitalComponents.includes(name) || (state.settings?.upstream !== undefined && exitedAtStart)
+  if (state.settings?.upstream) return exitedAtStart
+  return exitedAtStart && candidates.includes(container.name) && exitCode !== killedExitCode
+}
+
+function keepsExiting(cluster: ProcessCluster, node: string, { name, lastState }: ContainerStatus): QuorateError {
+  const { exitCode, message = '' } = lastState?.terminated ?? {}
+  return notReady(cluster, `${name}/${node}`, `keeps exiting with code ${exitCode}: ${message.trim()}`)
+}
+
+function notReady({ state }: ProcessCluster, target: string, problem: string): QuorateError {
+  return new QuorateError('NotReady', `${target} ${problem}`, {
+    remedy: `The cluster is still running. To find the cause, run \`${commandOn(state.name, `logs ${target}`)}\`.`,
+  })
 }
 
 /** Resolves with true once the process listens, or with false after `withinMs`. Rejects if the process exits before that. */

@@ -35,7 +35,7 @@ import {
   waitForDefaultServiceAccount,
   republishAddress,
 } from './ready.js'
-import { failure, watchStaticPods, withLoggedProblems } from './started.js'
+import { failure, untilCandidatesStarted, watchStaticPods, withLoggedProblems } from './started.js'
 import { type ControlPlane, nodeNames } from './state.js'
 import { finishRestore } from './store/restore.js'
 
@@ -175,7 +175,8 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
       progress.working('Waiting for the controller managers, the schedulers and the metrics API')
       await waitForStaticPods(context, cluster, waiting)
       await waitForMetricsApi(context, client, waiting)
-    }
+    } else if (waitMs > 0)
+      await Promise.all(cluster.state.controlPlanes.map(({ name }) => untilCandidatesStarted(context, cluster, name, waiting)))
     if (waitMs > 0) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
   }
   try {
