@@ -148,7 +148,7 @@ function validateTopologySpread(
     errors.word(`${at}.whenUnsatisfiable`, whenUnsatisfiable, scheduleActions)
     if (labelSelector) errors.forbidden(`${at}.labelSelector`, "the selector comes from each pod's Services and controller")
   }
-  const pairs = defaultConstraints.map(({ topologyKey = '', whenUnsatisfiable = '' }) => `{${topologyKey}, ${whenUnsatisfiable}}`)
+  const pairs = defaultConstraints.map(({ topologyKey, whenUnsatisfiable }) => `{${topologyKey}, ${whenUnsatisfiable}}`)
   for (const i of repeatedIndexes(pairs)) errors.duplicate(`${path}.defaultConstraints[${i}]`, pairs[i])
 }
 

@@ -80,7 +80,7 @@ export function nodeAffinity({ addedAffinity }: NodeAffinityArgs = {}): Plugin {
 function compilePreferences(affinity: NodeAffinity | undefined): Preference[] {
   const terms = affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []
   return terms
-    .filter(({ weight, preference = {} }) => weight > 0 && (preference.matchExpressions?.length || preference.matchFields?.length))
+    .filter(({ weight, preference }) => weight > 0 && (preference?.matchExpressions?.length || preference?.matchFields?.length))
     .map(({ weight, preference }) => ({ weight, matches: termMatcher(preference), memo: new NodeMemo(64) }))
 }
 
