@@ -133,14 +133,13 @@ describe.skipIf(!isOnPath('kubectl'))('one cluster through several faults (skipp
     renameSync(join(cluster.home, 'manifest'), manifest())
   }
 
-  it('runs the etcd commands on the only cluster, unless a flag selects another store', slow, async () => {
+  it('runs the etcd commands on the only cluster, unless they destroy data or a flag selects another store', slow, async () => {
     const file = join(cluster.home, 'backup.db')
     expect(await cluster.quorate('etcd', 'snapshot', 'save', file)).toContain('Saved a snapshot')
     expect(JSON.parse(await cluster.quorate('etcd', 'health', '-o', 'json'))).toMatchObject([{ health: true }])
-    expect(await cluster.tryQuorate('etcd', 'snapshot', 'restore', file)).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('--force'),
-    })
+    const restore = await cluster.tryQuorate('etcd', 'snapshot', 'restore', file)
+    expect(restore.code).toBe(1)
+    expect(restore.stderr).not.toContain('Using the local cluster')
     expect((await cluster.tryQuorate('etcd', 'health', '--endpoints=ftp://127.0.0.1')).stderr).toContain('is not a valid etcd URL')
   })
 

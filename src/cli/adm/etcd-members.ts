@@ -15,7 +15,7 @@ import { table } from '../../base/table.js'
 import { resources } from '../../client/resources.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { outputOption } from '../local/output.js'
-import { type AccessFlags, controlPlaneFiles, surveyOf, withAccess } from './etcd-options.js'
+import { type AccessFlags, controlPlaneFiles, surveyOf, withAccess, withExplicitAccess } from './etcd-options.js'
 
 export function addMembers(etcd: Command): void {
   const members = withAccess(etcd.command('members').description('List the etcd members, including those that are down'))
@@ -40,7 +40,7 @@ async function showMembers(flags: AccessFlags & { output?: 'json' }): Promise<vo
 }
 
 function addMemberChanges(member: Command): void {
-  const remove = withAccess(
+  const remove = withExplicitAccess(
     member.command('remove').description('Remove an etcd member, for example after its host has failed permanently'),
   )
     .argument('<member>', 'Name or ID of the member')

@@ -15,21 +15,19 @@ export interface AccessFlags extends EtcdAccessFlags {
   readonly cluster?: string
 }
 
-/** Adds the connection flags of a command that can run on any host. */
-export function withAccess(command: Command): Command {
-  return withLocalCluster(
-    withEndpoints(command),
-    'Name of a local cluster created by "quorate up". Replaces --endpoints and the certificate flags',
-  )
+const clusterHelp = 'Name of a local cluster created by "quorate up". Replaces --endpoints and the certificate flags'
+
+/** Adds the connection flags of a destructive command, which acts on a local cluster only if the user names it. */
+export function withExplicitAccess(command: Command, help = clusterHelp): Command {
+  return withEndpoints(command).option('-c, --cluster <name>', help)
 }
 
-/** Adds `-c`. It defaults to the same cluster as in other commands, unless a flag, a variable or this host's setup selects a store. */
-export function withLocalCluster(command: Command, description: string): Command {
+/** Adds the connection flags. `-c` has the same default as in other commands, unless a flag, a variable or this host selects a store. */
+export function withAccess(command: Command): Command {
   const implied = '(default on a host without etcd or a control plane: the only cluster, otherwise "default")'
-  return command.option('-c, --cluster <name>', `${description} ${implied}`).hook('preAction', () => {
-    const hasTarget = ['cluster', 'endpoints', 'cacert', 'cert', 'key', 'dataDir'].some((key) => command.getOptionValue(key) !== undefined)
-    // `snapshot restore` has no --endpoints, but the variable still shows that the user works with another store.
-    if (hasTarget || process.env.ETCDCTL_ENDPOINTS || usesEtcd(nodeFiles())) return
+  return withExplicitAccess(command, `${clusterHelp} ${implied}`).hook('preAction', () => {
+    const hasTarget = ['cluster', 'endpoints', 'cacert', 'cert', 'key'].some((key) => command.getOptionValue(key) !== undefined)
+    if (hasTarget || usesEtcd(nodeFiles())) return
     const context = localContext()
     if (listClusterNames(context.home).length === 0) return
     const name = impliedClusterName(context)

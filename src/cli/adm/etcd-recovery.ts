@@ -21,7 +21,7 @@ import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { restoreDataDirectory, restoreLocalCluster } from './etcd-local-restore.js'
-import { withEndpoints, withLocalCluster } from './etcd-options.js'
+import { withEndpoints } from './etcd-options.js'
 
 export const stepTimeout = '2m0s'
 const apiTimeout = '4m0s'
@@ -33,7 +33,7 @@ export function addRestore(snapshot: Command): void {
     .argument('<file>', 'Snapshot file to restore')
     .option('--force', 'Restore even if the cluster is running, and discard all writes made after the snapshot')
     .option('--skip-hash-check', 'Skip checksum verification. Required for a copy of member/snap/db or data.mdb, which has no checksum')
-  withLocalCluster(restore, 'Name of a local cluster created by "quorate up" to stop, restore and restart')
+    .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up" to stop, restore and restart')
     .addOption(
       new Option('--data-dir <dir>', 'Data directory of a standalone embedded store to restore. Stop the store first').conflicts('cluster'),
     )
