@@ -1,6 +1,7 @@
-// Runs a bundle through V8's code cache, which halves its startup time. A cache is created on first use, and V8 rejects it when the
-// bundle or Node.js changes.
-const { accessSync, constants, readFileSync, renameSync, statSync, writeFileSync } = require('node:fs')
+// Runs a bundle through V8's code cache, which halves its startup time. A cache is created on first use, and never changes the result.
+// V8 checks only a cache's header and the length of the source: it crashes on a damaged cache, and runs an outdated one. Each cache file
+// therefore ends with a checksum of the bundle and the cached data. It detects accidents, not tampering.
+const { accessSync, appendFileSync, constants, readFileSync, renameSync, statSync, writeFileSync } = require('node:fs')
 const { createRequire, isBuiltin } = require('node:module')
 const { dirname } = require('node:path')
 const { cachedDataVersionTag } = require('node:v8')
@@ -10,6 +11,7 @@ const vm = require('node:vm')
 const longRunMs = 10_000
 /** A command that runs longer than this starts other processes, which should find a cache even on a new host. */
 const shortRunMs = 1_000
+const checksumBytes = 4
 
 /** @typedef {<T>(act: () => T) => T} WithDefaultFlags */
 
@@ -24,39 +26,57 @@ function runCached(file, command, withDefaultFlags) {
   // The tag covers all other V8 flags, however they were set.
   const prefix = `${file.replace(/\.cjs$/, '')}.${process.version}.${withDefaultFlags(cachedDataVersionTag)}`
   const [own, common] = [`${prefix}.${command}.cache`, `${prefix}.cache`]
-  const { script, used } = withDefaultFlags(() => compile(file, [own, common]))
+  const { script, used, bundleSum } = withDefaultFlags(() => compile(file, [own, common]))
   const module = { exports: {} }
   script.runInThisContext()(module.exports, cachedRequire(file, withDefaultFlags), module, file, dirname(file))
-  const write = (path) => writeCache(path, () => withDefaultFlags(() => script.createCachedData()))
+  if (bundleSum === undefined) return
+  const write = (path) => writeCache(path, bundleSum, () => withDefaultFlags(() => script.createCachedData()))
   if (used === undefined) afterOrAtExit(shortRunMs, () => write(common))
   // A command that failed ran other code than it usually does, or does not exist.
   if (used !== own) afterOrAtExit(longRunMs, (code) => code === 0 && write(own))
 }
 
 /**
- * Compiles the bundle with the first of the caches that exists. `used` is that cache, unless V8 rejected it.
+ * Compiles the bundle with the first of the caches that is intact. `used` is that cache, unless V8 rejected it.
  * @param {string} file
  * @param {readonly string[]} caches
- * @returns {{ script: vm.Script, used: string | undefined }}
+ * @returns {{ script: vm.Script, used: string | undefined, bundleSum: number | undefined }}
  */
 function compile(file, caches) {
-  const found = readFirst(caches)
-  const script = new vm.Script(readFileSync(file, 'latin1'), {
+  const bundle = readFileSync(file)
+  const bundleSum = checksum(bundle, 0)
+  const found = readFirst(caches, bundleSum)
+  const script = new vm.Script(bundle.toString('latin1'), {
     filename: file,
     cachedData: found?.data,
     importModuleDynamically: vm.constants?.USE_MAIN_CONTEXT_DEFAULT_LOADER,
   })
-  return { script, used: script.cachedDataRejected ? undefined : found?.path }
+  return { script, used: script.cachedDataRejected ? undefined : found?.path, bundleSum }
 }
 
 /**
+ * Returns the CRC-32 that continues `earlier`. Node.js 21.0 to 22.1 cannot compute it, so they get undefined and run without a cache.
+ * @param {Buffer} bytes
+ * @param {number | undefined} earlier
+ * @returns {number | undefined}
+ */
+function checksum(bytes, earlier) {
+  // The first call runs under V8's default flags, which the module's own code cache needs.
+  return require('node:zlib').crc32?.(bytes, earlier)
+}
+
+/**
+ * Returns the first cache that is intact and belongs to the bundle.
  * @param {readonly string[]} paths
+ * @param {number | undefined} bundleSum
  * @returns {{ path: string, data: Buffer } | undefined}
  */
-function readFirst(paths) {
+function readFirst(paths, bundleSum) {
   for (const path of paths) {
     try {
-      return { path, data: readFileSync(path) }
+      const bytes = readFileSync(path)
+      const data = bytes.subarray(0, -checksumBytes)
+      if (data.length > 0 && bytes.readUInt32LE(data.length) === checksum(data, bundleSum)) return { path, data }
     } catch {
       // Without a readable cache, V8 compiles as usual.
     }
@@ -96,19 +116,23 @@ function afterOrAtExit(ms, act) {
 
 /**
  * @param {string} path
+ * @param {number} bundleSum
  * @param {() => Buffer} create
  * @returns {void}
  */
-function writeCache(path, create) {
+function writeCache(path, bundleSum, create) {
   try {
     // Creating the data takes CPU time and memory, which a component with a read-only mount of the package must not spend.
     accessSync(dirname(path), constants.W_OK)
     const data = create()
     // Processes that started together write the same file, and their leader has run the most code.
     const other = statSync(path, { throwIfNoEntry: false })
-    if (other && other.mtimeMs > performance.timeOrigin && other.size > data.length) return
+    if (other && other.mtimeMs > performance.timeOrigin && other.size > data.length && readFirst([path], bundleSum)) return
+    const trailer = Buffer.alloc(checksumBytes)
+    trailer.writeUInt32LE(checksum(data, bundleSum))
     const temporary = `${path}.${process.pid}`
     writeFileSync(temporary, data)
+    appendFileSync(temporary, trailer)
     renameSync(temporary, path)
   } catch {
     // A read-only installation works without the cache.

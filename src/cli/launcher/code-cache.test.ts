@@ -1,6 +1,6 @@
 /** Runs a copy of bin/ on tiny bundles. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -18,6 +18,7 @@ function install(...bundles: string[]) {
       `(function () { console.log('${name}'); process.exitCode = Number(process.argv[2] === 'fail') })`,
     )
   return {
+    dist,
     run: (args: string[], nodeFlags: string[] = []) =>
       spawnSync(process.execPath, [...nodeFlags, join(root, 'bin/quorate.js'), ...args], { encoding: 'utf8' }),
     caches: () => readdirSync(dist).flatMap((name) => (name.endsWith('.cache') ? [join(dist, name)] : [])),
@@ -55,11 +56,34 @@ it("accepts a cache under the flags of a local cluster's processes", () => {
   expect(files()).toEqual(written)
 })
 
-it('replaces a cache that V8 rejects', () => {
+it('replaces a file that is not a cache', () => {
   const { run, caches } = install('quorate')
   run(['status'])
   const damaged = 'x'.repeat(100_000)
   for (const path of caches()) writeFileSync(path, damaged)
   expect(run(['status']).stdout).toBe('quorate\n')
   expect(caches().map((path) => readFileSync(path, 'latin1') === damaged)).toEqual([false, false])
+})
+
+it.each([
+  ['a changed string', (bytes: Buffer) => Buffer.from(bytes.toString('latin1').replaceAll('quorate', 'damaged'), 'latin1')],
+  ['a block of zeros', (bytes: Buffer) => bytes.fill(0, 64, 256)],
+  ['no content', () => Buffer.alloc(0)],
+])('ignores and replaces a cache with %s', (_, damage) => {
+  const { run, caches } = install('quorate')
+  run(['status'])
+  for (const path of caches()) writeFileSync(path, damage(readFileSync(path)))
+  const damaged = caches().map((path) => readFileSync(path))
+  expect(run(['status'])).toMatchObject({ status: 0, stdout: 'quorate\n' })
+  for (const path of caches()) expect(damaged).not.toContainEqual(readFileSync(path))
+})
+
+it('runs a changed bundle that has the same length and modification time', () => {
+  const { run, dist } = install('quorate')
+  const bundle = join(dist, 'quorate.cjs')
+  utimesSync(bundle, 1, 1)
+  run(['status'])
+  writeFileSync(bundle, readFileSync(bundle, 'utf8').replace('quorate', 'changed'))
+  utimesSync(bundle, 1, 1)
+  expect(run(['status']).stdout).toBe('changed\n')
 })
