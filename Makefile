@@ -1,7 +1,17 @@
 # Every target does its own setup. You need only Node.js 20.19 or later and npm.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-NAME ?= default
+
+# Options count only on the command line, as in `make up NAME=dev`, because an environment can have these names for other purposes.
+# NAME gets no warning, because WSL always sets it to the computer's name.
+NAME := default
+options := APPS BENCH CHANGES COUNT COVERAGE DEBIAN DELIVERY FAULTS FILES FOCUS FRESH FUZZ_SECONDS FUZZ_TARGET IDLE_SECONDS KEEP KINDS \
+  MINUTES NODES ONLY PARALLEL PODS PROCS RELEASE REPLAY ROUNDS SCREENSHOTS SEED SEEDS SHRINK SIGS STEPS STORE VERSIONS WORKLOAD
+inherited := $(foreach option,$(options),$(if $(filter environment,$(origin $(option))),$(option)))
+$(foreach option,$(inherited),$(warning Ignoring $(option) from the environment. To set it, run: make TARGET $(option)=VALUE))
+$(foreach option,$(inherited),$(eval $(option) :=))
+# With NODE_ENV=production, npm would leave out the tools that the tests install.
+unexport NODE_ENV $(inherited)
 
 .PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-mutants test-runtimes test-versions test-upstream differential test-install test-stock test-vm test-arm test-interrupted test-distribution docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
@@ -10,7 +20,7 @@ help: ## Show the targets
 
 setup: node_modules/.installed ## Install the npm packages
 
-node_modules/.installed: package.json package-lock.json
+node_modules/.installed: package.json package-lock.json .npmrc
 	@node scripts/check-node.mjs
 	npm ci --no-fund --no-audit --no-update-notifier --loglevel=error
 	@touch $@
@@ -121,7 +131,7 @@ fuzz: setup test/fuzz/fuzzer/node_modules/.installed ## Fuzz the parsers (FUZZ_T
 	@node test/fuzz/run.mjs $(or $(FUZZ_SECONDS),60) $(FUZZ_TARGET)
 
 test/%/node_modules/.installed: test/%/package-lock.json
-	cd test/$* && npm ci --no-update-notifier --loglevel=error
+	cd ./test/$* && npm ci --include=dev --no-update-notifier --loglevel=error
 	@touch $@
 
 lint: setup ## Check types, lint rules, formatting, layers and wording

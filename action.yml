@@ -32,7 +32,7 @@ runs:
     - name: Build Quorate
       shell: bash
       working-directory: ${{ github.action_path }}
-      # .npmrc turns off install scripts, so `npm ci` does not build.
+      # .npmrc turns off install scripts, so `npm ci` does not build. It also includes the build tools whatever NODE_ENV is.
       run: |
         node scripts/check-node.mjs
         npm ci --no-fund --no-audit

@@ -44,6 +44,8 @@ export const bundling = {
 function buildDashboard() {
   const { status } = spawnSync(process.execPath, [`${root}node_modules/vite/bin/vite.js`, 'build'], {
     cwd: `${root}src/dashboard/web`,
+    // With any other value, Vite bundles React's development build.
+    env: { ...process.env, NODE_ENV: 'production' },
     stdio: 'inherit',
   })
   if (status !== 0) process.exit(status ?? 1)

@@ -21,6 +21,9 @@ interface Action {
   readonly runs: { readonly steps: readonly Step[] }
 }
 
+/** A workflow's variables reach the steps of every action that it uses. */
+const jobEnvironment: Values = { NODE_ENV: 'production' }
+
 /** Checks that the action installs both commands, starts the cluster that its inputs describe, and sets its outputs. */
 export async function checkAction(account: Account): Promise<void> {
   const config = { kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', nodes: [{ role: 'control-plane' }] }
@@ -49,7 +52,8 @@ async function runAction(account: Account, inputs: Values): Promise<Values> {
     expect(step.run, 'a step for simulated pods must not change the machine').not.toContain('sudo')
     const output = join(account.home, `.output-${at}`)
     const env = Object.fromEntries(Object.entries(step.env ?? {}).map(([name, value]) => [name, expand(value)]))
-    await account.bash(expand(step.run), { cwd: expand(step['working-directory'] ?? account.home), env: { ...env, GITHUB_OUTPUT: output } })
+    const cwd = expand(step['working-directory'] ?? account.home)
+    await account.bash(expand(step.run), { cwd, env: { ...jobEnvironment, ...env, GITHUB_OUTPUT: output } })
     if (!step.id) continue
     for (const [, name, value = ''] of readFileSync(output, 'utf8').matchAll(/^(\w+)=(.*)$/gm))
       context.set(`steps.${step.id}.outputs.${name}`, value)
