@@ -23,14 +23,31 @@ const outputMaxBytes = 64 * 2 ** 20
 /** A kustomization yields either the absolute paths of its resources, or the YAML that Kustomize has built. */
 export type Kustomized = { readonly paths: readonly string[] } | { readonly yaml: string }
 
+/** A kustomization needs Kustomize, which is not installed. */
+export class KustomizeMissingError extends Error {}
+
 /** Returns the path of a directory's kustomization file, if it has one. */
 export function kustomizationIn(directory: string): string | undefined {
   return kustomizationNames.map((name) => join(directory, name)).find((file) => existsSync(file))
 }
 
-export function readKustomization(file: string): Kustomized {
+function parseKustomization(file: string): Readonly<Record<string, unknown>> {
   const kustomization = parseYamlFile(readTextFile(file), file) ?? {}
   if (!isRecord(kustomization)) throw new TypeError(`${file} is not a kustomization: it must be a map with fields such as resources`)
+  return kustomization
+}
+
+/** Returns the absolute paths of the patches of a kustomization, which can look like complete objects. */
+export function patchFilesOf(file: string): string[] {
+  const { patches, patchesStrategicMerge } = parseKustomization(file)
+  return [patches, patchesStrategicMerge]
+    .flat()
+    .map((patch) => (isRecord(patch) ? patch.path : patch))
+    .flatMap((path) => (typeof path === 'string' ? resolve(dirname(file), path) : []))
+}
+
+export function readKustomization(file: string): Kustomized {
+  const kustomization = parseKustomization(file)
   const isSet = (value: unknown): boolean => value !== null && !(Array.isArray(value) && value.length === 0)
   const field = Object.keys(kustomization).find((key) => !plainFields.has(key) && isSet(kustomization[key]))
   if (field) return { yaml: build(file, `uses ${field}`) }
@@ -51,5 +68,7 @@ function build(file: string, reason: string): string {
     if (status === 0) return stdout
     throw new Error(`${binary} cannot build ${file}: ${error?.message ?? stderr.trim()}`)
   }
-  throw new Error(`${file} ${reason}, so it needs Kustomize. Install kustomize or kubectl in your PATH, or apply the built YAML.`)
+  throw new KustomizeMissingError(
+    `${file} ${reason}, so it needs Kustomize. Install kustomize or kubectl in your PATH, or apply the built YAML.`,
+  )
 }

@@ -118,6 +118,26 @@ describe('Kustomize directories', () => {
     expect(() => readManifests(join(directoryWith(overlay), 'overlay'))).toThrow('uses namePrefix, so it needs Kustomize. Install')
   })
 
+  it.each([
+    'resources: [a.yaml]\nimages: [{name: controller, newTag: v2}]',
+    'resources: [a.yaml, https://example.com/remote.yaml]',
+    'resources: [a.yaml, overlay]',
+  ])("reads a directory's own files with a warning if no binary can build %j", (kustomization) => {
+    hideBinaries()
+    const warnings = collectWarnings()
+    const directory = directoryWith({ ...overlay, 'kustomization.yaml': kustomization, 'a.yaml': configMap('own') })
+    expect(readManifests(directory)).toEqual([configMap('own')])
+    expect(warnings).toEqual([expect.stringMatching(/without their kustomization.*Install kustomize/)])
+    expect(() => readManifests(join(directory, 'kustomization.yaml'))).toThrow('needs Kustomize')
+  })
+
+  it('names the missing binary if a file of the directory is not a manifest', () => {
+    hideBinaries()
+    const generator = 'configMapGenerator: [{name: app, files: [settings.json]}]'
+    const directory = directoryWith({ 'kustomization.yaml': generator, 'a.yaml': configMap('a'), 'settings.json': {} })
+    expect(() => readManifests(directory)).toThrow('needs Kustomize')
+  })
+
   it('still reads the unlisted files of a flat directory, with a warning', () => {
     const warnings = collectWarnings()
     const directory = directoryWith({ 'kustomization.yaml': 'resources: [a.yaml]', 'a.yaml': configMap('a'), 'b.json': configMap('b') })

@@ -8,7 +8,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
 import { warn } from '../warn.js'
-import { kustomizationIn, kustomizationNames, readKustomization } from './kustomization.js'
+import { KustomizeMissingError, kustomizationIn, kustomizationNames, patchFilesOf, readKustomization } from './kustomization.js'
 
 /** Manifests are the path or URL of a file or directory, a YAML or JSON string, an object, or a list of those. */
 export type Manifests = string | URL | object | readonly (string | URL | object)[]
@@ -31,7 +31,31 @@ function readPath(path: string, parents: readonly string[]): UnknownObject[] {
   if (kustomizationNames.includes(basename(path))) return readKustomized(path, parents)
   if (!isDirectory(path)) return parse(readTextFile(path), path)
   const kustomization = kustomizationIn(path)
-  return kustomization ? readKustomized(kustomization, parents) : filesIn(path).flatMap((file) => readPath(file, parents))
+  if (!kustomization) return filesIn(path).flatMap((file) => readPath(file, parents))
+  try {
+    return readKustomized(kustomization, parents)
+  } catch (error) {
+    if (error instanceof KustomizeMissingError && parents.length === 0) return readWithoutKustomize(kustomization, error)
+    throw error
+  }
+}
+
+/**
+ * Returns the objects in the files next to a kustomization, on which programs for earlier releases rely. Throws `missing` if those files
+ * cannot stand alone, because all of them are patches or one is not a manifest.
+ */
+function readWithoutKustomize(kustomization: string, missing: KustomizeMissingError): UnknownObject[] {
+  const directory = resolve(dirname(kustomization))
+  const files = filesIn(directory)
+  const patches = patchFilesOf(kustomization)
+  if (files.every((file) => patches.includes(file))) throw missing
+  try {
+    const objects = files.flatMap((file) => readPath(file, []))
+    warn(`apply: the files in ${directory} are applied as they are, without their kustomization. ${missing.message}`)
+    return objects
+  } catch (cause) {
+    throw new KustomizeMissingError(missing.message, { cause })
+  }
 }
 
 function filesIn(directory: string): string[] {
