@@ -25,3 +25,10 @@ it('starts an IPv4 cluster that an earlier release created from a dual-stack fil
     ignored: [expect.objectContaining({ field: 'networking.ipFamily' })],
   })
 })
+
+it('falls back to IPv4 only if nothing but the file asks for IPv6', () => {
+  const reason = 'the kernel has no IPv6'
+  expect(chooseIpFamily(undefined, dual, undefined, reason).ignored).toEqual([{ field: 'networking.ipFamily', reason }])
+  expect(chooseIpFamily('dual', dual, undefined, reason).settings).toEqual({ ipFamily: 'dual' })
+  expect(chooseIpFamily(undefined, dual, { ipFamily: 'dual' }, reason).settings).toEqual({ ipFamily: 'dual' })
+})

@@ -15,27 +15,48 @@ export interface IpFamilyChoice {
   readonly ignored: readonly IgnoredField[]
 }
 
-/** `stored` is undefined for a new cluster. An invalid family stays in the configuration, whose review reports it. */
-export function chooseIpFamily(flag: ClusterIpFamily | undefined, config: KindConfig, stored: ClusterSettings | undefined): IpFamilyChoice {
+/**
+ * `stored` is undefined for a new cluster, and `obstacle` is the result of `ipv6Obstacle`. An invalid family stays in the configuration,
+ * whose review reports it.
+ */
+export function chooseIpFamily(
+  flag: ClusterIpFamily | undefined,
+  config: KindConfig,
+  stored: ClusterSettings | undefined,
+  obstacle?: string,
+): IpFamilyChoice {
   const inFile = config.networking?.ipFamily || undefined
   if (flag && inFile && flag !== inFile)
     throw new QuorateError('BadUsage', `--ip-family ${flag} conflicts with networking.ipFamily in --config`, {
       remedy: 'Change the file, or omit --ip-family.',
     })
-  // Earlier releases ignored the field, and their clusters must still start with the same file.
-  const keepsIpv4 = stored !== undefined && stored.ipFamily === undefined && (inFile ?? 'ipv4') !== 'ipv4'
-  const text = keepsIpv4 ? 'ipv4' : (flag ?? inFile ?? stored?.ipFamily ?? 'ipv4')
+  // Earlier releases ignored the field, so a file that has it must still start a cluster wherever they did.
+  const ofNew = flag === undefined && (inFile === 'dual' || inFile === 'ipv6') ? obstacle : undefined
+  const ofStored = stored?.ipFamily === undefined && (inFile ?? 'ipv4') !== 'ipv4' ? 'the cluster was created with only IPv4' : undefined
+  const reason = stored ? ofStored : ofNew
+  const text = reason ? 'ipv4' : (flag ?? inFile ?? stored?.ipFamily ?? 'ipv4')
   const ipFamily = clusterIpFamilies.find((each) => each === text)
   return {
     settings: ipFamily && ipFamily !== 'ipv4' ? { ipFamily } : {},
     config: { ...config, networking: { ...config.networking, ipFamily: text } },
-    ignored: keepsIpv4 ? [{ field: 'networking.ipFamily', reason: 'the cluster was created with only IPv4' }] : [],
+    ignored: reason ? [{ field: 'networking.ipFamily', reason }] : [],
   }
 }
 
+/** Returns why a runtime cannot have IPv6 on this machine, or undefined if it can. */
+export function ipv6Obstacle(capabilities: Capabilities): string | undefined {
+  if (!capabilities.ipv6) return 'this runtime supports only IPv4. Use another one, such as --runtime cri'
+  return lacksKernelIpv6(capabilities) ? "this machine's kernel has no IPv6, so the cluster uses only IPv4" : undefined
+}
+
 /** Simulated addresses need nothing from the machine, but containers need IPv6 in its kernel. Other checks require Linux. */
-export function checkKernelIpv6({ ipFamily }: ClusterSettings, { containers }: Capabilities): void {
-  if (ipFamily && containers && process.platform === 'linux' && !existsSync('/proc/sys/net/ipv6'))
+function lacksKernelIpv6({ containers }: Capabilities): boolean {
+  return containers && process.platform === 'linux' && !existsSync('/proc/sys/net/ipv6')
+}
+
+/** Throws QuorateError RuntimeMissing if the cluster needs IPv6 and the kernel lacks it. */
+export function checkKernelIpv6({ ipFamily }: ClusterSettings, capabilities: Capabilities): void {
+  if (ipFamily && lacksKernelIpv6(capabilities))
     throw new QuorateError('RuntimeMissing', `cannot run containers with the IP family ${ipFamily}: this machine's kernel has no IPv6`, {
       remedy: 'Boot without the kernel parameter ipv6.disable=1, or use the IP family ipv4.',
     })

@@ -3,10 +3,12 @@ import type { ClusterIpFamily } from '../../api/ip-families.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../local/capabilities.js'
+import type { LocalCluster } from '../../local/cluster.js'
 import { findCluster } from '../../local/clusters.js'
 import { type KindConfig, parseKindConfig } from '../../local/config/kind/config-file.js'
 import { firstImage, imageWarning } from '../../local/config/kind/node-image.js'
-import { planKindCluster } from '../../local/config/kind/plan.js'
+import { type KindPlan, planKindCluster } from '../../local/config/kind/plan.js'
+import { replanKindCluster } from '../../local/config/kind/replan.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
 import { ignoredStoredSettings } from '../../local/config/kind/stored-settings.js'
 import { clusterDiffers, flagDifferences } from '../../local/config/layout/differences.js'
@@ -25,7 +27,7 @@ import {
 } from '../../local/upstream/choice.js'
 import { type ObtainOptions, type ReleaseRequest, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpstreamBinary } from '../../local/upstream/release.js'
-import { checkKernelIpv6, chooseIpFamily } from './ip-family.js'
+import { checkKernelIpv6, chooseIpFamily, ipv6Obstacle } from './ip-family.js'
 
 export interface UpFlags extends DistributionFlags {
   /** The node image of `quorate kind create cluster`. */
@@ -98,7 +100,7 @@ export async function upRequest(
   const stored = existing?.state.settings ?? {}
   const image = flags.image || (file && firstImage(file.config))
   if (existing) checkUnchanged(name, flags, stored, image)
-  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored)
+  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored, ipv6Obstacle(capabilitiesOf[runtime]))
   checkKernelIpv6(family.settings, capabilitiesOf[runtime])
   const request = existing ? undefined : requestedRelease(flags, process.env, image)
   if (request || stored.upstream) checkUpstream(flags)
@@ -106,7 +108,7 @@ export async function upRequest(
   const binaries = isLab ? binariesFor.lab : binariesFor.processes
   const upstream = request ? await resolveRelease(context, isLab ? labRequest(request, work) : request, binaries, work) : stored.upstream
   if (request && upstream && isLab) checkLabRelease(upstream.version)
-  const plan = file && (await planKindCluster(family.config, runtime, file.source, upstream?.version))
+  const plan = file && (await planFile({ ...file, config: family.config }, runtime, upstream?.version, existing))
   const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
   // Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file.
   const keepsNetwork = noPodNetwork && existing?.capabilities.kubeadm && !stored.noPodNetwork
@@ -149,6 +151,17 @@ export async function upRequest(
     ...(keepsNetwork ? [kept] : []),
   ]
   return { options, ignored, applied: plan?.applied ?? [], missingDirectories: plan?.missingDirectories ?? [], binaries }
+}
+
+function planFile({ config, source }: KindFile, runtime: Runtime, upstreamVersion?: string, existing?: LocalCluster): Promise<KindPlan> {
+  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion)
+  const [controlPlanes, workers] = [new Set(existing.controlPlanes), new Set(existing.workers)]
+  return replanKindCluster((rules) => planKindCluster(config, runtime, source, upstreamVersion, rules), {
+    settings: existing.state.settings,
+    controlPlanes: existing.nodes.filter(({ name }) => controlPlanes.has(name)),
+    workers: existing.nodes.filter(({ name }) => workers.has(name)),
+    realNode: existing.nodes.find(({ name }) => !controlPlanes.has(name) && !workers.has(name)),
+  })
 }
 
 /** The providers compare the other flags. These have values that a cluster stores in another form, or not at all. */

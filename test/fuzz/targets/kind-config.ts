@@ -30,7 +30,7 @@ export const target: Target = {
     })
     const review = new Review('sim')
     assert.match(networkingOf(config.networking ?? {}, 3, review).podSubnet, /^[\d.]+\/\d+$/)
-    for (const each of [config, ...(config.nodes ?? [])]) argsOf(mergedFields(patchFields(each, '', review)), review)
+    for (const each of [config, ...(config.nodes ?? [])]) argsOf(mergedFields(patchFields(each, '', review), review), review)
   },
   valid: sequence(
     'kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes: [',

@@ -12,6 +12,7 @@ import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod
 import type { ClusterSettings } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
 import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
+import { createdWithout, laterKubeletFields } from './legacy-rules.js'
 import { argsOf, type PatchedArg, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
@@ -38,7 +39,8 @@ export async function controlPlaneSettings(
     const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, review))
     if (args.length + volumes.length > 0) components[component] = { args, volumes }
   }
-  const certSans = [...new Set(at('apiServer.certSANs').flatMap((each) => sansOf(each, review)))]
+  const sans = at('apiServer.certSANs').flatMap((each) => sansOf(each, review))
+  const certSans = review.rules === 'legacy' ? sans : [...new Set(sans)]
   return { ...(Object.keys(components).length > 0 ? { components } : {}), ...(certSans.length > 0 ? { certSans } : {}) }
 }
 
@@ -101,6 +103,7 @@ export async function kubeletSettings(
   )
   if (review.isUpstream('kubelet')) return upstreamKubeletSettings(config, fields, review)
   const entries = fields.flatMap(({ path, value, field }) => {
+    if (review.rules === 'legacy' && laterKubeletFields.has(path)) return review.ignore(field, createdWithout)
     const [error] = readFields(kubeletFields, { [path]: value }).errors
     if (error !== undefined) return review.ignore(field, error)
     reviewKubeletField({ path, value, field }, review)

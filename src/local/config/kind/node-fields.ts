@@ -28,7 +28,7 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
   if (imageReason) review.ignore(`${field}.image`, imageReason)
   const argPatches: PatchField[] = []
   let taints: Taint[] | undefined
-  for (const patch of mergedFields(patches)) {
+  for (const patch of mergedFields(patches, review)) {
     if (patch.path === 'nodeRegistration.kubeletExtraArgs') argPatches.push(patch)
     else if (patch.path === 'nodeRegistration.taints') taints = taintsOf(patch, review)
     else review.ignore(patch.field, `only nodeRegistration.kubeletExtraArgs and nodeRegistration.taints of ${patch.kind} are supported`)

@@ -70,7 +70,8 @@ function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, re
  * Applies the fields of one kind of document in order, as JSON merge patches: maps are merged, null removes a value, and a list replaces
  * the earlier one. kind has other rules for flags and certSANs, so every patch of those stays in the result.
  */
-export function mergedFields(fields: readonly PatchField[]): PatchField[] {
+export function mergedFields(fields: readonly PatchField[], { rules }: Review): PatchField[] {
+  if (rules === 'legacy') return fields.filter(({ value }) => value !== null)
   return fields.reduce<PatchField[]>((earlier, next) => {
     const { path, value } = next
     if (accumulated.test(path)) return value === null ? earlier : [...earlier, next]
@@ -86,6 +87,8 @@ export function argsOf(fields: readonly PatchField[], review: Review): PatchedAr
   return fields.reduce<PatchedArg[]>((earlier, { value, field }) => {
     const pairs = pairsOf(value)
     if (!pairs) return [...earlier, ...review.reject(field, 'must map flag names to strings, or list objects with a name and a value')]
+    if (review.rules === 'legacy')
+      return [...earlier, ...pairs.map(([name, text]) => ({ name, value: String(text ?? ''), field: `${field}.${name}` }))]
     return [
       ...earlier.filter((arg) => !pairs.some(([name]) => name === arg.name)),
       ...pairs.flatMap(([name, text]) => (typeof text === 'string' ? { name, value: text, field: `${field}.${name}` } : [])),

@@ -252,10 +252,6 @@ it.each([
   expect(await plan(`networking: {${fields}}`)).toMatchObject({ ignored: [], layout: { settings: { podSubnet, serviceSubnet } } })
 })
 
-it('rejects IPv6 for pods that are processes', async () => {
-  await expect(plan('networking: {ipFamily: dual}', 'process')).rejects.toThrow('--runtime process supports only ipv4')
-})
-
 it('points a kubeadm configuration to init', () => {
   expect(() => parseKindConfig('kind: ClusterConfiguration', 'f.yaml')).toThrow('f.yaml is not a kind configuration file')
 })

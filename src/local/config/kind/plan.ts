@@ -5,6 +5,7 @@ import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
 import { reviewComponentFiles } from './component-files.js'
 import { invalidConfig, type KindConfig } from './config-file.js'
+import type { PatchRules } from './legacy-rules.js'
 import { networkingOf } from './networking.js'
 import { nodeSettings } from './node-fields.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
@@ -39,12 +40,17 @@ export async function planKindCluster(
   runtime: Review['runtime'],
   source: string,
   upstreamVersion?: string,
+  rules?: PatchRules,
 ): Promise<KindPlan> {
-  const review = new Review(runtime, upstreamVersion)
+  const review = new Review(runtime, upstreamVersion, rules)
   for (const field of ['containerdConfigPatches', 'containerdConfigPatchesJSON6902'] as const)
     if (config[field]?.length) review.ignore(field, 'containerd cannot be patched. For a registry, use --registry or --registry-mirror')
   const { controlPlanes, workers, clusterPatches } = await readNodes(config, review)
-  const ofKind = (kind: string): PatchField[] => mergedFields(clusterPatches.filter((patch) => patch.kind === kind))
+  const ofKind = (kind: string): PatchField[] =>
+    mergedFields(
+      clusterPatches.filter((patch) => patch.kind === kind),
+      review,
+    )
   const hasRealNode = runtime === 'cri' || runtime === 'process'
   const nodeCount = controlPlanes.length + (hasRealNode ? 1 : workers.length)
   const { apiPort, ...subnets } = networkingOf(config.networking ?? {}, nodeCount, review)

@@ -1,4 +1,5 @@
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
+import type { PatchRules } from './legacy-rules.js'
 
 /** A field of a kind configuration that has no effect on the cluster. */
 export interface IgnoredField {
@@ -13,6 +14,7 @@ export class Review {
   readonly capabilities: Capabilities
   /** The version of the upstream release, if the cluster runs one. */
   readonly upstreamVersion: string | undefined
+  readonly rules: PatchRules
   readonly errors: string[] = []
   readonly ignored: IgnoredField[] = []
   /** The flags, feature gates, APIs and kubelet fields that a component acts on. */
@@ -20,10 +22,11 @@ export class Review {
   /** The sources of mounts that must be created before the nodes start. */
   readonly missingDirectories = new Set<string>()
 
-  constructor(runtime: Runtime, upstreamVersion?: string) {
+  constructor(runtime: Runtime, upstreamVersion?: string, rules: PatchRules = 'current') {
     this.runtime = runtime
     this.capabilities = capabilitiesOf[runtime]
     this.upstreamVersion = upstreamVersion
+    this.rules = rules
   }
 
   /** Returns whether the component is upstream's, which validates its own settings. Only a lab runs upstream's kubelet. */

@@ -43,8 +43,6 @@ function reviewFamily(text: string, review: Review): readonly IpFamily[] {
   const field = 'networking.ipFamily'
   const choice = clusterIpFamilies.find((each) => each === text)
   if (choice === undefined) review.reject(field, `must be ipv4, ipv6 or dual, not ${JSON.stringify(text)}`)
-  else if (choice !== 'ipv4' && !review.capabilities.ipv6)
-    review.reject(field, `--runtime ${review.runtime} supports only ipv4. Use another runtime, such as cri`)
   return ipFamiliesOf(choice)
 }
 

@@ -1,0 +1,20 @@
+/**
+ * Releases before 0.2.0 read kubeadm patches by other rules, and their clusters still have the resulting settings. They did not merge
+ * patches: flags and lists were concatenated, a kubelet field replaced the earlier one whole, and null had no effect. They also lacked
+ * the settings below.
+ */
+import { parseBool } from '../../../base/parse-bool.js'
+import type { Arg } from '../layout/settings.js'
+
+export type PatchRules = 'current' | 'legacy'
+
+export const createdWithout = 'the cluster was created without this setting'
+
+export const laterKubeletFields: ReadonlySet<string> = new Set(['defaultPodSysctls'])
+
+/** Returns whether those releases dropped the flag. They kept a flag that they lacked only if it had its default value. */
+export function isLaterFlag(component: string, { name, value }: Arg): boolean {
+  if (name === 'tls-min-version' || name === 'tls-cipher-suites') return component !== 'kube-apiserver' && value !== ''
+  if (name === 'enable-server' || name === 'enable-debugging-handlers') return parseBool(value) === false
+  return name === 'protect-kernel-defaults' && parseBool(value) === true
+}
