@@ -6,8 +6,11 @@ import { must } from './programs.js'
 
 const root = join(import.meta.dirname, '..')
 
-export const firstRelease = '7360ecb'
-export const previousRelease = '9dcc0103'
+/** The commits of all releases, oldest first. */
+export const releases = ['7360ecb', '9dcc0103', '40b15ef0', '51c7b565'] as const
+
+export const firstRelease = releases[0]
+export const previousRelease = releases.at(-1) ?? firstRelease
 
 /** The version that the API servers and kubelets of the first release report. */
 export const firstGitVersion = 'v1.36.0+quorate.0.1.0'

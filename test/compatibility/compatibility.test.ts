@@ -12,12 +12,13 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { isOnPath } from '../programs.js'
+import { releases } from '../releases.js'
 import { commandNames, componentFlags, errorCodes } from './cli-names.js'
 import { runsOfTools, runsWithEmbeddedStore, runsWithEtcd, runsWithoutCluster, runsWithProcessRuntime } from './command-runs.js'
 import { declaredNames, runtimeNames } from './sdk-names.js'
 
 const root = resolve(process.env.QUORATE_CHECKOUT ?? join(import.meta.dirname, '../..'))
-const releases = join(import.meta.dirname, 'releases')
+const records = join(import.meta.dirname, 'releases')
 const recording = process.env.QUORATE_RECORD
 const timeoutMs = 180_000
 
@@ -41,8 +42,8 @@ const obsolete = new Set(['NotImplemented'])
 const notRecorded = ['load', 'crictl', 'partition', 'heal']
 
 function recorded(part: string): { release: string; fact: string }[] {
-  return readdirSync(releases).flatMap((release) => {
-    const file = join(releases, release, `${part}.txt`)
+  return readdirSync(records).flatMap((release) => {
+    const file = join(records, release, `${part}.txt`)
     const facts = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split(/\r?\n/) : []
     return facts.map((fact) => ({ release, fact }))
   })
@@ -52,8 +53,8 @@ test.for(Object.entries(parts))('%s of every release still holds', { timeout: ti
   skip(part === 'runs-with-etcd' && !isOnPath('etcd'), 'etcd is not installed')
   const current = new Set(await collect(root))
   if (recording) {
-    mkdirSync(join(releases, recording), { recursive: true })
-    writeFileSync(join(releases, recording, `${part}.txt`), `${[...current].sort().join('\n')}\n`)
+    mkdirSync(join(records, recording), { recursive: true })
+    writeFileSync(join(records, recording, `${part}.txt`), `${[...current].sort().join('\n')}\n`)
   }
   const expected = recorded(part)
   expect(expected.length).toBeGreaterThan(0)
@@ -67,4 +68,9 @@ test('every released command that has -o json is run or listed as not recorded',
   const commands = recorded('commands').flatMap(({ fact }) => /^(.*) -o = json$/.exec(fact)?.[1] ?? [])
   const notRun = commands.filter((command) => !runs.some((run) => run.startsWith(`${command} `) && /-o json.*: [.[]/.test(run)))
   expect(notRun.filter((command) => !notRecorded.some((name) => `${command} `.startsWith(`quorate ${name} `)))).toEqual([])
+})
+
+// A release is recorded before its commit exists, so there can be one more record.
+test('every release is recorded', () => {
+  expect(readdirSync(records).length - releases.length).toBeOneOf([0, 1])
 })

@@ -1,4 +1,4 @@
-/** The data of an `up` cluster: homes of every format version, backups, damage and the quota. */
+/** The data of an `up` cluster: homes of earlier releases and of every format version, backups, damage and the quota. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -6,6 +6,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { kubernetesVersion } from '../../src/api/version.js'
 import { command, type TestCluster, upCluster } from '../cluster.js'
 import { isOnPath, must } from '../programs.js'
+
+const testdata = join(import.meta.dirname, 'testdata')
+/** The oldest format is last, so that the tests after it run on migrated data. */
+const oldestHome = 'home-format-1'
+const homes = [...readdirSync(testdata).filter((name) => name.startsWith('home-') && name !== oldestHome), oldestHome]
 
 const filesIn = (dir: string) =>
   readdirSync(dir, { recursive: true, encoding: 'utf8' }).filter((file) => statSync(join(dir, file)).isFile())
@@ -54,8 +59,8 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster with the embedded store (needs 
   afterAll(() => cluster?.remove())
 
   /** Replaces everything but the credentials by a fixture, moved to the cluster's ports. */
-  function installFixture(format: number) {
-    const fixture = join(import.meta.dirname, `testdata/home-format-${format}`)
+  function installFixture(name: string) {
+    const fixture = join(testdata, name)
     const [from = 0, to = 0] = [fixture, dir].map((each) => Number(JSON.parse(readFileSync(join(each, 'cluster.json'), 'utf8')).portBlock))
     const movePort = (digits: string) =>
       Number(digits) >= from && Number(digits) < from + 100 ? String(Number(digits) - from + to) : digits
@@ -75,14 +80,14 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster with the embedded store (needs 
     }
   }
 
-  it.each([2, 1])('recovers all data of a killed cluster in format %i', async (format) => {
+  it.each(homes)('recovers all data of the killed cluster in %s', async (home) => {
     await cluster.quorate('down', 'fixture')
-    installFixture(format)
+    installFixture(home)
     await cluster.quorate('up', 'fixture')
     expect(await configMaps(cluster)).toEqual({ 'in-data-file': 'value of in-data-file', 'in-log': 'value of in-log' })
     expect(await cluster.kubectl('get', 'deployment/web', '-o', 'jsonpath={.status.readyReplicas}')).toBe('2')
     expect(await cluster.kubectl('get', 'pods', '-o', 'jsonpath={.items[*].spec.nodeName}')).toBe('worker-1 worker-1')
-    // The fixtures are from Kubernetes v1.36.
+    // The oldest fixtures are from Kubernetes v1.36.
     const { gitVersion } = JSON.parse(await cluster.kubectl('get', '--raw', '/version'))
     expect(gitVersion).toContain(kubernetesVersion)
     await cluster.kubectl('wait', 'nodes', '--all', `--for=jsonpath={.status.nodeInfo.kubeletVersion}=${gitVersion}`)
