@@ -18,7 +18,7 @@ export interface SubPathRequest {
 }
 
 /** Linux's O_PATH, which Node does not export. It opens a path without needing read permission. */
-const pathOnly = 0o10000000
+export const pathOnly = 0o10000000
 const step = pathOnly | constants.O_NOFOLLOW | constants.O_DIRECTORY
 
 export async function bindSubPath({ volume, subPath, target, mounter }: SubPathRequest): Promise<string> {
