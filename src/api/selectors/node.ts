@@ -2,7 +2,16 @@
  * Which nodes a pod's spec allows: node selector, required node affinity, taints and tolerations. Compiled once, then matched.
  * Source of the rules: the Kubernetes documentation of assigning pods to nodes, and of taints and tolerations.
  */
-import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, PodSpec, Taint, Toleration } from '../types/core-v1.js'
+import type {
+  Node,
+  NodeSelector,
+  NodeSelectorRequirement,
+  NodeSelectorTerm,
+  PodSpec,
+  Taint,
+  Toleration,
+  TopologySelectorTerm,
+} from '../types/core-v1.js'
 import { labelSelectorOf, selectorOfLabels } from './label.js'
 
 export type NodeMatcher = (node: Node) => boolean
@@ -78,4 +87,15 @@ export function untoleratedTaint(
   effects: readonly string[],
 ): Taint | undefined {
   return taints?.find((taint) => effects.includes(taint.effect) && !isTolerated(tolerations, taint))
+}
+
+/** Returns whether a node matches the allowedTopologies of a StorageClass. Without any, every node does. */
+export function isInTopologies(topologies: readonly TopologySelectorTerm[] | undefined, { metadata }: Node): boolean {
+  if (!topologies?.length) return true
+  return topologies.some(({ matchLabelExpressions = [] }) =>
+    matchLabelExpressions.every(({ key, values }) => {
+      const value = metadata.labels?.[key]
+      return value !== undefined && values.includes(value)
+    }),
+  )
 }

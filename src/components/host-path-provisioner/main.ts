@@ -34,6 +34,7 @@ const definitions: readonly FlagDefinition[] = [
     default: 'kube-system',
     help: 'Namespace of the helper pods and of the leader election Lease.',
   },
+  { name: 'provisioner-aliases', type: 'strings', help: 'Additional provisioner names to handle, such as rancher.io/local-path.' },
   { name: 'print-manifests', type: 'bool', help: 'Print the manifests that install this component in a cluster, and exit.' },
   { name: 'leader-elect', type: 'bool', help: 'Use leader election, so that only one replica provisions volumes.' },
   { name: 'shutdown-timeout', type: 'duration', default: '5s', help: 'Maximum time to wait for work in progress during shutdown.' },
@@ -56,7 +57,12 @@ export const hostPathProvisionerMain: ComponentMain = {
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
-    const own = { image: nativeImage(name), helperImage: flags.string('helper-image'), path: flags.string('path') }
+    const own = {
+      image: nativeImage(name),
+      helperImage: flags.string('helper-image'),
+      path: flags.string('path'),
+      aliases: flags.list('provisioner-aliases'),
+    }
     if (flags.bool('print-manifests')) return printedManifests(hostPathManifests(own))
     return runCandidate(deps, async (candidacy) => start(flags, deps, candidacy))
   },
@@ -68,7 +74,7 @@ function start(flags: Flags, deps: HostedDeps, { identity, onLost }: Candidacy) 
   const client = kubeconfig === '' ? connectInCluster(deps, name) : connectKubeconfig(kubeconfig, deps, { userAgent: name })
   const options = {
     path: flags.string('path').replace(/\/+$/, ''),
-    provisioners: [provisionerName],
+    provisioners: [provisionerName, ...flags.list('provisioner-aliases')],
     helper: { image: flags.string('helper-image'), namespace: flags.string('helper-namespace') },
   }
   const election = {

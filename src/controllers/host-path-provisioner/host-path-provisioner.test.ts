@@ -8,7 +8,7 @@ import { persistentVolumeBinder } from '../persistent-volume-binder/persistent-v
 import { runTestControllers, type TestControllers } from '../testdata/run.js'
 import { hostPathProvisioner } from './host-path-provisioner.js'
 import { hostPathManifests } from './manifests.js'
-import { developmentVolumes, provisionerName } from './objects.js'
+import { developmentVolumes, hostnameOf, provisionerName } from './objects.js'
 
 const options = { path: '/var/lib/volumes', provisioners: [provisionerName], helper: { image: 'busybox', namespace: 'kube-system' } }
 const standard = hostPathManifests({ image: 'i', helperImage: 'busybox', path: options.path }).at(-1) as StorageClass
@@ -103,6 +103,17 @@ describe('the host-path provisioner', () => {
     await run.eventually(async () => expect(await run.list(resources.pods, 'kube-system')).toEqual([]))
   })
 
+  it('chooses a node for a class with Immediate binding', async () => {
+    await run.client.resource<StorageClass>(resources.storageClasses).create({ metadata: { name: 'early' }, provisioner: provisionerName })
+    await run.settled()
+    const { metadata, spec } = claim('ReadWriteOnce')
+    await claims().create({ metadata, spec: { ...spec, storageClassName: 'early' } })
+    await finish(await run.eventually(() => helper('create')), 'Succeeded')
+    await run.eventually(async () =>
+      expect((await run.list<PersistentVolume>(resources.persistentVolumes)).map(hostnameOf)).toEqual(['host-1']),
+    )
+  })
+
   it('rejects the ReadWriteMany access mode', async () => {
     await claims().create(claim('ReadWriteMany', 'n1'))
     const event = await run.eventually(async () => {
@@ -147,11 +158,34 @@ describe('without helper pods', () => {
     return run.get<PersistentVolume>(resources.persistentVolumes, '', bound.spec?.volumeName ?? '')
   }
 
-  it('provisions a PVC of minikube’s class immediately for any node, also with the beta class annotation', async () => {
+  it('provisions a PVC of minikube’s class immediately on one node’s disk, also with the beta class annotation', async () => {
     const volume = await boundTo({ 'volume.beta.kubernetes.io/storage-class': 'minikube' })
     expect(volume.metadata.annotations).toMatchObject({ 'pv.kubernetes.io/provisioned-by': 'k8s.io/minikube-hostpath' })
-    expect(volume.spec?.nodeAffinity).toBeUndefined()
+    expect(hostnameOf(volume)).toBe('n1')
+    expect(volume.spec?.hostPath?.path).toMatch(/^\/var\/lib\//)
     expect(await run.list(resources.pods)).toEqual([])
+  })
+
+  it('binds a PVC in a cluster without nodes, and later ties its PV to the node of its pod', async () => {
+    const nodes = run.client.resource<Node>(resources.nodes)
+    await nodes.delete('', 'n1')
+    await run.settled()
+    expect(hostnameOf(await boundTo({}, { storageClassName: 'minikube' }))).toBeUndefined()
+    for (const name of ['n1', 'n2']) await nodes.create({ metadata: { name } })
+    await run.client.resource(resources.serviceAccounts).create({ metadata: { name: 'app', namespace: 'default' } })
+    await run.settled()
+    await run.client.resource<Pod>(resources.pods).create({
+      metadata: { name: 'app', namespace: 'default' },
+      spec: {
+        nodeName: 'n2',
+        serviceAccountName: 'app',
+        containers: [{ name: 'c', image: 'i' }],
+        volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }],
+      },
+    })
+    await run.eventually(async () =>
+      expect((await run.list<PersistentVolume>(resources.persistentVolumes)).map(hostnameOf)).toEqual(['n2']),
+    )
   })
 
   it('provisions a PVC of kind’s class on the selected node', async () => {

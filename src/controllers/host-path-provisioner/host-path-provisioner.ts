@@ -2,9 +2,9 @@
  * Provisions PVs from node directories, like the local-path provisioner. Once the scheduler selects a node for a PVC, a helper pod creates
  * the directory, and the PV gets node affinity. The Delete reclaim policy removes the data. Capacity is not enforced.
  *
- * Without helper pods, as on simulated nodes, Immediate binding also works. Such a PV has no node affinity.
+ * With Immediate binding, the provisioner chooses the node. Without helper pods, the kubelet creates the directory.
  */
-import { type KubeObject, keyOf } from '../../api/object.js'
+import { keyOf } from '../../api/object.js'
 import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
@@ -12,6 +12,7 @@ import { hostnameLabel, provisionedByAnnotation, selectedNodeAnnotation } from '
 import { resources } from '../../client/resources.js'
 import type { Controller, View } from '../controller.js'
 import { classOf } from '../persistent-volume-binder/binding.js'
+import { chooseNode } from './choose-node.js'
 import {
   validateClaim,
   directoryOf,
@@ -26,6 +27,10 @@ import {
   volumeFor,
   volumeName,
 } from './objects.js'
+import { pinVolume, volumesOf } from './pin-volume.js'
+
+/** How long a PVC waits before the provisioner looks for a node again. */
+const noNodeRetryMs = 15_000
 
 export function hostPathProvisioner(options: HostPathOptions): Controller {
   return {
@@ -40,15 +45,13 @@ export function hostPathProvisioner(options: HostPathOptions): Controller {
         ],
       },
       { resource: resources.persistentVolumes, toKeys: (object) => [`volume/${keyOf(object)}`] },
-      ...(options.helper
-        ? [
-            {
-              resource: resources.pods,
-              selection: { namespace: options.helper.namespace, labelSelector: helperLabel },
-              toKeys: (object: KubeObject, view: View) => keysOfHelper(object as Pod, view),
-            },
-          ]
-        : []),
+      options.helper
+        ? {
+            resource: resources.pods,
+            selection: { namespace: options.helper.namespace, labelSelector: helperLabel },
+            toKeys: (object, view) => keysOfHelper(object as Pod, view),
+          }
+        : { resource: resources.pods, toKeys: (object, view) => volumesOf(object as Pod, view).map((name) => `volume/${name}`) },
       { resource: resources.storageClasses, toKeys: () => [] },
       { resource: resources.nodes, toKeys: () => [] },
     ],
@@ -56,7 +59,7 @@ export function hostPathProvisioner(options: HostPathOptions): Controller {
       const slash = key.indexOf('/')
       const name = key.slice(slash + 1)
       if (key.startsWith('claim/')) await provision(name, view, options)
-      else await reclaim(name, view, options)
+      else await syncVolume(name, view, options)
     },
   }
 }
@@ -88,12 +91,17 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
     )
   const problem = validateClaim(claim)
   if (problem) return recordFailure(problem)
-  const nodeName = claim.metadata.annotations?.[selectedNodeAnnotation]
-  if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return
-  if (nodeName === undefined && options.helper)
-    return recordFailure('configuration error, no node was specified: the StorageClass must have volumeBindingMode WaitForFirstConsumer')
-  const node = nodeName === undefined ? undefined : view.lister<Node>(resources.nodes).get(nodeName)
-  if (nodeName !== undefined && !node) return recordFailure(`node "${nodeName}" not found`)
+  const selected = claim.metadata.annotations?.[selectedNodeAnnotation]
+  if (selected === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return
+  const nodes = view.lister<Node>(resources.nodes)
+  const node = selected === undefined ? chooseNode(claim, storageClass, nodes.list()) : nodes.get(selected)
+  // Tests use clusters without nodes, and expect their PVCs to bind.
+  const bindsWithoutNode = selected === undefined && !options.helper && nodes.list().length === 0
+  if (!node && !bindsWithoutNode) {
+    view.enqueue(`claim/${key}`, noNodeRetryMs)
+    return recordFailure(selected === undefined ? 'no node matches the allowedTopologies of the class' : `node "${selected}" not found`)
+  }
+  const nodeName = node?.metadata.name
   const path = directoryOf(claim, storageClass, options)
   const outcome = await runHelper({ task: 'create', volume: volumeName(claim), path, node, options }, view, () =>
     view.events.event(about, 'Normal', 'Provisioning', `External provisioner is provisioning volume for claim "${keyOf(claim)}"`),
@@ -112,11 +120,12 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
   await dropHelper('create', volumeName(claim), view, options)
 }
 
-async function reclaim(name: string, view: View, options: HostPathOptions): Promise<void> {
+async function syncVolume(name: string, view: View, options: HostPathOptions): Promise<void> {
   const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(name)
   // The PVC may have been deleted while its directory was being created.
   if (!volume && options.helper && !claimOf(name, view)) return dropHelper('create', name, view, options)
   if (!volume || !options.provisioners.includes(volume.metadata.annotations?.[provisionedByAnnotation] ?? '')) return
+  if (volume.status?.phase === 'Bound') return pinVolume(volume, view)
   if (volume.status?.phase !== 'Released' || volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return
   const hostname = hostnameOf(volume)
   const node = view
@@ -168,6 +177,11 @@ async function runHelper(
     onStart?.()
     await pods.create(helperPod({ task, volume, path, nodeName: node.metadata.name ?? '', place }))
     return 'started'
+  }
+  if (pod.spec?.nodeName !== node.metadata.name) {
+    // The choice of node has changed. The pod's deletion triggers the next attempt.
+    await dropHelper(task, volume, view, options)
+    return 'working'
   }
   if (pod.status?.phase === 'Succeeded') return 'done'
   if (pod.status?.phase !== 'Failed') return 'working'

@@ -11,13 +11,21 @@ export interface HostPathManifestOptions {
   readonly path: string
   /** The name of the StorageClass. Defaults to "standard". */
   readonly storageClass?: string
+  /** Provisioner names to handle in addition to Quorate's. */
+  readonly aliases?: readonly string[]
 }
 
 const name = 'host-path-provisioner'
 const namespace = 'kube-system'
 const labels = { 'k8s-app': name }
 
-export function hostPathManifests({ image, helperImage, path, storageClass = 'standard' }: HostPathManifestOptions): KubeObject[] {
+export function hostPathManifests({
+  image,
+  helperImage,
+  path,
+  storageClass = 'standard',
+  aliases = [],
+}: HostPathManifestOptions): KubeObject[] {
   const rule = (apiGroup: string, resources: readonly string[], verbs: readonly string[]) => ({ apiGroups: [apiGroup], resources, verbs })
   const read = ['get', 'list', 'watch']
   const objects: (KubeObject & Readonly<Record<string, unknown>>)[] = [
@@ -67,7 +75,12 @@ export function hostPathManifests({ image, helperImage, path, storageClass = 'st
                 image,
                 imagePullPolicy: 'IfNotPresent',
                 command: [name],
-                args: [`--helper-image=${helperImage}`, `--path=${path}`, '--leader-elect=true'],
+                args: [
+                  `--helper-image=${helperImage}`,
+                  `--path=${path}`,
+                  '--leader-elect=true',
+                  ...(aliases.length > 0 ? [`--provisioner-aliases=${aliases.join(',')}`] : []),
+                ],
               },
             ],
           },

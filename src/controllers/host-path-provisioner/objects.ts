@@ -1,4 +1,5 @@
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../api/types/core-v1.js'
+import { volumesDirectory } from '../../api/provisioned-volumes.js'
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, VolumeNodeAffinity } from '../../api/types/core-v1.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
 import {
   betaStorageProvisionerAnnotation,
@@ -29,13 +30,13 @@ export interface HelperPodConfig {
   readonly namespace: string
 }
 
-/**
- * The options for --enable-hostpath-provisioner, which is meant for testing and development. They include the provisioners of minikube and
- * kind, so that manifests for those clusters work unchanged.
- */
+/** The provisioners of minikube and kind. Local clusters handle them too, so that manifests for those clusters work unchanged. */
+export const compatibleProvisioners: readonly string[] = ['k8s.io/minikube-hostpath', 'rancher.io/local-path']
+
+/** The options for --enable-hostpath-provisioner, which is meant for testing and development. */
 export const developmentVolumes: HostPathOptions = {
-  path: '/tmp/hostpath_pv',
-  provisioners: [inTreeProvisionerName, 'k8s.io/minikube-hostpath', 'rancher.io/local-path'],
+  path: volumesDirectory,
+  provisioners: [inTreeProvisionerName, ...compatibleProvisioners],
 }
 
 export function isOurs({ metadata }: PersistentVolumeClaim, { provisioners }: HostPathOptions): boolean {
@@ -61,7 +62,7 @@ export function validateClaim({ spec }: PersistentVolumeClaim): string | undefin
   return undefined
 }
 
-/** Builds the PV. Without `node`, it has no node affinity and uses the directory on the pod's node. */
+/** Builds the PV. Without `node`, it has no node affinity. */
 export function volumeFor(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
@@ -94,7 +95,8 @@ export function volumeFor(
   }
 }
 
-function onlyOn({ metadata }: Node): NonNullable<PersistentVolume['spec']>['nodeAffinity'] {
+/** Returns the node affinity of a volume on this node. */
+export function onlyOn({ metadata }: Node): VolumeNodeAffinity {
   const hostname = metadata.labels?.[hostnameLabel] ?? metadata.name ?? ''
   return { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: hostnameLabel, operator: 'In', values: [hostname] }] }] } }
 }

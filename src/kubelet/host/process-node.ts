@@ -24,6 +24,7 @@ export function openProcessNode({ configuration, rootDir, description, client, d
     rootDir,
     clusterDomain: configuration.clusterDomain || 'cluster.local',
     mounter: 'none',
+    resolveOnProcessNode: resolvePath,
     node: { allocatable: () => description.capacity, hostIps },
     onWarning: (pod, reason, message) => kubelet?.recorder.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', reason, message),
   })

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -108,6 +108,29 @@ describe('the volume of a PVC', () => {
     await volumes.setUp(pod())
     await volumes.tearDown('u')
     await volumes.setUp(second)
+  })
+
+  it('is mounted only on a node that its node affinity allows', async () => {
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: 'host', operator: 'In', values: ['n1'] }] }]
+    await bind({}, { source: { hostPath: { path: root }, nodeAffinity: { required: { nodeSelectorTerms } } } })
+    for (const name of ['n1', 'n2']) await api.client.resource(resources.nodes).create({ metadata: { name, labels: { host: name } } })
+    const on = (nodeName: string): Pod => ({
+      metadata: { ...pod().metadata, uid: nodeName },
+      spec: { containers: [], ...pod().spec, nodeName },
+    })
+    await expect(volumes.setUp(on('n2'))).rejects.toThrow('NodeAffinity check failed for volume "pv" : no matching NodeSelectorTerms')
+    expect(await volumes.mounts(on('n1'), container)).toMatchObject([{ hostPath: root }])
+  })
+
+  it.skipIf(process.platform === 'win32').each([
+    ['777', 'a provisioner', { 'pv.kubernetes.io/provisioned-by': 'kubernetes.io/host-path' }],
+    ['755', 'an administrator', {}],
+  ])('has mode %s if %s created its hostPath PV', async (mode, _, annotations) => {
+    const path = join(root, 'pv_default_data')
+    await bind({}, { source: { hostPath: { path, type: 'DirectoryOrCreate' } } })
+    await api.client.resource(resources.persistentVolumes).patch('', 'pv', { type: 'merge', body: { metadata: { annotations } } })
+    await volumes.setUp(pod())
+    expect(((await stat(path)).mode & 0o777).toString(8)).toBe(mode)
   })
 
   it('is read-only if the pod asks for that, also on a hostPath PV', async () => {

@@ -1,7 +1,9 @@
-import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../../api/types/core-v1.js'
+import { nodeSelectorMatcher } from '../../api/selectors/node.js'
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
+import { RuntimeError } from '../runtime.js'
 import { claimOf, unprocessed } from './pod-volumes.js'
 
 /** Resolves a pod's PVC to its PersistentVolume. Throws the FailedMount error if there is no usable one. */
@@ -37,5 +39,21 @@ export async function claimedVolume(client: Client, pod: Pod, volume: Volume): P
   if (!bound) throw fail(`found PV object ${name} with nil pvc.Spec.ClaimRef indicating it is not yet bound to the claim`)
   if (bound.uid !== claim.metadata.uid)
     throw fail(`found PV object ${name} with incorrect claimRef uid ${bound.uid}, expected ${claim.metadata.uid}`)
+  await checkNodeAffinity(client, pod, persistent)
   return { claim, persistent, readOnly: wanted.readOnly }
+}
+
+/** A pod that sets nodeName bypasses the scheduler's check, and would get an empty directory in place of another node's data. */
+async function checkNodeAffinity(client: Client, pod: Pod, { metadata, spec }: PersistentVolume): Promise<void> {
+  const required = spec?.nodeAffinity?.required
+  if (!required) return
+  const failed = (why: string) =>
+    new RuntimeError('FailedMount', `MountVolume.NodeAffinity check failed for volume "${metadata.name}" : ${why}`)
+  const node = await client
+    .resource<Node>(resources.nodes)
+    .get('', pod.spec?.nodeName ?? '')
+    .catch((error: unknown) => {
+      throw failed(messageOf(error))
+    })
+  if (!nodeSelectorMatcher(required)(node)) throw failed('no matching NodeSelectorTerms')
 }

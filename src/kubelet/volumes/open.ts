@@ -7,6 +7,7 @@ import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import { type CsiVolumeOptions, csiVolume } from './csi/csi.js'
 import type { NodeFacts } from './downward-api/downward-api.js'
+import type { HostPaths } from './host-path/provisioned.js'
 import { type Mounter, systemMounter } from './mounter.js'
 import { VolumeManager, type VolumeManagerOptions } from './volume-manager.js'
 import { ObjectWatch } from './objects/object-watch.js'
@@ -14,7 +15,7 @@ import { TokenManager } from './tokens/token-manager.js'
 import { builtInTypes } from './types.js'
 import type { VolumeType } from './volume-type.js'
 
-export interface PodResourcesOptions {
+export interface PodResourcesOptions extends Partial<HostPaths> {
   readonly client: Client
   readonly clock: Clock
   readonly random: Random
@@ -25,7 +26,6 @@ export interface PodResourcesOptions {
   readonly node: NodeFacts
   /** Defaults to the system mounter if the process is root. With 'none', containers use the files directly on the host. */
   readonly mounter?: Mounter | 'none'
-  readonly resolve?: (path: string) => string
   /** Additional volume types. */
   readonly types?: readonly VolumeType[]
   readonly recursiveReadOnly?: boolean
@@ -38,7 +38,7 @@ export interface PodResourcesOptions {
 
 /** Creates a Linux node's volume manager and starts its watches. */
 export function openPodResources(options: PodResourcesOptions): VolumeManager {
-  const { client, clock, random, logger, node, rootDir, resolve = (path) => path } = options
+  const { client, clock, random, logger, node, rootDir, resolve = (path) => path, resolveOnProcessNode } = options
   const mounter =
     options.mounter === 'none' ? undefined : (options.mounter ?? (process.getuid?.() === 0 ? systemMounter(options.rootDir) : undefined))
   const ending = new AbortController()
@@ -59,7 +59,11 @@ export function openPodResources(options: PodResourcesOptions): VolumeManager {
     node,
     rootDir,
     clusterDomain: options.clusterDomain,
-    types: [...(options.types ?? []), ...csi, ...builtInTypes({ client, clock, rootDir, objects, tokens, node, resolve, ...withMounter })],
+    types: [
+      ...(options.types ?? []),
+      ...csi,
+      ...builtInTypes({ client, clock, rootDir, objects, tokens, node, resolve, resolveOnProcessNode, ...withMounter }),
+    ],
     services: {
       get synced() {
         return services.synced

@@ -5,6 +5,7 @@ import { downwardApiVolume, type NodeFacts } from './downward-api/downward-api.j
 import { emptyDirVolume } from './empty-dir/empty-dir.js'
 import { MemoryFiles } from './files/memory-files.js'
 import { hostPathVolume } from './host-path/host-path.js'
+import type { HostPaths } from './host-path/provisioned.js'
 import { localVolume } from './local/local.js'
 import type { Mounter } from './mounter.js'
 import { nfsVolume } from './nfs/nfs.js'
@@ -15,7 +16,7 @@ import { secretVolume } from './secret/secret.js'
 import type { TokenManager } from './tokens/token-manager.js'
 import type { VolumeType } from './volume-type.js'
 
-export interface VolumeTypesOptions {
+export interface VolumeTypesOptions extends HostPaths {
   readonly client: Client
   readonly clock: Clock
   /** Absent if the kubelet has no permission to mount. */
@@ -25,8 +26,6 @@ export interface VolumeTypesOptions {
   readonly objects: ObjectWatch
   readonly tokens: TokenManager
   readonly node: NodeFacts
-  /** Maps a host path in an API object to its path on disk. */
-  readonly resolve: (path: string) => string
 }
 
 /** Returns the built-in volume types. emptyDir is last, because it also handles volumes without a source. */
@@ -38,7 +37,7 @@ export function builtInTypes(options: VolumeTypesOptions): VolumeType[] {
     secretVolume(host, (namespace, name) => objects.secret(namespace, name)),
     downwardApiVolume(host, node),
     projectedVolume(host, { objects, tokens, node, client, certificates: new PodCertificates(client, clock) }),
-    hostPathVolume(resolve),
+    hostPathVolume(options),
     localVolume({ resolve, ...(mounter ? { mounter } : {}) }),
     nfsVolume(mounter),
     emptyDirVolume({ allocatable: () => node.allocatable(), ...(mounter ? { mounter } : {}) }),

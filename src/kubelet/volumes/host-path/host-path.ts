@@ -1,10 +1,13 @@
 import { type Stats } from 'node:fs'
 import { chmod, mkdir, open, stat } from 'node:fs/promises'
+import { isProvisionedDirectory } from '../../../api/provisioned-volumes.js'
 import type { HostPathVolumeSource } from '../../../api/types/core-v1.js'
 import type { VolumeType } from '../volume-type.js'
+import { type HostPaths, provisionedDirectories } from './provisioned.js'
 
 /** Checks or creates a host path according to its type. The path is never unmounted or removed. */
-export function hostPathVolume(resolve: (path: string) => string): VolumeType {
+export function hostPathVolume(paths: HostPaths): VolumeType {
+  const prepareProvisioned = provisionedDirectories(paths)
   return {
     plugin: 'kubernetes.io/host-path',
     handles: ({ volume, persistent }) => volume.hostPath !== undefined || persistent?.spec?.hostPath !== undefined,
@@ -12,7 +15,8 @@ export function hostPathVolume(resolve: (path: string) => string): VolumeType {
       const source = volume.hostPath ?? persistent?.spec?.hostPath
       if (!source) throw new Error('the volume is not a hostPath volume')
       if (source.path.split('/').includes('..')) throw new Error(`path must not contain '..': ${source.path}`)
-      const path = resolve(source.path)
+      const isProvisioned = persistent !== undefined && isProvisionedDirectory(persistent)
+      const path = isProvisioned ? await prepareProvisioned(source.path) : paths.resolve(source.path)
       await checkHostPath(path, source)
       return { path, readOnly, selinuxRelabel: false }
     },

@@ -6,6 +6,7 @@ import { type LocalContext, withClusterLock } from '../../context.js'
 import { bootHosts } from './boot.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { type Lab, openLab } from './lab.js'
+import { turnOffKeepingVolumes } from './legacy-volumes.js'
 import { gatewayProcess, startNetwork } from './network.js'
 import { type LabTarget, parseLabTarget } from './targets.js'
 
@@ -28,7 +29,7 @@ export const killTarget: TargetAction = onTarget(async (lab, target, text) => {
   } else if (target.kind === 'host') {
     const host = lab.host(target.node)
     if (!host.running) throw notRunning(lab, text)
-    await host.powerCut()
+    await turnOffKeepingVolumes(host, 'powerCut', lab.context.clock)
   } else return target.kind === 'service' ? killService(lab, target) : killContainer(lab, target)
   return `Killed ${text}. Run \`${lab.command(`start ${text}`)}\` to start it again.`
 })
@@ -41,7 +42,7 @@ export const stopTarget: TargetAction = onTarget(async (lab, target, text) => {
   } else {
     const host = lab.host(target.node)
     if (!host.running) return `${text} is already stopped.`
-    await host.shutDown()
+    await turnOffKeepingVolumes(host, 'shutDown', lab.context.clock)
   }
   return `Stopped ${text}.`
 })

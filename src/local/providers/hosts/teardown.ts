@@ -10,6 +10,7 @@ import { clusterPaths } from '../../home/paths.js'
 import { allSettled } from './all-settled.js'
 import { openLab } from './lab.js'
 import { fabricDirectory } from './lab-state.js'
+import { turnOffKeepingVolumes } from './legacy-volumes.js'
 import { gatewayProcess, stopNetwork } from './network.js'
 
 /** Shuts down the hosts, and returns the names of those that were running. */
@@ -18,7 +19,7 @@ export function downLab(context: LocalContext, name: string): Promise<string[]> 
     const lab = openLab(context, name)
     const running = lab.hosts().filter((host) => host.running)
     const names = [...running.map((host) => host.name), ...(lab.processes.running(gatewayProcess) ? [gatewayProcess] : [])]
-    await allSettled(running.map((host) => host.shutDown()))
+    await allSettled(running.map((host) => turnOffKeepingVolumes(host, 'shutDown', context.clock)))
     await stopNetwork(lab)
     return names
   })

@@ -113,8 +113,6 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
 }
 
 const addOnTimeoutMs = 120_000
-/** The provisioner's default directory is in /tmp, which a host loses when it restarts. */
-const storageClass = { ...defaultStorageClass(inTreeProvisionerName), parameters: { path: '/var/lib/hostpath_pv' } }
 
 async function createAddOns(lab: Lab, signal: AbortSignal): Promise<void> {
   const client = connectToLab(lab)
@@ -123,7 +121,7 @@ async function createAddOns(lab: Lab, signal: AbortSignal): Promise<void> {
     await createObjects(
       lab.context,
       client,
-      [...(lab.isUpstream ? upstreamAddOns(lab.state) : [storageClass]), ...addOnObjects(lab.state.settings)],
+      [...(lab.isUpstream ? upstreamAddOns(lab.state) : [defaultStorageClass(inTreeProvisionerName)]), ...addOnObjects(lab.state.settings)],
       limited,
     )
   } finally {

@@ -1,7 +1,7 @@
 /** Finds a PV on a node for a WaitForFirstConsumer PVC. */
 import { quantityValue } from '../../../api/quantity.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
-import { type NodeMatcher, nodeSelectorMatcher } from '../../../api/selectors/node.js'
+import { isInTopologies, type NodeMatcher, nodeSelectorMatcher } from '../../../api/selectors/node.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../api/types/core-v1.js'
 import type { StorageClass } from '../../../api/types/storage-v1.js'
 import { noProvisioner } from '../../../api/well-known.js'
@@ -59,14 +59,7 @@ function offersModes({ spec }: PersistentVolume, claim: PersistentVolumeClaim): 
 }
 
 /** Returns whether the StorageClass can provision a volume for the node. */
-export function provisionsOn(storageClass: StorageClass | undefined, { metadata }: Node): boolean {
+export function provisionsOn(storageClass: StorageClass | undefined, node: Node): boolean {
   if (!storageClass?.provisioner || storageClass.provisioner === noProvisioner) return false
-  const topologies = storageClass.allowedTopologies ?? []
-  if (topologies.length === 0) return true
-  return topologies.some(({ matchLabelExpressions = [] }) =>
-    matchLabelExpressions.every(({ key, values }) => {
-      const value = metadata.labels?.[key]
-      return value !== undefined && values.includes(value)
-    }),
-  )
+  return isInTopologies(storageClass.allowedTopologies, node)
 }

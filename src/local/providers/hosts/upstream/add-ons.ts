@@ -2,9 +2,11 @@
 import { defaultBackend } from '../../../../adm/config/network.js'
 import { writeYaml } from '../../../../api/codec/yaml/write-yaml.js'
 import type { KubeObject } from '../../../../api/object.js'
+import { volumesDirectory } from '../../../../api/provisioned-volumes.js'
 import { controlPlaneLabel } from '../../../../api/well-known.js'
 import { withBrackets } from '../../../../base/host-port.js'
 import { hostPathManifests } from '../../../../controllers/host-path-provisioner/manifests.js'
+import { compatibleProvisioners } from '../../../../controllers/host-path-provisioner/objects.js'
 import { demoImage } from '../../../../manifests/images.js'
 import { metricsServerManifests } from '../../../../metrics-server/manifests.js'
 import { networkManifests } from '../../../../network/manifests.js'
@@ -36,7 +38,7 @@ function addOnsByName(state: LabState): Record<string, readonly KubeObject[]> {
   return {
     ...(state.settings?.noPodNetwork ? {} : { 'pod-network': network }),
     'metrics-server': metricsServerManifests(addOnImage),
-    storage: hostPathManifests({ image: addOnImage, helperImage: demoImage, path: '/var/lib/hostpath_pv' }),
+    storage: hostPathManifests({ image: addOnImage, helperImage: demoImage, path: volumesDirectory, aliases: compatibleProvisioners }),
     controllers: labControllers(server, loadBalancerCidr('hosts', state.portBlock)),
   }
 }
