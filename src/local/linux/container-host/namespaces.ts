@@ -3,6 +3,7 @@ import { readFileSync, readlinkSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { readIfPresent } from '../../../base/node/files.js'
 import { pollUntil } from '../../../base/poll.js'
 import { slowMachineHint } from '../../../base/timeout-scale.js'
 import { subordinateRange, writeIdMaps } from './id-maps.js'
@@ -30,6 +31,14 @@ export async function firstProcess(unshare: number, clock: Clock): Promise<numbe
     return found > 0
   })
   return found
+}
+
+/** Returns the first process of the container host that a node's process runs, or undefined if it runs none. */
+export function firstProcessOfNode(node: number): number | undefined {
+  const childrenOf = (pid: number): number[] => readIfPresent(`/proc/${pid}/task/${pid}/children`)?.match(/\d+/g)?.map(Number) ?? []
+  return childrenOf(node)
+    .flatMap(childrenOf)
+    .find((pid) => hasOwnNamespace(pid, 'pid'))
 }
 
 function hasOwnNamespace(pid: number, kind: 'user' | 'net' | 'pid'): boolean {

@@ -3,10 +3,10 @@ import { QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { keepingLegacyVolumes } from '../../linux/legacy-volumes.js'
 import { bootHosts } from './boot.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { type Lab, openLab } from './lab.js'
-import { turnOffKeepingVolumes } from './legacy-volumes.js'
 import { gatewayProcess, startNetwork } from './network.js'
 import { type LabTarget, parseLabTarget } from './targets.js'
 
@@ -29,7 +29,7 @@ export const killTarget: TargetAction = onTarget(async (lab, target, text) => {
   } else if (target.kind === 'host') {
     const host = lab.host(target.node)
     if (!host.running) throw notRunning(lab, text)
-    await turnOffKeepingVolumes(host, 'powerCut', lab.context.clock)
+    await keepingLegacyVolumes({ pid: host.pid, disk: host.diskPath('/') }, () => host.powerCut())
   } else return target.kind === 'service' ? killService(lab, target) : killContainer(lab, target)
   return `Killed ${text}. Run \`${lab.command(`start ${text}`)}\` to start it again.`
 })
@@ -42,7 +42,7 @@ export const stopTarget: TargetAction = onTarget(async (lab, target, text) => {
   } else {
     const host = lab.host(target.node)
     if (!host.running) return `${text} is already stopped.`
-    await turnOffKeepingVolumes(host, 'shutDown', lab.context.clock)
+    await keepingLegacyVolumes({ pid: host.pid, disk: host.diskPath('/') }, () => host.shutDown())
   }
   return `Stopped ${text}.`
 })

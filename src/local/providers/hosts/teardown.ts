@@ -1,6 +1,7 @@
 /** `quorate down` and `quorate delete` for a lab. */
 import { QuorateError } from '../../../base/errors.js'
 import { type LocalContext, processesOf, withClusterLock } from '../../context.js'
+import { keepingLegacyVolumes } from '../../linux/legacy-volumes.js'
 import { removeContexts } from '../../api/user-kubeconfig.js'
 import { Fabric } from '../../linux/namespaces/fabric.js'
 import { Host } from '../../linux/namespaces/host.js'
@@ -10,7 +11,6 @@ import { clusterPaths } from '../../home/paths.js'
 import { allSettled } from './all-settled.js'
 import { openLab } from './lab.js'
 import { fabricDirectory } from './lab-state.js'
-import { turnOffKeepingVolumes } from './legacy-volumes.js'
 import { gatewayProcess, stopNetwork } from './network.js'
 
 /** Shuts down the hosts, and returns the names of those that were running. */
@@ -19,7 +19,7 @@ export function downLab(context: LocalContext, name: string): Promise<string[]> 
     const lab = openLab(context, name)
     const running = lab.hosts().filter((host) => host.running)
     const names = [...running.map((host) => host.name), ...(lab.processes.running(gatewayProcess) ? [gatewayProcess] : [])]
-    await allSettled(running.map((host) => turnOffKeepingVolumes(host, 'shutDown', context.clock)))
+    await allSettled(running.map((host) => keepingLegacyVolumes({ pid: host.pid, disk: host.diskPath('/') }, () => host.shutDown())))
     await stopNetwork(lab)
     return names
   })

@@ -1,6 +1,7 @@
 /** `quorate down` stops every process of a cluster gracefully and keeps its data. */
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { clearBalancerMark } from './balancer-backends.js'
+import { keepingVolumes } from './node-volumes.js'
 import { resumeAll } from './pause.js'
 import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, processNames } from './process-specs.js'
@@ -22,10 +23,11 @@ export async function stopCluster(cluster: ProcessCluster): Promise<string[]> {
 }
 
 /** Gracefully stops the chosen processes and returns the names of those that were running. */
-export async function stopProcesses({ state, processes }: ProcessCluster, isChosen: (name: string) => boolean): Promise<string[]> {
+export async function stopProcesses(cluster: ProcessCluster, isChosen: (name: string) => boolean): Promise<string[]> {
+  const { state, processes } = cluster
   const stopped: string[] = []
   const stop = async (process: string): Promise<void> => {
-    if (isChosen(process) && (await processes.stop(process, graceMs))) stopped.push(process)
+    if (isChosen(process) && (await keepingVolumes(cluster, process, () => processes.stop(process, graceMs)))) stopped.push(process)
   }
   // The order matters. Each process sends its final writes, such as a Lease release, through the processes that stop after it.
   await stop(fleetProcess)

@@ -8,6 +8,7 @@ import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from '
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startProcess } from './launch.js'
 import { killComponent } from './machine-access.js'
+import { keepingVolumes } from './node-volumes.js'
 import { checkNotPaused, resumeIfPaused } from './pause.js'
 import { finishMove } from './port-move.js'
 import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
@@ -36,7 +37,7 @@ export async function killTarget(context: LocalContext, name: string, target: st
       case 'worker':
         return setWorkerPower(cluster, { name: found.name, on: false })
       default:
-        if (!(await cluster.processes.kill(found.name))) throw off(name, found.name)
+        if (!(await keepingVolumes(cluster, found.name, () => cluster.processes.kill(found.name)))) throw off(name, found.name)
         return `Killed ${found.name}. Run \`${commandOn(name, `start ${found.name}`)}\` to start it again.`
     }
   })
@@ -48,7 +49,8 @@ export async function stopTarget(context: LocalContext, name: string, target: st
     const found = parseTarget(cluster.state, target)
     if (found.kind === 'component') throw componentHasNoPower(cluster, found)
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: false })
-    return (await cluster.processes.stop(found.name, graceMs)) ? `Stopped ${found.name}.` : `${found.name} is already stopped.`
+    const wasRunning = await keepingVolumes(cluster, found.name, () => cluster.processes.stop(found.name, graceMs))
+    return wasRunning ? `Stopped ${found.name}.` : `${found.name} is already stopped.`
   })
 }
 
