@@ -2,6 +2,7 @@
  * The contract for the doctor's checks. A check detects one way in which clusters fail. It is read-only and independent of other checks:
  * it names the objects that could explain a finding in `because`, and diagnose.ts uses those links to find the root causes.
  */
+import { sh } from '../base/shell-word.js'
 import type { ClusterView } from './cluster-view.js'
 import type { Subject } from './subject.js'
 
@@ -41,7 +42,7 @@ export interface Finding {
   readonly evidence: readonly string[]
   /** The next step as full sentences, without commands. */
   readonly remedy: string
-  /** The commands for that step, in order. Each must run as pasted. Build a command that contains values with the `sh` template. */
+  /** The commands for that step, in order. Each must run as pasted. Build them with kubectl.ts, host/scripts.ts or `sh`. */
   readonly commands?: readonly string[] | undefined
   /** The commands that make Kubernetes try again at once after the fix, instead of waiting for its back-off (retries.ts). */
   readonly retry?: readonly string[]

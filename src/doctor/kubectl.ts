@@ -1,16 +1,44 @@
-/** Builds the kubectl commands that findings suggest. */
+/** Builds the kubectl commands that findings suggest. testdata/command-rules.ts has the rules that every command must follow. */
+import { builtinResources } from '../api/registry.js'
 import { sh } from '../base/shell-word.js'
 import type { Subject } from './subject.js'
 
-/** Returns a command such as `kubectl edit service web -n shop`. `verb` is trusted text. */
-export function kubectlOn(verb: string, { kind, name, namespace }: Subject): string {
-  const target = sh`${kind.toLowerCase()} ${name}`
+/** Returns a command such as `kubectl edit deployment.apps web -n shop`. `verb` is trusted text. */
+export function kubectlOn(verb: string, { kind, name, namespace, group = builtinGroupOf(kind) }: Subject): string {
+  const target = sh`${kind.toLowerCase() + (group ? `.${group}` : '')} ${name}`
   return ['kubectl', verb, target, ...(namespace ? [sh`-n ${namespace}`] : [])].join(' ')
+}
+
+const builtinGroupOf = (kind: string): string => builtinResources().find((each) => each.kind === kind)?.group ?? ''
+
+/** Leaves room for the suffix within the 255 bytes of a file name. */
+const backupNameMax = 200
+
+/** Returns a command that saves the object, and runs `command` only if that worked. mktemp creates a new file that only the user can read. */
+export function withBackup(subject: Subject, command: string): string {
+  const parts = ['backup', subject.kind.toLowerCase(), subject.namespace, subject.name].filter(Boolean)
+  const file = parts
+    .join('-')
+    .replace(/[^\w.-]/g, '_')
+    .slice(0, backupNameMax)
+  return `${kubectlOn('get', subject)} -o yaml > "$(mktemp ${file}.yaml.XXXXXX)" && ${command}`
+}
+
+/** Returns a command that inspects the object, and then the destructive `command` with its backup. It defaults to a deletion. */
+export function lastResort(subject: Subject, command: string = kubectlOn('delete', subject)): readonly string[] {
+  return [kubectlOn('describe', subject), withBackup(subject, command)]
+}
+
+/** Returns the commands that remove the `stuck` ones of an object's finalizers. The patch fails if the list has changed since. */
+export function finalizerRemoval(subject: Subject, all: readonly string[], stuck: readonly string[] = all): readonly string[] {
+  const path = '/metadata/finalizers'
+  const others = all.filter((each) => !stuck.includes(each))
+  return lastResort(subject, jsonPatch(subject, { op: 'test', path, value: all }, { op: 'replace', path, value: others }))
 }
 
 /** One operation of a JSON Patch (RFC 6902). */
 export interface PatchOperation {
-  readonly op: 'add' | 'remove' | 'replace'
+  readonly op: 'add' | 'remove' | 'replace' | 'test'
   readonly path: string
   readonly value?: unknown
 }
@@ -20,16 +48,16 @@ export function jsonPatch(subject: Subject, ...operations: readonly PatchOperati
   return `${kubectlOn('patch', subject)} --type=json -p ${sh`${JSON.stringify(operations)}`}`
 }
 
-/** The kubectl flags that select the cluster that the doctor examined. Both are absent for the current context. */
+/** The kubectl flags that select the cluster that the doctor examined. */
 export interface KubectlTarget {
   readonly kubeconfig?: string | undefined
   readonly context?: string | undefined
 }
 
-/** Matches quoted text, so that it is skipped, or a call of kubectl or Helm that selects no cluster. */
-const quotedOrCall = /'[^']*'|"'"|(?<=^|[|&;(] ?)(kubectl|helm) (?!--kubeconfig|--context)/g
+/** Matches quoted text, so that it is skipped, or a call that needs a cluster and selects none. */
+const quotedOrCall = /'[^']*'|"'"|(?<=^|[|&;(] ?)(kubectl|helm|quorate doctor) (?!--kubeconfig|--context|config |patch --local )/g
 
-/** Returns the command with the target's flags in each call of kubectl or Helm. A quoted script for another host stays as it is. */
+/** Returns the command with the target's flags in each call of kubectl, Helm or the doctor. A quoted script for another host stays as it is. */
 export function aimedAt({ kubeconfig, context }: KubectlTarget, command: string): string {
   const flagsOf = (program: string): string =>
     [

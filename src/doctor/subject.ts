@@ -1,10 +1,19 @@
 import type { KubeObject } from '../api/object.js'
+import { builtinResources } from '../api/registry.js'
 
 /** Names an object as people do: by kind, not by resource. `namespace` is '' for cluster-scoped objects. */
 export interface Subject {
   readonly kind: string
   readonly namespace: string
   readonly name: string
+  /** The API group of a custom resource, whose kind can have the same name as another. Built-in kinds omit it. */
+  readonly group?: string
+}
+
+/** Returns the `group` field of a subject that has this apiVersion. */
+export function customGroupOf(apiVersion: unknown): Pick<Subject, 'group'> {
+  const group = typeof apiVersion === 'string' ? /^(.+)\//.exec(apiVersion)?.[1] : undefined
+  return group === undefined || builtinResources().some((each) => each.group === group) ? {} : { group }
 }
 
 /** The caller passes the kind, because the items of a list omit it. */

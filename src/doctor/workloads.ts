@@ -4,7 +4,7 @@ import { isMirrorPod } from '../api/pods/pod-state.js'
 import type { Container, ContainerStatus, Pod, PodSpec } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import type { ClusterView } from './cluster-view.js'
-import { type Subject, subjectOf } from './subject.js'
+import { customGroupOf, type Subject, subjectOf } from './subject.js'
 
 export type WorkloadOf = (pod: Pod) => Subject
 
@@ -28,8 +28,9 @@ async function indexOwners(cluster: ClusterView): Promise<WorkloadOf> {
     const owner = ownerReferences.find(({ controller }) => controller)
     // A mirror pod is owned by its Node, which is not a workload.
     if (!owner || owner.kind === 'Node') return subjectOf(kind, object)
-    const next = known.get(keyOfOwner(owner.kind, { namespace, name: owner.name }))
-    return next ? top(owner.kind, next) : { kind: owner.kind, namespace, name: owner.name }
+    const custom = customGroupOf(owner.apiVersion)
+    const next = !custom.group && known.get(keyOfOwner(owner.kind, { namespace, name: owner.name }))
+    return next ? top(owner.kind, next) : { kind: owner.kind, namespace, name: owner.name, ...custom }
   }
   return (pod) => top('Pod', pod)
 }

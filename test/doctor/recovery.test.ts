@@ -1,59 +1,42 @@
 /** Breaks a cluster in every way that has a mechanical fix, pastes the suggested commands into a shell, and expects it to recover. */
-import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasShell } from '../../src/base/testdata/pasted.js'
 import type { Diagnosis } from '../../src/doctor/diagnose.js'
-import { examineCluster } from '../../src/doctor/doctor.js'
 import { type Patient, resources, startPatient } from '../../src/doctor/testdata/patient.js'
 import { isOnPath } from '../programs.js'
 import { type FixableFault, fixableFaults } from './fixable-faults.js'
+import { openTerminal, type Terminal } from './terminal.js'
 
 describe.skipIf(!isOnPath('kubectl') || !hasShell('sh'))('the suggested commands (skipped without kubectl and sh)', () => {
-  let directory: string
+  let terminal: Terminal
   let patient: Patient
   let before: Diagnosis
   let after: Diagnosis
-  const kubeconfig = () => join(directory, 'kube config')
-  // The shell has no default kubeconfig, so a command works only if it selects the cluster.
-  const paste = (command: string) => promisify(execFile)('sh', ['-c', command], { env: { PATH: process.env.PATH, HOME: directory } })
-
-  function diagnose(): Promise<Diagnosis> {
-    const access = { server: 'https://localhost', insecureSkipVerify: false, headers: {} }
-    const options = { nowMs: patient.clock.now(), target: { kubeconfig: kubeconfig() } }
-    return examineCluster({ access, client: patient.client, machines: { hosts: [], shared: [] } }, options)
-  }
+  let changed: readonly string[]
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'quorate-recovery-'))
     patient = await startPatient({
       nodes: [{ name: 'plain' }, { name: 'cordoned', labels: { pool: 'cordoned' } }, { name: 'tainted', labels: { pool: 'tainted' } }],
       serve: true,
     })
-    const { client, clock, served } = patient
-    writeFileSync(kubeconfig(), served?.kubeconfig ?? '')
+    const { client, clock } = patient
+    terminal = openTerminal(patient)
     for (const { name } of fixableFaults) await client.resource(resources.namespaces).create({ metadata: { name } })
     await clock.advance(1_000)
     for (const { name, build } of fixableFaults) await build(client, name)
     await clock.advance(5_000)
     for (const { name, later } of fixableFaults) await later?.(client, name)
     await clock.advance(190_000)
-    before = await diagnose()
-    await Promise.all(
-      before.causes.map(async ({ commands, retry }) => {
-        for (const command of [...commands, ...retry]) await paste(command)
-      }),
-    )
+    before = await terminal.diagnose()
+    changed = await terminal.paste(...before.causes.map(({ commands, retry }) => [...commands, ...retry]))
     await clock.advance(20_000)
-    after = await diagnose()
+    after = await terminal.diagnose()
   }, 300_000)
 
   afterAll(async () => {
     await patient.stop()
-    rmSync(directory, { recursive: true })
+    rmSync(terminal.directory, { recursive: true })
   })
 
   const checksFor = ({ causes }: Diagnosis, { name }: FixableFault) =>
@@ -62,6 +45,32 @@ describe.skipIf(!isOnPath('kubectl') || !hasShell('sh'))('the suggested commands
   test.each(fixableFaults)('repair $name', (fault) => {
     expect(checksFor(before, fault)).toEqual([fault.check])
     expect(checksFor(after, fault)).toEqual([])
+  })
+
+  test('change one object for each fault, and no other', () => {
+    // The volume controller binds this PVC as soon as its volume is repaired.
+    expect(changed.filter((each) => each !== 'PersistentVolumeClaim released/web')).toEqual([
+      'ConfigMap finalizer/web',
+      'ConfigMap key/web',
+      'Deployment paused/web',
+      'Deployment taint/web',
+      'Ingress ingress-class/web',
+      'Ingress ingress-port/web',
+      'NetworkPolicy egress/web',
+      'Node cordoned',
+      'Node plain',
+      'PersistentVolume released',
+      'Pod pod-finalizer/web',
+      'PodDisruptionBudget budget/web',
+      'Secret secret/web',
+      'Service foreign-pods/web',
+      'Service port-name/web',
+      'Service protocol/web',
+      'Service selector/web',
+      'Service target-port/web',
+      'ServiceAccount account/web',
+      'ValidatingWebhookConfiguration webhook',
+    ])
   })
 
   test('leave every Deployment available and the doctor silent', async () => {

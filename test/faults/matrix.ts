@@ -109,7 +109,7 @@ function testLab(cluster: TestCluster): TestLab {
   const context = { ...localContext(), home: cluster.home, launcher: { node: process.execPath, entry: command } }
   return {
     ...cluster,
-    paste: (commandLine) => must('bash', ['-c', commandLine], { env, timeoutMs: 180_000 }),
+    paste: (commandLine) => must('bash', ['-c', commandLine], { env, cwd: cluster.home, timeoutMs: 180_000 }),
     async diagnosis(...flags) {
       const { stdout, stderr } = await cluster.tryQuorate('doctor', '-o', 'json', ...flags)
       if (stdout === '') throw new Error(stderr)

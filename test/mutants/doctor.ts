@@ -14,7 +14,7 @@ export interface Repair {
 
 /** Matches the commands that only read, or that open an editor. */
 const reading =
-  /^(kubectl( (-n|--namespace|--context) \S+)* (get|edit|describe|logs|events|top|explain|auth can-i|rollout (history|status))|helm (get|history|status|list)|quorate doctor)\b(?!.*\| *kubectl)/s
+  /^(kubectl( --\S+)* (get|edit|describe|logs|events|top|explain|auth can-i|rollout (history|status))|helm( --\S+)* (get|history|status|list)|quorate doctor)\b(?!.*[|&] *kubectl)/s
 
 export async function diagnosisOf({ lab, namespace }: Installation, when: 'now' | 'later'): Promise<Diagnosis> {
   const preload = when === 'later' ? ['--require', join(import.meta.dirname, 'later-clock.cjs')] : []

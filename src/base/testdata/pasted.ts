@@ -10,7 +10,7 @@ const stubs = programs.map((name) => `${name}() { printf '%s\\0' ${name} "$@" '<
 
 /** Returns the calls that a command line makes, each as a program and its arguments. No real program can run. */
 export function pasted(line: string, shell = 'sh'): string[][] {
-  const script = `PATH=/nonexistent\n${stubs}\neval "$1"`
+  const script = `PATH=/nonexistent\n${stubs}\nmktemp() { echo /dev/null; }\neval "$1"`
   const { output, error } = spawnSync(`/bin/${shell}`, ['-c', script, shell, line], { stdio: ['ignore', 'ignore', 'ignore', 'pipe'] })
   if (error) throw error
   const calls = String(output[3]).split('<end>\0')

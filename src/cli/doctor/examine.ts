@@ -50,7 +50,7 @@ export async function examineTarget(context: LocalContext, given: ExamineFlags):
     try {
       const { name } = access
       const examined = { ...patient, machines: withHosts(patient.machines, remote) }
-      const aimed = { ...options(), showsValues: flags.showValues, target: await kubectlTargetOf(context, flags) }
+      const aimed = { ...options(), showsValues: flags.showValues, target: await kubectlTargetOf(context, flags, access) }
       if (flags.bundle !== undefined) return { name, diagnosis: await collect(flags.bundle, name, examined, aimed) }
       const examine = (probe?: TestAccess) => examineCluster(examined, { ...aimed, probe, readsSecrets: flags.readSecrets })
       return { name, diagnosis: await (flags.probe ? withTestAccess(context, access, flags.image, examine) : examine()) }

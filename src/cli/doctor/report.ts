@@ -35,7 +35,7 @@ export function reportText(
 
 const retryText = 'After the fix, Kubernetes can take minutes to try again. To skip the wait, run:'
 const rollbackText = (commands: readonly string[]): string =>
-  `If the first change caused the failure, you can undo it instead${commands.some((command) => command.startsWith('helm')) ? ', with the rest of its release' : ''}:`
+  `If the first change caused the failure, you can undo it instead${commands.some((command) => /^helm [^|]*\brollback [^|]*$/.test(command)) ? ', with the rest of its release' : ''}:`
 const indented = (command: string) => `  ${command}`
 
 function causeText({ cause, confidence, evidence, leadsTo, changes, advice, commands, rollback, retry }: Cause, mark: string): string {

@@ -37,16 +37,19 @@ export function withTargetOptions(command: Command): Command {
     .addOption(cluster.conflicts(['kubeconfig', 'context']))
 }
 
-export async function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: TargetFlags): Promise<ContextAccess> {
-  const asIs = (path: string) => path
-  if (cluster !== undefined) return readKubeconfig((await openCluster(context, cluster).files()).paths.kubeconfig, asIs)
-  const { platform, kubeconfigVariable } = context
-  const files = kubeconfigFiles({
-    given: kubeconfig,
+function userKubeconfigFiles({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
+  return kubeconfigFiles({
+    given,
     variable: kubeconfigVariable,
     listSeparator: platform.listSeparator,
     home: platform.kubectlHome(),
   })
+}
+
+export async function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: TargetFlags): Promise<ContextAccess> {
+  const asIs = (path: string) => path
+  if (cluster !== undefined) return readKubeconfig((await openCluster(context, cluster).files()).paths.kubeconfig, asIs)
+  const files = userKubeconfigFiles(context, kubeconfig)
   const access = readUserKubeconfig(files, { context: chosen, env: process.env })
   if (!access)
     throw new QuorateError('KubeconfigMissing', `no kubeconfig found at ${files.join(' or ')}`, {
@@ -55,14 +58,17 @@ export async function accessOf(context: LocalContext, { cluster, kubeconfig, con
   return access
 }
 
-/** Returns the flags with which kubectl reaches the same cluster from any directory. */
+/** Returns the flags with which kubectl reaches the same cluster from any directory, even after the current context has changed. */
 export async function kubectlTargetOf(
   context: LocalContext,
-  { cluster, kubeconfig, context: chosen }: TargetFlags,
+  { cluster, kubeconfig }: TargetFlags,
+  { name }: Pick<ContextAccess, 'name'>,
 ): Promise<KubectlTarget> {
   // The user's kubeconfig may have no context for a local cluster.
-  if (cluster !== undefined) return { kubeconfig: (await openCluster(context, cluster).files()).paths.kubeconfig }
-  return { kubeconfig: kubeconfig && resolve(kubeconfig), context: chosen }
+  if (cluster !== undefined) return { kubeconfig: (await openCluster(context, cluster).files()).paths.kubeconfig, context: name }
+  // Another shell can have another $KUBECONFIG, with a context of the same name. The flag cannot take a list of files.
+  const [file, ...others] = kubeconfig || context.kubeconfigVariable ? userKubeconfigFiles(context, kubeconfig) : []
+  return { kubeconfig: file && others.length === 0 ? resolve(file) : undefined, context: name }
 }
 
 /** Shortens the request timeout, so that an unresponsive server is reported quickly. */

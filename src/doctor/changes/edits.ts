@@ -4,16 +4,19 @@ import { lastAppliedAnnotation } from '../../api/structured-merge/last-applied.j
 import type { Service } from '../../api/types/core-v1.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { isRecord } from '../../base/record.js'
-import { jsonPatch, kubectlOn } from '../kubectl.js'
+import { jsonPatch, withBackup } from '../kubectl.js'
 import type { Subject } from '../subject.js'
 import type { Change } from './change.js'
 import { type Difference, drift, pathText, type Step, unknown } from './differences.js'
 import { jsonIn } from '../json-text.js'
+import { keyOfManifest, manifestKey } from './helm-records.js'
+import { lastAppliedRestore, type Restore } from './restore.js'
 
-/** The desired state of an object, and the commands that restore it. */
+/** The desired state of an object, and the command that restores it. */
 export interface Manifest {
   readonly content: unknown
-  readonly restore: readonly string[]
+  /** Absent if the manifest does not say which object it describes. */
+  readonly restore?: Restore
 }
 
 /** The control plane fills in fields, such as the volume of a PersistentVolumeClaim. */
@@ -34,22 +37,23 @@ export function contentOf(object: unknown, prefix = ''): Record<string, unknown>
   return Object.fromEntries(Object.entries(isRecord(object) ? object : {}).filter(([key]) => !skipped.includes(key)))
 }
 
-/** Returns the manifest that `kubectl apply` has recorded. That of a Secret has its values, so it is not read. */
+/** Returns the manifest that `kubectl apply` has recorded. That of a Secret has its values, so its content is left out. */
 export function lastApplied(subject: Subject, { metadata }: KubeObject): Manifest | undefined {
-  const text = metadata.annotations?.[lastAppliedAnnotation]
-  if (!text) return undefined
-  const restore = [`${kubectlOn('apply view-last-applied', subject)} | kubectl apply -f -`]
-  return { content: subject.kind === 'Secret' ? undefined : jsonIn(text), restore }
+  const content = jsonIn(metadata.annotations?.[lastAppliedAnnotation] ?? 'null')
+  if (!isRecord(content)) return undefined
+  const manifest = { content: subject.kind === 'Secret' ? undefined : content }
+  if (!content.kind || !content.metadata) return manifest
+  // A copy of an object keeps the annotation of its original, and applying that would overwrite the original.
+  const isOwn = keyOfManifest(content, subject.namespace) === manifestKey(subject)
+  return isOwn ? { ...manifest, restore: lastAppliedRestore(subject) } : undefined
 }
 
 export function editOf(subject: Subject, object: KubeObject, manifest: Manifest | undefined): Change | undefined {
   const [latest] = editorsOf(object)
   const isEdited = latest !== undefined && (latest.time ?? '') > (object.metadata.creationTimestamp ?? '')
-  // An autoscaler changes the replicas all the time.
-  const drifted = drift(contentOf(manifest?.content), contentOf(object)).filter(
-    ({ path, after }) => pathText(path) !== 'spec.replicas' || after === 0,
-  )
-  const change = { subject, verb: 'changed', rollback: restoreOf(subject, manifest, drifted) } as const
+  const found = drift(contentOf(manifest?.content), contentOf(object))
+  const drifted = found.filter((each) => !isScaling(each))
+  const change = { subject, verb: 'changed', rollback: manifest ? restoreOf(subject, manifest, found) : [] } as const
   const isByHand = isEdited && !isAuthor(latest, object)
   // No entry has the time at which a field was removed or a workload was scaled.
   if (drifted.length > 0 && !isByHand) return { ...change, atMs: undefined, manager: undefined, differences: drifted }
@@ -62,11 +66,17 @@ export function editOf(subject: Subject, object: KubeObject, manifest: Manifest 
   return { ...edit, differences, rollback: subject.kind === 'Secret' ? change.rollback : [] }
 }
 
-/** The ports of a Service are merged by their number, so applying the old one would keep the new one too. */
-function restoreOf(subject: Subject, manifest: Manifest | undefined, drifted: readonly Difference[]): readonly string[] {
-  const hasOtherPorts = subject.kind === 'Service' && drifted.some(({ path }) => path[1] === 'ports')
-  const value = (manifest?.content as Service | undefined)?.spec?.ports
-  return [...(hasOtherPorts ? [jsonPatch(subject, { op: 'add', path: '/spec/ports', value })] : []), ...(manifest?.restore ?? [])]
+/** An autoscaler changes the replicas all the time, so that is neither reported nor undone. */
+const isScaling = ({ path, after }: Difference): boolean => pathText(path) === 'spec.replicas' && typeof after === 'number' && after > 0
+
+/** Returns the command that undoes an edit. It starts with a backup, because nothing else records the edited values. */
+function restoreOf(subject: Subject, { content, restore }: Manifest, drifted: readonly Difference[]): readonly string[] {
+  if (!restore) return []
+  // The ports of a Service are merged by their number, so applying the old one would keep the new one too.
+  const hasOtherPorts = subject.kind === 'Service' && !subject.group && drifted.some(({ path }) => path[1] === 'ports')
+  const ports = hasOtherPorts ? [jsonPatch(subject, { op: 'add', path: '/spec/ports', value: (content as Service).spec?.ports })] : []
+  const scaling = drifted.find(isScaling)
+  return [withBackup(subject, [...ports, restore(scaling && { spec: { replicas: scaling.after } })].join(' && '))]
 }
 
 /** The manager that applies the whole object owns all its fields, so they do not show what it changed. */

@@ -6,13 +6,15 @@ import type { Change } from './change.js'
 import { type Difference, differences, unknown } from './differences.js'
 import { contentOf, type Manifest } from './edits.js'
 import { type HelmHistory, manifestsOf } from './helm-records.js'
+import { helmRestore } from './restore.js'
 
 export interface Release {
   readonly name: string
+  readonly upgradedAtMs: number
   /** The command that undoes the latest upgrade, if there was one. */
   readonly rollback: readonly string[]
-  /** The objects of the latest revision by "KIND/NAME". It needs --read-secrets, as `upgraded` does. */
-  readonly manifests: ReadonlyMap<string, Manifest>
+  /** The objects of the latest revision by `manifestKey`. It needs --read-secrets, as `upgraded` does. */
+  readonly manifests: ReadonlyMap<string, Required<Manifest>>
   readonly upgraded: readonly Change[]
 }
 
@@ -37,19 +39,16 @@ export async function releaseOf(cluster: ClusterView, [latest, ...earlier]: Helm
       ? [{ ...upgrade, subject, verb: 'changed', differences: key.startsWith('Secret/') ? found.map(hidden) : found }]
       : []
   })
-  // A rollback to the current revision would not do, because Helm 3 overlooks the edits of custom resources.
-  const restore = [
-    sh`helm get manifest ${release} -n ${namespace} | kubectl apply -n ${namespace} --server-side --force-conflicts --field-manager=helm -f -`,
-  ]
-  const manifests = [...(now ?? [])].map(
-    ([key, content]) => [key, { content: key.startsWith('Secret/') ? undefined : content, restore }] as const,
-  )
-  return { name: release, rollback, upgraded, manifests: new Map(manifests) }
+  const manifests = [...(now ?? [])].map(([key, content]) => {
+    const restore = helmRestore(latest, subjectOfKey(key, namespace), content)
+    return [key, { content: key.startsWith('Secret/') ? undefined : content, restore }] as const
+  })
+  return { name: release, upgradedAtMs: upgrade.atMs, rollback, upgraded, manifests: new Map(manifests) }
 }
 
 export function subjectOfKey(key: string, namespace: string): Subject {
-  const [kind = '', name = ''] = key.split('/')
-  return { kind, namespace, name }
+  const [kind = '', name = '', group] = key.split('/')
+  return { kind, namespace, name, ...(group ? { group } : {}) }
 }
 
 function hidden({ path, before, after }: Difference): Difference {

@@ -6,6 +6,7 @@ import { isRecord } from '../../base/record.js'
 import { resources } from '../../client/resources.js'
 import { unlessForbidden } from '../checks/workload/unless-forbidden.js'
 import type { ClusterView } from '../cluster-view.js'
+import { customGroupOf, type Subject } from '../subject.js'
 import { grouped } from '../workloads.js'
 
 export interface HelmRevision {
@@ -20,6 +21,7 @@ export interface HelmRevision {
 export type HelmHistory = readonly [HelmRevision, ...HelmRevision[]]
 
 export const releaseAnnotation = 'meta.helm.sh/release-name'
+export const releaseNamespaceAnnotation = 'meta.helm.sh/release-namespace'
 
 const recordName = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/
 
@@ -37,15 +39,24 @@ function revisionOf(record: KubeObject): readonly HelmRevision[] {
   return release ? [{ namespace, release, number: Number(number), status: labels.status ?? '', record }] : []
 }
 
-/** Returns the revision's objects in its namespace by "KIND/NAME", or undefined if the record cannot be read. */
+/** Returns "KIND/NAME", or "KIND/NAME/GROUP" for a custom resource. */
+export const manifestKey = ({ kind, name, group }: Omit<Subject, 'namespace'>): string => [kind, name, ...(group ? [group] : [])].join('/')
+
+/** Returns the key of the object that a manifest describes, or undefined if that is in another namespace. */
+export function keyOfManifest({ apiVersion, kind, metadata }: Record<string, unknown>, namespace: string): string | undefined {
+  if (!isRecord(metadata) || (metadata.namespace || namespace) !== namespace) return undefined
+  return manifestKey({ kind: String(kind), name: String(metadata.name), ...customGroupOf(apiVersion) })
+}
+
+/** Returns the revision's objects in its namespace by `manifestKey`, or undefined if the record cannot be read. */
 export async function manifestsOf(
   { secretData }: ClusterView,
   { namespace, record }: HelmRevision,
 ): Promise<ReadonlyMap<string, Record<string, unknown>> | undefined> {
   const encoded = secretData && (await unlessForbidden(secretData(namespace, record.metadata.name ?? '')))?.get('release')
   const entries = (encoded && decode(encoded))?.filter(isRecord).flatMap((object) => {
-    const { name, namespace: home = namespace } = isRecord(object.metadata) ? object.metadata : {}
-    return home === namespace ? [[`${object.kind}/${name}`, object] as const] : []
+    const key = keyOfManifest(object, namespace)
+    return key ? [[key, object] as const] : []
   })
   return entries && new Map(entries)
 }
@@ -54,7 +65,9 @@ export async function manifestsOf(
 function decode(encoded: Buffer): readonly unknown[] | undefined {
   try {
     const json = gunzipSync(Buffer.from(encoded.toString(), 'base64'), { maxOutputLength: yamlFileMaxBytes })
-    return parseYamlDocuments((JSON.parse(json.toString()) as { readonly manifest: string }).manifest, 'the manifest')
+    const { manifest } = JSON.parse(json.toString()) as { readonly manifest: string }
+    // Helm installs charts that repeat a key, such as a label.
+    return parseYamlDocuments(manifest, 'the manifest', { onDuplicateKey: () => undefined })
   } catch {
     return undefined
   }

@@ -14,8 +14,8 @@ import type { Disclosure } from './difference-text.js'
 import { fullDisclosure, safeDisclosures } from './disclosure.js'
 import { editOf, editorsOf, lastApplied } from './edits.js'
 import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
-import { helmHistories, isHelmRecord, releaseAnnotation } from './helm-records.js'
-import { type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
+import { helmHistories, isHelmRecord, manifestKey, releaseAnnotation, releaseNamespaceAnnotation } from './helm-records.js'
+import { hasRollouts, type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
 import { configMapsIn } from '../config-maps.js'
 
 export interface History {
@@ -91,7 +91,8 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
   const helm = (await ifReadable(helmHistories(cluster)))?.filter(([latest]) => latest.namespace === namespace)
   const releases = await Promise.all((helm ?? []).map((history) => releaseOf(cluster, history)))
 
-  const isGone = (subject: Subject): boolean => lists.get(subject.kind) !== undefined && !objects.has(subjectText(subject))
+  const isGone = (subject: Subject): boolean =>
+    !subject.group && lists.get(subject.kind) !== undefined && !objects.has(subjectText(subject))
   const changes = [
     ...all.flatMap(({ subject, object }) => changesOf(subject, object, revisions, releases)),
     ...releases.flatMap((release) => deletionsOf(release, namespace, isGone)),
@@ -109,17 +110,22 @@ async function controllerRevisionsIn(cluster: ClusterView, namespace: string): P
 }
 
 function changesOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], releases: readonly Release[]): readonly Change[] {
-  const release = releases.find(({ name }) => name === object.metadata.annotations?.[releaseAnnotation])
-  const manifest = release?.manifests.get(`${subject.kind}/${subject.name}`) ?? lastApplied(subject, object)
-  const upgrade = release?.upgraded.find((each) => subjectText(each.subject) === subjectText(subject))
-  const rollout = /^(?:Deployment|StatefulSet|DaemonSet)$/.test(subject.kind) ? templateChangeOf(subject, object, revisions) : undefined
+  const { [releaseAnnotation]: releaseName, [releaseNamespaceAnnotation]: home = subject.namespace } = object.metadata.annotations ?? {}
+  const release = releases.find(({ name }) => name === releaseName && home === subject.namespace)
+  const manifest = release?.manifests.get(manifestKey(subject)) ?? lastApplied(subject, object)
+  const upgrade = release?.upgraded.find((each) => manifestKey(each.subject) === manifestKey(subject))
+  const rollout = hasRollouts(subject) ? templateChangeOf(subject, object, revisions) : undefined
   const edit = editOf(subject, object, manifest)
   // A revision describes a pod template better than the managed fields do.
   const isOutsideTemplate = edit?.differences.some(({ path }) => path[1] !== 'template')
   const changes = [rollout, !rollout || isOutsideTemplate ? edit : undefined].filter((each) => each !== undefined)
   if (upgrade) return [upgrade, ...changes.filter(({ manager }) => manager !== 'helm')]
   if (changes.length === 0 && restrictingKinds.has(subject.kind)) return [creationOf(subject, object)]
-  return changes.map((change) => (release && change.manager === 'helm' ? { ...change, rollback: release.rollback } : change))
+  return changes.map((change) => {
+    if (!release || change.manager !== 'helm') return change
+    // A rollback of the latest revision would keep the change of an earlier one, and undo others.
+    return { ...change, rollback: (change.atMs ?? 0) >= release.upgradedAtMs ? release.rollback : [] }
+  })
 }
 
 function creationOf(subject: Subject, object: KubeObject): Change {
@@ -132,7 +138,7 @@ function deletionsOf({ name, manifests, upgraded }: Release, namespace: string, 
     const subject = subjectOfKey(key, namespace)
     const revision = `release ${name} still has it`
     return isGone(subject)
-      ? [{ subject, verb: 'deleted', atMs: undefined, manager: undefined, revision, differences: [], rollback: restore }]
+      ? [{ subject, verb: 'deleted', atMs: undefined, manager: undefined, revision, differences: [], rollback: [restore()] }]
       : []
   })
   return [...byHand, ...upgraded.filter(({ verb }) => verb === 'deleted')]

@@ -18,6 +18,9 @@ export interface Revision {
   readonly isServing: boolean
 }
 
+/** Returns whether `kubectl rollout` works on the subject. */
+export const hasRollouts = ({ kind, group }: Subject): boolean => !group && /^(?:Deployment|StatefulSet|DaemonSet)$/.test(kind)
+
 export function revisionOfSet(record: ReplicaSet): Revision {
   const number = Number(record.metadata.annotations?.[annotations.revision])
   return { record, number, template: record.spec?.template, isServing: Boolean(record.status?.readyReplicas) }

@@ -6,6 +6,7 @@ import { kubectlOn } from '../kubectl.js'
 import { subjectOf, subjectText } from '../subject.js'
 import { isActivePod, workloadOf } from '../workloads.js'
 import type { Change } from './change.js'
+import { hasRollouts } from './revisions.js'
 import { isReadAtStart } from './suspects.js'
 import { objectsUsedBy } from './used-objects.js'
 
@@ -25,7 +26,7 @@ export async function rollbackOf(cluster: ClusterView, { subject, atMs = 0, roll
     const owner = workload(pod)
     // A StatefulSet does not replace a pod that is not ready.
     if (owner.kind === 'StatefulSet' && !isReady(pod)) return [kubectlOn('delete', subjectOf('Pod', pod))]
-    return /^(?:Deployment|StatefulSet|DaemonSet)$/.test(owner.kind) ? [kubectlOn('rollout restart', owner)] : []
+    return hasRollouts(owner) ? [kubectlOn('rollout restart', owner)] : []
   })
   return [...rollback, ...new Set(restarts)]
 }

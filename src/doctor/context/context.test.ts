@@ -5,6 +5,7 @@ import { checks } from '../checks/checks.js'
 import { viewCluster } from '../cluster-view.js'
 import { examine } from '../diagnose.js'
 import { examineCluster } from '../doctor.js'
+import { expectCommandRules } from '../testdata/command-rules.js'
 import { expectSafeRemedies } from '../testdata/hostile-view.js'
 import { deploymentOf, resources, startPatient } from '../testdata/patient.js'
 import { withScriptedLogs } from '../testdata/scripted-logs.js'
@@ -23,9 +24,9 @@ const create = (of, object, fieldManager = 'kubectl-client-side-apply') =>
   patient.client.resource(of).create({ ...object, metadata: { namespace: 'default', ...object.metadata } }, { fieldManager })
 const patch = (of, name, body, fieldManager = 'kubectl-patch') =>
   patient.client.resource(of).patch('default', name, { type: 'strategic', body }, { fieldManager })
-const applied = (object) => ({
+const applied = (object, kind = 'ConfigMap') => ({
   ...object,
-  metadata: { ...object.metadata, annotations: { [lastAppliedAnnotation]: JSON.stringify(object) } },
+  metadata: { ...object.metadata, annotations: { [lastAppliedAnnotation]: JSON.stringify({ kind, ...object }) } },
 })
 const crashing = (log) => ({ 'sim.quorate.dev/exit-code': '1', 'sim.quorate.dev/logs': log })
 const web = (container = {}, annotations = {}, spec = {}) =>
@@ -40,6 +41,7 @@ async function firstCause(options = {}) {
   await expectSafeRemedies([all], viewCluster(patient.client, { nowMs }))
   const { causes } = await examineCluster(withScriptedLogs(patient.client), { nowMs, ...options })
   expect(causes).toHaveLength(1)
+  expectCommandRules(causes)
   return causes[0]
 }
 
@@ -54,7 +56,7 @@ test('a failed rollout has its field, its manager and the revision that still se
   expect(changes).toEqual([
     'Deployment default/web was changed 2m ago by kubectl-set (revision 3): spec.template.spec.containers[main].image went from "web:1" to "web:1+2"',
   ])
-  expect(rollback).toEqual(['kubectl --context=prod rollout undo deployment web -n default --to-revision=1'])
+  expect(rollback).toEqual(['kubectl --context=prod rollout undo deployment.apps web -n default --to-revision=1'])
   expect(remedy).toContain(rollback[0])
 })
 
@@ -64,7 +66,7 @@ test('a StatefulSet is rolled back together with its stuck pod', async () => {
   await patch(resources.statefulSets, 'web', newImage('web:1+2'))
   await wait(2)
   expect((await firstCause()).rollback).toEqual([
-    'kubectl rollout undo statefulset web -n default --to-revision=1',
+    'kubectl rollout undo statefulset.apps web -n default --to-revision=1',
     'kubectl delete pod web-0 -n default',
   ])
 })
@@ -79,8 +81,8 @@ test('an edited ConfigMap is the suspect when a restart reveals it hours later',
   const { changes, rollback, advice } = await firstCause({ showsValues: true })
   expect(changes).toEqual(['ConfigMap default/settings was changed 92m ago by kubectl-edit: data.MODE went from "fast" to "fats"'])
   expect(rollback).toEqual([
-    'kubectl apply view-last-applied configmap settings -n default | kubectl apply -f -',
-    'kubectl rollout restart deployment web -n default',
+    expect.stringMatching(/ && kubectl apply view-last-applied configmap settings -n default \| kubectl apply -n default -f -$/),
+    'kubectl rollout restart deployment.apps web -n default',
   ])
   expect(advice).toBe('Read the full log. The value fats in the error comes from key MODE of ConfigMap default/settings.')
 })
@@ -141,13 +143,29 @@ test('a Helm upgrade is rolled back with Helm, and its records have the fields',
   await wait(2)
   expect(await firstCause()).toMatchObject({
     changes: ['ConfigMap default/settings was changed 2m ago by helm'],
-    rollback: ['helm rollback shop 1 -n default', 'kubectl rollout restart deployment web -n default'],
+    rollback: ['helm rollback shop 1 -n default', 'kubectl rollout restart deployment.apps web -n default'],
     advice: expect.stringContaining('The Helm release shop manages ConfigMap default/settings and would undo an edit'),
   })
   expect((await firstCause({ readsSecrets: true, showsValues: true })).changes).toEqual([
     'ConfigMap default/settings was changed 2m ago by helm (revision 2 of release shop): data.MODE went from "fast" to "slow"',
     'Secret default/login was changed 2m ago by helm (revision 2 of release shop): stringData.code was changed',
   ])
+})
+
+test.each([
+  ['a later revision', 'default', 1],
+  ['a release of the same name in another namespace', 'other', 0],
+])('a change by Helm does not roll back %s', async (_, home, minutes) => {
+  const annotations = { 'meta.helm.sh/release-name': 'shop', 'meta.helm.sh/release-namespace': home }
+  await create(resources.configMaps, { ...settings, metadata: { name: 'settings', annotations } }, 'helm')
+  await wait(1)
+  await create(resources.secrets, helmRecord(2, 'superseded', encoded()))
+  await patch(resources.configMaps, 'settings', { data: { MODE: 'slow' } }, 'helm')
+  await wait(minutes)
+  await create(resources.secrets, helmRecord(3, 'deployed', encoded()))
+  await create(resources.deployments, web(reader, crashing('fatal: no luck')))
+  await wait(2)
+  expect(await firstCause()).toMatchObject({ changes: [expect.stringContaining('by helm')], rollback: [] })
 })
 
 test('a damaged Helm record does not stop the diagnosis', async () => {
@@ -223,7 +241,7 @@ test('a server that is scaled to zero is the cause if a client fails', async () 
   await create(resources.deployments, deploymentOf('db', 0))
   await create(resources.deployments, web({}, crashing('fatal: connect to db:5432: connection refused')))
   await wait(2)
-  expect((await firstCause()).commands).toEqual(['kubectl scale --replicas=1 deployment db -n default'])
+  expect((await firstCause()).commands).toEqual(['kubectl scale --replicas=1 deployment.apps db -n default'])
 })
 
 test('an address in a mounted file is compared with its Service', async () => {
@@ -263,15 +281,19 @@ test.each([403, 501])('the selected namespace is read alone if wider lists fail 
 })
 
 test('the ports of a Service are replaced before its manifest is applied again', async () => {
-  await create(resources.services, applied({ metadata: { name: 'api' }, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } }))
+  await create(
+    resources.services,
+    applied({ metadata: { name: 'api' }, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } }, 'Service'),
+  )
   await create(resources.deployments, deploymentOf('api', 1))
   await wait(1)
   const body = [{ op: 'replace', path: '/spec/ports/0/port', value: 81 }]
   await patient.client.resource(resources.services).patch('default', 'api', { type: 'json', body }, { fieldManager: 'kubectl-edit' })
   await create(resources.deployments, web({}, crashing('fatal: connect to api:80: connection refused')))
   await wait(2)
-  expect((await firstCause()).rollback).toEqual([
+  expect((await firstCause()).rollback.flatMap((command) => command.split(' && '))).toEqual([
+    'kubectl get service api -n default -o yaml > "$(mktemp backup-service-default-api.yaml.XXXXXX)"',
     `kubectl patch service api -n default --type=json -p '[{"op":"add","path":"/spec/ports","value":[{"port":80}]}]'`,
-    'kubectl apply view-last-applied service api -n default | kubectl apply -f -',
+    'kubectl apply view-last-applied service api -n default | kubectl apply -n default -f -',
   ])
 })

@@ -1,5 +1,35 @@
-/** Builds the shell scripts with which a user repairs files on a host. */
+/** Builds the shell scripts with which a user repairs files on a host. A script saves each file before it changes it. */
 import { quotedWord, sh } from '../../base/shell-word.js'
+
+const backupMark = '.before-fix.'
+
+/** Returns whether one of these scripts created the file. It then has the fault that the script repaired. */
+export const isBackup = (path: string): boolean => path.includes(backupMark)
+
+/**
+ * Returns the shell word that creates a new, private file for a backup. It is hidden and has no known extension, so that no program
+ * reads it as configuration. The backup of a static pod goes outside the directory that the kubelet watches.
+ */
+function backupFile(path: string): string {
+  const hidden = path.replace(/(?<=^|[/\\])(?:manifests[/\\])?([^/\\]+)$/, '.$1')
+  return sh`"$(mktemp ${`${hidden}${backupMark}XXXXXX`})"`
+}
+
+/** Returns the script that copies a file to a backup. */
+export const backUp = (path: string): string => sh`cp ${path} ` + backupFile(path)
+
+/** Returns the same script as `backUp` for a file that may be missing. */
+export const backUpIfPresent = (path: string): string => sh`(test ! -e ${path} || ` + `${backUp(path)})`
+
+/** Returns the script that turns a file into a backup. */
+export const moveAside = (path: string): string => sh`mv -f ${path} ` + backupFile(path)
+
+/** Returns the script that edits a file on a Linux host. `options` is shell text. */
+export const sedInPlace = (path: string, options: string): string => `${backUp(path)} && sed -i ${options} ${sh`${path}`}`
+
+/** Returns the same edit for any system. On macOS, sed takes the word after -i as the suffix of a copy that it leaves next to the file. */
+export const portableSed = (path: string, options: string): string =>
+  `${backUp(path)} && edited=$(sed ${options} ${sh`${path}`}) && ${sh`printf '%s\\n' "$edited" > ${path}`}`
 
 /** Escapes text for an extended regular expression of sed, with "#" as the delimiter. */
 export const sedLiteral = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|#]/g, '\\$&').replaceAll('\n', '\\n')
@@ -12,6 +42,7 @@ export const replaceText = (file: string, from: string, to: string): string => s
 
 const escaped = (replacement: string): string => replacement.replace(/[\\&#]/g, '\\$&').replaceAll('\n', '\\n')
 
-const substitute = (file: string, pattern: string, replacement: string): string => sh`sed -i -E ${`s#${pattern}#${replacement}#`} ${file}`
+const substitute = (file: string, pattern: string, replacement: string): string =>
+  sedInPlace(file, sh`-E ${`s#${pattern}#${replacement}#`}`)
 
 export const withSudo = (script: string): string => (/[&|;<>$*]/.test(script) ? `sudo sh -c ${quotedWord(script)}` : `sudo ${script}`)

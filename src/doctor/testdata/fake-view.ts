@@ -5,6 +5,7 @@ import type { Host, Hosts } from '../host/host.js'
 import type { VisibleHost } from '../host/per-host.js'
 import { redact } from '../host/redact.js'
 import { type HostView, type ProgramResult, unreadable } from '../host/view.js'
+import { expectCommandRules } from './command-rules.js'
 
 export interface FakeMachine {
   /** The text of each file by path. null marks a file that the user has no permission to read. */
@@ -41,5 +42,7 @@ export function fakeHost(node: string, machine: FakeMachine, more: Partial<Host>
 }
 
 export async function diagnoseHosts(checks: readonly Check<Hosts>[], hosts: readonly Host[], more: Partial<Hosts> = {}): Promise<Diagnosis> {
-  return diagnose([await examine(checks, { nowMs: 0, hosts, shared: [], ...more })])
+  const examination = await examine(checks, { nowMs: 0, hosts, shared: [], ...more })
+  expectCommandRules(examination.found)
+  return diagnose([examination])
 }

@@ -8,6 +8,7 @@ import { type Cluster, type ClusterOptions, startCluster } from '../../sdk/clust
 import type { Check, Finding } from '../check.js'
 import { viewCluster } from '../cluster-view.js'
 import { type Diagnosis, diagnose, examine } from '../diagnose.js'
+import { expectCommandRules } from './command-rules.js'
 import { expectSafeRemedies } from './hostile-view.js'
 
 export interface Patient extends Cluster {
@@ -27,12 +28,14 @@ export async function startPatient(options: Omit<ClusterOptions, 'clock'> = {}):
       const cluster = view()
       const found = await check.run(cluster)
       await expectSafeRemedies([check], cluster)
+      expectCommandRules(found)
       return found
     },
     async diagnosis(checks, namespace) {
       const cluster = view(namespace)
       const diagnosis = diagnose([await examine(checks, cluster)], namespace)
       await expectSafeRemedies(checks, cluster)
+      expectCommandRules(diagnosis.causes)
       return diagnosis
     },
   }

@@ -5,6 +5,7 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { finalizerRemoval, kubectlOn, lastResort } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
@@ -59,41 +60,44 @@ function stuckOf(pod: Pod, nodes: ReadonlyMap<string | undefined, Node>): Stuck 
 
 async function findingOf(cluster: ClusterView, group: readonly [Stuck, ...Stuck[]], owner: Subject): Promise<Finding> {
   const [{ pod, finalizers, lostNode, isNodeGone }, ...others] = group
-  const { name, namespace } = pod.metadata
+  const subject = subjectOf('Pod', pod)
   const which = podsText([pod, ...others.map((each) => each.pod)])
   const late = `still terminating ${humanDuration(lateMs(pod, cluster.nowMs))} after the grace period ended`
   const common = { about: group.map((each) => subjectOf('Pod', each.pod)), evidence: [`${which}: ${late}`] }
-  const force = sh`kubectl delete pod ${name} -n ${namespace} --force`
+  const force = lastResort(subject, `${kubectlOn('delete', subject)} --force`)
   if (finalizers)
     return {
       ...common,
       cause: `${which} cannot be deleted: no controller has removed the ${finalizers.includes(', ') ? 'finalizers' : 'finalizer'} ${finalizers}`,
       remedy: 'Check the controller that owns the finalizer. If it was uninstalled, remove the finalizer yourself.',
-      commands: [sh`kubectl patch pod ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":null}}'`],
+      commands: finalizerRemoval(subject, pod.metadata.finalizers ?? []),
     }
   if (lostNode && isNodeGone)
     return {
       ...common,
       cause: `${which} cannot be deleted: Node ${lostNode} no longer exists`,
       remedy: 'Check that kube-controller-manager is running, because it cleans up these pods. You can also delete the pod yourself.',
-      commands: [force],
+      commands: force,
     }
   if (lostNode)
     return {
       ...common,
       cause: `${which} cannot be deleted: Node ${lostNode} is not responding and might still be running ${others.length > 0 ? 'them' : 'it'}`,
       because: [{ kind: 'Node', namespace: '', name: lostNode }],
-      remedy: 'Restore the node. If you are sure that its host is powered off, mark it out of service.',
-      commands: [sh`kubectl taint node ${lostNode} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`],
+      remedy: 'Restore the node. If you are sure that its host is powered off, mark it out of service, which deletes all its pods.',
+      commands: lastResort(
+        { kind: 'Node', namespace: '', name: lostNode },
+        sh`kubectl taint node ${lostNode} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
+      ),
     }
-  const failures = (await cluster.eventsOf(subjectOf('Pod', pod))).filter(({ type }) => type === 'Warning')
+  const failures = (await cluster.eventsOf(subject)).filter(({ type }) => type === 'Warning')
   return {
     ...common,
     cause: `${which} of ${subjectText(owner)} ${others.length > 0 ? 'are' : 'is'} stuck in Terminating, although Node ${pod.spec?.nodeName} is ready`,
     evidence: [...common.evidence, ...failures.slice(0, 2).map(({ reason, message }) => clipped(`${reason}: ${message}`))],
     remedy:
       'Check the kubelet log on that node for a volume that cannot be unmounted or a hung container runtime. As a last resort, force the deletion.',
-    commands: [force],
+    commands: force,
     confidence: 'likely',
   }
 }

@@ -5,6 +5,7 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { lastResort } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
 import { backendOf } from './backend.js'
 
@@ -49,7 +50,7 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
     because: backend?.because ?? [],
     evidence: [`${reason}: ${message}`, 'namespaces cannot be deleted while this API is unavailable'],
     ...(backend?.problem?.endsWith('does not exist')
-      ? { remedy: 'If the add-on was uninstalled, delete its APIService.', commands: [sh`kubectl delete apiservice ${api.metadata.name}`] }
+      ? { remedy: 'If the add-on was uninstalled, delete its APIService.', commands: lastResort(subjectOf('APIService', api)) }
       : {
           remedy: isSimulated
             ? `Run the server on the address that the API server tried. ${blockedBySimulationAdvice}`

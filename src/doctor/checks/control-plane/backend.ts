@@ -21,6 +21,8 @@ export interface Backend {
   readonly because: readonly Subject[]
   /** False if the Service exists, but does not forward the port to pods that it selects. */
   readonly leadsToPods: boolean
+  /** Set if the Service does not exist. */
+  readonly isMissing?: true
 }
 
 /** Reads the Service by name, because it may be outside the selected namespace, and a large cluster has too many endpoints to list. */
@@ -35,6 +37,7 @@ export async function backendOf(cluster: ClusterView, { namespace, name, port }:
       problem: `${called} does not exist${await similarServiceText(cluster, namespace, name)}`,
       because: [subject],
       leadsToPods: true,
+      isMissing: true,
     }
   const { type, ports = [], selector = {} } = service.spec ?? {}
   if (type === 'ExternalName') return { problem: undefined, because: [subject], leadsToPods: false }

@@ -56,5 +56,5 @@ test('an unapproved kubelet serving CSR is reported unless it is new', async () 
   expect(finding?.cause).toMatch(
     /^system:node:node-1 is waiting for a certificate request to be approved: without a serving certificate, kubectl logs, exec/,
   )
-  expect(finding?.commands?.[0]).toContain('kubectl certificate approve csr-1')
+  expect(finding?.commands).toEqual([expect.stringMatching(/^kubectl describe .* csr-1$/), 'kubectl certificate approve csr-1'])
 })

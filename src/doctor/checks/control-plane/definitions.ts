@@ -39,7 +39,11 @@ function notServed(definition: CustomResourceDefinition): Finding | undefined {
     about: [subjectOf('CustomResourceDefinition', definition)],
     evidence: (status?.conditions ?? []).map(({ type, status: is, reason, message }) => `${type} is ${is} (${reason}): ${message}`),
     remedy: isTaken ? 'Delete the other CRD, or change the names of this one. List the CRDs of the group.' : 'Check its conditions.',
-    commands: [isTaken ? sh`kubectl get crd | grep ${definition.spec.group}` : sh`kubectl describe crd ${metadata.name}`],
+    commands: [
+      isTaken
+        ? sh`kubectl get crd | grep ${definition.spec.group}`
+        : sh`kubectl describe customresourcedefinition.apiextensions.k8s.io ${metadata.name}`,
+    ],
   }
 }
 

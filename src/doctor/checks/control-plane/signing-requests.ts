@@ -59,11 +59,12 @@ function findingOf(group: readonly [CertificateSigningRequest, ...CertificateSig
     remedy: approved
       ? 'Check that kube-controller-manager is running with --cluster-signing-cert-file, and read its log.'
       : 'If you trust the nodes, approve their requests.',
-    commands: [
-      approved
-        ? 'kubectl logs -n kube-system -l component=kube-controller-manager'
-        : sh`kubectl certificate approve ${group.map(({ metadata }) => metadata.name)}`,
-    ],
+    commands: approved
+      ? ['kubectl logs -n kube-system -l component=kube-controller-manager']
+      : [
+          sh`kubectl describe certificatesigningrequest.certificates.k8s.io ${group.map(({ metadata }) => metadata.name)}`,
+          sh`kubectl certificate approve ${group.map(({ metadata }) => metadata.name)}`,
+        ],
     confidence: 'likely',
   }
 }

@@ -34,6 +34,6 @@ test('a PVC that is in use names its pod, and keeps its finalizer', async () => 
   await patient.clock.advance(200_000)
   expect((await patient.findings(terminatingObjects)).find(({ about }) => about[0]?.name === 'data')).toMatchObject({
     cause: 'PersistentVolumeClaim default/data cannot be deleted: pod default/db still uses it',
-    commands: ['kubectl delete pod db -n default'],
+    commands: ['kubectl describe pod db -n default', expect.stringMatching(/^kubectl get pod db .* && kubectl delete pod db -n default$/)],
   })
 })

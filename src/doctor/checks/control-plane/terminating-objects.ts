@@ -3,14 +3,14 @@ import { podReferences } from '../../../api/pods/references.js'
 import { builtinResources } from '../../../api/registry.js'
 import { StatusError } from '../../../api/status.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
-import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { msSince } from '../../age.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { isOutOfReach } from '../../out-of-reach.js'
+import { finalizerRemoval, lastResort } from '../../kubectl.js'
 import { PartlyChecked } from '../../partly-checked.js'
-import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { customGroupOf, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { grouped } from '../../workloads.js'
 import { type CustomObjects, customObjects } from '../resources/custom-objects.js'
@@ -36,6 +36,7 @@ interface Kind extends GroupVersionResource {
 interface Held {
   readonly of: Kind
   readonly subject: Subject
+  readonly object: KubeObject
   readonly finalizers: readonly string[]
   readonly waitedMs: number
 }
@@ -74,7 +75,8 @@ export async function heldObjects(cluster: ClusterView): Promise<readonly Held[]
     // Foreground deletion waits for a dependent, which is reported itself.
     const finalizers = all.filter((each) => each !== 'foregroundDeletion')
     const waitedMs = deletionTimestamp ? msSince(cluster.nowMs, deletionTimestamp) : 0
-    return finalizers.length > 0 && waitedMs > usualMs ? [{ of, subject: subjectOf(of.kind, object), finalizers, waitedMs }] : []
+    const subject = { ...subjectOf(of.kind, object), ...customGroupOf(`${of.group}/${of.version}`) }
+    return finalizers.length > 0 && waitedMs > usualMs ? [{ of, subject, object, finalizers, waitedMs }] : []
   })
 }
 
@@ -181,15 +183,16 @@ export async function obstacleOfObject(cluster: ClusterView, held: Held): Promis
   }
 }
 
-function abandoned({ of, subject: { namespace, name }, finalizers }: Held): Obstacle {
-  const patch = namespace ? sh`kubectl patch ${resourceName(of)} ${name} -n ${namespace}` : sh`kubectl patch ${resourceName(of)} ${name}`
+function abandoned({ subject, object, finalizers }: Held): Obstacle {
   return {
     why: `no controller has removed the ${finalizers.length > 1 ? 'finalizers' : 'finalizer'} ${finalizers.join(', ')}`,
     remedy: 'Check the controller that owns the finalizer. If it was uninstalled, skip its cleanup and remove the finalizer yourself.',
-    commands: [`${patch} --type=merge -p '{"metadata":{"finalizers":null}}'`],
+    commands: finalizerRemoval(subject, object.metadata.finalizers ?? [], finalizers),
     because: [],
   }
 }
+
+const dataWarning = 'The command saves only its manifest, so first copy any files that you need from the volume.'
 
 /** Finds the user of a protected volume or PVC. Removing the finalizer instead could destroy data that is in use. */
 async function userOf(cluster: ClusterView, { subject: { kind, namespace, name }, finalizers }: Held): Promise<Obstacle | undefined> {
@@ -198,11 +201,12 @@ async function userOf(cluster: ClusterView, { subject: { kind, namespace, name }
     const volume = (await cluster.list(resources.persistentVolumes)).find(({ metadata }) => metadata.name === name)
     const claim = volume?.status?.phase === 'Bound' ? volume.spec?.claimRef : undefined
     if (!claim) return undefined
+    const user = { kind: 'PersistentVolumeClaim', namespace: claim.namespace ?? '', name: claim.name ?? '' }
     return {
       why: `it is still bound to PVC ${claim.namespace}/${claim.name}`,
-      remedy: 'If the data is no longer needed, delete the PVC.',
-      commands: [sh`kubectl delete pvc ${claim.name} -n ${claim.namespace}`],
-      because: [{ kind: 'PersistentVolumeClaim', namespace: claim.namespace ?? '', name: claim.name ?? '' }],
+      remedy: `If the data is no longer needed, delete the PVC. ${dataWarning}`,
+      commands: lastResort(user),
+      because: [user],
     }
   }
   const pod = (await cluster.list(resources.pods)).find(
@@ -212,8 +216,8 @@ async function userOf(cluster: ClusterView, { subject: { kind, namespace, name }
   if (!pod) return undefined
   return {
     why: `pod ${namespace}/${pod.metadata.name} still uses it`,
-    remedy: 'If the data is no longer needed, delete the pod.',
-    commands: [sh`kubectl delete pod ${pod.metadata.name} -n ${namespace}`],
+    remedy: `If the data is no longer needed, delete the pod. ${dataWarning}`,
+    commands: lastResort(subjectOf('Pod', pod)),
     because: pod.metadata.deletionTimestamp ? [subjectOf('Pod', pod)] : [],
   }
 }

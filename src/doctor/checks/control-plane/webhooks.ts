@@ -2,8 +2,9 @@ import { blockedBySimulationAdvice } from '../../../api/simulation.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { ageMs, changedAt } from '../../age.js'
-import type { Check, Finding } from '../../check.js'
+import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { kubectlOn, lastResort, withBackup } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { grouped } from '../../workloads.js'
@@ -35,6 +36,8 @@ const simulatedInjectorRemedy = `${caBundleRemedy} The webhook's pods are simula
 interface Configured {
   readonly configuration: Subject
   readonly webhook: Webhook
+  /** The number of webhooks in the configuration. */
+  readonly webhookCount: number
   /** The latest failed call since the configuration was changed. */
   readonly call: FailedCall | undefined
   readonly changed: string
@@ -52,6 +55,7 @@ interface Unhealthy extends Configured {
   readonly isDoubtful?: boolean
   /** Set if waiting does not help, so that a new webhook is reported too. */
   readonly isLasting?: true
+  readonly lacksService?: true | undefined
 }
 
 /** An unavailable webhook causes every matching request to be rejected, often for all new pods, and no other object shows why. */
@@ -90,11 +94,18 @@ async function configured(cluster: ClusterView): Promise<readonly Configured[]> 
   if (all.length === 0) return []
   const calls = await failedCalls(cluster)
   return all.flatMap(({ kind, object }) =>
-    (object.webhooks ?? []).map((webhook: Webhook) => {
+    (object.webhooks ?? []).map((webhook: Webhook, _, { length: webhookCount }) => {
       const last = calls.get(webhook.name)
       const changed = changedAt(object) ?? ''
       const call = last && last.at >= changed ? last : undefined
-      return { configuration: subjectOf(kind, object), webhook, call, changed, isYoung: ageMs(cluster.nowMs, object) <= youngMs }
+      return {
+        configuration: subjectOf(kind, object),
+        webhook,
+        webhookCount,
+        call,
+        changed,
+        isYoung: ageMs(cluster.nowMs, object) <= youngMs,
+      }
     }),
   )
 }
@@ -142,7 +153,7 @@ async function unhealthyOf(cluster: ClusterView, all: readonly Configured[]): Pr
 }
 
 async function problemsOf(cluster: ClusterView, each: Configured, backend: Backend): Promise<readonly Unhealthy[]> {
-  if (backend.problem) return [{ ...each, problem: backend.problem, because: backend.because }]
+  if (backend.problem) return [{ ...each, problem: backend.problem, because: backend.because, lacksService: backend.isMissing }]
   const { caBundle } = each.webhook.clientConfig
   const problem = caBundleProblem(caBundle, cluster.nowMs)
   if (problem) {
@@ -155,8 +166,26 @@ async function problemsOf(cluster: ClusterView, each: Configured, backend: Backe
   return rejected.length > 0 ? rejected : isolated(cluster, each, backend)
 }
 
+/** Returns the inspection, and then the smallest change that unblocks requests. The configuration's other webhooks stay in force. */
+function adviceOf(group: readonly [Unhealthy, ...Unhealthy[]]): Advice {
+  const [{ configuration, webhook, webhookCount, lacksService, isDoubtful, remedy = 'Restore the webhook server.' }] = group
+  const { service } = webhook.clientConfig
+  const server = service ? [sh`kubectl get services,deployments.apps,pods -n ${service.namespace}`] : []
+  if (lacksService && group.length === webhookCount)
+    return {
+      remedy: `${remedy} If it was uninstalled, delete the configuration so that these requests are admitted unchecked.`,
+      commands: [...server, ...lastResort(configuration)],
+    }
+  if (webhook.failurePolicy === 'Ignore' || isDoubtful) return { remedy, commands: [...server, kubectlOn('describe', configuration)] }
+  const patch = JSON.stringify({ webhooks: group.map(({ webhook: { name } }) => ({ name, failurePolicy: 'Ignore' })) })
+  return {
+    remedy: `${remedy} If you cannot wait, set failurePolicy to Ignore so that these requests are admitted unchecked, and set it back after the repair.`,
+    commands: [...server, ...lastResort(configuration, kubectlOn('patch', configuration) + sh` -p ${patch}`)],
+  }
+}
+
 async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Unhealthy[]]): Promise<Finding> {
-  const [{ configuration, webhook, problem, because, remedy, call, logged, isYoung, isFromEvent, isDoubtful, isLasting }] = group
+  const [{ configuration, webhook, problem, because, call, logged, isYoung, isFromEvent, isDoubtful, isLasting }] = group
   const namespaces = await cluster.list(resources.namespaces)
   const home = namespaces.find(({ metadata }) => metadata.name === webhook.clientConfig.service?.namespace)
   const isIgnored = webhook.failurePolicy === 'Ignore'
@@ -166,7 +195,6 @@ async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Un
   const all = group.map((each) => each.webhook)
   const matched = matchedText(all)
   const wildcards = subresourceWildcards(all)
-  const target = [configuration.kind.toLowerCase(), configuration.name]
   return {
     cause: `${subjectText(configuration)} ${isIgnored ? 'is skipped for' : 'rejects'} ${matched}${wildcards.length > 0 && all.some(matchesCoreGroup) ? ', including subresources such as binding and eviction' : ''}: ${problem}${isDeadlock ? ', and the webhook blocks the creation of its own pods' : ''}`,
     // The second subject keeps the finding in a report on the webhook's own namespace.
@@ -184,10 +212,12 @@ async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Un
       ...(logged ? [clipped(`log: ${logged}`)] : []),
       ...(call ? [clipped(`last failed call: ${call.error}`)] : []),
     ],
-    remedy: isDeadlock
-      ? "Exempt the webhook's own namespace, so that its pods can start."
-      : `${remedy ?? 'Restore the webhook server.'} If you cannot wait, delete the configuration so that these requests are admitted unchecked.`,
-    commands: [isDeadlock ? sh`kubectl patch ${target} -p ${exemptionPatch(all, home?.metadata.name)}` : sh`kubectl delete ${target}`],
+    ...(isDeadlock
+      ? {
+          remedy: "Exempt the webhook's own namespace, so that its pods can start.",
+          commands: [withBackup(configuration, kubectlOn('patch', configuration) + sh` -p ${exemptionPatch(all, home?.metadata.name)}`)],
+        }
+      : adviceOf(group)),
     ...(isFromEvent || (isYoung && !isLasting) ? { isLatent: true as const } : {}),
     // Another client, such as a metrics scraper, may be the one that rejects the certificate.
     ...(isDoubtful ? { confidence: 'likely' as const } : {}),

@@ -38,7 +38,7 @@ test('a Service without pods names the workload that should run them', async () 
   expect(await patient.findings(dns)).toMatchObject([
     {
       cause: 'cluster DNS has no pods, so names do not resolve: Deployment kube-system/coredns is scaled to 0 replicas',
-      commands: ['kubectl scale deployment coredns -n kube-system --replicas=2'],
+      commands: ['kubectl scale deployment.apps coredns -n kube-system --replicas=2'],
     },
   ])
 })

@@ -95,7 +95,7 @@ export async function isGranted(list: List, source: Omit<Subject, 'name'>, targe
 export async function routesOf(list: List): Promise<readonly Route[]> {
   const lists = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'].map(async (kind) => {
     const routes = await gatewayObjects<RouteObject>(list, `${kind.toLowerCase()}s`)
-    return routes.map((route) => ({ ...route, subject: subjectOf(kind, route) }))
+    return routes.map((route) => ({ ...route, subject: { ...subjectOf(kind, route), group: gatewayGroup } }))
   })
   return (await Promise.all(lists)).flat()
 }

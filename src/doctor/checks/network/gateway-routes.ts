@@ -1,8 +1,8 @@
 import { keyOf } from '../../../api/object.js'
-import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
+import { kubectlOn } from '../../kubectl.js'
 import { subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
@@ -82,13 +82,12 @@ function failedConditions({ metadata, spec, status }: Route): readonly RouteCond
 }
 
 function reportedProblems(route: Route): readonly RouteProblem[] {
-  const { kind, namespace, name } = route.subject
   return failedConditions(route)
     .slice(0, 1)
     .map(({ type, reason }) => ({
       why: `cannot be served: the Gateway controller reports ${type}=False (${reason})`,
       remedy: "Correct what the condition's message names.",
-      commands: [sh`kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}`],
+      commands: [kubectlOn('describe', route.subject)],
       because: (route.spec?.parentRefs ?? []).map((parent) => ({
         kind: 'Gateway',
         namespace: parent.namespace ?? namespace,

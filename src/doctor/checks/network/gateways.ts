@@ -61,7 +61,7 @@ function classProblem({ spec, status }: Gateway, classes: readonly GatewayClass[
     return {
       why: `its controller rejects GatewayClass ${name}: ${conditionText(accepted)}`,
       remedy: 'Correct the GatewayClass.',
-      commands: [sh`kubectl describe gatewayclass ${name}`],
+      commands: [sh`kubectl describe gatewayclass.gateway.networking.k8s.io ${name}`],
     }
   return {
     why: `no controller has accepted GatewayClass ${name}, whose controllerName is ${found.spec?.controllerName}`,

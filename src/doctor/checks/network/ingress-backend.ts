@@ -57,7 +57,7 @@ function findingOf({ ingress, backend }: Backend, service: Service | undefined):
     about: [subjectOf('Ingress', ingress)],
     evidence: [hostsText(ingress)],
     remedy: service ? 'Correct the port.' : `Create the Service in namespace ${namespace}, or correct the name.`,
-    commands: [portPatch(ingress, backend, service) ?? sh`kubectl edit ingress ${name} -n ${namespace}`],
+    commands: [portPatch(ingress, backend, service) ?? sh`kubectl edit ingress.networking.k8s.io ${name} -n ${namespace}`],
   }
 }
 

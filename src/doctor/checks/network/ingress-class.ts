@@ -56,7 +56,9 @@ function findingOf(group: readonly [Ingress, ...Ingress[]], classes: readonly In
       `no address in the status of ${keyOf(first)}`,
     ],
     remedy: known ? 'Set the IngressClass.' : 'Install an ingress controller, which also creates its IngressClass.',
-    commands: known ? [sh`kubectl patch ingress ${name} -n ${namespace} --type=merge -p ${classPatch(standard ?? known)}`] : [],
+    commands: known
+      ? [sh`kubectl patch ingress.networking.k8s.io ${name} -n ${namespace} --type=merge -p ${classPatch(standard ?? known)}`]
+      : [],
     ...(wanted ? {} : { confidence: 'likely' }),
   }
 }

@@ -71,7 +71,7 @@ function findingOf(group: readonly [Named, ...Named[]]): Finding {
       : 'Create the Secret from your certificate and key files.',
     commands: [
       isIssued(ingress)
-        ? sh`kubectl describe certificate,certificaterequest,order,challenge -n ${namespace}`
+        ? sh`kubectl describe certificates.cert-manager.io,certificaterequests.cert-manager.io,orders.acme.cert-manager.io,challenges.acme.cert-manager.io -n ${namespace}`
         : sh`kubectl create secret tls ${secret} -n ${namespace} --cert=tls.crt --key=tls.key`,
     ],
   }

@@ -86,7 +86,7 @@ function findingsOf(policy: NetworkPolicy, direction: Direction, policiesOf: Pol
       about: [subjectOf('NetworkPolicy', policy)],
       evidence: [`no other ${direction.toLowerCase()} rule for the selected pods allows that traffic`],
       remedy: `${miss.fix}.`,
-      commands: [sh`kubectl edit networkpolicy ${name} -n ${namespace}`],
+      commands: [sh`kubectl edit networkpolicy.networking.k8s.io ${name} -n ${namespace}`],
       confidence: 'likely',
     },
   ]

@@ -67,7 +67,7 @@ function findingOf(group: readonly [Closed, ...Closed[]]): Finding {
       ...(names.length > 1 ? [`Services: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' ...' : ''}`] : []),
     ],
     remedy: `Add an ingress rule for the Service's clients${targets && ` and port ${targets}`}, either in a new NetworkPolicy or in this one.`,
-    commands: [sh`kubectl edit networkpolicy ${policy?.metadata.name} -n ${policy?.metadata.namespace}`],
+    commands: [sh`kubectl edit networkpolicy.networking.k8s.io ${policy?.metadata.name} -n ${policy?.metadata.namespace}`],
     ...(isForMetrics ? { isRisk: true } : {}),
   }
 }

@@ -4,6 +4,7 @@ import type { Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { kubectlOn } from '../../kubectl.js'
 import { readObject } from '../../read-object.js'
 import { gatewayGroup, isGranted, type Route, type RouteProblem, type ServiceReference } from './gateway-api.js'
 import { similarServiceText } from './meant-host.js'
@@ -16,7 +17,7 @@ export async function backendProblems(cluster: ClusterView): Promise<BackendProb
   return async ({ subject }, backend) => {
     const { namespace, name, port } = backend
     const called = `Service ${namespace}/${name}`
-    const edit = sh`kubectl edit ${subject.kind.toLowerCase()} ${subject.name} -n ${subject.namespace}`
+    const edit = kubectlOn('edit', subject)
     const service = await serviceOf(backend)
     if (!service)
       return {

@@ -3,6 +3,7 @@ import { keyOf } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
+import { kubectlOn } from '../../kubectl.js'
 import { type Gateway, gatewayGroup, type Listener, type Reference, type Route, type RouteProblem } from './gateway-api.js'
 
 export interface Parents {
@@ -21,7 +22,7 @@ export function parentProblem(route: Route, parent: Reference, { gateways, names
     remedy,
     commands: [command],
   })
-  const editRoute = sh`kubectl edit ${subject.kind.toLowerCase()} ${subject.name} -n ${subject.namespace}`
+  const editRoute = kubectlOn('edit', subject)
   const editGateway = sh`kubectl edit gateways.gateway.networking.k8s.io ${name} -n ${namespace}`
 
   const gateway = gateways.get(`${namespace}/${name}`)

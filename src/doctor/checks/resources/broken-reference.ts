@@ -4,7 +4,7 @@ import { jsonPatch } from '../../kubectl.js'
 import { type Subject, subjectText } from '../../subject.js'
 import { nearestWord } from '../../typos.js'
 import type { Catalog, Entry, Kind } from './catalog.js'
-import { type CustomObject, qualifiedSubject } from './custom-objects.js'
+import type { CustomObject } from './custom-objects.js'
 import { fieldsOf } from './fields.js'
 import { groupIn, type Link, labelsOf, linksIn, type Reference } from './references.js'
 
@@ -117,6 +117,6 @@ function correction(from: CustomObject, path: readonly string[], value: string):
   const pointer = path.map((key) => `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')
   return {
     remedy: `Set ${path.join('.')} to ${value}.`,
-    commands: [jsonPatch(qualifiedSubject(from), { op: 'add', path: pointer, value })],
+    commands: [jsonPatch(from.subject, { op: 'add', path: pointer, value })],
   }
 }

@@ -44,9 +44,6 @@ export function isCustomGroup(group: string): boolean {
 
 export const qualifiedName = ({ resource, group }: CustomKind): string => `${resource}.${group}`
 
-/** Returns the object as kubectl needs it. Several add-ons can have the same kind. */
-export const qualifiedSubject = ({ of, subject }: CustomObject): Subject => ({ ...subject, kind: qualifiedName(of) })
-
 const found = new WeakMap<ClusterView, Promise<CustomObjects>>()
 
 /** Returns the same result to every check of a run. Throws StatusError if the API groups cannot be listed. */
@@ -75,7 +72,9 @@ async function listCustomObjects(cluster: ClusterView): Promise<CustomObjects> {
   )
   return {
     kinds: lists.flatMap(({ of, error }) => (error ? [] : [of])),
-    objects: lists.flatMap(({ of, items }) => items.map((object) => ({ of, object, subject: subjectOf(of.kind, object) }))),
+    objects: lists.flatMap(({ of, items }) =>
+      items.map((object) => ({ of, object, subject: { ...subjectOf(of.kind, object), group: of.group } })),
+    ),
     gaps: [
       ...lists.flatMap(({ of, error }) => (error ? [gapOf(of, error)] : [])),
       // Another check reports an aggregated API that is unavailable.

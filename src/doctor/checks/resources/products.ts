@@ -5,7 +5,7 @@ import { type Subject, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { Catalog } from './catalog.js'
 import { stoppedController } from './controller.js'
-import { type CustomObject, qualifiedSubject } from './custom-objects.js'
+import type { CustomObject } from './custom-objects.js'
 import { fieldsOf, itemsOf, textOf } from './fields.js'
 import { holdFields, isOnHold, isUnanswered } from './health.js'
 import { kindNamed } from './references.js'
@@ -80,10 +80,10 @@ interface Delay extends Advice {
 
 async function delayOf({ cluster }: Catalog, creator: CustomObject): Promise<Delay> {
   const { of, object } = creator
-  const describe = [kubectlOn('describe', qualifiedSubject(creator))]
+  const describe = [kubectlOn('describe', creator.subject)]
   if (isOnHold(creator)) {
     const field = Object.keys(holdFields).find((each) => each !== 'running' && fieldsOf(object.spec)[each] === true)
-    const commands = field ? [jsonPatch(qualifiedSubject(creator), { op: 'add', path: `/spec/${field}`, value: false })] : describe
+    const commands = field ? [jsonPatch(creator.subject, { op: 'add', path: `/spec/${field}`, value: false })] : describe
     return { why: 'is suspended', because: [], remedy: `Resume the ${of.kind}, which also applies its other pending changes.`, commands }
   }
   const controller = await stoppedController(cluster, of)

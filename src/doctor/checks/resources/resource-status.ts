@@ -10,7 +10,7 @@ import { grouped } from '../../workloads.js'
 import { type BrokenReference, brokenReference } from './broken-reference.js'
 import { Catalog, type Entry } from './catalog.js'
 import { stoppedController } from './controller.js'
-import { type CustomObject, customObjects, qualifiedName, qualifiedSubject } from './custom-objects.js'
+import { type CustomObject, customObjects, qualifiedName } from './custom-objects.js'
 import { type Problem, problemOf, withoutSuperseded, youngFailureOf } from './health.js'
 import { describedBy, inventoryOf, missingProducts, productFindings } from './products.js'
 import { type Reference, referencesOf } from './references.js'
@@ -117,7 +117,7 @@ function failureFinding(failing: Failing, others: readonly Failing[], dependents
     because: [...references.map(({ target }) => target), ...owned, ...parts],
     evidence,
     remedy: 'Fix the error that its controller reports. Its events may have details.',
-    commands: [kubectlOn('describe', qualifiedSubject(failing))],
+    commands: [kubectlOn('describe', failing.subject)],
   }
 }
 

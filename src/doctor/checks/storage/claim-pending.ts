@@ -1,8 +1,8 @@
 import { podReferences } from '../../../api/pods/references.js'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
-import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
+import { lastResort } from '../../kubectl.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod } from '../../workloads.js'
 import { msSince } from '../../age.js'
@@ -64,7 +64,7 @@ function failedVolume(volume: PersistentVolume): Finding {
     about: [subjectOf('PersistentVolume', volume)],
     evidence: [[reason, message].filter(Boolean).join(': ') || 'status.phase is Failed'],
     remedy: 'Delete the underlying disk manually, then delete the PersistentVolume.',
-    commands: [sh`kubectl delete pv ${name}`],
+    commands: lastResort(subjectOf('PersistentVolume', volume)),
   }
 }
 

@@ -81,7 +81,7 @@ export async function claimProblem(cluster: ClusterView, claim: PersistentVolume
       remedy: 'Set storageClassName, or mark a StorageClass as the default.',
       commands: classes
         .slice(0, 1)
-        .map(({ metadata }) => sh`kubectl annotate storageclass ${metadata.name} ${defaultClass}=true --overwrite`),
+        .map(({ metadata }) => sh`kubectl annotate storageclass.storage.k8s.io ${metadata.name} ${defaultClass}=true --overwrite`),
     }
   }
   // Until a node is selected, the pod is waiting for the scheduler and not for its PVC.

@@ -81,5 +81,7 @@ test('a rollout that waits for the volume of its old pod needs the Recreate stra
     reason: 'FailedAttachVolume',
     message: 'Multi-Attach error for volume "disk"',
   })
-  expect(await findings(mountFailed)).toMatchObject([{ commands: [expect.stringMatching(/^kubectl patch deployment web .*Recreate/)] }])
+  expect(await findings(mountFailed)).toMatchObject([
+    { commands: [expect.stringMatching(/^kubectl patch deployment.apps web .*Recreate/)] },
+  ])
 })

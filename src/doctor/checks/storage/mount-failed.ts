@@ -4,7 +4,7 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { jsonPatch, kubectlOn } from '../../kubectl.js'
+import { jsonPatch, lastResort } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, manifestSubjects, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince } from '../../age.js'
@@ -140,8 +140,7 @@ async function heldElsewhere(cluster: ClusterView, pod: Pod, claim: PersistentVo
 function sharingAdvice(pod: Pod, holder: Pod, workload: WorkloadOf): Advice {
   const owner = workload(holder)
   const limit = 'The volume attaches to one node at a time.'
-  if (owner.kind === 'Pod')
-    return { remedy: `${limit} If the other pod is no longer needed, delete it.`, commands: [kubectlOn('delete', owner)] }
+  if (owner.kind === 'Pod') return { remedy: `${limit} If the other pod is no longer needed, delete it.`, commands: lastResort(owner) }
   const revisionOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences?.find(({ controller }) => controller)?.name
   if (owner.kind !== 'Deployment' || subjectText(owner) !== subjectText(workload(pod)) || revisionOf(pod) === revisionOf(holder))
     return { remedy: `${limit} Give each pod a PVC of its own, run the pods on one node, or use a ReadWriteMany volume.` }

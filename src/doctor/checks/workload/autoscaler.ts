@@ -82,7 +82,7 @@ function problemOf(nowMs: number, autoscaler: HorizontalPodAutoscaler): Problem 
       message,
       why,
       remedy: 'Correct scaleTargetRef.',
-      commands: [sh`kubectl edit hpa ${metadata.name} -n ${namespace}`],
+      commands: [sh`kubectl edit horizontalpodautoscaler.autoscaling ${metadata.name} -n ${namespace}`],
       because: [target],
     }
   }

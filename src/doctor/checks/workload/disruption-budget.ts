@@ -2,10 +2,10 @@ import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../../api/types/policy-v1.js'
-import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
+import { kubectlOn } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { grouped, isActivePod, podsText } from '../../workloads.js'
@@ -79,7 +79,7 @@ function overlaps(coverages: readonly Coverage[], blockedNode: (pods: readonly P
       about: budgets,
       evidence: [`${podsText(pods)}: the API server refuses to evict a pod that has more than one budget`],
       remedy: 'Delete a budget or narrow its selector, so that each pod has only one.',
-      commands: [sh`kubectl edit pdb ${budgets.map(({ name }) => name)} -n ${pod.metadata.namespace}`],
+      commands: budgets.map((budget) => kubectlOn('edit', budget)),
       ...(node ? {} : { isRisk: true }),
     }
   })
@@ -100,7 +100,7 @@ function unscalable({ budget, pods }: Coverage, node: string | undefined): Findi
     about: [subject],
     evidence: [failed?.message ?? `expected pods: ${budget.status?.expectedPods}, selected pods: ${pods.length}`],
     remedy: 'Narrow the selector, or use minAvailable with a number of pods.',
-    commands: [sh`kubectl edit pdb ${subject.name} -n ${subject.namespace}`],
+    commands: [kubectlOn('edit', subject)],
     ...(node ? {} : { isRisk: true }),
   }
 }
@@ -118,9 +118,7 @@ function tooStrict({ budget, pods }: Coverage, node: string | undefined): readon
     about: [subject],
     evidence: [`healthy pods: ${currentHealthy}, required: ${desiredHealthy}`],
     remedy: 'Allow one pod to be unavailable.',
-    commands: [
-      sh`kubectl patch pdb ${subject.name} -n ${subject.namespace} --type=merge -p '{"spec":{"minAvailable":null,"maxUnavailable":1}}'`,
-    ],
+    commands: [`${kubectlOn('patch', subject)} --type=merge -p '{"spec":{"minAvailable":null,"maxUnavailable":1}}'`],
     ...(node ? {} : { isRisk: true }),
   }
   return [finding]

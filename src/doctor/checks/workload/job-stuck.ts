@@ -1,11 +1,11 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { CronJob, Job } from '../../../api/types/batch-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { ageMs, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { type ClusterView, seenAt } from '../../cluster-view.js'
+import { lastResort } from '../../kubectl.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
@@ -87,7 +87,7 @@ async function skippedRuns(
     because: [subject, ...podsOf(job).map((pod) => subjectOf('Pod', pod))],
     evidence: [`the Job has been active for ${humanDuration(activeMs)}`],
     remedy: 'Set activeDeadlineSeconds in the jobTemplate. If the Job hangs, delete it.',
-    commands: [sh`kubectl delete job ${job.metadata.name} -n ${subject.namespace}`],
+    commands: lastResort(subjectOf('Job', job)),
     confidence: 'likely',
     isRisk: true,
     // Forbid exists to skip runs during a slow Job. Until that Job is overdue, this is only the effect of another finding.

@@ -35,7 +35,7 @@ export const pausedRollout: Check = {
         about: [subjectOf('Deployment', deployment)],
         evidence: [`${updatedReplicas} of ${deployment.spec?.replicas ?? 1} replicas updated, paused since ${pausedAt(deployment)}`],
         remedy: 'Resume the rollout.',
-        commands: [sh`kubectl rollout resume deployment ${name} -n ${namespace}`],
+        commands: [sh`kubectl rollout resume deployment.apps ${name} -n ${namespace}`],
         ...(hasPods(deployment) ? { isRisk: true as const } : {}),
       }
     })

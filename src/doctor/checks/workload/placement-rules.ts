@@ -73,7 +73,7 @@ export function rolloutDeadlock(pod: Pod, message: string, deployment: Deploymen
     why: `${conflict}, and maxUnavailable (${maxUnavailable}) lets the rollout remove none`,
     remedy: 'Let the rollout remove an old pod first.',
     commands: [
-      sh`kubectl patch deployment ${metadata.name} -n ${metadata.namespace} -p '{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}'`,
+      sh`kubectl patch deployment.apps ${metadata.name} -n ${metadata.namespace} -p '{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}'`,
     ],
   }
 }

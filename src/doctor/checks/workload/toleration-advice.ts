@@ -9,7 +9,7 @@ import { visible } from '../../visible.js'
 /** Returns no command for a workload whose pod spec cannot be changed, such as a Job, or has no known place. */
 export async function tolerationCommands(cluster: ClusterView, workload: Subject, taints: readonly Taint[]): Promise<readonly string[]> {
   const [path, spec] = await podSpecOf(cluster, workload)
-  if (!spec) return []
+  if (!spec || workload.group) return []
   const tolerations = taints.map(({ key, value, effect }) => (value ? { key, value, effect } : { key, operator: 'Exists', effect }))
   const operations = spec.tolerations
     ? tolerations.map((value) => ({ op: 'add' as const, path: `${path}/tolerations/-`, value }))

@@ -193,7 +193,7 @@ describe.skipIf(!hasGnuSed)('one mistake gives one finding, and its command rest
     const causes = await causesOn(controlPlane(1, { down: component, log, files }))
     expect(causes.map((each) => each.cause)).toEqual([expect.stringMatching(cause)])
     const file = manifestPathOf(component)
-    const filter = causes[0]?.commands[0]?.replace('sed -i', 'sed').replace(` ${file}`, '') ?? 'false'
+    const filter = causes[0]?.commands[0]?.replace(/^cp .* && sed -i/, 'sed').replace(` ${file}`, '') ?? 'false'
     const repaired = execFileSync('sh', ['-c', filter], { input: files[file], encoding: 'utf8' })
     // A probe may name its port or give its number.
     expect(repaired.replace('port: 10259', 'port: probe-port')).toBe(manifestsOf(1)[file])
@@ -255,7 +255,9 @@ test('a member that does not respond is stale only if its Node is gone', async (
     return (await diagnoseHosts(checks, hosts, { api: { list } as unknown as ClusterView })).causes
   }
   expect(await causesWith('cp-1', 'cp-2', 'cp-3')).toMatchObject([{ cause: 'etcd member cp-3 does not respond' }])
-  expect(await causesWith('cp-1', 'cp-2')).toMatchObject([{ commands: [expect.stringMatching(/etcdctl .* member remove 3$/)] }])
+  expect(await causesWith('cp-1', 'cp-2')).toMatchObject([
+    { commands: [expect.stringContaining('member list'), expect.stringMatching(/etcdctl .* member remove 3$/)] },
+  ])
 })
 
 test('a member that runs a cluster of its own is named', async () => {

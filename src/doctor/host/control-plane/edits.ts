@@ -1,6 +1,7 @@
 /** Builds the commands that correct a file on a host. They change single lines, so that comments and layout stay as they are. */
-import { quotedWord, sh } from '../../../base/shell-word.js'
+import { quotedWord } from '../../../base/shell-word.js'
 import { hasControls } from '../../../base/terminal-text.js'
+import { portableSed, sedInPlace } from '../scripts.js'
 import type { HostView } from '../view.js'
 
 /** A sed command, or undefined if the file's layout does not allow the edit. */
@@ -51,7 +52,7 @@ export function setFlag(text: string, name: string, value: string | undefined): 
     if (execStart >= 0 && value !== undefined) return `${execStart + 1}s|^[^ ]*|& ${asReplacement(wanted)}|`
     const first = lines.findIndex((line) => /^ *- --/.test(line))
     const item = lines[first]?.replace(/--.*/, '')
-    return item === undefined || value === undefined ? undefined : `${first + 1}s|^|${item}${asReplacement(wanted)}\\n|`
+    return item === undefined || value === undefined ? undefined : insertBefore(first + 1, [item + wanted])
   }
   if (value !== undefined) return `${at + 1}s|${asPattern(written)}|${asReplacement(wanted)}|`
   return /^ *- /.test(lines[at] ?? '') ? `${at + 1}{\\|${asPattern(written)}|d;}` : `${at + 1}s|${asPattern(written)}||`
@@ -62,7 +63,15 @@ export function prependItem(text: string, field: string, item: readonly string[]
   const line = lineOf(text, `${field}:`)
   const indent = line > 0 ? /^( *)- /.exec(text.split('\n')[line] ?? '')?.[1] : undefined
   if (indent === undefined || item.some(hasControls)) return undefined
-  return `${line}s|$|${item.map((part, at) => `\\n${indent}${at === 0 ? '-' : ' '} ${asReplacement(part)}`).join('')}|`
+  return insertBefore(
+    line + 1,
+    item.map((part, at) => `${indent}${at === 0 ? '-' : ' '} ${part}`),
+  )
+}
+
+/** Prints new lines while the hold space keeps the old one. POSIX sed has no "\n" in a replacement, and no one-line form of "i". */
+function insertBefore(line: number, added: readonly string[]): Edit {
+  return `${line}{h;${added.map((text) => `s|.*|${asReplacement(text)}|p;`).join('')}g;}`
 }
 
 /** Prefers double quotes, which stay readable when a command for another host puts the script in single quotes. */
@@ -71,5 +80,7 @@ const quoted = (edit: string): string => (/[$`"!]|\\\\|\\$/.test(edit) ? quotedW
 /** Returns the script that applies the edits, or undefined unless all of them are possible. */
 export function editScript(view: HostView, file: string, edits: readonly Edit[]): string | undefined {
   if (edits.length === 0 || edits.includes(undefined)) return undefined
-  return `sed -i ${edits.map((edit) => `-e ${quoted(edit ?? '')}`).join(' ')} ${sh`${view.shown(file)}`}`
+  const options = edits.map((edit) => `-e ${quoted(edit ?? '')}`).join(' ')
+  // A node that is only a directory is on the user's own machine.
+  return view.canRun ? sedInPlace(view.shown(file), options) : portableSed(view.shown(file), options)
 }

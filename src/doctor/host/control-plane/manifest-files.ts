@@ -8,6 +8,7 @@ import { componentSubject, type Subject } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, perHost, type VisibleHost } from '../per-host.js'
+import { moveAside } from '../scripts.js'
 import { isUpstream, kubeletSetup } from '../worker/kubelet-setup.js'
 import { editScript } from './edits.js'
 import { etcdAnswers } from './etcd/survey.js'
@@ -155,7 +156,7 @@ function copies(host: VisibleHost, manifests: readonly Manifest[]): readonly Fin
       about: subjectsOf(host, copy.component ?? copy.pod.metadata.name ?? ''),
       evidence: ['the kubelet reads every file whose name does not start with a dot', ...only(copy, original), ...only(original, copy)],
       remedy: 'Move the copy out of the manifests directory.',
-      commands: [view.command(sh`mv ${view.shown(copy.file)} ${view.shown(`${posix.dirname(manifestsDirectory)}/`)}`)],
+      commands: [view.command(moveAside(view.shown(copy.file)))],
       isClusterWide: true,
       ...(isSame ? { isRisk: true as const } : {}),
     }

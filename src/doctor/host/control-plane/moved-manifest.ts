@@ -1,6 +1,7 @@
 /** Searches the usual places for a manifest that was moved out of the manifests directory. */
 import { posix } from 'node:path'
 import { ifReadable } from '../per-host.js'
+import { isBackup } from '../scripts.js'
 import type { HostView } from '../view.js'
 import { manifestsDirectory, parseManifest } from './manifests.js'
 
@@ -18,6 +19,7 @@ export async function movedManifest(view: HostView, podName: string): Promise<st
       ({ path }) => posix.basename(path).includes(podName.replace(/^(kube|quorate)-/, '')) && !/\.(conf|db|log|gz|tgz|crt|key)$/.test(path),
     )
     .filter(({ path }) => posix.dirname(path) !== manifestsDirectory || posix.basename(path).startsWith('.'))
+    .filter(({ path }) => !isBackup(path))
     .sort((a, b) => b.modifiedMs - a.modifiedMs)
   const parsed = await Promise.all(candidates.map(async ({ path }) => parseManifest(path, (await ifReadable(view.file(path))) ?? '')))
   return parsed.find((each) => 'pod' in each && each.pod.metadata.name === podName)?.file

@@ -40,8 +40,12 @@ export async function leaseProblem({ name, view, node, api }: NodeContext, file:
     evidence: [
       api ? `${stale.length} of the leases belong to no pod` : 'host-local does not release the leases of pods that the runtime has lost',
     ],
-    remedy: 'Delete the leases whose pod sandbox no longer exists.',
+    remedy: 'Move away the leases whose pod sandbox no longer exists.',
     // A lease contains the ID of its sandbox.
-    commands: [view.command(sh`cd ${directory} && ids=$(crictl pods -q) && grep -LF "$ids" [0-9]* | xargs -r rm`)],
+    commands: [
+      view.command(
+        sh`cd ${directory} && ids=$(crictl pods -q) && grep -LF "$ids" [0-9]* | xargs -r mv -t "$(mktemp -d ../.stale-leases.XXXXXX)"`,
+      ),
+    ],
   }
 }

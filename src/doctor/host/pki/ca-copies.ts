@@ -1,6 +1,7 @@
 /** Finds copies of a CA that are unusable or differ from the cluster's CA, in files and in kubeconfigs. */
 import type { X509Certificate } from 'node:crypto'
 import { sh } from '../../../base/shell-word.js'
+import { backUpIfPresent } from '../scripts.js'
 import { type CaFiles, fileOf, type HostPki } from './inventory.js'
 import type { Kubeconfig } from './kubeconfigs.js'
 import { chainsTo, type Pem, summaryOf, whyUnusable } from './pem-files.js'
@@ -27,7 +28,8 @@ function certificateProblems(survey: Survey, node: HostPki, { name, certificate,
   const { view } = node.host
   const extract = ({ path }: Kubeconfig) =>
     view.command(
-      sh`awk '/certificate-authority-data:/ { print $2; exit }' ${view.shown(path)} | base64 -d > ${view.shown(certificate.path)}`,
+      backUpIfPresent(view.shown(certificate.path)) +
+        sh` && awk '/certificate-authority-data:/ { print $2; exit }' ${view.shown(path)} | base64 -d > ${view.shown(certificate.path)}`,
     )
   return [
     {

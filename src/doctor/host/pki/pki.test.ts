@@ -191,7 +191,7 @@ test.each<[Files, RegExp, RegExp]>([
   [
     { '/etc/kubernetes/kubelet.conf': original('/etc/kubernetes/kubelet.conf').replace(':6443', ':6444') },
     /kubelet.conf on cp-2 has the server/,
-    /^kubectl config set-cluster .* quorate start cp-2 -c dev$/,
+    /^cp .* && kubectl config set-cluster .* quorate start cp-2 -c dev$/,
   ],
 ])('a node that is only a directory gets its own commands: $1', async (files, cause, commands) => {
   const host = fakeHost('cp-2', { files: { ...healthy['cp-2'], ...files } })

@@ -1,6 +1,7 @@
 /** Builds the commands that replace certificates. A function returns undefined if the files that it needs are not on a visible host. */
 import { sh } from '../../../base/shell-word.js'
 import { readCertificateNames } from '../../../pki/certificate-names.js'
+import { backUp, backUpIfPresent, moveAside } from '../scripts.js'
 import { type Credential, type HostPki, rotatedPair } from './inventory.js'
 import type { Kubeconfig } from './kubeconfigs.js'
 import { apiServerNames, apiServerUrl, sharedEndpoint } from './names.js'
@@ -31,7 +32,7 @@ export function reissue(survey: Survey, node: HostPki, credential: Credential): 
 
 /** Returns the start of a script. The tools keep files that exist, so the old ones must go first. */
 function setAside({ host: { view } }: HostPki, paths: readonly string[]): string {
-  return paths.map((path) => sh`mv -f ${view.shown(path)} ${view.shown(`${path}.old`)} && `).join('')
+  return paths.map((path) => `${moveAside(view.shown(path))} && `).join('')
 }
 
 function nameFlags(survey: Survey, node: HostPki, { role, certificate }: Credential): string {
@@ -63,9 +64,12 @@ export function recreateKubeconfig(survey: Survey, node: HostPki, { role, path, 
   const issue = sh`${signer.tool} kubeconfig user --client-name ${user}` + (group ? sh` --org ${group}` : '') + rootOf(signer)
   const [file, staged] = [view.shown(path), view.shown(`${path}.new`)]
   // The old file stays if the first half of the pipe fails. The kubelet would prefer its rotated certificate to the new one.
-  const install =
-    sh`(umask 077; sed ${`s|server: .*|server: ${url}|`} > ${staged}) && test -s ${staged} && mv -f ${staged} ${file}` +
-    (role.component === 'kubelet' ? sh` && rm -f ${view.shown(rotatedPair)}` : '')
+  const install = [
+    sh`(umask 077; sed ${`s|server: .*|server: ${url}|`} > ${staged}) && test -s ${staged}`,
+    backUpIfPresent(file),
+    sh`mv -f ${staged} ${file}`,
+    ...(role.component === 'kubelet' ? [backUpIfPresent(view.shown(rotatedPair)), sh`rm -f ${view.shown(rotatedPair)}`] : []),
+  ].join(' && ')
   // The tool reads admin.conf, and fails if it cannot parse it.
   const prepare = role.name === 'admin.conf' && defect ? setAside(node, [path]) : ''
   return [
@@ -88,12 +92,13 @@ export function renew(survey: Survey, node: HostPki, credentials: readonly Crede
 
 /** Returns the command that changes the cluster entry of a kubeconfig. `flags` is shell text. */
 export function setCluster({ host: { view } }: HostPki, { cluster, path }: Kubeconfig, flags: string): string {
-  return view.command(`${sh`kubectl config set-cluster ${cluster} --kubeconfig ${view.shown(path)}`} ${flags}`)
+  return view.command(backUp(view.shown(path)) + sh` && kubectl config set-cluster ${cluster} --kubeconfig ${view.shown(path)} ` + flags)
 }
 
 /** Returns the command that copies files from one host to the same paths on another. The directory defaults to the PKI directory. */
 export function copyFiles(from: HostPki, to: HostPki, files: readonly string[], directory: string = pkiDirectory): string {
   const [source, target] = [from.host.view, to.host.view]
+  const backups = files.map((file) => backUpIfPresent(target.shown(`${directory}/${file}`)))
   const unpack = sh`mkdir -p ${target.shown(directory)} && tar -C ${target.shown(directory)} -xf -`
-  return `${source.command(sh`tar -C ${source.shown(directory)} -chf - ${files}`)} | ${target.command(`(${unpack})`)}`
+  return `${source.command(sh`tar -C ${source.shown(directory)} -chf - ${files}`)} | ${target.command(`(${[...backups, unpack].join(' && ')})`)}`
 }

@@ -1,6 +1,7 @@
 /** Finds ServiceAccount keys with which an API server signs tokens that the others, or the same one, cannot verify. */
 import type { KeyObject } from 'node:crypto'
 import { sh } from '../../../base/shell-word.js'
+import { backUpIfPresent } from '../scripts.js'
 import type { HostPki, TokenKeys } from './inventory.js'
 import { whyUnusable } from './pem-files.js'
 import { fileText, type Problem } from './problem.js'
@@ -30,7 +31,10 @@ export function tokenKeyProblems({ nodes }: Survey, node: HostPki): Problem[] {
   const others = nodesText(holders)
   const difference = others ? `differs from the key on ${others}` : `does not match ${fileText(node, isOdd ? verifying : signing)}`
   const { view } = node.host
-  const derive = view.command(sh`openssl pkey -in ${view.shown(signing.path)} -pubout -out ${view.shown(verifying.path)}`)
+  const derive = view.command(
+    backUpIfPresent(view.shown(verifying.path)) +
+      sh` && openssl pkey -in ${view.shown(signing.path)} -pubout -out ${view.shown(verifying.path)}`,
+  )
   const alone = key ? 'Restore the original file from a backup, or derive sa.pub from sa.key.' : 'Restore the file from a backup.'
   return [
     {

@@ -2,6 +2,7 @@
 import { sh } from '../../../base/shell-word.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
+import { backUpIfPresent } from '../scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { publishedServers } from './published-servers.js'
 import { parsedKubeconfig, serverIn } from './kubeconfig.js'
@@ -27,10 +28,7 @@ export function configAdvice(kubelet: Kubelet, path: string): Pick<HostProblem, 
   const program = isUpstream(kubelet.setup) ? 'kubeadm' : 'quorate'
   return {
     remedy: "Correct the file, or keep a copy and write it again from the cluster's kubelet-config ConfigMap. Then restart the kubelet.",
-    commands: thenRestart(
-      kubelet,
-      sh`touch ${path} && cp --backup=numbered ${path} ${path}.bak && echo {} > ${path} && ${program} upgrade node phase kubelet-config`,
-    ),
+    commands: thenRestart(kubelet, backUpIfPresent(path) + sh` && echo {} > ${path} && ${program} upgrade node phase kubelet-config`),
   }
 }
 
@@ -82,7 +80,7 @@ async function kubeconfigAdvice(kubelet: Kubelet, path: string, all: Hosts): Pro
   ]
   return {
     remedy: `Write the file again. The kubelet's certificate is still in ${rotatedCertificate}.`,
-    commands: thenRestart(kubelet, sh`umask 077 && printf '%s\\n' ${lines} > ${path}`),
+    commands: thenRestart(kubelet, backUpIfPresent(path) + sh` && umask 077 && printf '%s\\n' ${lines} > ${path}`),
   }
 }
 

@@ -2,7 +2,7 @@
 import { sh } from '../../../base/shell-word.js'
 import { errorLine } from '../../log-lines.js'
 import { clipped } from '../../text.js'
-import { replaceMatch, sedLiteral } from '../scripts.js'
+import { replaceMatch, sedInPlace, sedLiteral } from '../scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { type Kubelet, settingText, thenRestart } from './kubelet.js'
 import { configAdvice } from './kubelet-files.js'
@@ -79,6 +79,8 @@ export async function swapProblem({ node, view, setup }: Kubelet): Promise<HostP
     cause: `swap is on at ${node} (${areas.map((line) => line.split(/\s/)[0]).join(', ')}), and the kubelet does not start with swap unless failSwapOn is false`,
     evidence: [],
     remedy: `Turn swap off, also in /etc/fstab. To keep swap, set failSwapOn to false in ${setup.configFiles[0]?.path ?? 'the configuration'} instead.`,
-    commands: [sh`swapoff -a && sed -i -E ${'/^[^#].*\\sswap\\s/s/^/#/'} /etc/fstab`, 'systemctl restart kubelet'].map(view.command),
+    commands: [`swapoff -a && ${sedInPlace('/etc/fstab', sh`-E ${'/^[^#].*\\sswap\\s/s/^/#/'}`)}`, 'systemctl restart kubelet'].map(
+      view.command,
+    ),
   }
 }

@@ -6,6 +6,7 @@ import { clipped } from '../../text.js'
 import { editScript, replaceField } from '../control-plane/edits.js'
 import type { Hosts } from '../host.js'
 import { allFindings, perHost, type VisibleHost } from '../per-host.js'
+import { backUpIfPresent } from '../scripts.js'
 import { journalOf } from '../systemd.js'
 import type { HostView } from '../view.js'
 import { certifiedName, registeredName } from './kubeconfig.js'
@@ -46,7 +47,9 @@ async function nodeName(kubelet: Kubelet): Promise<readonly Finding[]> {
       about: [machineSubject(node)],
       evidence: [rejected ? `journal: ${clipped(rejected)}` : 'the API server will reject the kubelet after its next restart'],
       remedy: `Change the name back to ${node}, and restart the kubelet. To rename a node, reset it and join it again.`,
-      commands: override ? change(kubelet, override, node) : thenRestart(kubelet, sh`hostname ${node} && hostname > /etc/hostname`),
+      commands: override
+        ? change(kubelet, override, node)
+        : thenRestart(kubelet, backUpIfPresent('/etc/hostname') + sh` && hostname ${node} && hostname > /etc/hostname`),
       ...(rejected ? {} : { isRisk: true }),
     },
   ]

@@ -3,7 +3,7 @@ import { sh } from '../../../base/shell-word.js'
 import type { Finding } from '../../check.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
-import { replaceMatch, sedLiteral } from '../scripts.js'
+import { replaceMatch, sedInPlace, sedLiteral } from '../scripts.js'
 import { listeners, ownerOf, type PortOwner } from '../sockets.js'
 import { type KubeletSetup, kubeletSetup, type Setting } from './kubelet-setup.js'
 
@@ -58,5 +58,5 @@ export function setField(kubelet: Kubelet, field: string, to: string): readonly 
   const setting = kubelet.setup.setting(field)
   if (setting) return change(kubelet, setting, to)
   const file = kubelet.setup.configFiles[0]?.path
-  return file ? thenRestart(kubelet, sh`sed -i -e ${`$a ${field}: ${to}`} -e ${`/^${field}:/d`} ${file}`) : []
+  return file ? thenRestart(kubelet, sedInPlace(file, sh`-e ${`$a ${field}: ${to}`} -e ${`/^${field}:/d`}`)) : []
 }

@@ -1,7 +1,7 @@
 /** The errors in the logs of kube-proxy and of network add-ons that point to a cause. */
 import type { Pod } from '../../../../api/types/core-v1.js'
-import { sh } from '../../../../base/shell-word.js'
 import type { ClusterView } from '../../../cluster-view.js'
+import { kubectlOn } from '../../../kubectl.js'
 import { networkSubject, subjectText } from '../../../subject.js'
 import { clipped } from '../../../text.js'
 import type { LogRule } from './addon-logs.js'
@@ -78,9 +78,7 @@ export function daemonErrors(cluster: ClusterView, addon: Addon): readonly LogRu
         cause: `Calico on ${nodeOf(pod)} has no address at which its peers reach it: IP_AUTODETECTION_METHOD of ${name} selects the wrong interface, or port 179 is blocked`,
         remedy:
           "Make Calico use the Node's InternalIP, and allow 179/TCP between nodes. With the Tigera operator, set this in the Installation.",
-        commands: [
-          sh`kubectl set env daemonset ${addon.subject.name} -n ${addon.subject.namespace} IP_AUTODETECTION_METHOD=kubernetes-internal-ip`,
-        ],
+        commands: [`${kubectlOn('set env', addon.subject)} IP_AUTODETECTION_METHOD=kubernetes-internal-ip`],
         confidence: 'likely',
         // BGP needs some time after every start.
         isLatent: true,

@@ -3,6 +3,8 @@ import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
 import type { Check, Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
+import { sedInPlace } from '../../../host/scripts.js'
+import { lastResort } from '../../../kubectl.js'
 import { networkSubject, subjectOf, subjectText } from '../../../subject.js'
 import { grouped } from '../../../workloads.js'
 import { nodesText } from '../../node/nodes.js'
@@ -69,7 +71,10 @@ function wrongClusterIp(service: Service, expected: string): Finding {
     about: [subjectOf('Service', service)],
     evidence: [`pods send their queries to ${expected}, where no Service exposes port 53`],
     remedy: `Recreate the Service with clusterIP ${expected}, because that field cannot be changed.`,
-    commands: [sh`echo ${JSON.stringify(replacement)} | kubectl replace --force -f -`],
+    commands: lastResort(
+      subjectOf('Service', service),
+      sh`echo ${JSON.stringify(replacement)} | kubectl replace --force -n ${namespace} -f -`,
+    ),
   }
 }
 
@@ -84,7 +89,7 @@ function wrongSetting(cluster: ClusterView, group: readonly { readonly node: Nod
   const line = field === 'clusterDNS' ? `clusterDNS: [${wanted}]` : `clusterDomain: ${wanted}`
   // The first expression deletes the field with its list items, and the second adds it again.
   const edits = [`/^${field}:/,/^[a-z]/{/^${field}:/d;/^ *- /d}`, `/^kind:/a ${line}`]
-  const script = sh`sed -i -e ${edits[0]} -e ${edits[1]} /var/lib/kubelet/config.yaml && systemctl restart kubelet`
+  const script = `${sedInPlace('/var/lib/kubelet/config.yaml', sh`-e ${edits[0]} -e ${edits[1]}`)} && systemctl restart kubelet`
   const remedy = `Set ${field} to ${wanted} in the kubelet's configuration, restart the kubelet, and recreate the pods on the node.`
   const advice = names.map((node) => adviceOn(cluster, node, remedy, script))
   return {

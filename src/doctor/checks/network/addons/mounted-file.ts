@@ -5,6 +5,7 @@ import { sh } from '../../../../base/shell-word.js'
 import { corefile } from '../../../../dns/manifests.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
+import { withBackup } from '../../../kubectl.js'
 import { type Subject, subjectText } from '../../../subject.js'
 import { isMisspelled } from '../nearest-workload.js'
 import { type Addon, affectedBy } from './addons.js'
@@ -86,7 +87,7 @@ export async function mountedFile(cluster: ClusterView, addon: Addon, reference:
 
 /** Returns the commands that replace a file. The restart is needed because the add-ons read most files only once. */
 export function rewriteCommands(addon: Addon, { configMap, key }: MountedFile, text: string): readonly string[] {
-  return [patchCommand(configMap, { data: { [key]: text } }), restartCommand(addon)]
+  return [withBackup(configMap, patchCommand(configMap, { data: { [key]: text } })), restartCommand(addon)]
 }
 
 async function withoutConfigMap(cluster: ClusterView, addon: Addon, volume: Volume, { name, namespace }: Subject): Promise<Finding> {

@@ -7,7 +7,8 @@ import { ageMs } from '../../../age.js'
 import type { Check, Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
 import { flagsIn } from '../../../../base/flags-in.js'
-import { controllerManagerSubjects, type Subject } from '../../../subject.js'
+import { lastResort } from '../../../kubectl.js'
+import { controllerManagerSubjects, type Subject, subjectOf } from '../../../subject.js'
 import { componentOf, staticPods } from '../../control-plane/components.js'
 import { nodesText } from '../../node/nodes.js'
 import { type Addon, addonsOf, affectedBy, usesPodCidr } from './addons.js'
@@ -104,7 +105,10 @@ function overlapping(cluster: ClusterView, addon: Addon, ranges: readonly Range[
       ),
       evidence: ['pods on both nodes can get the same address, and other nodes route it to only one of them'],
       remedy: restart.remedy,
-      commands: [sh`kubectl drain ${name} --ignore-daemonsets`, sh`kubectl delete node ${name}`, ...(restart.commands ?? [])],
+      commands: [
+        ...lastResort(subjectOf('Node', newer.node), sh`kubectl drain ${name} --ignore-daemonsets && kubectl delete node ${name}`),
+        ...(restart.commands ?? []),
+      ],
     }
   })
 }
