@@ -90,7 +90,7 @@ function reportedProblems(route: Route): readonly RouteProblem[] {
       commands: [kubectlOn('describe', route.subject)],
       because: (route.spec?.parentRefs ?? []).map((parent) => ({
         kind: 'Gateway',
-        namespace: parent.namespace ?? namespace,
+        namespace: parent.namespace ?? route.subject.namespace,
         name: parent.name ?? '',
       })),
     }))

@@ -99,6 +99,6 @@ export function setCluster({ host: { view } }: HostPki, { cluster, path }: Kubec
 export function copyFiles(from: HostPki, to: HostPki, files: readonly string[], directory: string = pkiDirectory): string {
   const [source, target] = [from.host.view, to.host.view]
   const backups = files.map((file) => backUpIfPresent(target.shown(`${directory}/${file}`)))
-  const unpack = sh`mkdir -p ${target.shown(directory)} && tar -C ${target.shown(directory)} -xf -`
-  return `${source.command(sh`tar -C ${source.shown(directory)} -chf - ${files}`)} | ${target.command(`(${[...backups, unpack].join(' && ')})`)}`
+  const unpack = [sh`mkdir -p ${target.shown(directory)}`, ...backups, sh`tar -C ${target.shown(directory)} -xf -`].join(' && ')
+  return `${source.command(sh`tar -C ${source.shown(directory)} -chf - ${files}`)} | ${target.command(`(${unpack})`)}`
 }
