@@ -2,16 +2,10 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
-# Options count only on the command line, as in `make up NAME=dev`, because an environment can have these names for other purposes.
-# NAME gets no warning, because WSL always sets it to the computer's name.
+# NAME counts only on the command line, as in `make up NAME=dev`, because WSL exports the computer's name in it.
 NAME := default
-options := APPS BENCH CHANGES COUNT COVERAGE DEBIAN DELIVERY FAULTS FILES FOCUS FRESH FUZZ_SECONDS FUZZ_TARGET IDLE_SECONDS KEEP KINDS \
-  MINUTES NODES ONLY PARALLEL PODS PROCS RELEASE REPLAY ROUNDS SCREENSHOTS SEED SEEDS SHRINK SIGS STEPS STORE VERSIONS WORKLOAD
-inherited := $(foreach option,$(options),$(if $(filter environment,$(origin $(option))),$(option)))
-$(foreach option,$(inherited),$(warning Ignoring $(option) from the environment. To set it, run: make TARGET $(option)=VALUE))
-$(foreach option,$(inherited),$(eval $(option) :=))
 # With NODE_ENV=production, npm would leave out the tools that the tests install.
-unexport NODE_ENV $(inherited)
+unexport NODE_ENV
 
 .PHONY: help setup build up down test test-system test-unit test-lab test-flannel test-faults test-mutants test-runtimes test-versions test-upstream differential test-install test-stock test-vm test-arm test-interrupted test-distribution docs update-kubernetes screenshot conformance soak package bench fuzz lint format clean packages
 
