@@ -13,9 +13,9 @@ const systemTestsInSource = [
 const smokeTests = 'test/smoke/*.test.ts'
 /** These suites have their own make targets. */
 const longSuites = [
-  'test/{lab,flannel,faults,arm,interrupted,distribution}/**',
-  'test/differential/{crd-versions/*,kubebuilder.test.ts}',
-  'test/install/npm-versions.test.ts',
+  'test/{lab/{clusters,flannel,faults,interrupted},platforms/arm,upstream/distribution}/**',
+  'test/upstream/differential/{crd-versions/*,kubebuilder.test.ts}',
+  'test/platforms/install/npm-versions.test.ts',
 ]
 
 function project(name: string, include: string[], exclude: string[] = [], globalSetup: string[] = []) {
@@ -27,7 +27,7 @@ export default defineConfig({
     projects: [
       project('unit', ['src/**/*.test.ts'], systemTestsInSource),
       project('smoke', [smokeTests]),
-      project('system', ['test/**/*.test.ts', ...systemTestsInSource], [smokeTests, ...longSuites], ['test/hosts/cpu-share.ts']),
+      project('system', ['test/**/*.test.ts', ...systemTestsInSource], [smokeTests, ...longSuites], ['test/support/hosts/cpu-share.ts']),
     ],
     // Test files share a process (they hold no global state), which makes the suite several times faster.
     pool: 'threads',

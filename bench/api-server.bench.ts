@@ -2,7 +2,7 @@
  * Measures creates, reads, lists and watches on a new API server. Its store runs in another process and writes to disk, and the clients
  * run on the same host. Each pod is about 5 KB as stored. PODS sets the size.
  */
-import { adminToken } from '../test/upstream/control-plane.js'
+import { adminToken } from '../test/support/kubernetes/control-plane.js'
 import { Caller } from './http2-caller.js'
 import { perSecond } from './load.js'
 import { clock, rssMiB, secondsSince, total, until } from './processes.js'

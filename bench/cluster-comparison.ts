@@ -1,7 +1,7 @@
 /** Compares a cluster of `quorate up` with the upstream control plane, whose nodes kwok simulates. */
 import { type ClientHttp2Session, connect } from 'node:http2'
-import { sourceDirectory } from '../test/upstream/binaries.js'
-import { adminToken, type CommandOf, ControlPlane } from '../test/upstream/control-plane.js'
+import { sourceDirectory } from '../test/support/kubernetes/binaries.js'
+import { adminToken, type CommandOf, ControlPlane } from '../test/support/kubernetes/control-plane.js'
 import { Cluster, withCluster } from './cluster.js'
 import { upstreamCommands } from './commands.js'
 import { compareBuilds } from './comparison.js'

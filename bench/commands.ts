@@ -1,8 +1,8 @@
 /** The commands that run the components of Quorate and of its peer, the upstream control plane. */
 import { join, resolve } from 'node:path'
-import { isOnPath } from '../test/programs.js'
-import { binaryPath, buildBinaries, type UpstreamBinary } from '../test/upstream/binaries.js'
-import type { CommandOf } from '../test/upstream/control-plane.js'
+import { isOnPath } from '../test/support/programs.js'
+import { binaryPath, buildBinaries, type UpstreamBinary } from '../test/support/kubernetes/binaries.js'
+import type { CommandOf } from '../test/support/kubernetes/control-plane.js'
 
 /** `entry` is the path of a build's bin/quorate.js. BENCH_NODE_FLAGS passes Node.js flags to the API server, for example to profile it. */
 export function quorateCommands(entry: string): CommandOf {

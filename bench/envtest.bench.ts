@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { must } from '../test/programs.js'
+import { must } from '../test/support/programs.js'
 import { commandsIn, upstreamApi } from './commands.js'
 import { compareBuilds } from './comparison.js'
 import { measureStart, type StartFigures, startRows } from './start-up.js'

@@ -1,8 +1,8 @@
 /** Measures the memory of a kubelet with 30 pods on containerd, run as `quorate init` and `join` run it. Needs root. */
 import { readFileSync } from 'node:fs'
 import { pauseName } from '../src/local/linux/container-host/pause-image.js'
-import { packageDir, startControlPlane, startKubelet } from '../test/hosts/control-plane.js'
-import { missingForHosts, openFabric } from '../test/hosts/hosts.js'
+import { packageDir, startControlPlane, startKubelet } from '../test/support/hosts/control-plane.js'
+import { missingForHosts, openFabric } from '../test/support/hosts/hosts.js'
 import { clock, figure, until } from './processes.js'
 
 const count = 30

@@ -1,5 +1,5 @@
 /** The longest time for which one large write delays the API server's other clients. It exits with status 1 if a write exceeds 250 ms. */
-import { adminToken } from '../test/upstream/control-plane.js'
+import { adminToken } from '../test/support/kubernetes/control-plane.js'
 import { Caller } from './http2-caller.js'
 import { clock, until } from './processes.js'
 import { check } from './requirements.js'

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildRelease, missingRelease, previousRelease } from '../test/releases.js'
+import { buildRelease, missingRelease, previousRelease } from '../test/support/releases.js'
 import { command } from './processes.js'
 
 /** Builds the release and returns the path of its command. Without that commit, it prints why and returns undefined. */

@@ -1,5 +1,5 @@
 /** One API server for a benchmark, with its store in another process and a namespace for pods. */
-import { adminToken, type CommandOf, ControlPlane } from '../test/upstream/control-plane.js'
+import { adminToken, type CommandOf, ControlPlane } from '../test/support/kubernetes/control-plane.js'
 import { quorateCommands, upstreamApi } from './commands.js'
 import { compareBuilds } from './comparison.js'
 import { Caller } from './http2-caller.js'

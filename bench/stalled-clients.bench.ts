@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:http2'
 import { get } from 'node:https'
 import { WebSocket } from 'ws'
-import { adminToken } from '../test/upstream/control-plane.js'
+import { adminToken } from '../test/support/kubernetes/control-plane.js'
 import { clock, figure, rssMiB } from './processes.js'
 import { namespace, type ServedApi, withServedApi } from './served-api.js'
 

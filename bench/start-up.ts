@@ -1,5 +1,5 @@
 /** Measures the start of a store and an API server, which is the work that envtest does before a test suite. */
-import type { CommandOf } from '../test/upstream/control-plane.js'
+import type { CommandOf } from '../test/support/kubernetes/control-plane.js'
 import { rssMiB, total } from './processes.js'
 import type { Figures } from './report.js'
 import { withServedApi } from './served-api.js'

@@ -1,4 +1,4 @@
-// Packs recorded cases (one JSON file a case, one folder an area) into test/golden/cases/<area>.jsonl.gz, one line a case.
+// Packs recorded cases (one JSON file a case, one folder an area) into test/system/golden/cases/<area>.jsonl.gz, one line a case.
 //   node scripts/golden-cases.mjs FOLDER
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 
 const [source] = process.argv.slice(2)
 if (!source) throw new Error('usage: node scripts/golden-cases.mjs FOLDER')
-const target = fileURLToPath(new URL('../test/golden/cases/', import.meta.url))
+const target = fileURLToPath(new URL('../test/system/golden/cases/', import.meta.url))
 for (const area of readdirSync(source).sort()) {
   const files = readdirSync(join(source, area))
     .filter((file) => file.endsWith('.json'))

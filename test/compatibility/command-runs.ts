@@ -8,7 +8,7 @@ import { realRandom } from '../../src/base/random.js'
 import { realClock } from '../../src/base/real-clock.js'
 import { connectKubeconfig } from '../../src/client/kubeconfig/connect.js'
 import { resources } from '../../src/client/resources.js'
-import { type Run, run } from '../programs.js'
+import { type Run, run } from '../support/programs.js'
 
 /** Returns the path and the type of every value. The items of an array share one path. */
 export function keysOf(value: unknown, path = ''): string[] {
@@ -103,7 +103,7 @@ export function runsWithEtcd(root: string): Promise<string[]> {
 
 export async function runsOfTools(root: string): Promise<string[]> {
   const facts = await runScript(root, async ({ record, recordServer, home }) => {
-    cpSync(join(import.meta.dirname, '../explore/testdata'), home, { recursive: true })
+    cpSync(join(import.meta.dirname, '../system/explore/testdata'), home, { recursive: true })
     await record('explore --quiet 100ms --patience 1s -o json scenario.yaml -- node operator.mjs crash')
 
     await record('up --control-planes 1 --workers 2')

@@ -3,8 +3,8 @@ import { type Command, CommanderError } from 'commander'
 import { parse } from 'shell-quote'
 import { normalizeBooleanFlags } from '../../src/cli/boolean-flags.js'
 import { createProgram } from '../../src/cli/program.js'
-import { command as quorate } from '../cluster.js'
-import { must } from '../programs.js'
+import { command as quorate } from '../support/cluster.js'
+import { must } from '../support/programs.js'
 import { type Block, scriptOf } from './pages.js'
 
 const substitution = /\$\(([^()]*)\)/g

@@ -1,7 +1,7 @@
 /** Runs the manual's examples. To run one page: `npx vitest run test/docs -t getting-started`. */
 import { transform } from 'esbuild'
 import { expect, it } from 'vitest'
-import { isOnPath, must } from '../programs.js'
+import { isOnPath, must } from '../support/programs.js'
 import { readManual, root, scriptOf } from './pages.js'
 import { runModules, runScript, scriptTimeoutMs } from './run-examples.js'
 

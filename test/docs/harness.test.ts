@@ -1,7 +1,7 @@
 /** Shows that the manual's checks find mistakes, so that they cannot pass by overlooking an example. */
 import { existsSync } from 'node:fs'
 import { describe, expect, it, vi } from 'vitest'
-import { isOnPath } from '../programs.js'
+import { isOnPath } from '../support/programs.js'
 import { commandLines, usageError } from './command-lines.js'
 import { parsePage } from './pages.js'
 import { runModules, runScript, stripTypes } from './run-examples.js'

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { transform } from 'esbuild'
 import { quote } from 'shell-quote'
-import { command } from '../cluster.js'
-import { must } from '../programs.js'
+import { command } from '../support/cluster.js'
+import { must } from '../support/programs.js'
 import { type Block, root } from './pages.js'
 
 export const scriptTimeoutMs = 240_000

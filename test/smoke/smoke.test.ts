@@ -6,8 +6,8 @@ import { get } from 'node:http'
 import { createInterface } from 'node:readline'
 import { AppsV1Api, KubeConfig } from '@kubernetes/client-node'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { command, type TestCluster, upCluster } from '../cluster.js'
-import { must } from '../programs.js'
+import { command, type TestCluster, upCluster } from '../support/cluster.js'
+import { must } from '../support/programs.js'
 
 const soon = { timeout: 60_000, interval: 500 }
 const labels = { app: 'web' }

@@ -3,8 +3,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { command, type TestCluster, upCluster } from '../cluster.js'
-import { isOnPath, run } from '../programs.js'
+import { command, type TestCluster, upCluster } from '../support/cluster.js'
+import { isOnPath, run } from '../support/programs.js'
 
 describe('the command', () => {
   const quorate = (args: readonly string[], env: Record<string, string> = {}) =>

@@ -1,10 +1,10 @@
 /** Tests cluster DNS on hosts with kubeadm's Corefile: queries to the Service's IP, and loop detection. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { dnsManifests } from '../../src/dns/manifests.js'
-import { kubeconfig, packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import type { Service } from '../hosts/service.js'
+import { kubeconfig, packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import type { Service } from '../support/hosts/service.js'
 
 const why = missingForHosts('nft', 'conntrack', 'kubectl', 'dig')
 const soon = { timeout: 20_000, interval: 200 }

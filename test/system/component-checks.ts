@@ -1,8 +1,8 @@
 /** Checks that the components of a systemd host from `quorate init` behave as under kubeadm. The checks share one host to save time. */
 import { expect, vi } from 'vitest'
 import type { Pod } from '../../src/api/types/core-v1.js'
-import { quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
+import { quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
 
 const soon = { timeout: 90_000, interval: 250 }
 /** The kernel keeps 15 characters of a process name. */

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { connect, type ConnectionOptions } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { ClusterState } from '../../src/local/providers/processes/state.js'
-import { clusterIn } from '../cluster.js'
-import { isOnPath } from '../programs.js'
+import { clusterIn } from '../support/cluster.js'
+import { isOnPath } from '../support/programs.js'
 
 vi.setConfig({ testTimeout: 60_000 })
 const home = mkdtempSync(join(tmpdir(), 'quorate-settings-'))

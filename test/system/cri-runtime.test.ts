@@ -11,9 +11,9 @@ import { CriClient } from '../../src/kubelet/runtimes/cri/api/client.js'
 import { CriRuntime } from '../../src/kubelet/runtimes/cri/cri-runtime.js'
 import { UserNamespaces } from '../../src/kubelet/runtimes/cri/user-namespaces/user-namespaces.js'
 import type { PodResources } from '../../src/kubelet/volumes/pod-resources.js'
-import { containerdSocket, type Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { busyboxImage } from '../hosts/images.js'
+import { containerdSocket, type Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { busyboxImage } from '../support/hosts/images.js'
 
 const why = missingForHosts()
 const clock = realClock()

@@ -2,8 +2,8 @@
 import { truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { command, type TestCluster, upCluster } from '../cluster.js'
-import { must } from '../programs.js'
+import { command, type TestCluster, upCluster } from '../support/cluster.js'
+import { must } from '../support/programs.js'
 
 let cluster: TestCluster
 beforeAll(async () => {

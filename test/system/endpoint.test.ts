@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
+import { packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl', 'sshd', 'ssh-keygen')
 const address = '10.89.0.100'

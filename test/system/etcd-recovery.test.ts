@@ -1,9 +1,9 @@
 /** Tests the recovery of stacked etcd: replacing a member, losing quorum and restoring a snapshot. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type AdmCluster, makeCluster } from '../hosts/adm-cluster.js'
-import { packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
+import { type AdmCluster, makeCluster } from '../support/hosts/adm-cluster.js'
+import { packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
 
 const missing = missingForHosts('etcd', 'etcdctl', 'nft', 'kubectl')
 const slow = { timeout: 60_000, interval: 300 }

@@ -1,11 +1,11 @@
 /** Tests a three-member external etcd cluster with two control plane nodes, including the loss of a host. */
 import { cpSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type AdmCluster, makeCluster } from '../hosts/adm-cluster.js'
-import { packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { startLoad } from '../hosts/load.js'
+import { type AdmCluster, makeCluster } from '../support/hosts/adm-cluster.js'
+import { packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { startLoad } from '../support/hosts/load.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
 const slow = { timeout: 60_000, interval: 300 }

@@ -1,8 +1,8 @@
 /** When a control plane node fails, clients continue through the load balancer and another leader takes over. The node can then rejoin. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { ClusterStatus } from '../../src/local/status/status.js'
-import { type TestCluster, upCluster } from '../cluster.js'
-import { isOnPath } from '../programs.js'
+import { type TestCluster, upCluster } from '../support/cluster.js'
+import { isOnPath } from '../support/programs.js'
 
 /** An unreleased Lease lasts 15 s, and a candidate retries every 2 s. */
 const takeOver = { timeout: 20_000, interval: 200 }

@@ -14,9 +14,9 @@ import { prepareHost } from '../../src/local/providers/hosts/software/prepare.js
 import { borrowed, softwareBinds } from '../../src/local/providers/hosts/software/programs.js'
 import { Fabric } from '../../src/local/linux/namespaces/fabric.js'
 import { Host } from '../../src/local/linux/namespaces/host.js'
-import { packageDir } from '../hosts/control-plane.js'
-import { missingForHosts } from '../hosts/hosts.js'
-import { busyboxImage, pauseName } from '../hosts/images.js'
+import { packageDir } from '../support/hosts/control-plane.js'
+import { missingForHosts } from '../support/hosts/hosts.js'
+import { busyboxImage, pauseName } from '../support/hosts/images.js'
 
 vi.setConfig({ testTimeout: 60_000 })
 const why = missingForHosts('kubectl', 'systemctl', 'curl')

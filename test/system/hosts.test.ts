@@ -1,10 +1,10 @@
 /** Tests the harness for namespace hosts, including its cleanup. */
 import { existsSync, readFileSync, readlinkSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import type { Host } from '../hosts/host.js'
-import { busyboxImage } from '../hosts/images.js'
-import { mustRun } from '../hosts/shell.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import type { Host } from '../support/hosts/host.js'
+import { busyboxImage } from '../support/hosts/images.js'
+import { mustRun } from '../support/hosts/shell.js'
 
 const why = missingForHosts()
 

@@ -1,12 +1,12 @@
 /** Tests init, join and reset with three control plane nodes and a worker behind a load balancer, including the loss of a node. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { packageDir } from '../hosts/control-plane.js'
-import { measured } from '../hosts/figures.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { busyboxImage } from '../hosts/images.js'
-import { asInstalled, difference, traces } from '../hosts/traces.js'
+import { packageDir } from '../support/hosts/control-plane.js'
+import { measured } from '../support/hosts/figures.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { busyboxImage } from '../support/hosts/images.js'
+import { asInstalled, difference, traces } from '../support/hosts/traces.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
 /** The load balancer runs outside the hosts, at the fabric's address. */
@@ -190,7 +190,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
     )
     await refused(but(joinWorker, '--token', `${token.slice(0, 7)}${'f'.repeat(16)}`), 'the token secret is wrong', printAgain)
     await refused([...joinWorker, '--node-name=cp-1'], 'a node with name "cp-1" and status "Ready" already exists', '--node-name')
-    const late = { NODE_OPTIONS: `--require="${packageDir}/test/hosts/late-clock.cjs"` }
+    const late = { NODE_OPTIONS: `--require="${packageDir}/test/support/hosts/late-clock.cjs"` }
     await refused(joinWorker, 'the clock of this host is 10 minutes behind', 'timedatectl set-ntp true', late)
     await refused(but(joinControlPlane, '--certificate-key', '0'.repeat(64)), 'cannot decrypt the certificates', 'upload-certs')
     await refused(

@@ -2,8 +2,16 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
-import { clusterForTest, expectDeleted, expectNodes, expectProcesses, killAfter, soon, upSmallest } from '../interrupted/local-cluster.js'
-import { isOnPath } from '../programs.js'
+import {
+  clusterForTest,
+  expectDeleted,
+  expectNodes,
+  expectProcesses,
+  killAfter,
+  soon,
+  upSmallest,
+} from '../lab/interrupted/local-cluster.js'
+import { isOnPath } from '../support/programs.js'
 
 describe.skipIf(process.platform !== 'linux' || !isOnPath('kubectl'))('a local cluster', { timeout: 600_000 }, () => {
   it('is completed by the command after a killed one', async () => {

@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { accessOf, localClusterOf } from '../../src/cli/doctor/target.js'
 import { localContext } from '../../src/cli/local/context.js'
 import type { Node } from '../../src/api/types/core-v1.js'
-import { clusterIn, command } from '../cluster.js'
-import { isOnPath, run } from '../programs.js'
+import { clusterIn, command } from '../support/cluster.js'
+import { isOnPath, run } from '../support/programs.js'
 
 vi.setConfig({ testTimeout: 60_000 })
 const soon = { timeout: 30_000, interval: 250 }

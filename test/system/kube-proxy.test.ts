@@ -1,9 +1,9 @@
 /** Tests `quorate kube-proxy` on a host: its configuration, permissions, HTTP endpoints, rules and cleanup. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { kubeconfig, packageDir, quorate } from '../hosts/control-plane.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import type { Host } from '../hosts/host.js'
-import type { Service } from '../hosts/service.js'
+import { kubeconfig, packageDir, quorate } from '../support/hosts/control-plane.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import type { Host } from '../support/hosts/host.js'
+import type { Service } from '../support/hosts/service.js'
 
 const why = missingForHosts('nft', 'conntrack', 'kubectl')
 const soon = { timeout: 20_000, interval: 200 }

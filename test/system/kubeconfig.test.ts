@@ -17,8 +17,8 @@ import {
 } from '../../src/client/https/testdata/front-ends.js'
 import { type ServedApi, serveTestApi } from '../../src/client/https/testdata/served.js'
 import { createLeaf, type KeyPair } from '../../src/pki/certificates.js'
-import { command } from '../cluster.js'
-import { isOnPath, run } from '../programs.js'
+import { command } from '../support/cluster.js'
+import { isOnPath, run } from '../support/programs.js'
 
 let served: ServedApi
 let serving: KeyPair

@@ -1,9 +1,9 @@
 /** Tests reset and reboot on a node, with an init script and with systemd. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { asInstalled, difference, traces } from '../hosts/traces.js'
+import { packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { asInstalled, difference, traces } from '../support/hosts/traces.js'
 import { checkComponents } from './component-checks.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl', 'systemctl')

@@ -10,7 +10,7 @@ import { Host, type HostSpec } from '../../src/local/linux/namespaces/host.js'
 import { findProgram, missingForHosts } from '../../src/local/linux/namespaces/needs.js'
 import { packageLayer } from '../../src/local/linux/namespaces/package-layer.js'
 import { recordedProcess } from '../../src/local/linux/namespaces/process-record.js'
-import { mustRun } from '../hosts/shell.js'
+import { mustRun } from '../support/hosts/shell.js'
 
 const why = missingForHosts()[0]?.cause ?? (existsSync('/lib/systemd/systemd') ? undefined : 'needs systemd')
 const clock = realClock()

@@ -1,10 +1,10 @@
 /** Tests `quorate network` on a host with only its ServiceAccount's permissions, including its HTTP endpoints and cleanup. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { networkManifests } from '../../src/network/manifests.js'
-import { kubeconfig, packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import type { Service } from '../hosts/service.js'
+import { kubeconfig, packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import type { Service } from '../support/hosts/service.js'
 
 const why = missingForHosts('nft', 'kubectl')
 const soon = { timeout: 20_000, interval: 100 }

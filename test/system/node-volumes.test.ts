@@ -1,12 +1,12 @@
 /** Tests volumes, environment variables, dynamic provisioning and memory pressure with real containers. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { hostPathManifests } from '../../src/controllers/host-path-provisioner/manifests.js'
-import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
+import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
 import { makeImage } from '../../src/local/linux/container-host/image-archive.js'
-import { busyboxImage } from '../hosts/images.js'
-import type { Service } from '../hosts/service.js'
+import { busyboxImage } from '../support/hosts/images.js'
+import type { Service } from '../support/hosts/service.js'
 
 vi.setConfig({ testTimeout: 60_000 })
 const why = missingForHosts('kubectl')

@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { packageDir } from '../hosts/control-plane.js'
-import { must } from '../programs.js'
+import { packageDir } from '../support/hosts/control-plane.js'
+import { must } from '../support/programs.js'
 
 it('builds and runs a cluster in a path with spaces and non-ASCII letters', { timeout: 120_000 }, async ({ onTestFinished }) => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate für Zoë '))

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { hostBinds } from '../../src/kubelet/runtimes/cri/components/installation.js'
 import { softwareBinds } from '../../src/local/providers/hosts/software/programs.js'
-import { command as entry } from '../cluster.js'
-import { isOnPath } from '../programs.js'
+import { command as entry } from '../support/cluster.js'
+import { isOnPath } from '../support/programs.js'
 
 describe.skipIf(process.platform !== 'linux' || !isOnPath('cc'))('own libraries (skipped without Linux and a C compiler)', () => {
   let dir: string

@@ -3,9 +3,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import type { Node } from '../../src/api/types/core-v1.js'
 import type { NetworkPolicySpec } from '../../src/api/types/networking-v1.js'
 import { resources } from '../../src/client/resources.js'
-import type { Host } from '../hosts/host.js'
-import { missingForHosts } from '../hosts/hosts.js'
-import { Lab, type LabPod, type Protocol } from '../network/lab.js'
+import type { Host } from '../support/hosts/host.js'
+import { missingForHosts } from '../support/hosts/hosts.js'
+import { Lab, type LabPod, type Protocol } from '../support/network/lab.js'
 
 const missing = missingForHosts('nft', 'bridge')
 

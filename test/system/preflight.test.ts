@@ -1,10 +1,10 @@
 /** Runs the preflight checks on a host with real problems. They must report all problems together, with remedies, and change nothing. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { packageDir, quorate } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { pauseName } from '../hosts/images.js'
-import { difference, traces } from '../hosts/traces.js'
+import { packageDir, quorate } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { pauseName } from '../support/hosts/images.js'
+import { difference, traces } from '../support/hosts/traces.js'
 
 const missing = missingForHosts('etcd', 'nft', 'taskset')
 

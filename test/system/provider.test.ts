@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { command } from '../cluster.js'
+import { command } from '../support/cluster.js'
 
 describe('the providers', () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-provider-'))

@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { dnsManifests } from '../../src/dns/manifests.js'
 import { FakeDevicePlugin } from '../../src/kubelet/devices/testdata/device-plugin.js'
-import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { busyboxImage } from '../hosts/images.js'
-import type { Service } from '../hosts/service.js'
+import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { busyboxImage } from '../support/hosts/images.js'
+import type { Service } from '../support/hosts/service.js'
 
 vi.setConfig({ testTimeout: 60_000 })
 const why = missingForHosts('kubectl')

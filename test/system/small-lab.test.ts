@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { findProgram } from '../../src/local/linux/namespaces/needs.js'
 import { demoImage } from '../../src/local/providers/hosts/software/demo-image.js'
-import { type TestCluster, upCluster } from '../cluster.js'
-import { missingForHosts } from '../hosts/hosts.js'
+import { type TestCluster, upCluster } from '../support/cluster.js'
+import { missingForHosts } from '../support/hosts/hosts.js'
 
 const why = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
 const soon = { timeout: 90_000, interval: 500 }

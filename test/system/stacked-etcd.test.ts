@@ -1,8 +1,8 @@
 /** Tests three real etcd members. They tolerate one failure but not two, and never lose an acknowledged write. */
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type TestCluster, upCluster } from '../cluster.js'
-import { isOnPath, must } from '../programs.js'
+import { type TestCluster, upCluster } from '../support/cluster.js'
+import { isOnPath, must } from '../support/programs.js'
 
 const programs = ['kubectl', 'etcd', 'etcdctl']
 const missing = programs.filter((program) => !isOnPath(program))

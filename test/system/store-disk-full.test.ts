@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process'
 import { expect, test, vi } from 'vitest'
 import { freePorts } from '../../src/base/testdata/free-ports.js'
 import { readStore, temporaryDirectories } from '../../src/storage/embedded/testdata/stores.js'
-import { command } from '../cluster.js'
-import { run } from '../programs.js'
+import { command } from '../support/cluster.js'
+import { run } from '../support/programs.js'
 
 const newDir = temporaryDirectories()
 const canMount = spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'tmpfs', newDir()]).status === 0

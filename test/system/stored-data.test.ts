@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { kubernetesVersion } from '../../src/api/version.js'
-import { command, type TestCluster, upCluster } from '../cluster.js'
-import { isOnPath, must } from '../programs.js'
+import { command, type TestCluster, upCluster } from '../support/cluster.js'
+import { isOnPath, must } from '../support/programs.js'
 
 const testdata = join(import.meta.dirname, 'testdata')
 /** The oldest format is last, so that the tests after it run on migrated data. */

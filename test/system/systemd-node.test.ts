@@ -1,9 +1,9 @@
 /** Tests a node with systemd, which manages the pods' cgroups and delays a shutdown until they have stopped. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { busyboxImage } from '../hosts/images.js'
+import { type ControlPlane, packageDir, quorate, startControlPlane, startKubelet } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { busyboxImage } from '../support/hosts/images.js'
 
 vi.setConfig({ testTimeout: 60_000 })
 const why = missingForHosts('kubectl', 'busctl', 'systemctl', 'systemd-inhibit', 'dbus-daemon')

@@ -1,10 +1,10 @@
 /** Tests everyday use of a three-host cluster from `init` and `join`, with real containers and traffic between hosts. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Container, PodSpec } from '../../src/api/types/core-v1.js'
-import { packageDir } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
-import { busyboxImage } from '../hosts/images.js'
+import { packageDir } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
+import { busyboxImage } from '../support/hosts/images.js'
 
 vi.setConfig({ testTimeout: 300_000 })
 const missing = missingForHosts('etcd', 'nft', 'kubectl', 'curl', 'script')

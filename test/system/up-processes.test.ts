@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { freePorts } from '../../src/base/testdata/free-ports.js'
 import type { E2eReport } from '../../src/e2e/e2e.js'
-import { type TestCluster, upCluster } from '../cluster.js'
-import { isOnPath } from '../programs.js'
+import { type TestCluster, upCluster } from '../support/cluster.js'
+import { isOnPath } from '../support/programs.js'
 
 const soon = { timeout: 20_000, interval: 100 }
 

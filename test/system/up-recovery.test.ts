@@ -17,8 +17,8 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { command } from '../cluster.js'
-import { isOnPath, must, run } from '../programs.js'
+import { command } from '../support/cluster.js'
+import { isOnPath, must, run } from '../support/programs.js'
 
 const soon = { timeout: 25_000, interval: 100 }
 const slow = { timeout: 120_000 }

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type TestCluster, upCluster } from '../cluster.js'
-import { isOnPath } from '../programs.js'
+import { type TestCluster, upCluster } from '../support/cluster.js'
+import { isOnPath } from '../support/programs.js'
 
 interface Status {
   readonly state: string

@@ -1,10 +1,10 @@
 /** Tests a worker's pods during a network partition, and under disk, inode and PID pressure. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../hosts/control-plane.js'
-import type { Host } from '../hosts/host.js'
-import { type Fabric, missingForHosts, openFabric } from '../hosts/hosts.js'
+import { type ControlPlane, packageDir, startControlPlane, startKubelet } from '../support/hosts/control-plane.js'
+import type { Host } from '../support/hosts/host.js'
+import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
 import { makeImage } from '../../src/local/linux/container-host/image-archive.js'
-import { busyboxImage, pauseImage } from '../hosts/images.js'
+import { busyboxImage, pauseImage } from '../support/hosts/images.js'
 
 vi.setConfig({ testTimeout: 90_000 })
 const why = missingForHosts('kubectl')

@@ -1,4 +1,4 @@
-/** Reads the facts that `make update-kubernetes` collects from kubeadm. The example cluster is in test/upstream/update/kubeadm-facts.ts. */
+/** Reads the facts that `make update-kubernetes` collects from kubeadm. The example cluster is in test/support/kubernetes/update/kubeadm-facts.ts. */
 import { readFileSync } from 'node:fs'
 import type { UnknownObject } from '../../api/object.js'
 import type { StaticPod } from '../../manifests/static-pod.js'

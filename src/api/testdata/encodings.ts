@@ -12,7 +12,7 @@ interface Encodings {
   readonly needsCodec: boolean
 }
 
-/** Returns one object of each served kind. `make update-kubernetes` generates them with test/upstream/encode. */
+/** Returns one object of each served kind. `make update-kubernetes` generates them with test/support/kubernetes/encode. */
 function generated(): [string, Encodings][] {
   const text = brotliDecompressSync(readFileSync(new URL('./encodings.json.br', import.meta.url))).toString()
   const objects = JSON.parse(text) as Record<'name' | 'json' | 'yaml' | 'protobuf', string>[]

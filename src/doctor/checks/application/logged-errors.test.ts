@@ -1,4 +1,4 @@
-/** Rules that the cases in test/doctor do not reach. Each rule must explain its error, and stay silent without the faulty field. */
+/** Rules that the cases in test/system/doctor do not reach. Each rule must explain its error, and stay silent without the faulty field. */
 import { expect, test } from 'vitest'
 import type { Container, PodSpec, Service } from '../../../api/types/core-v1.js'
 import { addressRules } from './logged-addresses.js'

@@ -1,4 +1,4 @@
-/** The worker checks on a node as the kubeadm packages set it up. test/faults/worker.test.ts covers Quorate's own nodes. */
+/** The worker checks on a node as the kubeadm packages set it up. test/lab/faults/worker.test.ts covers Quorate's own nodes. */
 import { describe, expect, test } from 'vitest'
 import { diagnoseHosts, type FakeMachine, fakeHost, fakeView } from '../../testdata/fake-view.js'
 import { workerChecks } from './checks.js'

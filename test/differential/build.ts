@@ -1,4 +1,0 @@
-/** Builds the Kubernetes components that the tests in this folder compare Quorate with. */
-import { buildBinaries } from '../upstream/binaries.js'
-
-buildBinaries(['etcd', 'kube-apiserver'])

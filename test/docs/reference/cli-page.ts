@@ -1,0 +1,184 @@
+/** Renders docs/reference/cli.md from the command tree. */
+import { type Argument, type Command, Help, type Option } from 'commander'
+import { componentPurposes } from '../../../src/component-base/components/mains.js'
+
+const help = new Help()
+
+const introduction = `<!-- Generated from the command tree by test/docs/reference/cli.test.ts. Do not edit. -->
+<!-- To regenerate it, run \`make docs\` or \`npx vitest run test/docs/reference --update\`. -->
+
+# Command-line reference
+
+<!-- page not run: the examples are independent of each other, and many need real hosts -->
+
+This page lists every \`quorate\` command with its arguments, flags and examples. \`quorate COMMAND --help\` prints the same information. See also [environment variables](environment.md) and [error and exit codes](errors.md).`
+
+export function cliPage(program: Command): string {
+  const commands = subcommands(program)
+  const index = [...new Set(commands.map((command) => command.helpGroup()))].flatMap((group) =>
+    groupIndex(
+      group,
+      commands.filter((command) => command.helpGroup() === group),
+    ),
+  )
+  const sections = commands.filter((command) => !isComponent(command)).flatMap((command) => section(command, '##'))
+  const flags = ['### Top-level flags', ...optionTable('Flag', help.visibleOptions(program))]
+  return `${[introduction, '## Index', ...index, ...flags, ...sections].join('\n\n')}\n`
+}
+
+/** Returns the subcommands that --help shows. */
+export function subcommands(command: Command): Command[] {
+  return help.visibleCommands(command)
+}
+
+export function pathOf(command: Command): string {
+  return command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name()
+}
+
+function runsComponent(command: Command): boolean {
+  return command.parent?.parent === null && Object.hasOwn(componentPurposes, command.name())
+}
+
+/** Returns whether a command only runs a component, which parses its own flags. `quorate etcd` also has subcommands. */
+export function isComponent(command: Command): boolean {
+  return runsComponent(command) && command.commands.length === 0
+}
+
+/** Returns the text that --help prints after the flags, split at the "Examples:" heading. */
+export function helpFooter(command: Command): { notes: string; examples: string } {
+  let text = ''
+  command.configureHelp({ formatHelp: () => '' }).configureOutput({ writeOut: (written) => (text += written) })
+  command.outputHelp()
+  const [section = '', examples = ''] = /^Examples:\n((?: {2}.*\n|\n)*)/m.exec(text) ?? []
+  return { notes: text.replace(section, '\n').trim(), examples: examples.replace(/^ {2}/gm, '').trim() }
+}
+
+function groupIndex(group: string, commands: readonly Command[]): string[] {
+  const heading = `### ${group.replace(/:$/, '')}`
+  if (!commands.every(isComponent)) return [heading, commandTable(commands)]
+  const rows = commands.map((command) => [code(pathOf(command)), prose(command.description())])
+  return [heading, 'See [component flags](component-flags.md) for the flags of these commands.', table(['Command', 'Description'], rows)]
+}
+
+function commandTable(commands: readonly Command[]): string {
+  const link = (path: string) => `[${code(path)}](#${path.replaceAll(' ', '-')})`
+  return table(
+    ['Command', 'Description'],
+    commands.map((command) => [link(pathOf(command)), prose(help.subcommandDescription(command))]),
+  )
+}
+
+function section(command: Command, level: string): string[] {
+  const heading = `${level} ${pathOf(command)}`
+  if (command.name() === 'phase') return [heading, ...phases(command)]
+  const { notes, examples } = helpFooter(command)
+  const children = subcommands(command)
+  return [
+    heading,
+    sentence(command.description()),
+    block('text', `${pathOf(command)} ${command.usage()}`.trim()),
+    ...paragraphs(notes),
+    ...(runsComponent(command) ? ["See [component flags](component-flags.md) for the server's flags."] : []),
+    ...(command.aliases().length > 0 ? [`Aliases: ${command.aliases().map(code).join(', ')}.`] : []),
+    ...argumentTable(command.registeredArguments),
+    ...optionTable('Flag', flagsOf(command)),
+    ...(children.length > 0 ? [commandTable(children)] : []),
+    ...exampleBlock(examples),
+    ...children.flatMap((child) => section(child, '###')),
+  ]
+}
+
+/** All phases of a command have the same flags, so they share one table. */
+function phases(group: Command): string[] {
+  const verb = group.parent as Command
+  const all = subcommands(group)
+  const names = (options: readonly Option[]) => options.map(({ flags }) => flags)
+  const shared = flagsOf(all[0] as Command)
+  if (all.some((phase) => names(flagsOf(phase)).join() !== names(shared).join()))
+    throw new Error(`the phases of ${pathOf(verb)} have different flags, which the page cannot show`)
+  const missing = flagsOf(verb).filter(({ flags }) => !names(shared).includes(flags))
+  const added = shared.filter(({ flags }) => !names(flagsOf(verb)).includes(flags))
+  const except = missing.length > 0 ? `, except ${missing.map(({ long, flags }) => code(long ?? flags)).join(', ')}` : ''
+  const rows = all.flatMap((phase) => [
+    [code(phase.name()), prose(phase.description())],
+    ...subphases(phase).map(([name, description]) => [code(`${phase.name()} ${name}`), prose(description)]),
+  ])
+  const hasSubphases = rows.length > all.length
+  const { notes, examples } = helpFooter(group)
+  return [
+    sentence(group.description()),
+    block('text', `${pathOf(group)} <phase>${hasSubphases ? ' [subphase]' : ''} [options]`),
+    ...paragraphs(notes),
+    `Each phase accepts the flags of ${code(pathOf(verb))}${except}.` +
+      (hasSubphases ? ' To run all subphases of a phase, omit the subphase or specify `all`.' : ''),
+    ...optionTable('Additional flag', added),
+    table(['Phase', 'Description'], rows),
+    ...exampleBlock(examples),
+  ]
+}
+
+/** Subphases are values of an argument, so only the phase's help lists their descriptions. */
+function subphases(phase: Command): [name: string, description: string][] {
+  return [...helpFooter(phase).notes.matchAll(/^ {2}(\S+) +(.+)$/gm)].map(([, name = '', description = '']) => [name, description])
+}
+
+function flagsOf(command: Command): Option[] {
+  return command.options.filter(({ hidden }) => !hidden)
+}
+
+function argumentTable(all: readonly Argument[]): string[] {
+  const rows = all.map((argument) => [code(argument.name()), ...describe(argument)])
+  return rows.length > 0 ? [table(['Argument', 'Description', 'Default'], rows)] : []
+}
+
+function optionTable(heading: string, options: readonly Option[]): string[] {
+  const rows = options.map((option) => {
+    const [description, fallback] = describe(option)
+    return [code(option.flags), description, option.mandatory && !fallback ? 'Required' : fallback]
+  })
+  return rows.length > 0 ? [table([heading, 'Description', 'Default'], rows)] : []
+}
+
+/** A default that Commander does not apply itself is at the end of the description. */
+function describe({ description, argChoices, defaultValue, defaultValueDescription }: Argument | Option): [string, string] {
+  const [, text = description, stated = ''] = /^(.*) \(default: (.*)\)$/.exec(description) ?? []
+  const choices = argChoices ? ` (${argChoices.length > 1 ? 'one of ' : ''}${argChoices.map(code).join(', ')})` : ''
+  const applied = defaultValueDescription ?? String(defaultValue ?? '')
+  const fallback = applied || stated
+  return [(prose(text) + choices).trim(), /^\S+$/.test(fallback) ? code(fallback) : prose(fallback)]
+}
+
+/** Joins the lines that were wrapped for the terminal. A paragraph with indented lines keeps its layout. */
+function paragraphs(text: string): string[] {
+  const all = text.split(/\n{2,}/).filter(Boolean)
+  return all.map((paragraph) => (/^ /m.test(paragraph) ? block('text', paragraph) : prose(paragraph.replaceAll('\n', ' '))))
+}
+
+function exampleBlock(examples: string): string[] {
+  return examples ? ['Examples:', block('sh', examples)] : []
+}
+
+function sentence(text: string): string {
+  return prose(text.endsWith('.') ? text : `${text}.`)
+}
+
+/** Marks flags, variables and paths as code, and escapes the characters that Markdown would interpret in the rest. */
+function prose(text: string): string {
+  return text.replace(/`[^`]*`|((?<=^|[ (])(?:--[a-z]|\$[A-Z]|~?\/[.a-z])(?:[\w./=-]*\w)?)|([<*[~$])/g, (found, name, special) => {
+    if (name) return code(found)
+    return special ? `\\${found}` : found
+  })
+}
+
+function code(text: string): string {
+  return `\`${text}\``
+}
+
+function block(language: string, text: string): string {
+  return `\`\`\`${language}\n${text}\n\`\`\``
+}
+
+function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
+  return [line(header), `|${'---|'.repeat(header.length)}`, ...rows.map(line)].join('\n')
+}

@@ -1,0 +1,34 @@
+/** Keeps docs/reference/cli.md equal to the command tree. `make docs` regenerates the page. */
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import type { Command } from 'commander'
+import { expect, test } from 'vitest'
+import { createProgram } from '../../../src/cli/program.js'
+import { cliPage, helpFooter, isComponent, pathOf, subcommands } from './cli-page.js'
+
+const program = await createProgram()
+const page = fileURLToPath(new URL('../../../docs/reference/cli.md', import.meta.url))
+
+function descendants(command: Command): Command[] {
+  return subcommands(command).flatMap((each) => [each, ...descendants(each)])
+}
+
+test('docs/reference/cli.md is up to date', async () => {
+  // Outside CI, Vitest writes a missing snapshot and passes.
+  const existed = existsSync(page)
+  await expect(cliPage(program)).toMatchFileSnapshot(page)
+  expect(existed, 'docs/reference/cli.md was missing').toBe(true)
+})
+
+test('every command has a description', () => {
+  const undescribed = descendants(program).filter((command) => command.description().trim() === '')
+  expect(undescribed.map(pathOf)).toEqual([])
+})
+
+test('every command without subcommands has an example of itself, except phases and components', () => {
+  const leaves = descendants(program).filter(
+    (command) => subcommands(command).length === 0 && command.parent?.name() !== 'phase' && !isComponent(command),
+  )
+  expect(leaves.map(pathOf)).toContain('quorate node add')
+  expect(leaves.filter((command) => !helpFooter(command).examples.includes(pathOf(command))).map(pathOf)).toEqual([])
+})

@@ -1,0 +1,34 @@
+/** Builds earlier releases from the git history, for the tests and benchmarks that compare with them. */
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { must } from './programs.js'
+
+const root = join(import.meta.dirname, '../..')
+
+/** The commits of all releases, oldest first. */
+export const releases = ['7360ecb', '9dcc0103', '40b15ef0', '51c7b565'] as const
+
+export const firstRelease = releases[0]
+export const previousRelease = releases.at(-1) ?? firstRelease
+
+/** The version that the API servers and kubelets of the first release report. */
+export const firstGitVersion = 'v1.36.0+quorate.0.1.0'
+
+/** Returns the reason why a release cannot be built, as in a shallow clone, or undefined if it can. */
+export function missingRelease(commit: string): string | undefined {
+  const { status } = spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`])
+  return status === 0 ? undefined : `needs commit ${commit} in the git history`
+}
+
+/** Returns the directory of the built package. It uses this checkout's npm packages, which include all that it needs. */
+export async function buildRelease(commit: string, into: string): Promise<string> {
+  const directory = join(into, commit)
+  const archive = `${directory}.tar`
+  mkdirSync(directory, { recursive: true })
+  await must('git', ['-C', root, 'archive', '--output', archive, commit])
+  await must('tar', ['-xf', archive, '-C', directory])
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
+  await must(process.execPath, [join(directory, 'scripts/build.mjs')], { timeoutMs: 120_000 })
+  return directory
+}

@@ -1,0 +1,80 @@
+/** Pastes the solution and the cheats of each drill into a shell, against a cluster in this process. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import type { DrillContext, Drill } from '../../../../src/drills/drill.js'
+import { drills } from '../../../../src/drills/drills.js'
+import { DrillRecord } from '../../../../src/drills/record.js'
+import { clusterScopedState, type Rehearsal, startRehearsal } from '../../../../src/drills/testdata/rehearse.js'
+import { must } from '../../../support/programs.js'
+import { cheats } from './cheats.js'
+
+export const usesHelm = ({ solution }: Drill) => solution.mend.some((command) => command.startsWith('helm '))
+
+/** Long enough for a rollout, and for the periodic sync of the volume binder. */
+const settleMs = 20_000
+/** The in-process cluster signs no certificates. test/lab/faults/api-drills.test.ts covers that step. */
+const needsSigner = 'the cluster has not issued the certificate'
+
+/** Declares the tests of the drills that have cheats and that `isWanted` selects. */
+export function rehearseDrills(isWanted: (drill: Drill) => boolean, env: Readonly<Record<string, string>> = {}): void {
+  let rehearsal: Rehearsal
+  let home: string
+  beforeAll(async () => {
+    home = mkdtempSync(join(tmpdir(), 'quorate-drills-'))
+    rehearsal = await startRehearsal({ serve: true })
+    writeFileSync(join(home, 'kubeconfig'), rehearsal.kubeconfig ?? '', { mode: 0o600 })
+    // Nodes have a taint until they are Ready.
+    await rehearsal.clock.advance(10_000)
+  })
+  afterAll(async () => {
+    await rehearsal?.stop()
+    rmSync(home, { recursive: true, force: true })
+  })
+
+  /** Starts the drill, runs the script, and lets the cluster settle. The end of the test checks that nothing is left. */
+  async function attempt(drill: Drill, script: string, before?: (context: DrillContext) => Promise<void>): Promise<DrillContext> {
+    const original = await clusterScopedState(rehearsal.contextOf(drill))
+    const record = new DrillRecord(home)
+    record.writeFiles({ '.keep': '', ...drill.files })
+    const context = await rehearsal.begin(drill)
+    onTestFinished(async () => {
+      record.end()
+      await rehearsal.end(drill, context)
+      await rehearsal.clock.advance(1000)
+      expect(await clusterScopedState(context)).toEqual(original)
+    }, 60_000)
+    await before?.(context)
+    const options = { cwd: record.filesDirectory, env: { ...env, HOME: home, KUBECONFIG: join(home, 'kubeconfig'), NS: context.namespace } }
+    const pasted = must('bash', ['-ec', script], options)
+    const isOver = pasted.then(() => true)
+    // Commands such as `kubectl delete` wait for controllers, which need the virtual clock to move.
+    while (!(await Promise.race([isOver, sleep(100, false)]))) await rehearsal.clock.advance(200)
+    await rehearsal.clock.advance(settleMs)
+    return context
+  }
+
+  describe.each(drills.filter((drill) => cheats[drill.id] && isWanted(drill)))('drill $id', { timeout: 120_000 }, (drill) => {
+    const solution = drill.solution.mend.join('\n')
+
+    it('earns nothing untouched, and passes with its solution', async () => {
+      const context = await attempt(drill, solution, async (untouched) => {
+        await rehearsal.clock.advance(settleMs)
+        expect(await drill.faults(untouched)).not.toEqual([])
+        expect((await drill.credit?.(untouched)) ?? 0).toBe(0)
+      })
+      const remaining = async () => (await drill.faults(context)).filter((symptom) => symptom !== needsSigner)
+      // The kubelet and the controllers retry with a backoff.
+      for (let round = 0; round < 10 && (await remaining()).length > 0; round++) await rehearsal.clock.advance(settleMs)
+      expect(await remaining()).toEqual([])
+    })
+
+    it.each(cheats[drill.id] ?? [])('rejects $name', async ({ script, symptom, credit = 0 }) => {
+      const context = await attempt(drill, typeof script === 'string' ? script : script(solution))
+      expect(await drill.faults(context)).toContainEqual(expect.stringContaining(symptom))
+      expect((await drill.credit?.(context)) ?? 0).toBeCloseTo(credit)
+    })
+  })
+}

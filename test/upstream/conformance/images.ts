@@ -1,0 +1,89 @@
+/**
+ * Builds the conformance test images under their upstream names, from Kubernetes' sources and this machine's binaries. Nothing is pulled.
+ * BusyBox's web server stands in for nginx.
+ */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { ImageConfig } from '../../../src/local/linux/container-host/image-archive.js'
+import type { ImageFile } from '../../../src/local/linux/container-host/tar.js'
+import { busyboxImage, group, passwd, pauseImage } from '../../support/hosts/images.js'
+import { binaryPath, sourceDirectory } from '../../support/kubernetes/binaries.js'
+import { programFiles } from './program-files.js'
+
+/** Programs of this machine that tests start in containers. */
+export const programsOfImages = ['bash', 'curl', 'dig', 'getent', 'nc.openbsd', 'wget'] as const
+
+export interface TestImage {
+  readonly names: readonly [string, ...string[]]
+  readonly archive: Uint8Array
+}
+
+export const tests = 'registry.k8s.io/e2e-test-images'
+export const busybox = `${tests}/busybox:1.37.0-2`
+/** Images that tests pull although the nodes have them. */
+export const pulledImages = [`${tests}/kitten:1.8`, `${tests}/agnhost:2.66.1`]
+
+const ofAgnhost = { entrypoint: ['/agnhost'], command: ['pause'] }
+
+/** Returns an image with BusyBox and the given files. */
+export function make(names: TestImage['names'], files: readonly ImageFile[], config: ImageConfig = {}): TestImage {
+  // Programs share libraries, which the archive needs only once.
+  const distinct = new Map(files.map((file) => [file.path, file]))
+  return { names, archive: busyboxImage(names[0], { files: [...distinct.values()], ...config }) }
+}
+
+/** `moreInAgnhost` adds files to the agnhost image. */
+export async function testImages(moreInAgnhost: readonly ImageFile[] = []): Promise<TestImage[]> {
+  const sources = join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
+  const tools = toolFiles()
+  const agnhost = [...tools, ...agnhostFiles(sources)]
+  // The binary is setuid root, which no_new_privs must neutralize.
+  const nnp = { path: 'usr/local/bin/nnp', content: readFileSync(binaryPath('nnp')), mode: 0o6755 }
+  const page = { path: 'www/index.html', content: '<title>Welcome to nginx!</title>\n' }
+  // The image volume test recognizes the image by this file.
+  const base = { path: 'etc/os-release', content: 'NAME="Alpine Linux"\n' }
+  const pause = 'registry.k8s.io/pause:3.10.2'
+  return [
+    make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], [...agnhost, ...moreInAgnhost], ofAgnhost),
+    ...['kitten', 'nautilus'].map((name) => {
+      const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(sources, `${name}/html`, file))
+      return make([`${tests}/${name}:1.8`], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
+    }),
+    // The `sh` on the PATH is bash, because this BusyBox's shell drops environment variables with unusual names.
+    make([busybox, `${tests}/busybox:1.36.1-1`], [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }]),
+    make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
+    make([`${tests}/glibc-dns-testing:2.1.1`], tools),
+    make([`${tests}/nginx:1.27.0-2`, `${tests}/nginx:1.28.0-2`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
+    make([`${tests}/sample-apiserver:1.29.2`], programFiles(binaryPath('sample-apiserver'), 'sample-apiserver'), {
+      entrypoint: ['/sample-apiserver'],
+    }),
+    make(['registry.k8s.io/etcd:3.7.0-0'], programFiles(binaryPath('etcd'), 'usr/local/bin/etcd')),
+    { names: [pause], archive: pauseImage(pause) },
+  ]
+}
+
+function sourceFile(sources: string, directory: string, name: string): ImageFile {
+  return { path: name, content: readFileSync(join(sources, directory, name)) }
+}
+
+function toolFiles(): ImageFile[] {
+  return [
+    // BusyBox's shell would prefer its own applets to the image's binaries.
+    { path: 'bin/sh', target: '/usr/bin/bash' },
+    { path: 'bin/bash', target: '/usr/bin/bash' },
+    ...['bash', 'curl', 'dig', 'getent', 'wget'].flatMap((name) => programFiles(name, `usr/bin/${name}`)),
+    ...programFiles('nc.openbsd', 'usr/bin/nc'),
+    { path: 'etc/nsswitch.conf', content: 'hosts: files dns\n' },
+  ]
+}
+
+function agnhostFiles(sources: string): ImageFile[] {
+  return [
+    ...programFiles(binaryPath('agnhost'), 'agnhost'),
+    { path: 'agnhost-2', target: 'agnhost' },
+    { path: 'uploads/' },
+    ...['localhost.crt', 'localhost.key'].map((name) => sourceFile(sources, 'agnhost/porter', name)),
+    { path: 'etc/passwd', content: `${passwd}user-defined-in-image:x:1000:1000::/home:/bin/sh\n` },
+    { path: 'etc/group', content: `${group}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n` },
+  ]
+}
