@@ -2,6 +2,8 @@
 import { command, rounded } from './processes.js'
 import { releaseCommand } from './release.js'
 import { type Figures, report, type Rows } from './report.js'
+import { missedStatus } from './results/format.js'
+import { record } from './results/record.js'
 import { setting } from './settings.js'
 
 type Round<Key extends string> = () => Promise<Figures<Key>>
@@ -35,9 +37,15 @@ export async function compare<Key extends string>(rows: Rows<Key>, sides: Sides<
       console.error(`round ${round} of ${rounds}, ${side}: ${values.join(' ')}`)
     }
   }
+  for (const key of Object.keys(rows) as Key[]) {
+    const [name, unit] = rows[key]
+    const values = (side: keyof Sides<Key>): number[] => results[side].map((figures) => figures[key])
+    record(name, values('Quorate'), unit)
+    if (sides.upstream) record(name, values('upstream'), unit, 'Upstream')
+  }
   const { lines, losses } = report(rows, results)
   console.log(`Medians of ${rounds} ${rounds === 1 ? 'round' : 'rounds'}. A ratio above 1 means that this build is ahead.`)
   for (const line of lines) console.log(line)
   for (const name of losses) console.log(`FAILED: "${name}" is more than 10% worse than in the release. Raise ROUNDS to rule out noise.`)
-  if (losses.length > 0) process.exitCode = 1
+  if (losses.length > 0) process.exitCode ??= missedStatus
 }

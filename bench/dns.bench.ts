@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os'
 import { type Load, loads, type Measured } from './dns-load.js'
 import { echo, serve, services } from './dns-server.js'
 import { cpuSeconds, figure, rssMiB } from './processes.js'
+import { record } from './results/record.js'
 
 const targetRate = 15_000
 
@@ -44,16 +45,18 @@ async function measure(): Promise<void> {
     figure('dns:   p50', p50, 'ms')
     figure('dns:   p99', p99, 'ms')
     figure('dns:   without an answer', lost, '')
+    record(what, [p50], 'ms', 'Median')
+    record(what, [p99], 'ms', '99th percentile')
   }
   const bare = await start<{ port: number }>('echo', 1)
-  await paced('sent back', bare.said.port)
+  await paced('a program that only echoes packets', bare.said.port)
   bare.child.send('end')
 
   const { child: server, said } = await start<{ port: number }>('serve', 1)
   const { port } = said
   const pid = server.pid as number
   await paced('just started', port)
-  await paced('then', port)
+  await paced('warmed up', port)
   server.send('change')
   await paced('200 changes/s', port)
   const before = cpuSeconds(pid)

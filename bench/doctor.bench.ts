@@ -1,5 +1,6 @@
 /** `quorate doctor` on 1,000 simulated nodes with 3,000 pods: healthy, with ten more Deployments that are broken, and with 300 CRDs in use. */
 import { clock, figure, until } from './processes.js'
+import { record } from './results/record.js'
 import { UpCluster } from './up-cluster.js'
 
 const workers = 1_000
@@ -67,9 +68,10 @@ async function measure(cluster: UpCluster, name: string, failures: number): Prom
   for (let run = 0; run < runs; run++) {
     const startMs = clock.monotonic()
     await failuresOf(cluster)
-    times.push(clock.monotonic() - startMs)
+    times.push((clock.monotonic() - startMs) / 1000)
   }
-  figure(name, Math.max(...times) / 1000, 's')
+  figure(name, Math.max(...times), 's')
+  record(name, times, 's')
 }
 
 async function main(): Promise<void> {

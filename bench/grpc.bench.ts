@@ -8,6 +8,7 @@ import * as rpc from '../src/storage/etcd/rpc.js'
 import { etcdMissing, startEtcd } from '../src/storage/etcd/testdata/etcd-process.js'
 import { type Caller, callers, servers, type Side } from './grpc-sides.js'
 import { clock, end, figure, median, until } from './processes.js'
+import { record } from './results/record.js'
 
 const sides: readonly Side[] = ['own', 'library']
 const warmUpRounds = 2
@@ -130,7 +131,8 @@ async function sample({ client, measured, port }: Setup, workload: Workload): Pr
   return { cpuUs, perSecond: workload.count / seconds }
 }
 
-async function compare(title: string, setups: Readonly<Record<Side, Setup>>): Promise<void> {
+/** With `publishAs`, it records the ratios in the columns of that role. */
+async function compare(title: string, setups: Readonly<Record<Side, Setup>>, publishAs?: 'Client' | 'Server'): Promise<void> {
   for (const [name, workload] of Object.entries(workloads)) {
     const pairs: Record<Side, Sample>[] = []
     for (let round = -warmUpRounds; round < rounds; round++) {
@@ -144,17 +146,19 @@ async function compare(title: string, setups: Readonly<Record<Side, Setup>>): Pr
       ['perSecond', 'rate', '/s'],
     ] as const) {
       for (const side of sides) figure(`  ${what}, ${side}`, median(pairs.map((pair) => pair[side][key])), unit)
-      figure(`  ${what}, library / own`, median(pairs.map(({ own, library }) => library[key] / own[key])), 'x')
+      const ratios = pairs.map(({ own, library }) => library[key] / own[key])
+      figure(`  ${what}, library / own`, median(ratios), 'x')
+      if (publishAs) record(name, ratios, 'times', `${publishAs} ${what}`)
     }
   }
 }
 
-async function compareClients(title: string, port: number): Promise<void> {
+async function compareClients(title: string, port: number, publishAs?: 'Client'): Promise<void> {
   const setup = async (side: Side): Promise<Setup> => {
     const { child } = await startChild('client', side, port)
     return { client: child, measured: child, port }
   }
-  await compare(title, { own: await setup('own'), library: await setup('library') })
+  await compare(title, { own: await setup('own'), library: await setup('library') }, publishAs)
 }
 
 async function compareServers(): Promise<void> {
@@ -162,7 +166,7 @@ async function compareServers(): Promise<void> {
     const { child: measured, ready: port } = await startChild<number>('server', side)
     return { client: (await startChild('client', 'own', port)).child, measured, port }
   }
-  await compare('servers', { own: await setup('own'), library: await setup('library') })
+  await compare('servers', { own: await setup('own'), library: await setup('library') }, 'Server')
 }
 
 async function compareFirstCalls(port: number): Promise<void> {
@@ -185,7 +189,7 @@ async function compareOnRealEtcd(): Promise<void> {
   const url = etcd.endpoints[0] as string
   try {
     await until('etcd is healthy', 30_000, async () => (await fetch(`${url}/health`)).ok)
-    await compareClients('clients of real etcd', Number(new URL(url).port))
+    await compareClients('clients of real etcd', Number(new URL(url).port), 'Client')
   } finally {
     await etcd.end()
   }

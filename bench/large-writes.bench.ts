@@ -3,6 +3,7 @@ import { adminToken } from '../test/support/kubernetes/control-plane.js'
 import { Caller } from './http2-caller.js'
 import { clock, until } from './processes.js'
 import { check } from './requirements.js'
+import { record } from './results/record.js'
 import { namespace, type ServedApi, withServedApi } from './served-api.js'
 
 const json = 'application/json'
@@ -75,7 +76,11 @@ void withServedApi(async (api) => {
   await until('the CRD is served', 30_000, async () => (await api.caller.request('GET', widgets)).status === 200)
   const other = new Caller(api.url, adminToken, 1)
   try {
-    for (const write of writes) check(write[0], await longestDelayMs(api, other, write), 'ms', 'at most', 250)
+    for (const write of writes) {
+      const delayMs = await longestDelayMs(api, other, write)
+      check(write[0], delayMs, 'ms', 'at most', 250)
+      record(write[0], [delayMs], 'ms', 'Longest wait')
+    }
   } finally {
     other.close()
   }

@@ -9,6 +9,7 @@ import { startCluster } from '../src/sdk/cluster.js'
 import { upstreamApi } from './commands.js'
 import { compare } from './comparison.js'
 import { clock, figure, rssMiB, secondsSince, until } from './processes.js'
+import { record } from './results/record.js'
 import { measureStart, type StartFigures, startRows } from './start-up.js'
 
 /** The CPU time, in seconds, that one day of virtual time costs a cluster in which nothing happens. */
@@ -42,7 +43,10 @@ async function main(): Promise<void> {
     Quorate: async () => ({ ...(await measureInProcess()), memory }),
     upstream: upstream && (() => measureStart(upstream)),
   })
-  figure('CPU time of an idle virtual day', await idleDaySeconds(), 's')
+  const name = 'CPU time of an idle virtual day'
+  const seconds = await idleDaySeconds()
+  figure(name, seconds, 's')
+  record(name, [seconds], 's')
 }
 
 main().catch((error: unknown) => {

@@ -13,7 +13,7 @@ import { pod } from './sample-pod.js'
 import { compareApiServers, namespace } from './served-api.js'
 import { setting } from './settings.js'
 
-const count = setting('PODS', 5_000)
+const count = setting('PODS', 2_000)
 const callers = 64
 const lists = 20
 const things = `/apis/${group}/v1/namespaces/bench/things0`

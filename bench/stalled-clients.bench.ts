@@ -5,6 +5,7 @@ import { get } from 'node:https'
 import { WebSocket } from 'ws'
 import { adminToken } from '../test/support/kubernetes/control-plane.js'
 import { clock, figure, rssMiB } from './processes.js'
+import { record } from './results/record.js'
 import { namespace, type ServedApi, withServedApi } from './served-api.js'
 
 const clients = 25
@@ -56,7 +57,9 @@ async function measure(api: ServedApi, [name, stall, query, accept]: (typeof cas
   }
   await clock.sleep(2_000)
   await api.caller.request('GET', `${path}?limit=1`)
-  figure(`stalled ${name}`, rssMiB(api.pid) - beforeMiB, 'MiB')
+  const addedMiB = rssMiB(api.pid) - beforeMiB
+  figure(`stalled ${name}`, addedMiB, 'MiB')
+  record(name, [addedMiB], 'MiB', 'Added memory')
   for (const disconnect of disconnects) disconnect()
 }
 

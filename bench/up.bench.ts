@@ -7,10 +7,10 @@ import { addNodes, deploy, idleCpuPercent } from './workload.js'
 const idleSeconds = setting('IDLE_SECONDS', 15)
 
 const rows = {
-  ready: ['three control planes: two nodes Ready', 's'],
-  available: ['three control planes: first app Available', 's'],
-  cpu: ['three control planes: idle CPU', '% of a core'],
-  memory: ['three control planes: idle memory', 'MiB'],
+  ready: ['two nodes Ready', 's'],
+  available: ['first app Available', 's'],
+  cpu: ['idle CPU', '% of a core'],
+  memory: ['idle memory', 'MiB'],
 } as const
 
 async function main(): Promise<void> {

@@ -1,0 +1,46 @@
+/** The format of bench/results.json, which holds the published run of each benchmark. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** The result of every round, or only the published figure if the rounds were not recorded. */
+export type Value = readonly number[] | { readonly published: string; readonly range?: string }
+
+/** One row of a table. */
+export interface Figure {
+  readonly unit: string
+  /** The requirement without its unit, such as "at most 250". */
+  readonly limit?: string
+  /** The values by column heading. */
+  readonly columns: Readonly<Record<string, Value>>
+}
+
+export interface Measurements {
+  readonly settings: Readonly<Record<string, number>>
+  readonly figures: Readonly<Record<string, Figure>>
+}
+
+export interface Run extends Measurements {
+  readonly commit: string
+  readonly machine: { readonly cores: number; readonly cpu: string; readonly memoryGiB: number; readonly system: string }
+  readonly node: string
+  /** True if the figures were copied from the manual. `commit` is then the commit that published them. */
+  readonly imported?: boolean
+  /** A sentence to print under the table. */
+  readonly note?: string
+}
+
+export type Runs = Readonly<Record<string, Run>>
+
+export const resultsFile = 'bench/results.json'
+
+/** The exit status of a benchmark that finished but missed a requirement. Its figures are valid, unlike those of a crash. */
+export const missedStatus = 75
+
+export function readRuns(root: string): Runs {
+  return JSON.parse(readFileSync(join(root, resultsFile), 'utf8')) as Runs
+}
+
+/** Returns the text of the results file, with the rounds of each value on one line. */
+export function serializeRuns(runs: Runs): string {
+  return `${JSON.stringify(runs, null, 2).replace(/\[\n[^\]]*\]/g, (rounds) => rounds.replace(/\s/g, ''))}\n`
+}

@@ -1,0 +1,56 @@
+/** Publishes a run only if it is complete and repeatable. It cannot detect that the machine was busy. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { missedStatus, readRuns, resultsFile, type Run, serializeRuns } from './format.js'
+import { pages, withFigures } from './pages.js'
+import { columnHeadings } from './tables.js'
+
+export interface Attempt {
+  readonly run: Run
+  /** The benchmark's exit status, or null if a signal ended it. */
+  readonly status: number | null
+  /** True if the code was that of `run.commit` before and after the run. */
+  readonly isCommitted: boolean
+  readonly env: NodeJS.ProcessEnv
+}
+
+/** These variables change the work, or the programs that do it. */
+const overrides = [
+  'NODES',
+  'PODS',
+  'IDLE_SECONDS',
+  'WORKLOAD',
+  'BENCH_NODE_FLAGS',
+  'KUBEBUILDER_ASSETS',
+  'ETCD_QUOTA_BACKEND_BYTES',
+  'QUORATE_V8_TUNING',
+]
+const roundsMin = 3
+
+function findObstacles({ run, status, isCommitted, env }: Attempt, published: Run): string[] {
+  if (status !== 0 && status !== missedStatus) return ['the benchmark did not finish']
+  const obstacles = overrides.filter((variable) => env[variable]).map((variable) => `${variable} is set`)
+  if (!isCommitted) obstacles.push('the code differs from the commit (see "git status")')
+  if ((run.settings['ROUNDS'] ?? roundsMin) < roundsMin) obstacles.push(`ROUNDS is less than ${roundsMin}`)
+  for (const heading of columnHeadings(published)) {
+    if (!columnHeadings(run).includes(heading)) obstacles.push(`the column "${heading}" was not measured`)
+  }
+  const values = Object.values(run.figures).flatMap(({ columns }) => Object.values(columns).flat())
+  if (!values.every(Number.isFinite)) obstacles.push('a figure is not a number')
+  return obstacles
+}
+
+/** Replaces one benchmark in the results file and on the pages. If it returns any reasons against that, it has changed nothing. */
+export function publish(root: string, name: string, attempt: Attempt): string[] {
+  const before = readRuns(root)
+  const published = before[name]
+  if (!published) return [`${resultsFile} has no entry for this benchmark`]
+  const obstacles = findObstacles(attempt, published)
+  if (obstacles.length > 0) return obstacles
+  const runs = { ...before, [name]: attempt.run }
+  // Rendering throws if a page needs a figure that the run lacks, so it precedes all writes.
+  const rendered = pages.map((page) => ({ page, text: withFigures(readFileSync(join(root, page), 'utf8'), runs) }))
+  writeFileSync(join(root, resultsFile), serializeRuns(runs))
+  for (const { page, text } of rendered) writeFileSync(join(root, page), text)
+  return []
+}

@@ -1,0 +1,55 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { beforeEach, expect, it } from 'vitest'
+import { type Figure, missedStatus, readRuns, resultsFile, type Run } from '../../../bench/results/format.js'
+import { pages } from '../../../bench/results/pages.js'
+import { type Attempt, publish } from '../../../bench/results/publish.js'
+import { root } from '../../docs/pages.js'
+
+const files = [resultsFile, ...pages]
+const contents = (directory: string): string[] => files.map((file) => readFileSync(join(directory, file), 'utf8'))
+
+const runWith = (columns: Figure['columns']): Run => ({
+  commit: '0123abcd',
+  machine: { cores: 4, cpu: 'a CPU', memoryGiB: 8, system: 'Linux x64' },
+  node: '22.1.0',
+  settings: { ROUNDS: 3 },
+  figures: { 'creates by 64 clients': { unit: '/s', columns } },
+})
+const run = runWith({ Quorate: [3000, 1000, 1200], Upstream: [400, 500, 300] })
+const valid: Attempt = { run, status: 0, isCommitted: true, env: {} }
+
+let copy: string
+beforeEach(() => {
+  copy = mkdtempSync(join(tmpdir(), 'quorate-figures-'))
+  for (const file of files) cpSync(join(root, file), join(copy, file))
+  return () => rmSync(copy, { recursive: true })
+})
+
+it.each([0, missedStatus])('replaces only the benchmark that finished with status %i, and updates both pages', (status) => {
+  expect(publish(copy, 'api-server', { ...valid, status })).toEqual([])
+  expect(readRuns(copy)).toEqual({ ...readRuns(root), 'api-server': run })
+  const [, readme, page] = contents(copy)
+  expect(readme).toContain('| 1,200 per second | 400 per second |')
+  expect(page).toContain('| 1,200 per second (1,000 to 3,000) | 400 per second (300 to 500) | 3.0 |')
+  expect(page).toContain('Node.js 22.1.0\n  - Measured at `0123abcd`, 3 rounds: `api-server`')
+})
+
+it.each<[string, Partial<Attempt>]>([
+  ['did not finish', { status: 1 }],
+  ['did not finish', { status: null }],
+  ['differs from the commit', { isCommitted: false }],
+  ['PODS is set', { env: { PODS: '10' } }],
+  ['ROUNDS is less than 3', { run: { ...run, settings: { ROUNDS: 1 } } }],
+  ['"Upstream" was not measured', { run: runWith({ Quorate: [1] }) }],
+  ['not a number', { run: runWith({ Quorate: [Number.NaN], Upstream: [1] }) }],
+])('changes nothing, and gives the reason: %s', (reason, change) => {
+  expect(publish(copy, 'api-server', { ...valid, ...change })).toEqual([expect.stringContaining(reason)])
+  expect(contents(copy)).toEqual(contents(root))
+})
+
+it('changes nothing if the run lacks a figure of the README', () => {
+  expect(() => publish(copy, 'up', valid)).toThrow('The README needs "first app Available"')
+  expect(contents(copy)).toEqual(contents(root))
+})
