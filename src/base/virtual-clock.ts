@@ -15,7 +15,13 @@ export function advanceTarget(clock: VirtualClock): number {
   return targets.get(clock) ?? clock.now()
 }
 
-/** A VirtualClock moves only when you call `advance`. Timers that are due at the same time fire in the order in which they were set. */
+/**
+ * A VirtualClock moves only when you call `advance`. Timers that are due at the same time fire in the order in which they were set.
+ *
+ * @example
+ * const cluster = await startCluster({ clock: new VirtualClock() })
+ * await cluster.advance('5m')
+ */
 export class VirtualClock implements Clock {
   #nowMs: number
   readonly #startMs: number

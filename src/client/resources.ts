@@ -57,7 +57,12 @@ const networking = of('networking.k8s.io', 'v1')
 const admission = of('admissionregistration.k8s.io', 'v1')
 const dra = of('resource.k8s.io', 'v1')
 
-/** Identifies the common built-in resources, each with the type of its objects. Pass an entry to `Client.resource`. */
+/**
+ * Identifies the common built-in resources, each with the type of its objects. Pass an entry to `Client.resource`.
+ *
+ * @example
+ * const { items } = await cluster.client.resource(resources.pods).list({ namespace: 'default' })
+ */
 export const resources = {
   pods: core<Pod>('pods'),
   nodes: core<Node>('nodes'),

@@ -37,13 +37,21 @@ export interface Cluster extends AsyncDisposable {
   /**
    * Creates or updates objects with server-side apply, and returns them. Namespaces and CRDs come first, and each CRD is served before the
    * next object is applied. An unknown field is an error.
+   *
+   * @example
+   * await cluster.apply(['config/crd', 'config/rbac'])
    */
   apply(manifests: Manifests, options?: { readonly namespace?: string }): Promise<UnknownObject[]>
   /** Deletes an object. It does not wait for finalizers or dependents. */
   delete(ref: ObjectRef, options?: { readonly namespace?: string }): Promise<void>
   /** Waits until the predicate is true for the object, and returns the object. */
   waitFor<T = UnknownObject>(ref: ObjectRef, predicate: (object: T) => unknown, options?: WaitOptions): Promise<T>
-  /** Waits until the object exists and contains `subset`, and returns the object. After a timeout, the error names the last difference. */
+  /**
+   * Waits until the object exists and contains `subset`, and returns the object. After a timeout, the error names the last difference.
+   *
+   * @example
+   * await cluster.waitFor('pod/web', { status: { phase: 'Running' } })
+   */
   waitFor<T = UnknownObject>(ref: ObjectRef, subset?: object, options?: WaitOptions): Promise<T>
   /** Waits until the object does not exist. */
   waitForDeletion(ref: ObjectRef, options?: WaitOptions): Promise<void>
@@ -57,6 +65,10 @@ export interface Cluster extends AsyncDisposable {
   /**
    * Creates a FaultRule, which is in effect when the promise resolves. Unless the rule is `optional`, `stop` rejects if it never fired or
    * if its write failed.
+   *
+   * @example
+   * const cluster = await startCluster({ faults: true })
+   * await cluster.inject({ effect: 'Conflict', verbs: ['update'], resource: 'configmaps', times: 1 })
    */
   inject(rule: FaultRuleSpec, options?: { readonly optional?: boolean }): Promise<Fault>
 

@@ -31,6 +31,11 @@ export type ClusterOf<C extends Clock, S> = Cluster & { readonly clock: C } & ([
 /**
  * Starts a cluster in the current process. The promise resolves when the controllers are running and the nodes are registered. It rejects
  * if an option has a wrong value or a component cannot start. An unknown option causes a process warning.
+ *
+ * @example
+ * const cluster = await startCluster({ nodes: 2 })
+ * await cluster.waitFor('node/node-2')
+ * await cluster.stop()
  */
 export function startCluster<C extends Clock = Clock, S extends boolean | number = false>(
   options?: ClusterOptions & { readonly clock?: C; readonly serve?: S },

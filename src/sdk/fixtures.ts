@@ -11,7 +11,12 @@ export interface FixtureOptions extends Omit<ClusterOptions, 'clock'> {
   setup?(cluster: Cluster): unknown
 }
 
-/** Returns a test function for node:test, Jest, Vitest or any other runner. */
+/**
+ * Returns a test function for node:test, Jest, Vitest or any other runner.
+ *
+ * @example
+ * test('the node registers', withCluster((cluster) => cluster.waitFor('node/node-1')))
+ */
 export function withCluster(test: (cluster: Cluster) => unknown): () => Promise<void>
 export function withCluster(options: FixtureOptions, test: (cluster: Cluster) => unknown): () => Promise<void>
 export function withCluster(
@@ -30,7 +35,13 @@ interface VitestContext {
   readonly task: { readonly result?: { readonly state: string } }
 }
 
-/** Returns a fixture for Vitest's `test.extend`. Unlike `withCluster`, it also reports a test that Vitest ends with a timeout. */
+/**
+ * Returns a fixture for Vitest's `test.extend`. Unlike `withCluster`, it also reports a test that Vitest ends with a timeout.
+ *
+ * @example
+ * const it = test.extend<{ cluster: Cluster }>({ cluster: clusterFixture({ nodes: 2 }) })
+ * it('registers the nodes', ({ cluster }) => cluster.waitFor('node/node-2'))
+ */
 export function clusterFixture(
   options: FixtureOptions = {},
 ): (context: VitestContext, use: (cluster: Cluster) => Promise<void>) => Promise<void> {
