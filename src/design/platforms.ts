@@ -1,5 +1,5 @@
 /**
- * The places where a cluster can run. docs/hosts/design.md names the source of every statement about another product. Prices and version
+ * The places where a cluster can run. A comment names the source of the statements about each other product. Prices and version
  * numbers are left out, because they go stale.
  */
 
@@ -42,6 +42,7 @@ export const platforms = [
     strength: 'real systemd, containerd, init and join; no VMs',
     drawback: 'needs Linux and root; the hosts share a kernel',
   },
+  // kind documentation: home page and README.
   {
     id: 'kind',
     name: 'kind',
@@ -49,6 +50,7 @@ export const platforms = [
     strength: 'certified, multi-node, for development and CI',
     drawback: 'needs Docker, Podman or nerdctl',
   },
+  // minikube documentation: Get Started and README.
   {
     id: 'minikube',
     name: 'minikube',
@@ -56,6 +58,7 @@ export const platforms = [
     strength: 'made for learning and development, has add-ons',
     drawback: 'needs a container or VM manager',
   },
+  // K3s documentation: README, Requirements and High Availability Embedded etcd.
   {
     id: 'k3s',
     name: 'k3s',
@@ -77,6 +80,7 @@ export const platforms = [
     strength: 'a lab on your hosts with one command',
     drawback: 'young, not certified, for trusted users only',
   },
+  // Kubernetes documentation: Kubeadm, and Creating Highly Available Clusters with kubeadm.
   {
     id: 'kubeadm',
     name: 'kubeadm',
@@ -84,6 +88,7 @@ export const platforms = [
     strength: 'upstream Kubernetes on your VMs or hardware',
     drawback: 'you provide the hosts and add-ons',
   },
+  // Broadcom developer documentation: VKS Cluster Management.
   {
     id: 'vmware',
     name: 'VMware vSphere Kubernetes Service',
@@ -91,6 +96,7 @@ export const platforms = [
     strength: 'manages the lifecycle of clusters',
     drawback: 'needs vSphere',
   },
+  // OpenShift documentation: Installation overview.
   {
     id: 'openshift',
     name: 'Red Hat OpenShift',
@@ -98,6 +104,8 @@ export const platforms = [
     strength: "also installs and updates the hosts' OS",
     drawback: "the control plane needs Red Hat's OS",
   },
+  // GKE documentation: GKE cluster architecture and Regional clusters. Amazon EKS User Guide: Amazon EKS architecture.
+  // AKS documentation: Configure availability zones.
   {
     id: 'managed',
     name: 'GKE, EKS or AKS',
