@@ -1,41 +1,38 @@
-// `make test` runs the projects "unit" and "smoke", which need nothing but Node.js. `make test-system` runs the project "system".
-import { configDefaults, defineConfig } from 'vitest/config'
+// Each suite in scripts/suites/table.mjs that has test files is a Vitest project.
+import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
+import { type Suite, suites, vitestSettings } from './scripts/suites/table.mjs'
 
-/** These tests in src/ start etcd, create network namespaces, or replay recorded cases for minutes. */
-const systemTestsInSource = [
-  'src/adm/etcd/{etcd-operations,restore}.test.ts',
-  'src/components/kube-scheduler/main.test.ts',
-  'src/network/ruleset/render.test.ts',
-  'src/proxy/nftables/{history,packets}.test.ts',
-  'src/proxy/proxier.test.ts',
-  'src/storage/etcd/{etcd,faults}.test.ts',
-]
-const smokeTests = 'test/smoke/*.test.ts'
-/** These suites have their own make targets. */
-const longSuites = [
-  'test/{lab/{clusters,flannel,faults,interrupted},platforms/arm,upstream/distribution}/**',
-  'test/upstream/differential/{crd-versions/*,kubebuilder.test.ts}',
-  'test/platforms/install/npm-versions.test.ts',
-]
-
-function project(name: string, include: string[], exclude: string[] = [], globalSetup: string[] = []) {
-  return { extends: true as const, test: { name, include, exclude: [...configDefaults.exclude, ...exclude], globalSetup } }
+const ciSettings = {
+  // Test files share a process (they hold no global state), which makes the suite several times faster.
+  pool: 'threads',
+  isolate: false,
+  // The first test that loads a component also waits for its source to compile, which is slow on a busy machine.
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
 }
+/** Each file of a long suite uses two cores for minutes. */
+const longSettings = { fileParallelism: false }
+
+function project(suite: Suite): TestProjectInlineConfiguration {
+  const settings = vitestSettings(suite)
+  return {
+    test: {
+      ...(suite.inCi ? ciSettings : longSettings),
+      ...settings,
+      name: suite.name,
+      exclude: [...configDefaults.exclude, ...(settings?.exclude ?? [])],
+      setupFiles: ['test/support/freeze-cached-objects.ts'],
+    },
+  }
+}
+
+/** A long suite is a project only if `make suite` names it, so that a plain `vitest` never starts hours of labs. */
+const named = process.env['QUORATE_SUITE']?.split(',') ?? []
 
 export default defineConfig({
   test: {
-    projects: [
-      project('unit', ['src/**/*.test.ts'], systemTestsInSource),
-      project('smoke', [smokeTests]),
-      project('system', ['test/**/*.test.ts', ...systemTestsInSource], [smokeTests, ...longSuites], ['test/support/hosts/cpu-share.ts']),
-    ],
-    // Test files share a process (they hold no global state), which makes the suite several times faster.
-    pool: 'threads',
-    isolate: false,
+    projects: suites.filter((suite) => vitestSettings(suite) && (suite.inCi || named.includes(suite.name))).map(project),
     maxWorkers: 2,
-    // The first test that loads a component also waits for its source to compile, which is slow on a busy machine.
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
     coverage: {
       include: ['src/**/*.ts'],
       exclude: ['src/**/*.contract.ts', 'src/**/testdata/**', 'src/api/types/**'],

@@ -1,53 +1,77 @@
-// Usage: node scripts/test.mjs [--lint] [VITEST ARGUMENT...]
-// Runs tests, names the failed ones, and ends with "N passed, N failed, N skipped". With --lint, each static check counts as one test.
-import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+// Usage: node scripts/test.mjs [--lint] [--verbose] [VITEST ARGUMENT...]
+// Runs tests, prints their progress and failures, and ends with "N passed, N failed, N skipped". With --lint, each static check counts as
+// one test. Without --verbose, all other output goes to a file, which is kept if the run fails.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { checkNames, runCheck } from './lint-checks.mjs'
 
-/** @typedef {{ name: string, status: string }} Result */
+/** @typedef {import('./suites/reporter.mjs').Result} Result */
 
-const root = fileURLToPath(new URL('..', import.meta.url))
+const root = join(import.meta.dirname, '..')
+const eraseLine = process.stdout.isTTY && process.env.TERM !== 'dumb' ? '\r\x1b[K' : ''
+const crashLines = 40
+
+/** @type {(results: Result[], status: string) => Result[]} */
+const withStatus = (results, status) => results.filter((result) => result.status === status)
+const totals = (results) => ['passed', 'failed', 'skipped'].map((status) => `${withStatus(results, status).length} ${status}`).join(', ')
 
 /**
- * @param {readonly string[]} args
- * @returns {Result[]}
+ * Prints new failures and the progress: one changing line on a terminal, and a line for each tenth of the files in a log.
+ * @param {import('./suites/reporter.mjs').Message} message
+ * @param {Result[]} all
  */
-function runTests(args) {
-  const directory = mkdtempSync(join(tmpdir(), 'quorate-test-'))
-  const report = join(directory, 'report.json')
-  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
-  const exit = spawnSync(process.execPath, [...vitest, ...args], { cwd: root, stdio: 'inherit' })
-  const files = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : []
-  rmSync(directory, { recursive: true, force: true })
-  const tests = files.flatMap((file) => {
-    const path = relative(root, file.name)
-    const ofFile = file.assertionResults.map(({ fullName, status }) => ({ name: `${path} > ${fullName}`, status }))
-    return file.status === 'failed' ? withFailure(ofFile, path) : ofFile
-  })
-  return exit.status === 0 ? tests : withFailure(tests, 'vitest')
+function showProgress({ results, filesDone, filesTotal }, all) {
+  for (const { name, detail } of withStatus(results, 'failed')) console.log(`${eraseLine}\nFAIL ${name}\n${detail}`)
+  const line = `${filesDone}/${filesTotal} files: ${totals(all)}`
+  if (eraseLine) process.stdout.write(eraseLine + line)
+  else if (filesDone < filesTotal && filesDone % Math.ceil(filesTotal / 10) === 0) console.log(line)
 }
 
 /**
- * A file or a run can fail without a failed test, for example in an import or a hook. That must count as a failure too.
- * @param {Result[]} tests
- * @param {string} name
- * @returns {Result[]}
+ * Returns the results of a Vitest run. They include a failure if Vitest crashed or no test passed.
+ * @param {readonly string[]} args
+ * @param {boolean} isVerbose
+ * @returns {Promise<Result[]>}
  */
-function withFailure(tests, name) {
-  return tests.some(({ status }) => status === 'failed') ? tests : [...tests, { name, status: 'failed' }]
+async function runTests(args, isVerbose) {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-test-'))
+  const logFile = join(directory, 'vitest.log')
+  const log = openSync(logFile, 'a', 0o600)
+  const output = isVerbose ? 'inherit' : log
+  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=verbose', `--reporter=${join(root, 'scripts/suites/reporter.mjs')}`]
+  const child = spawn(process.execPath, [...vitest, ...args], { cwd: root, stdio: ['ignore', output, output, 'ipc'] })
+  closeSync(log)
+  const results = []
+  child.on('message', (message) => {
+    results.push(...message.results)
+    if (!isVerbose) showProgress(message, results)
+  })
+  const [code, signal] = await once(child, 'close')
+  process.stdout.write(eraseLine)
+  if (code !== 0 && withStatus(results, 'failed').length === 0) {
+    console.log(readFileSync(logFile, 'utf8').split('\n').slice(-crashLines).join('\n'))
+    results.push({ name: `vitest exited with ${signal ?? code}`, status: 'failed' })
+  }
+  if (results.every(({ status }) => status === 'skipped'))
+    results.push({ name: 'no test ran, because all were skipped or none was selected', status: 'failed' })
+  if (code === 0 || isVerbose) rmSync(directory, { recursive: true, force: true })
+  else console.log(`The full output is in ${logFile}`)
+  return results
 }
 
 const given = process.argv.slice(2)
 const checks = given.includes('--lint') ? checkNames : []
+const vitestArguments = given.filter((arg) => arg !== '--lint' && arg !== '--verbose')
 const results = [
   ...checks.map((name) => ({ name, status: runCheck(name) ? 'passed' : 'failed' })),
-  ...runTests(given.filter((arg) => arg !== '--lint')),
+  ...(await runTests(vitestArguments, given.includes('--verbose'))),
 ]
-const passed = results.filter(({ status }) => status === 'passed')
-const failed = results.filter(({ status }) => status === 'failed')
+const reasons = withStatus(results, 'skipped').map(({ detail }) => detail)
+for (const reason of new Set(reasons.toSorted())) console.log(`Skipped ${reasons.filter((each) => each === reason).length}: ${reason}`)
+const failed = withStatus(results, 'failed')
 for (const { name } of failed) console.log(`Failed: ${name}`)
-console.log(`${passed.length} passed, ${failed.length} failed, ${results.length - passed.length - failed.length} skipped`)
+console.log(totals(results))
 process.exitCode = failed.length === 0 ? 0 : 1

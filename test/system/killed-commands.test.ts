@@ -1,4 +1,4 @@
-/** Kills local commands at the points that need the most care. `make test-interrupted` tries every point. */
+/** Kills local commands at the points that need the most care. `make suite NAME=interrupted` tries every point. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'

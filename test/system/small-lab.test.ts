@@ -1,4 +1,4 @@
-/** `quorate up --runtime hosts` with two hosts. `make test-lab` covers failures and the rest of a lab's life. */
+/** `quorate up --runtime hosts` with two hosts. `make suite NAME=lab` covers failures and the rest of a lab's life. */
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'

@@ -1,4 +1,4 @@
-/** Tests rules whose exact errors were established by comparison with kube-apiserver (`make differential`). */
+/** Tests rules whose exact errors were established by comparison with kube-apiserver (`make suite NAME=differential`). */
 import { describe, expect, it } from 'vitest'
 import { testValidation } from './testdata/table.js'
 import { complete, validationErrors } from './testdata/validate.js'

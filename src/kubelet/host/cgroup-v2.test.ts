@@ -15,7 +15,10 @@ import { nodeSwap } from './swap.js'
 
 const MiB = 2 ** 20
 
-/** Unpacks the files that the `record` step of `make test-vm` has read from Linux 6.12, on a node with a pod that is limited to 64 MiB. */
+/**
+ * Unpacks the files that the `record` step of `make suite NAME=vm` has read from Linux 6.12, on a node with a pod that is limited to 64
+ * MiB.
+ */
 function host(driver: CgroupDriver = 'systemd') {
   const { uid, containerId, files } = JSON.parse(readFileSync(new URL(`testdata/cgroups-${driver}.json`, import.meta.url), 'utf8'))
   const root = mkdtempSync(join(tmpdir(), 'quorate-cgroups-'))

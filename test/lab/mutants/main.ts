@@ -1,4 +1,4 @@
-/** `make test-mutants`: measures the doctor on generated faults in a lab. README.md describes the method and the variables. */
+/** `make suite NAME=mutants`: measures the doctor on generated faults in a lab. README.md describes the method and the variables. */
 import { mkdirSync } from 'node:fs'
 import { messageOf } from '../../../src/base/errors.js'
 import { upCluster } from '../../support/cluster.js'

@@ -1,4 +1,4 @@
-/** Reads the variables of `make test-mutants`. README.md describes them. */
+/** Reads the variables of `make suite NAME=mutants`. README.md describes them. */
 import { join, resolve } from 'node:path'
 import { applicationNames } from './application.js'
 import { type Delivery, deliveries } from './installation.js'

@@ -1,6 +1,6 @@
 /**
- * `make test-runtimes`: runs the system test of `quorate up --runtime cri` and `quorate load` with three versions of containerd, as root
- * and without root. A test that is skipped counts as a failure.
+ * `make suite NAME=runtimes`: runs the system test of `quorate up --runtime cri` and `quorate load` with three versions of containerd, as
+ * root and without root. A test that is skipped counts as a failure.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'

@@ -1,4 +1,4 @@
-/** `make test-stock` is slow and runs rarely. These tests notice at once when an edit to the guides would break it. */
+/** `make suite NAME=stock` is slow and runs rarely. These tests notice at once when an edit to the guides would break it. */
 import { expect, it } from 'vitest'
 import { switchDirectoryCommands } from '../../../src/adm/preflight/other-network-checks.js'
 import { restrictOomScoreCommands } from '../../../src/adm/preflight/runtime-checks.js'

@@ -1,5 +1,5 @@
 /**
- * `make test-stock`: follows docs/hosts/deploy.md and docs/hosts/stacked-etcd.md on stock Debian roots, then checks the cluster.
+ * `make suite NAME=stock`: follows docs/hosts/deploy.md and docs/hosts/stacked-etcd.md on stock Debian roots, then checks the cluster.
  * It needs root and the package registries, and takes minutes, so `make test-system` does not run it. It caches the roots in node_modules.
  */
 import { mkdtempSync, rmSync } from 'node:fs'

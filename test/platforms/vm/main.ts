@@ -1,4 +1,4 @@
-/** `make test-vm`: follows the guides in Debian 13 guests with Debian's own kernel. It keeps the image and the snapshots in .vm/. */
+/** `make suite NAME=vm`: follows the guides in Debian 13 guests with Debian's own kernel. It keeps the image and the snapshots in .vm/. */
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../src/base/errors.js'

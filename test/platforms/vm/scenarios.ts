@@ -1,4 +1,4 @@
-/** Lists the guests and the steps of `make test-vm`. */
+/** Lists the guests and the steps of `make suite NAME=vm`. */
 import { ordinaryUser } from './image.js'
 import type { Scenario } from './scenario.js'
 import { init, join, reset, serve } from './steps/cluster.js'

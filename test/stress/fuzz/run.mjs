@@ -1,4 +1,4 @@
-// `make fuzz`: runs jsfuzz on each target in turn. Usage: node test/stress/fuzz/run.mjs SECONDS [TARGET...]
+// `make suite NAME=fuzz`: runs jsfuzz on each target in turn. It reads FUZZ_SECONDS and FUZZ_TARGET from the environment.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -106,7 +106,8 @@ async function fuzz(name, seconds) {
 }
 
 const all = readdirSync(join(here, 'targets')).map((file) => file.replace(/\.ts$/, ''))
-const [secondsText, ...chosen] = process.argv.slice(2)
+const secondsText = process.env.FUZZ_SECONDS || '60'
+const chosen = process.env.FUZZ_TARGET?.match(/[^\s,]+/g) ?? []
 const seconds = Number(secondsText)
 const unknown = chosen.find((name) => !all.includes(name))
 if (!(seconds > 0) || unknown !== undefined) {

@@ -1,4 +1,4 @@
-/** One round of `make soak` on each store. The seeds select ConfigMaps for one and a custom resource for the other. */
+/** One round of `make suite NAME=soak` on each store. The seeds select ConfigMaps for one and a custom resource for the other. */
 import { describe, it } from 'vitest'
 import { etcdMissing } from '../../../src/storage/etcd/testdata/etcd-process.js'
 import { command } from '../../support/cluster.js'

@@ -1,4 +1,4 @@
-/** `make soak`: checks histories for many minutes. It reads MINUTES, SEED, STORE and QUORATE from the environment. */
+/** `make suite NAME=soak`: checks histories for many minutes. It reads MINUTES, SEED, STORE and QUORATE from the environment. */
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * `make conformance`: runs the Kubernetes conformance tests against Quorate on namespace hosts. FOCUS is a regular expression for test
- * names, and PROCS sets the parallelism. Only the logs and the report in .conformance remain afterward.
+ * `make suite NAME=conformance`: runs the Kubernetes conformance tests against Quorate on namespace hosts. FOCUS is a regular expression
+ * for test names, and PROCS sets the parallelism. Only the logs and the report in .conformance remain afterward.
  */
 import { join } from 'node:path'
 import { packageDir } from '../../support/hosts/control-plane.js'

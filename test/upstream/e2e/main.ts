@@ -1,6 +1,6 @@
 /**
- * `make test-upstream`: runs the end-to-end tests that Kubernetes runs on kind for each pull request. It keeps the results, so the next
- * run continues with the tests that have no result or have failed. docs/internals/test-suites.md describes the variables.
+ * `make suite NAME=upstream-e2e`: runs the end-to-end tests that Kubernetes runs on kind for each pull request. It keeps the results, so
+ * the next run continues with the tests that have no result or have failed. docs/internals/test-suites.md describes the variables.
  */
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** The client and etcd versions that `make test-versions` tests, and how to get each of them. */
+/** The client and etcd versions that `make suite NAME=versions` tests, and how to get each of them. */
 import { copyFileSync, existsSync, symlinkSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { must } from '../../support/programs.js'

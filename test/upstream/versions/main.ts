@@ -1,6 +1,6 @@
 /**
- * `make test-versions`: runs the client tests with each supported version of kubectl and client-go, and the etcd driver's tests with the
- * etcd of the Kubernetes release. VERSIONS selects cases by name.
+ * `make suite NAME=versions`: runs the client tests with each supported version of kubectl and client-go, and the etcd driver's tests with
+ * the etcd of the Kubernetes release. VERSIONS selects cases by name.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -14,7 +14,7 @@ async function passes({ name, tests, prepare }: VersionCase): Promise<boolean> {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-versions-'))
   try {
     const env = { ...process.env, ...(await prepare(directory)) }
-    return spawnSync('npx', ['--no-install', 'vitest', 'run', ...tests], { env, stdio: 'inherit' }).status === 0
+    return spawnSync(process.execPath, ['scripts/test.mjs', ...tests], { env, stdio: 'inherit' }).status === 0
   } catch (error) {
     console.error(`cannot build ${name}: ${(error as Error).message}`)
     return false

@@ -1,4 +1,7 @@
-/** Tests rules for pods and workloads whose exact results were established by comparison with kube-apiserver (`make differential`). */
+/**
+ * Tests rules for pods and workloads whose exact results were established by comparison with kube-apiserver (`make suite
+ * NAME=differential`).
+ */
 import { describe, expect, it } from 'vitest'
 import type { StatefulSet } from '../../types/apps-v1.js'
 import { statefulSetRules } from '../apps/stateful-set.js'

@@ -1,4 +1,4 @@
-/** Tests corner cases of autoscalers and the scale subresource, as kube-apiserver handles them (`make differential`). */
+/** Tests corner cases of autoscalers and the scale subresource, as kube-apiserver handles them (`make suite NAME=differential`). */
 import { expect, it } from 'vitest'
 import { apply, deployments, labels, merge, spec, useApiServer } from './testdata/requests.js'
 

@@ -1,4 +1,4 @@
-/** Tests corner cases of CRDs and custom resources, as kube-apiserver handles them (`make differential`). */
+/** Tests corner cases of CRDs and custom resources, as kube-apiserver handles them (`make suite NAME=differential`). */
 import { expect, it } from 'vitest'
 import { apply, definitions, merge, useApiServer } from './testdata/requests.js'
 

@@ -1,4 +1,4 @@
-/** Tests corner cases of the deletion of objects and Namespaces, as kube-apiserver handles them (`make differential`). */
+/** Tests corner cases of the deletion of objects and Namespaces, as kube-apiserver handles them (`make suite NAME=differential`). */
 import { expect, it } from 'vitest'
 import type { UnknownObject } from '../../../api/object.js'
 import { core, merge, spec, useApiServer } from './testdata/requests.js'

@@ -1,4 +1,4 @@
-/** Tests corner cases of managedFields and the last-applied annotation, as kube-apiserver handles them (`make differential`). */
+/** Tests corner cases of managedFields and the last-applied annotation, as kube-apiserver handles them (`make suite NAME=differential`). */
 import { expect, it } from 'vitest'
 import { apply, core, labels, merge, spec, useApiServer } from './testdata/requests.js'
 

@@ -1,4 +1,4 @@
-/** Tests corner cases of pods, their subresources and their admission, as kube-apiserver handles them (`make differential`). */
+/** Tests corner cases of pods, their subresources and their admission, as kube-apiserver handles them (`make suite NAME=differential`). */
 import { expect, it } from 'vitest'
 import { core, merge, spec, useApiServer } from './testdata/requests.js'
 

@@ -108,6 +108,6 @@ export class Run {
     console.log(`\nDifference in ${result.step.resource}`)
     for (const step of steps) console.log(`  > ${describeStep(step)}`)
     for (const { summary, detail } of result.differences) console.log(`  ${summary}\n      ${detail}`)
-    console.log(`  Replay it with: make differential REPLAY=${relative('.', file)}`)
+    console.log(`  Replay it with: make suite NAME=differential REPLAY=${relative('.', file)}`)
   }
 }

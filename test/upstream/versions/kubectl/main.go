@@ -1,4 +1,4 @@
-// Command kubectl is kubectl, built from the release of the k8s.io/kubectl library that `make test-versions` selects.
+// Command kubectl is kubectl, built from the release of the k8s.io/kubectl library that `make suite NAME=versions` selects.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Package kubebuilder tests an operator with two API versions on the API server that KUBEBUILDER_ASSETS names.
-// The suite must pass unchanged on Quorate (make test-system) and on Kubernetes (make differential).
+// The suite must pass unchanged on Quorate (make test-system) and on Kubernetes (make suite NAME=differential).
 package kubebuilder
 
 import (

@@ -1,0 +1,57 @@
+name: Long suites
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency: ${{ github.workflow }}
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  table:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      matrix: ${{ steps.table.outputs.matrix }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - id: table
+        run: |
+          matrix=$(node scripts/suite.mjs matrix)
+          echo "matrix=$matrix" >> "$GITHUB_OUTPUT"
+
+  suite:
+    name: ${{ matrix.name }}
+    needs: table
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ matrix.timeout }}
+    strategy:
+      fail-fast: false
+      matrix: ${{ fromJSON(needs.table.outputs.matrix) }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "24"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache-dependency-path: test/**/go.sum
+      - if: matrix.name == 'stock'
+        uses: mamba-org/setup-micromamba@v2
+      - run: sudo env "PATH=$PATH" make suite "NAME=$SUITE"
+        env:
+          SUITE: ${{ matrix.name }}
