@@ -10,7 +10,7 @@ import { demoImage } from '../../../src/manifests/images.js'
 import { scratchLabel } from '../../../src/test-pods/scratch.js'
 import { command } from '../../support/cluster.js'
 import { run } from '../../support/programs.js'
-import { describeLab, isUpstream, soon, type TestLab } from './matrix.js'
+import { describeLab, soon, type TestLab } from './matrix.js'
 
 type Patched = typeof resources.daemonSets | typeof resources.deployments
 
@@ -94,7 +94,7 @@ describeLab('tests with real traffic', ['--control-planes=3', '--workers=1'], (l
   it('passes on a healthy cluster', async () => {
     const report = await e2e(lab())
     expect(having(report, 'failed')).toEqual([])
-    expect(having(report, 'skipped')).toEqual(isUpstream ? [] : ['storage/persistence'])
+    expect(having(report, 'skipped')).toEqual([])
     expect(await probe(lab())).toMatchObject({ verdict: 'healthy', trafficTried: true })
     expect(await lab().diagnosis()).toMatchObject({ trafficTried: false })
   })
