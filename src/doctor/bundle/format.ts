@@ -3,6 +3,7 @@ import { statSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileAtomically } from '../../base/node/files.js'
 import { readTextFile } from '../../base/node/text-file.js'
+import { isRecord } from '../../base/record.js'
 import type { Finding } from '../check.js'
 import type { Diagnosis } from '../diagnose.js'
 import { subjectText } from '../subject.js'
@@ -108,10 +109,6 @@ function parse(path: string): unknown {
 /** Returns the error for a file that the doctor cannot use as a bundle. */
 export function invalid(path: string, problem: string): QuorateError {
   return new QuorateError('BundleInvalid', `${path} ${problem}`, { remedy: 'Collect a new bundle with `quorate doctor --bundle FILE`.' })
-}
-
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 const isString = (value: unknown): value is string => typeof value === 'string'

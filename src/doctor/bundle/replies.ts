@@ -1,7 +1,8 @@
 /** Serves the replies of a bundle to the doctor's checks through an ordinary client. */
+import { isRecord } from '../../base/record.js'
 import type { Client, TransportRequest, TransportResponse } from '../../client/client.js'
 import { restClient } from '../../client/rest-client.js'
-import { callKey, isRecord, type Reply } from './format.js'
+import { callKey, type Reply } from './format.js'
 import { jsonIn } from '../json-text.js'
 
 /** A list of metadata and a list of whole objects have the same path. */

@@ -1,6 +1,7 @@
 /** Chooses the treatment of each string in an API response. A string in a field that this file does not list is replaced whole. */
+import { isRecord } from '../../../base/record.js'
 import { type Fields, itemsOf } from '../../checks/resources/fields.js'
-import { isRecord, type Reply } from '../format.js'
+import type { Reply } from '../format.js'
 import { isCustomList, isReferencePart, reducedList } from './custom-resources.js'
 import type { Treatment } from './treatment.js'
 
@@ -156,7 +157,7 @@ function treatInContext(object: Record<string, unknown>, key: string, treatment:
   return isComponent ? words.map((word) => treatment.configuration(word)) : treatment.command(words, { isInit: field === 'initContainers' })
 }
 
-/** The managed fields of a Secret show the names of its keys. The rest can repeat values. */
+/** Returns the part of a Secret's managed fields that names its keys. The rest can repeat values. */
 function ownedKeys(fields: Record<string, unknown>, treatment: Treatment): unknown {
   const owned = Object.entries(fields).filter(([key]) => key === 'f:data' || key === 'f:stringData')
   return Object.fromEntries(owned.map(([key, keys]) => [key, isRecord(keys) ? mapEntries(keys, (each) => [treatment.name(each), {}]) : {}]))

@@ -25,15 +25,15 @@ export const kubeletService: Check<Hosts> = {
   },
   run: perHost(async (host, all) => {
     if (!host.view.canRun) return []
-    const kubelet = await kubeletOn(host).catch((error: unknown) => withoutFiles(host, error))
+    const kubelet = await kubeletOn(host).catch((error: unknown) => rethrowWithUnitState(host, error))
     if (kubelet) return kubelet.isUp ? risksOf(kubelet, all) : [await failureOf(kubelet, all)]
     if (host.role === 'etcd') return []
     throw unreadable(`${host.node} has not joined a cluster, so it has no kubelet configuration`)
   }),
 }
 
-/** A user who cannot read the kubelet's files can still see the state of its unit. */
-async function withoutFiles(host: VisibleHost, error: unknown): Promise<never> {
+/** Rethrows the error, with a finding if the kubelet's unit is down. A user who cannot read the kubelet's files can still see the unit. */
+async function rethrowWithUnitState(host: VisibleHost, error: unknown): Promise<never> {
   if (!isUnreadable(error)) throw error
   const unit = await unitOn(host.view, 'kubelet')
   if (!unit || unit.isRunning || unit.loadState === 'not-found') throw error
