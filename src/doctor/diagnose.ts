@@ -10,6 +10,7 @@ import { joinCauses } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 import { isOutOfReach } from './out-of-reach.js'
 import { PartlyChecked } from './partly-checked.js'
+import { remedyLine } from './remedy-line.js'
 import { rootCauses } from './root-causes.js'
 import { isInfrastructure, subjectText } from './subject.js'
 import { clipped } from './text.js'
@@ -159,18 +160,12 @@ function causeOf({ because: _, isLogged: _isLogged, remedy, ...finding }: Found,
   const commands = aimed(finding.commands)
   const retries = new Set([finding, ...effects].flatMap(({ retry = [] }) => retry))
   // A cause that does not fail itself, such as a Service, gets the changes that came before its effects.
-  const { changes = [], rollback: undo } = [finding, ...effects].find((each) => each.changes?.length) ?? {}
-  const rollback = aimed(undo)
+  const { changes = [], rollback = [] } = [finding, ...effects].find((each) => each.changes?.length) ?? {}
   return {
     ...finding,
-    remedy: [
-      remedy,
-      ...changes.slice(0, 1).map((change) => `Before the failure, ${change}.`),
-      ...(rollback.length > 0 ? [`To undo that, run \`${rollback.join(' && ')}\`.`] : []),
-      ...(commands.length > 0 ? [`Run: ${commands.join(' && ')}`] : []),
-    ].join(' '),
+    remedy: remedyLine({ remedy, changes, rollback, commands: finding.commands }, target),
     changes,
-    rollback,
+    rollback: aimed(rollback),
     advice: remedy,
     commands,
     retry: aimed([...retries].slice(0, retriesMax)).filter((command) => !commands.includes(command)),

@@ -21,6 +21,15 @@ test.each([
   ['kubectl delete pv data', 'start with a safe step'],
   ['kubectl delete pod web -n shop --force', 'save an object'],
   ['sed -i s/a/b/ /etc/hosts', 'save a file'],
+  ['quorate etcd member remove 3', 'save etcd'],
+  ['etcdctl --endpoints a compact 9 && etcdctl snapshot save "$(mktemp a.XXXXXX)" && true', 'save etcd'],
+  ['iptables -D INPUT -j DROP', 'rules, routes'],
+  ['iptables-save > "$(mktemp a.XXXXXX)" && nft delete rule inet a b handle 1', 'rules, routes'],
+  ['ip route del blackhole 10.0.0.0/8', 'rules, routes'],
+  ['kubeadm certs renew all', 'certificates'],
+  [`kubectl patch -p '[{"op":"test","path":"/rules/10","value":1},{"op":"remove","path":"/rules/1/verbs"}]'`, 'test a list item'],
+  [`kubectl patch configmap coredns -n kube-system -p '{"data":{"Corefile":". {\\n}"}}'`, 'print no file'],
+  ['kubectl describe pv data && kubectl delete pv data', 'keep a last resort apart'],
 ])('the rules for commands reject %s', (command, rule) => {
   expect(brokenRules([command])).toContainEqual(expect.stringContaining(rule))
 })

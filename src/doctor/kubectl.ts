@@ -43,7 +43,16 @@ export interface PatchOperation {
   readonly value?: unknown
 }
 
-/** Returns the command that applies a JSON Patch to an object. */
+/** Returns the operations that make a patch fail unless the value at `path` still has these fields. It skips undefined ones. */
+export function guard(path: string, fields: object): readonly PatchOperation[] {
+  return Object.entries(fields).flatMap(([key, value]) => (value === undefined ? [] : { op: 'test', path: path + pointerTo([key]), value }))
+}
+
+/** Returns the JSON Pointer (RFC 6901) for a list of keys. */
+export const pointerTo = (keys: readonly string[]): string =>
+  keys.map((key) => `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')
+
+/** Returns the command that applies a JSON Patch to an object. A list index needs a `guard`, because the list can change meanwhile. */
 export function jsonPatch(subject: Subject, ...operations: readonly PatchOperation[]): string {
   return `${kubectlOn('patch', subject)} --type=json -p ${sh`${JSON.stringify(operations)}`}`
 }

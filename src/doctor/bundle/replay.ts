@@ -68,7 +68,7 @@ function isWithheld(finding: Found, gaps: readonly Gap[]): boolean {
   return gaps.some(({ check, withheld }) => check === finding.check && (withheld === '*' || withheld === findingKey(finding)))
 }
 
-/** Such a command would write a placeholder into the cluster, for example as part of a Corefile. */
+/** Such a command would write a placeholder into the cluster, for example as the value of a label. */
 function withoutRedactedCommands(finding: Found): Found {
   const isRedacted = (commands: readonly string[] = []): boolean => commands.some((command) => placeholderIndex(command) >= 0)
   const kept = isRedacted(finding.rollback) ? { ...finding, rollback: [] } : finding

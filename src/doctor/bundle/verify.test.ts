@@ -43,18 +43,24 @@ test('a list of several pages is replayed whole', async () => {
   expect(replayed).toEqual(live)
 })
 
-test('a command that would write a placeholder to the cluster is left out', async () => {
+/** Returns the commands that a bundle gives for a Corefile with a misspelled plugin. */
+async function dnsCommands(cause: string, { zone = 'cluster.local', file = 'Corefile' }) {
   const system = { namespace: 'kube-system' }
-  const container = { name: 'coredns', args: ['-conf', '/etc/coredns/Corefile'], volumeMounts: [{ name: 'a', mountPath: '/etc/coredns' }] }
+  const container = { name: 'coredns', args: ['-conf', `/etc/coredns/${file}`], volumeMounts: [{ name: 'a', mountPath: '/etc/coredns' }] }
   const template = { spec: { containers: [container], volumes: [{ name: 'a', configMap: { name: 'coredns' } }] } }
-  const scene = (zone: string) => ({
-    objects: {
-      deployments: [named('coredns', { spec: { replicas: 0, selector: {}, template } }, system)],
-      configmaps: [named('coredns', { data: { Corefile: `.:53 {\n  kubernets ${zone}\n}\n` } }, system)],
-    },
-  })
-  const commandsFor = async (zone: string) =>
-    (await diagnoses(scene(zone))).replayed.causes.find(({ cause }) => cause.includes('unknown plugin "kubernets"'))?.commands
-  expect(await commandsFor('cluster.local')).toContainEqual(expect.stringContaining('kubernetes cluster.local'))
-  expect(await commandsFor('corp.example')).toEqual([])
+  const objects = {
+    deployments: [named('coredns', { spec: { replicas: 0, selector: {}, template } }, system)],
+    configmaps: [named('coredns', { data: { Corefile: `.:53 {\n  kubernets ${zone}\n}\n` } }, system)],
+  }
+  return (await diagnoses({ objects })).replayed.causes.find((each) => each.cause.includes(cause))?.commands
+}
+
+test('a command that would send a placeholder to the cluster is left out', async () => {
+  expect(await dnsCommands('provides', { file: 'config' })).toEqual([expect.stringContaining('/etc/coredns/Corefile')])
+  expect(await dnsCommands('provides', { file: 'zorblax' })).toEqual([])
+})
+
+test('a redacted file is edited by hand instead of patched', async () => {
+  expect(await dnsCommands('unknown plugin', {})).toContainEqual(expect.stringContaining('(slice $file 0 9) "kubernetes"'))
+  expect(await dnsCommands('unknown plugin', { zone: 'corp.example' })).toContainEqual(expect.stringContaining(' edit configmap coredns'))
 })

@@ -24,6 +24,18 @@ export const backUpIfPresent = (path: string): string => sh`(test ! -e ${path} |
 /** Returns the script that turns a file into a backup. */
 export const moveAside = (path: string): string => sh`mv -f ${path} ` + backupFile(path)
 
+const backupDirectory = '/var/backups'
+
+/** Returns the script that runs `save` with a new, private file as its last word. It is for state that is not a single file. */
+export const saveState = (name: string, save: string): string =>
+  `mkdir -p ${backupDirectory} && ${save} ${sh`"$(mktemp ${`${backupDirectory}/${name}${backupMark}XXXXXX`})"`}`
+
+const networkListings = { iptables: 'iptables-save', nftables: 'nft list ruleset', routes: 'ip route show table all' }
+
+/** Returns a script that saves the host's firewall rules or routes, and runs `script` only if that worked. */
+export const withNetworkBackup = (state: keyof typeof networkListings, script: string): string =>
+  `${saveState(state, `${networkListings[state]} >`)} && ${script}`
+
 /** Returns the script that edits a file on a Linux host. `options` is shell text. */
 export const sedInPlace = (path: string, options: string): string => `${backUp(path)} && sed -i ${options} ${sh`${path}`}`
 

@@ -12,6 +12,7 @@ import { runtimeOf } from '../../test-pods/test-nodes.js'
 import type { Check, Finding } from '../check.js'
 import { declared } from '../checks/network/container-ports.js'
 import { policiesFor } from '../checks/network/policies.js'
+import { servicePortPatch } from '../checks/network/port-patch.js'
 import { servicesWithPods } from '../checks/network/services.js'
 import { PartlyChecked } from '../partly-checked.js'
 import { subjectOf } from '../subject.js'
@@ -124,12 +125,12 @@ function findingsOf(target: Target, listeners: readonly OpenPort[], nowMs: numbe
   if (spare.length === 0 && nowMs - (readySinceMs(pod) ?? nowMs) < startMs) return []
   // Charts often publish a port for a feature that is turned off, such as metrics or TLS.
   const isOptional = reachable.some((each) => served.includes(each)) && (spare.length === 0 || isDeclared(pod, port))
-  const patch = [{ op: 'replace', path: `/spec/ports/${service.spec?.ports?.indexOf(servicePort)}/targetPort`, value: spare[0] }]
+  const [only] = spare
   const fix =
-    spare.length === 1 && !isOptional
+    only !== undefined && spare.length === 1 && !isOptional
       ? {
-          remedy: `Set targetPort to ${spare[0]}.`,
-          commands: [sh`kubectl patch service ${name} -n ${namespace} --type=json -p ${JSON.stringify(patch)}`],
+          remedy: `Set targetPort to ${only}.`,
+          commands: [servicePortPatch(service, [servicePort], { targetPort: only })],
         }
       : {
           remedy: `Make the application listen on port ${port}, or correct the Service.`,

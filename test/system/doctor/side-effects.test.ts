@@ -6,7 +6,10 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { KubeObject, TypedResource } from '../../../src/api/object.js'
 import { lastAppliedAnnotation } from '../../../src/api/structured-merge/last-applied.js'
 import { hasShell } from '../../../src/base/testdata/pasted.js'
+import { filePatch } from '../../../src/doctor/checks/network/addons/file-patch.js'
+import { servicePortPatch } from '../../../src/doctor/checks/network/port-patch.js'
 import type { Cause } from '../../../src/doctor/diagnose.js'
+import { subjectOf } from '../../../src/doctor/subject.js'
 import { deploymentOf, type Patient, resources, startPatient } from '../../../src/doctor/testdata/patient.js'
 import { isOnPath } from '../../support/programs.js'
 import { openTerminal, type Terminal } from './terminal.js'
@@ -72,6 +75,27 @@ describe.skipIf(!isOnPath('kubectl') || !hasShell('sh'))('side effects (skipped 
     expect(backups().map((file) => [statSync(file).mode & 0o777, readFileSync(file, 'utf8')])).toEqual([
       [0o600, expect.stringContaining('MOOD: edited')],
     ])
+  })
+
+  test('an edit of a file keeps all other bytes, and applies only to the text that the doctor read', async () => {
+    const text = '# größe 🙂 "a" \\n $(b) {{c}} %s\r\n.:53 {\n\tproxy . 1.1.1.1\n}\n\n'
+    const edited = text.replace('proxy', "# it's new\n\tforward")
+    const created = await create(resources.configMaps, { ...settings, data: { 'dns.conf': text, other: 'kept' } })
+    const file = { configMap: subjectOf('ConfigMap', created), resourceVersion: created.metadata.resourceVersion, key: 'dns.conf', text }
+    expect(await terminal.paste([terminal.aim(filePatch({ ...file, text: 'redacted' }, edited))])).toEqual([])
+    const command = terminal.aim(filePatch(file, edited))
+    await terminal.paste([command])
+    await expect(terminal.paste([command])).rejects.toThrow('Conflict')
+    expect((await get(resources.configMaps, 'settings')).data).toEqual({ 'dns.conf': edited, other: 'kept' })
+  })
+
+  test('a patch of a port fails while another port has its place', async () => {
+    const ports = [80, 443].map((port) => ({ name: `port-${port}`, port }))
+    const service = await create(resources.services, { metadata: { name: 'web' }, spec: { ports } })
+    const command = terminal.aim(servicePortPatch(service, service.spec?.ports?.slice(0, 1) ?? [], { targetPort: 8080 }))
+    expect(await terminal.paste([command])).toEqual(['Service default/web'])
+    await edit(resources.services, 'web', { spec: { ports: ports.toReversed() } })
+    await expect(terminal.paste([command])).rejects.toThrow('Command failed')
   })
 
   test('a rollback keeps the replicas of an autoscaler', async () => {

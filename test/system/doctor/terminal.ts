@@ -8,6 +8,7 @@ import type { KubeObject } from '../../../src/api/object.js'
 import { builtinResources } from '../../../src/api/registry.js'
 import type { Diagnosis } from '../../../src/doctor/diagnose.js'
 import { examineCluster } from '../../../src/doctor/doctor.js'
+import { aimedAt } from '../../../src/doctor/kubectl.js'
 import { subjectOf, subjectText } from '../../../src/doctor/subject.js'
 import type { Patient } from '../../../src/doctor/testdata/patient.js'
 import { withScriptedLogs } from '../../../src/doctor/testdata/scripted-logs.js'
@@ -15,6 +16,8 @@ import { withScriptedLogs } from '../../../src/doctor/testdata/scripted-logs.js'
 export interface Terminal {
   /** The shell's home and working directory, which is also first on its PATH. The caller deletes it. */
   readonly directory: string
+  /** Returns the command with the flags that select the cluster. */
+  aim(command: string): string
   diagnose(): Promise<Diagnosis>
   /** Runs the lists concurrently, each in its order. Returns the objects that were created, changed or deleted. */
   paste(...lists: readonly (readonly string[])[]): Promise<readonly string[]>
@@ -28,6 +31,7 @@ export function openTerminal(patient: Patient): Terminal {
   const shell = { cwd: directory, env: { PATH: directory + delimiter + process.env.PATH, HOME: directory } }
   return {
     directory,
+    aim: (command) => aimedAt({ kubeconfig }, command),
     diagnose: () =>
       examineCluster(withScriptedLogs(patient.client), { nowMs: patient.clock.now(), target: { kubeconfig }, readsSecrets: true }),
     async paste(...lists) {

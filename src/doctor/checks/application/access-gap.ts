@@ -4,7 +4,7 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Advice } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { jsonPatch } from '../../kubectl.js'
+import { guard, jsonPatch } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import type { Denial } from './access-denial.js'
 
@@ -112,10 +112,14 @@ export function danglingRole({ binding, role, namesake }: Grant): Gap {
 }
 
 /** Returns the advice to replace a subject of a binding with a ServiceAccount. */
-export function subjectAdvice(binding: Subject, index: number, { name, namespace }: Subject): Advice {
+export function subjectAdvice(binding: Subject, index: number, old: Subject, { name, namespace }: Subject): Advice {
+  const path = `/subjects/${index}`
+  // A subject can omit the namespace of its binding.
+  const stated = [binding.namespace, ''].includes(old.namespace) ? undefined : old.namespace
+  const unchanged = guard(path, { kind: old.kind, name: old.name, namespace: stated })
   return {
     remedy: `Set the subject to kind ServiceAccount, name ${name} and namespace ${namespace}.`,
-    commands: [jsonPatch(binding, { op: 'replace', path: `/subjects/${index}`, value: { kind: 'ServiceAccount', name, namespace } })],
+    commands: [jsonPatch(binding, ...unchanged, { op: 'replace', path, value: { kind: 'ServiceAccount', name, namespace } })],
   }
 }
 
@@ -160,7 +164,7 @@ function wrongSubject({ account }: Denial, allowing: readonly Grant[], { account
   if (mistyped)
     return {
       why: `${subjectText(mistyped.binding)} grants this to ${mistyped.text} instead`,
-      ...subjectAdvice(mistyped.binding, mistyped.index, account),
+      ...subjectAdvice(mistyped.binding, mistyped.index, mistyped.subject, account),
     }
   const [unused] = neighbors
   if (!unused) return undefined
@@ -190,7 +194,11 @@ function wrongRule(denial: Denial, own: readonly Grant[], { grants }: Policy): G
       why: `the closest rule of ${subjectText(near.role)} (bound by ${subjectText(near.binding)}) has ${field} ${JSON.stringify(near.rule[field] ?? [])}`,
       remedy: `${change}.${isShared(near.role) ? ` That also affects the other subjects that are bound to the ${near.role.kind}.` : ''}`,
       commands: [
-        jsonPatch(near.role, isRemoval ? { op: 'remove', path } : { op: 'add', path, value: [...(near.rule[field] ?? []), ...values] }),
+        jsonPatch(
+          near.role,
+          ...guard('/rules', { [near.index]: near.rule }),
+          isRemoval ? { op: 'remove', path } : { op: 'add', path, value: [...(near.rule[field] ?? []), ...values] },
+        ),
       ],
     }
   }

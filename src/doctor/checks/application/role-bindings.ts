@@ -59,7 +59,7 @@ function brokenGrant(account: Subject, { grants, accounts }: Policy): Gap | unde
     if (!accounts.has(subjectText({ ...account, namespace })))
       return {
         why: `${subjectText(binding)} names it in namespace ${namespace}, where it does not exist`,
-        ...subjectAdvice(binding, index, account),
+        ...subjectAdvice(binding, index, { ...account, namespace }, account),
       }
   }
   return undefined

@@ -4,7 +4,7 @@ import type { Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
-import { jsonPatch } from '../../kubectl.js'
+import { guard, jsonPatch } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { backendsOf } from './ingresses.js'
@@ -79,6 +79,9 @@ function portPatch(ingress: Ingress, wrong: IngressServiceBackend, service: Serv
   ]
   const operations = places
     .filter(({ backend }) => backend?.service?.name === wrong.name && portText(backend.service) === portText(wrong))
-    .map(({ at }) => ({ op: 'replace' as const, path: `${at}/service/port`, value: { number: port.port } }))
+    .flatMap(({ at }) => [
+      ...guard(at, { service: wrong }),
+      { op: 'replace' as const, path: `${at}/service/port`, value: { number: port.port } },
+    ])
   return jsonPatch(subjectOf('Ingress', ingress), ...operations)
 }

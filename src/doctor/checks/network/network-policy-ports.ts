@@ -4,7 +4,7 @@ import type { NetworkPolicy, NetworkPolicyPeer } from '../../../api/types/networ
 import { resources } from '../../../client/resources.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
-import { jsonPatch } from '../../kubectl.js'
+import { guard, jsonPatch } from '../../kubectl.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { isActivePod } from '../../workloads.js'
@@ -78,13 +78,15 @@ function findingOf(policy: NetworkPolicy, direction: Direction, policiesOf: Poli
       const index = rules.findIndex((rule) => isAimed(rule.to) && indexIn(rule) >= 0)
       const rule = rules[index]
       if (!rule) continue
-      const path = `/spec/${direction.toLowerCase()}/${index}/ports/${indexIn(rule)}/port`
+      const list = direction === 'Ingress' ? 'ingress' : 'egress'
+      const unchanged = guard(`/spec/${list}`, { [index]: policy.spec?.[list]?.[index] })
+      const path = `/spec/${list}/${index}/ports/${indexIn(rule)}/port`
       return {
-        cause: `${subjectText(subject)} blocks traffic to ${subjectText(subjectOf('Service', service))}: its ${direction.toLowerCase()} rule allows the Service's port ${each.port} instead of the targetPort ${port}`,
+        cause: `${subjectText(subject)} blocks traffic to ${subjectText(subjectOf('Service', service))}: its ${list} rule allows the Service's port ${each.port} instead of the targetPort ${port}`,
         about: [subject, ...(direction === 'Ingress' ? pods.map(allowedTrafficSubject) : []), subjectOf('Service', service)],
         evidence: ['a NetworkPolicy applies to the port of the pod'],
         remedy: `Allow port ${port}.`,
-        commands: [jsonPatch(subject, { op: 'replace', path, value: port })],
+        commands: [jsonPatch(subject, ...unchanged, { op: 'replace', path, value: port })],
       }
     }
   }

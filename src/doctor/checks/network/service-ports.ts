@@ -1,12 +1,12 @@
 import { keyOf } from '../../../api/object.js'
 import type { ContainerPort, Pod, Service, ServicePort } from '../../../api/types/core-v1.js'
-import { sh } from '../../../base/shell-word.js'
 import { isHeadless, targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
-import { jsonPatch, kubectlOn } from '../../kubectl.js'
+import { kubectlOn } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
+import { servicePortPatch } from './port-patch.js'
 import { labelsText, type ServiceWithPods, servicesWithPods } from './services.js'
 
 /**
@@ -72,13 +72,12 @@ const selectedText = ({ service, pods }: ServiceWithPods): string =>
 
 function wrongProtocol({ service, pods }: ServiceWithPods, port: ServicePort, protocol: string): Finding {
   const { namespace, name } = service.metadata
-  const patch = [{ op: 'replace', path: `/spec/ports/${service.spec?.ports?.indexOf(port)}/protocol`, value: protocol }]
   return {
     cause: `port ${port.port} of Service ${namespace}/${name} forwards ${port.protocol ?? 'TCP'}, but its pods declare port ${numberOf(port)} as ${protocol}`,
     about: [subjectOf('Service', service)],
     evidence: [selectedText({ service, pods })],
     remedy: 'Correct the protocol.',
-    commands: [sh`kubectl patch service ${name} -n ${namespace} --type=json -p ${JSON.stringify(patch)}`],
+    commands: [servicePortPatch(service, [port], { protocol })],
   }
 }
 
@@ -111,5 +110,5 @@ function doubtfulNumber({ service, pods }: ServiceWithPods, port: ServicePort, s
 function targetPortCommand(service: Service, port: ServicePort, [only, ...others]: readonly ContainerPort[]): string {
   const subject = subjectOf('Service', service)
   if (!only || others.length > 0) return kubectlOn('edit', subject)
-  return jsonPatch(subject, { op: 'add', path: `/spec/ports/${service.spec?.ports?.indexOf(port)}/targetPort`, value: only.containerPort })
+  return servicePortPatch(service, [port], { targetPort: only.containerPort })
 }

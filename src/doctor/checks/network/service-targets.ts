@@ -4,10 +4,11 @@ import { resources } from '../../../client/resources.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { jsonPatch, kubectlOn } from '../../kubectl.js'
+import { kubectlOn } from '../../kubectl.js'
 import { readObject } from '../../read-object.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import type { Conclusion } from '../workload/conclusion.js'
+import { servicePortPatch } from './port-patch.js'
 import { serviceUsers } from './service-users.js'
 import { selectsPods, slicesOf } from './services.js'
 
@@ -86,5 +87,5 @@ async function unmatchedPort(cluster: ClusterView, service: Service): Promise<Co
   const why = `its port ${ports[index]?.port} has the name "${ports[index]?.name ?? ''}", but the port of its endpoints has the name "${spare}"`
   const remedy = 'Use the same name for the port in the Service and in its EndpointSlice or Endpoints.'
   if (ports.length > 1) return { why, remedy }
-  return { why, remedy, commands: [jsonPatch(subjectOf('Service', service), { op: 'add', path: '/spec/ports/0/name', value: spare })] }
+  return { why, remedy, commands: [servicePortPatch(service, ports, { name: spare })] }
 }

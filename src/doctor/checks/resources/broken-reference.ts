@@ -1,6 +1,6 @@
 /** Finds the reference or selector of a failing custom resource that leads nowhere, and the object that was probably meant. */
 import type { Advice, Finding } from '../../check.js'
-import { jsonPatch } from '../../kubectl.js'
+import { guard, jsonPatch, pointerTo } from '../../kubectl.js'
 import { type Subject, subjectText } from '../../subject.js'
 import { nearestWord } from '../../typos.js'
 import type { Catalog, Entry, Kind } from './catalog.js'
@@ -114,9 +114,13 @@ async function selectable(catalog: Catalog, from: CustomObject, field: string): 
 }
 
 function correction(from: CustomObject, path: readonly string[], value: string): Advice {
-  const pointer = path.map((key) => `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('')
+  const [parentPath, field = ''] = [path.slice(0, -1), path.at(-1)]
+  const child = (parent: unknown, key: string): unknown => (Array.isArray(parent) ? parent[Number(key)] : fieldsOf(parent)[key])
+  const parent = parentPath.reduce(child, from.object)
+  // The other fields of the item could hold credentials.
+  const unchanged = guard(pointerTo(parentPath), { name: child(parent, 'name'), [field]: child(parent, field) })
   return {
     remedy: `Set ${path.join('.')} to ${value}.`,
-    commands: [jsonPatch(from.subject, { op: 'add', path: pointer, value })],
+    commands: [jsonPatch(from.subject, ...unchanged, { op: Array.isArray(parent) ? 'replace' : 'add', path: pointerTo(path), value })],
   }
 }

@@ -56,7 +56,7 @@ test('a new object is reported immediately if it has a broken reference, and the
     {
       cause: 'Widget default/shop is failing: spec.dependsOn.0 refers to Widget default/storgae, which does not exist, but storage does',
       commands: [
-        `kubectl patch widget.example.com shop -n default --type=json -p '[{"op":"add","path":"/spec/dependsOn/0/name","value":"storage"}]'`,
+        `kubectl patch widget.example.com shop -n default --type=json -p '[{"op":"test","path":"/spec/dependsOn/0/name","value":"storgae"},{"op":"add","path":"/spec/dependsOn/0/name","value":"storage"}]'`,
       ],
     },
   ])

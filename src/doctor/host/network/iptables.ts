@@ -1,5 +1,6 @@
 /** Reads the filter table from the output of iptables-save. */
 import { sh } from '../../../base/shell-word.js'
+import { withNetworkBackup } from '../scripts.js'
 import { type Allowance, type Condition, isDevice, isInRange, negated, type Rule, type Table, unknownCondition } from './firewall-rules.js'
 
 /** Options that do not restrict which packets a rule matches. */
@@ -44,7 +45,10 @@ function ruleOf(line: string): Rule {
     action: jump < 0 ? 'next' : actionOf(words[jump + 1] ?? '', words[jump] === '-g'),
     text: `the iptables rule "${line}"`,
     // Deleting by content stays correct if rules are added before the user pastes the command.
-    deleteScript: [sh`iptables -D ${chain}`, ...unquoted.map((word) => (/^--?[\w-]+$/.test(word) ? word : sh`${word}`))].join(' '),
+    deleteScript: withNetworkBackup(
+      'iptables',
+      [sh`iptables -D ${chain}`, ...unquoted.map((word) => (/^--?[\w-]+$/.test(word) ? word : sh`${word}`))].join(' '),
+    ),
   }
 }
 

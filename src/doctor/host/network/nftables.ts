@@ -2,6 +2,7 @@
 import { isRecord } from '../../../base/record.js'
 import { sh } from '../../../base/shell-word.js'
 import { grouped } from '../../workloads.js'
+import { withNetworkBackup } from '../scripts.js'
 import {
   type Allowance,
   type Condition,
@@ -84,7 +85,7 @@ function rulesOf({ family, table, chain, handle, expr }: NftRule): readonly Rule
   })
   const names = {
     text: `rule ${handle} of nftables chain ${family} ${table} ${chain}`,
-    deleteScript: sh`nft delete rule ${family} ${table} ${chain} handle ${handle}`,
+    deleteScript: withNetworkBackup('nftables', sh`nft delete rule ${family} ${table} ${chain} handle ${handle}`),
   }
   const last = expr.at(-1) ?? {}
   const { key, data } = last.vmap ?? {}

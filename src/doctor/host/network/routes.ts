@@ -8,6 +8,7 @@ import { kubectlOn } from '../../kubectl.js'
 import { networkSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import type { Hosts } from '../host.js'
+import { withNetworkBackup } from '../scripts.js'
 import { type NodeContext, perNode, podAddressOf, podCidrOf, routerOf } from './node-context.js'
 
 /** The add-on needs some time to add the route to a new node. */
@@ -48,7 +49,7 @@ async function inspect(context: NodeContext): Promise<readonly Finding[]> {
       about,
       evidence: [`the kernel prefers it for ${podAddressOf(group[0].peer)}, in pod CIDR ${podCidrOf(group[0].peer)}`],
       remedy: 'Delete the route, and remove it from the network configuration of the host.',
-      commands: [view.command(sh`ip route del ${words}`)],
+      commands: [view.command(withNetworkBackup('routes', sh`ip route del ${words}`))],
     }
   })
   const unrouted = targets

@@ -177,7 +177,7 @@ describe('one finding names the file and the node', async () => {
 test('a cluster that is a year old is one finding, with kubeadm commands for each node', async () => {
   const found = await onlyCause({ 'cp-1': await controlPlane(1, cas, longAgo), 'cp-2': await controlPlane(2, cas, longAgo) })
   expect(found?.cause).toMatch(/^22 certificates on cp-1 and cp-2 have expired: apiserver.crt, .* and kubelet.conf$/)
-  expect(found?.commands.filter((command) => command === 'kubeadm certs renew all')).toHaveLength(2)
+  expect(found?.commands.filter((command) => command.endsWith(' && kubeadm certs renew all'))).toHaveLength(2)
   expect(found?.commands.join()).not.toContain('quorate')
 })
 
@@ -203,7 +203,13 @@ test.each<[Files, RegExp, RegExp]>([
 
 test('a certificate that expires soon is a risk', async () => {
   const found = await onlyCause({ 'cp-2': await pair('apiserver', cas.ca, { ...apiServer, days: 20 }) })
-  expect(found).toMatchObject({ isRisk: true, commands: ['kubeadm certs renew apiserver', expect.stringContaining('crictl stop')] })
+  expect(found).toMatchObject({
+    isRisk: true,
+    commands: [
+      expect.stringMatching(/tar .* etc\/kubernetes\/pki .*\/admin.conf .* && kubeadm certs renew apiserver$/),
+      expect.stringContaining('crictl stop'),
+    ],
+  })
 })
 
 test('an expired CA is the cause, and not the certificates that it signed', async () => {

@@ -1,7 +1,7 @@
 /** Builds the commands that replace certificates. A function returns undefined if the files that it needs are not on a visible host. */
 import { sh } from '../../../base/shell-word.js'
 import { readCertificateNames } from '../../../pki/certificate-names.js'
-import { backUp, backUpIfPresent, moveAside } from '../scripts.js'
+import { backUp, backUpIfPresent, moveAside, saveState } from '../scripts.js'
 import { type Credential, type HostPki, rotatedPair } from './inventory.js'
 import type { Kubeconfig } from './kubeconfigs.js'
 import { apiServerNames, apiServerUrl, sharedEndpoint } from './names.js'
@@ -84,10 +84,15 @@ export function renew(survey: Survey, node: HostPki, credentials: readonly Crede
   const isPossible = credentials.every((each) => each === kubelet || (!each.isCustom && hasCaKey(node, each.role.ca)))
   const forKubelet = kubelet ? reissue(survey, node, kubelet) : []
   if (!isPossible || !forKubelet) return undefined
-  return [
-    ...(first ? [node.host.view.command(sh`${node.tool} certs renew ${others.length > 0 ? 'all' : first.role.name}`)] : []),
-    ...forKubelet,
-  ]
+  if (!first) return forKubelet
+  const renewal = sh`${node.tool} certs renew ${others.length > 0 ? 'all' : first.role.name}`
+  return [node.host.view.command(`${archiveCredentials(node)} && ${renewal}`), ...forKubelet]
+}
+
+/** Returns the script that saves the certificates and kubeconfigs. A renewal does not change the signing keys, so they get no copy. */
+function archiveCredentials({ credentials }: HostPki): string {
+  const paths = [pkiDirectory, ...credentials.flatMap(({ kubeconfig }) => kubeconfig?.path ?? [])].map((path) => path.slice(1))
+  return saveState('certificates.tar', sh`tar -C / --exclude '*ca.key' --exclude sa.key -chf - ${paths} >`)
 }
 
 /** Returns the command that changes the cluster entry of a kubeconfig. `flags` is shell text. */

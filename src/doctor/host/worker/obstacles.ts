@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 import { sh } from '../../../base/shell-word.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, isVisible, type VisibleHost } from '../per-host.js'
-import { replaceMatch, sedLiteral } from '../scripts.js'
+import { replaceMatch, sedLiteral, withNetworkBackup } from '../scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import type { HostView } from '../view.js'
 import { addressOf } from '../../../client/https/address.js'
@@ -79,7 +79,7 @@ async function iptablesRule(view: HostView, ip: string, port: string): Promise<O
   const words = (text.match(/"[^"]*"|\S+/g) ?? []).slice(1).map((word) => word.replace(/^"|"$/g, ''))
   // The options are part of the rule, so they must stay options.
   const rule = words.map((word) => (/^--?[a-z][\w-]*$/.test(word) ? word : sh`${word}`)).join(' ')
-  return { kind: 'an iptables rule', text, removal: `iptables -D ${rule}` }
+  return { kind: 'an iptables rule', text, removal: withNetworkBackup('iptables', `iptables -D ${rule}`) }
 }
 
 async function nftablesRule(view: HostView, ip: string, port: string): Promise<Obstacle | undefined> {
@@ -94,7 +94,7 @@ async function nftablesRule(view: HostView, ip: string, port: string): Promise<O
       return {
         kind: `an nftables rule in table ${table.join(' ')}`,
         text: rule,
-        removal: sh`nft delete rule ${table} ${chain} handle ${handle}`,
+        removal: withNetworkBackup('nftables', sh`nft delete rule ${table} ${chain} handle ${handle}`),
       }
   }
   return undefined
@@ -103,5 +103,5 @@ async function nftablesRule(view: HostView, ip: string, port: string): Promise<O
 async function route(view: HostView, ip: string): Promise<Obstacle | undefined> {
   const { stdout } = await view.run(['ip', 'route', 'show', 'match', ip])
   const [text] = /^(?:blackhole|unreachable|prohibit) \S+/m.exec(stdout) ?? []
-  return text ? { kind: 'a route', text, removal: sh`ip route del ${text.split(' ')}` } : undefined
+  return text ? { kind: 'a route', text, removal: withNetworkBackup('routes', sh`ip route del ${text.split(' ')}`) } : undefined
 }

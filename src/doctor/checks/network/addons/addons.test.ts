@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { diagnose, examine } from '../../../diagnose.js'
+import { expectCommandRules } from '../../../testdata/command-rules.js'
 import { crashLoop } from '../../application/crash-loop.js'
 import { explainedByPodSpec } from '../../application/pod-spec.js'
 import { dns } from '../dns.js'
@@ -143,7 +144,25 @@ test.each<[RegExp, Scenario]>([
   ],
   [/hostname does not resolve/, { kubelet: { status: 503, body: '{"message":"dial tcp: lookup node-1 on 127.0.0.53:53: no such host"}' } }],
 ])('%s is the only cause', async (cause, scenario) => {
-  expect((await diagnosis(scenario)).causes.map((each) => each.cause)).toEqual([expect.stringMatching(cause)])
+  const { causes } = await diagnosis(scenario)
+  expect(causes.map((each) => each.cause)).toEqual([expect.stringMatching(cause)])
+  expectCommandRules(causes)
+})
+
+test.each<Scenario>([
+  edit('loadbalance', 'loadbalanse hunter2'),
+  {
+    edits: [
+      ['    ready\\n', ''],
+      ['.:53 {', '.:53 { # hunter2 '],
+    ],
+  },
+  edit('\\nmode: \\"\\"', '\\nmode: userspace # hunter2'),
+  { ...edit('/config.conf"', '/proxy.yaml","--token=hunter2"'), crashes: { 'kube-proxy': 'no such file' } },
+])('a repair prints only the words that it changes: %j', async (scenario) => {
+  const { causes } = await diagnosis(scenario)
+  expect(causes[0]?.commands[0]).toContain('kubectl patch')
+  expect(JSON.stringify(causes)).not.toContain('hunter2')
 })
 
 test('a large cluster is sampled, and the report says so', async () => {

@@ -130,6 +130,7 @@ function withoutProbePlugin({ addon, corefile }: DnsSetup): Mistake | undefined 
 
 function addPluginCommands(addon: Addon, corefile: Corefile, plugin: string): readonly string[] {
   const root = corefile.blocks.find(({ keys }) => keys.some(({ zone }) => zone === '.'))
-  const fixed = root && withLine(corefile, root.line, (old) => old.replace('{', `{\n    ${plugin}\n   `).trimEnd())
+  const withPlugin = (line: string) => line.replace('{', `{\n    ${plugin}${/\{\s*\S/.test(line) ? '\n   ' : ''}`)
+  const fixed = root && withLine(corefile, root.line, withPlugin)
   return fixed ? rewriteCommands(addon, corefile, fixed) : [editCommand(corefile.configMap)]
 }

@@ -2,9 +2,10 @@ import type { Pod, Service } from '../../../../api/types/core-v1.js'
 import { resources } from '../../../../client/resources.js'
 import { selects, targetPort } from '../../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../../check.js'
-import { jsonPatch, type PatchOperation } from '../../../kubectl.js'
+import { jsonPatch } from '../../../kubectl.js'
 import { subjectOf, subjectText } from '../../../subject.js'
 import { dnsWiringSubject, isDnsService } from '../dns-services.js'
+import { servicePortPatch } from '../port-patch.js'
 import { labelsText, selectsPods } from '../services.js'
 import { type Addon, addonsOf } from './addons.js'
 import { type Corefile, corefileOf } from './corefile.js'
@@ -65,27 +66,21 @@ function wrongPorts(service: Service, addon: Addon, corefile: Corefile | undefin
   if (port === undefined) return []
   const evidence = [`the Service has the ports ${ports.map((each) => `${each.port}/${each.protocol} to ${each.targetPort}`).join(', ')}`]
   if (!ports.some((each) => each.port === 53 && each.protocol === 'UDP')) {
-    const at = ports.findIndex(({ name, protocol }) => protocol === 'UDP' || name === 'dns')
-    const value = { name: ports[at]?.name ?? 'dns', port: 53, protocol: 'UDP', targetPort: port }
-    const operation: PatchOperation =
-      at < 0 ? { op: 'add', path: '/spec/ports/-', value } : { op: 'replace', path: `/spec/ports/${at}`, value }
+    const meant = ports.find(({ name, protocol }) => protocol === 'UDP' || name === 'dns')
+    const value = { name: meant?.name ?? 'dns', port: 53, protocol: 'UDP', targetPort: port } as const
+    const command = meant ? servicePortPatch(service, [meant], value) : jsonPatch(subject, { op: 'add', path: '/spec/ports/-', value })
     const cause = `${subjectText(subject)} does not expose port 53/UDP, to which pods send their queries`
-    return [
-      { cause, about: [subject, dnsWiringSubject], evidence, remedy: 'Expose port 53/UDP.', commands: [jsonPatch(subject, operation)] },
-    ]
+    return [{ cause, about: [subject, dnsWiringSubject], evidence, remedy: 'Expose port 53/UDP.', commands: [command] }]
   }
   const wrong = ports.filter((each) => each.port === 53 && !listening.includes(targetPort(templateOf(addon), each) ?? 0))
   if (!wrong[0]) return []
-  const operations = wrong.map(
-    (each): PatchOperation => ({ op: 'replace', path: `/spec/ports/${ports.indexOf(each)}/targetPort`, value: port }),
-  )
   return [
     {
       cause: `port 53 of ${subjectText(subject)} has targetPort ${wrong[0].targetPort}, but ${corefile ? 'the Corefile makes CoreDNS listen' : 'CoreDNS listens'} on port ${port}`,
       about: [subject, dnsWiringSubject],
       evidence,
       remedy: `Set targetPort to ${port}.`,
-      commands: [jsonPatch(subject, ...operations)],
+      commands: [servicePortPatch(service, wrong, { targetPort: port })],
     },
   ]
 }

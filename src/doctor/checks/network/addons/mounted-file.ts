@@ -3,20 +3,19 @@ import { posix } from 'node:path'
 import type { ConfigMap, Volume } from '../../../../api/types/core-v1.js'
 import { sh } from '../../../../base/shell-word.js'
 import { corefile } from '../../../../dns/manifests.js'
+import { placeholderIndex } from '../../../bundle/redaction/placeholders.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
-import { withBackup } from '../../../kubectl.js'
+import { guard, jsonPatch, type PatchOperation, withBackup } from '../../../kubectl.js'
 import { type Subject, subjectText } from '../../../subject.js'
 import { isMisspelled } from '../nearest-workload.js'
 import { type Addon, affectedBy } from './addons.js'
 import { clusterSettings, readConfigMap } from './cluster-settings.js'
-import { editCommand, patchCommand, patchContainerCommand, patchPodsCommand, reinstallAdvice, restartCommand } from './repairs.js'
+import { type ConfigMapFile, filePatch } from './file-patch.js'
+import { editCommand, patchPodsCommand, reinstallAdvice, restartCommand } from './repairs.js'
 
-export interface MountedFile {
+export interface MountedFile extends ConfigMapFile {
   readonly path: string
-  readonly configMap: Subject
-  readonly key: string
-  readonly text: string
 }
 
 /** Both fields are absent if the file does not come from a ConfigMap. */
@@ -39,8 +38,15 @@ export interface Reference {
 /** Returns the reference of a flag in the add-on's command line. */
 export function flagReference(addon: Addon, name: string, path: string, isSuitable: Reference['isSuitable']): Reference {
   const field = addon.container.args?.some((word) => word.endsWith(path)) ? 'args' : 'command'
-  const words = (to: string) => addon.container[field]?.map((word) => (word.endsWith(path) ? word.slice(0, -path.length) + to : word))
-  return { path, name, isSuitable, pointAt: (to) => [patchContainerCommand(addon, { [field]: words(to) })] }
+  const list = `/spec/template/spec/containers/${addon.spec.containers.indexOf(addon.container)}/${field}`
+  // The patch leaves out the other arguments, which could hold credentials.
+  const operations = (to: string) =>
+    (addon.container[field] ?? []).flatMap((word, at): PatchOperation[] =>
+      word.endsWith(path)
+        ? [...guard(list, { [at]: word }), { op: 'replace', path: `${list}/${at}`, value: word.slice(0, -path.length) + to }]
+        : [],
+    )
+  return { path, name, isSuitable, pointAt: (to) => [jsonPatch(addon.subject, ...operations(to))] }
 }
 
 export async function mountedFile(cluster: ClusterView, addon: Addon, reference: Reference): Promise<Lookup> {
@@ -66,6 +72,7 @@ export async function mountedFile(cluster: ClusterView, addon: Addon, reference:
     .filter((item) => !mount.subPath || item.path === mount.subPath)
     .map((item) => ({
       configMap,
+      resourceVersion: object.metadata.resourceVersion,
       key: item.key,
       text: data[item.key] ?? '',
       path: mount.subPath ? mount.mountPath : posix.join(mount.mountPath, item.path),
@@ -85,9 +92,11 @@ export async function mountedFile(cluster: ClusterView, addon: Addon, reference:
   return { finding }
 }
 
-/** Returns the commands that replace a file. The restart is needed because the add-ons read most files only once. */
-export function rewriteCommands(addon: Addon, { configMap, key }: MountedFile, text: string): readonly string[] {
-  return [withBackup(configMap, patchCommand(configMap, { data: { [key]: text } })), restartCommand(addon)]
+/** Returns the commands that edit a file. The restart is needed because the add-ons read most files only once. */
+export function rewriteCommands(addon: Addon, file: MountedFile, text: string): readonly string[] {
+  // A patch needs the exact text, which a bundle may lack.
+  const edit = placeholderIndex(file.text) < 0 ? filePatch(file, text) : editCommand(file.configMap)
+  return [withBackup(file.configMap, edit), restartCommand(addon)]
 }
 
 async function withoutConfigMap(cluster: ClusterView, addon: Addon, volume: Volume, { name, namespace }: Subject): Promise<Finding> {

@@ -14,7 +14,7 @@ export const logsCommand = ({ metadata }: Pod): string => sh`kubectl logs ${meta
 
 export const restartCommand = ({ subject }: Addon): string => kubectlOn('rollout restart', subject)
 
-export const patchCommand = (object: Subject, patch: object): string => kubectlOn('patch', object) + sh` -p ${JSON.stringify(patch)}`
+const patchCommand = (object: Subject, patch: object): string => kubectlOn('patch', object) + sh` -p ${JSON.stringify(patch)}`
 
 export const patchPodsCommand = ({ subject }: Addon, spec: object): string => patchCommand(subject, { spec: { template: { spec } } })
 

@@ -1,6 +1,7 @@
 /** Builds the commands that maintain etcd, with the tool that fits the cluster: `quorate etcd` for Quorate's, and etcdctl for others. */
 import { sh } from '../../../../base/shell-word.js'
 import type { Hosts } from '../../host.js'
+import { saveState } from '../../scripts.js'
 import { allInstances, type Instance } from '../instances.js'
 import { clientFilesOf, etcdAnswers, ownUrl } from './survey.js'
 
@@ -8,6 +9,14 @@ import { clientFilesOf, etcdAnswers, ownUrl } from './survey.js'
 export interface Operation {
   readonly quorate?: string
   readonly etcdctl: string
+  /** Set if the operation discards data or changes a member. */
+  readonly needsSnapshot?: true
+}
+
+/** Returns a script that runs `script` only if `save` has saved a snapshot. `save` is a command without its file argument. */
+export function withSnapshot(save: string, script: string): string {
+  // Without the parentheses, an "||" in the script would also hide a failed snapshot.
+  return `${saveState('etcd.db', save)} && ${script.includes('||') ? `(${script})` : script}`
 }
 
 export const isQuorates = ({ manifest, file }: Instance): boolean =>
@@ -31,10 +40,15 @@ export async function etcdCommands(hosts: Hosts, ...operations: readonly Operati
   const client = member ?? instances.find(({ component }) => component === 'kube-apiserver')
   const isLocal = hosts.storeAnswers !== undefined
   const etcdctl = await etcdctlOn(client, member ? ownUrl(member) : working[0]?.url)
-  return operations.flatMap(({ quorate, etcdctl: words }) => {
-    if (quorate === undefined || !(isLocal || (client && isQuorates(client)))) return client?.view.command(`${etcdctl} ${words}`) ?? []
+  return operations.flatMap(({ quorate, etcdctl: words, needsSnapshot }) => {
+    const onHost = (tool: string, args: string) => {
+      const script = `${tool} ${args}`
+      return client?.view.command(needsSnapshot ? withSnapshot(`${tool} snapshot save`, script) : script) ?? []
+    }
+    if (quorate === undefined || !(isLocal || (client && isQuorates(client)))) return onHost(etcdctl, words)
     if (quorate === '') return []
-    const command = ['quorate etcd', quorate].join(' ')
-    return isLocal ? `${command} ${sh`-c ${hosts.cluster}`}` : (client?.view.command(command) ?? [])
+    if (!isLocal) return onHost('quorate etcd', quorate)
+    const steps = [...(needsSnapshot ? ['snapshot save "$(mktemp backup-etcd.db.XXXXXX)"'] : []), quorate]
+    return steps.map((step) => ['quorate etcd', step, sh`-c ${hosts.cluster}`].join(' ')).join(' && ')
   })
 }

@@ -4,7 +4,7 @@ import { processSubject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
 import { setFlag } from '../edits.js'
 import { allInstances, editCommands, type Instance, listFlag } from '../instances.js'
-import { etcdCommands } from './advice.js'
+import { etcdCommands, type Operation } from './advice.js'
 import type { EtcdStatus } from './answer.js'
 import { hexId, requireAnswer } from './roster.js'
 import { etcdAnswers } from './survey.js'
@@ -59,9 +59,9 @@ async function noSpace(hosts: Hosts, statuses: readonly EtcdStatus[]): Promise<E
   const largest = (size: (status: EtcdStatus) => number) => Math.max(...statuses.map(size))
   const inUseBytes = largest(({ dbSizeInUseBytes }) => dbSizeInUseBytes)
   const evidence = [`the database has ${largest(({ dbSizeBytes }) => dbSizeBytes)} bytes, of which ${inUseBytes} are in use`]
-  const shrink = [
-    { quorate: '', etcdctl: sh`compact ${largest(({ revision }) => revision)} || true` },
-    { quorate: 'defrag', etcdctl: 'defrag --cluster --command-timeout 10m' },
+  const shrink: readonly Operation[] = [
+    { quorate: 'defrag', etcdctl: sh`compact ${largest(({ revision }) => revision)} || true`, needsSnapshot: true },
+    { quorate: '', etcdctl: 'defrag --cluster --command-timeout 10m' },
   ]
   const [smallest] = etcds
   if (!smallest)

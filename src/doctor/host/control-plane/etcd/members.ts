@@ -92,7 +92,7 @@ async function memberProblem(hosts: Hosts, seat: Seat, hasQuorum: boolean): Prom
         ...shared,
         cause: `etcd member ${name} is registered with the peer URL ${member.peerUrls.join(',')}, but listens at ${advertised.join(',')}`,
         remedy: 'Update the peer URL of the member.',
-        commands: await etcdCommands(hosts, { etcdctl: sh`member update ${id} --peer-urls=${advertised.join(',')}` }),
+        commands: await etcdCommands(hosts, { etcdctl: sh`member update ${id} --peer-urls=${advertised.join(',')}`, needsSnapshot: true }),
         // The only member of a cluster has no peers yet.
         ...(answer.status.members.length === 1 ? { isRisk: true as const } : {}),
       },

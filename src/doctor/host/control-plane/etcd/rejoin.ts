@@ -5,7 +5,7 @@ import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import type { Hosts } from '../../host.js'
 import { editScript, setFlag } from '../edits.js'
 import { type Instance, listFlag, pathOnHost } from '../instances.js'
-import { etcdctlOn, isQuorates } from './advice.js'
+import { etcdctlOn, isQuorates, withSnapshot } from './advice.js'
 import { hexId } from './roster.js'
 import { etcdAnswers } from './survey.js'
 
@@ -23,7 +23,7 @@ export async function rejoinAdvice(hosts: Hosts, etcd: Instance | undefined): Pr
   if (isQuorates(etcd))
     return {
       remedy: 'Add the member again, so that it copies the data of the others.',
-      scripts: [sh`quorate etcd rejoin --endpoints ${url}`],
+      scripts: [withSnapshot(sh`quorate etcd snapshot save --endpoints ${url}`, sh`quorate etcd rejoin --endpoints ${url}`)],
     }
   // A new member counts toward the quorum before it starts, so a single other member would stop serving.
   const scripts = others.length > 1 ? etcdctlSteps(etcd, await etcdctlOn(etcd, url), others[0]?.members ?? []) : []
@@ -52,7 +52,7 @@ function etcdctlSteps(etcd: Instance, etcdctl: string, members: readonly EtcdMem
   return [
     sh`mv ${file} ${stoppedManifest} && while crictl ps -q --name '^etcd$' | grep -q .; do sleep 1; done`,
     sh`test ! -e ${data} || mv -T --backup=numbered ${data} ${`${data}.old`}`,
-    ...(old ? [`${etcdctl} ${sh`member remove ${hexId(old.id)}`}`] : []),
+    ...(old ? [withSnapshot(`${etcdctl} snapshot save`, `${etcdctl} ${sh`member remove ${hexId(old.id)}`}`)] : []),
     `${etcdctl} ${sh`member add ${name} --peer-urls ${peerUrl}`}`,
     `${edit} && ${sh`mv ${stoppedManifest} ${file}`}`,
   ]
