@@ -45,6 +45,9 @@ describe.skipIf(!isOnPath('kubectl') || !hasShell('sh'))('side effects (skipped 
     await patient.client.resource(of).patch('default', name, { type: 'merge', body }, { fieldManager: 'kubectl-edit' })
   }
 
+  /** Lets the controllers of the new cluster finish, so that their writes do not count as side effects. */
+  const settle = () => patient.clock.advance(60_000)
+
   async function onlyCause(): Promise<Cause> {
     await patient.clock.advance(190_000)
     const { causes } = await terminal.diagnose()
@@ -78,6 +81,7 @@ describe.skipIf(!isOnPath('kubectl') || !hasShell('sh'))('side effects (skipped 
   })
 
   test('an edit of a file keeps all other bytes, and applies only to the text that the doctor read', async () => {
+    await settle()
     const text = '# größe 🙂 "a" \\n $(b) {{c}} %s\r\n.:53 {\n\tproxy . 1.1.1.1\n}\n\n'
     const edited = text.replace('proxy', "# it's new\n\tforward")
     const created = await create(resources.configMaps, { ...settings, data: { 'dns.conf': text, other: 'kept' } })
@@ -90,6 +94,7 @@ describe.skipIf(!isOnPath('kubectl') || !hasShell('sh'))('side effects (skipped 
   })
 
   test('a patch of a port fails while another port has its place', async () => {
+    await settle()
     const ports = [80, 443].map((port) => ({ name: `port-${port}`, port }))
     const service = await create(resources.services, { metadata: { name: 'web' }, spec: { ports } })
     const command = terminal.aim(servicePortPatch(service, service.spec?.ports?.slice(0, 1) ?? [], { targetPort: 8080 }))
