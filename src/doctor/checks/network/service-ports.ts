@@ -48,7 +48,7 @@ const protocolsServed = ({ service, pods }: ServiceWithPods): readonly string[] 
   (service.spec?.ports ?? []).flatMap((port) => pods.map((pod) => `${keyOf(pod)} ${targetPort(pod, port)}/${port.protocol ?? 'TCP'}`))
 
 /** Returns the only protocol with which the pods declare the target. A server that is also exposed with that protocol may speak both. */
-function otherProtocol({ pods }: ServiceWithPods, port: ServicePort, carried: ReadonlySet<string>): string | undefined {
+function otherProtocol({ pods }: ServiceWithPods, port: ServicePort, carried: ReadonlySet<string>): ServicePort['protocol'] {
   const target = numberOf(port)
   const protocols = pods.flatMap(declared).flatMap(({ containerPort, protocol = 'TCP' }) => (containerPort === target ? [protocol] : []))
   // A container port without a protocol defaults to TCP, so TCP is no evidence against a Service that asks for UDP.
@@ -70,7 +70,7 @@ const mayListen = (pod: Pod, port: number): boolean =>
 const selectedText = ({ service, pods }: ServiceWithPods): string =>
   `${podsText(pods)}, selected by ${labelsText(service.spec?.selector ?? {})}: ${portsText(declared(pods[0]))}`
 
-function wrongProtocol({ service, pods }: ServiceWithPods, port: ServicePort, protocol: string): Finding {
+function wrongProtocol({ service, pods }: ServiceWithPods, port: ServicePort, protocol: NonNullable<ServicePort['protocol']>): Finding {
   const { namespace, name } = service.metadata
   return {
     cause: `port ${port.port} of Service ${namespace}/${name} forwards ${port.protocol ?? 'TCP'}, but its pods declare port ${numberOf(port)} as ${protocol}`,
