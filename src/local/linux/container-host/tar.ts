@@ -9,8 +9,10 @@ export interface ImageFile {
 }
 
 const blockSize = 512
+/** The size of the header's fields for a path and for a link's target. */
+const nameBytesMax = 100
 
-/** A ustar archive. A path that ends with a slash is a directory. */
+/** Returns a ustar archive. A path that ends with a slash is a directory. */
 export function tar(files: readonly ImageFile[]): Uint8Array {
   const parts = files.flatMap((file) => {
     const bytes = Buffer.from(file.content ?? '')
@@ -19,7 +21,11 @@ export function tar(files: readonly ImageFile[]): Uint8Array {
   return Buffer.concat([...parts, Buffer.alloc(2 * blockSize)])
 }
 
+/** Returns the block that precedes a file's content. Throws if the path or the link's target does not fit. */
 export function tarHeader({ path, mode, target }: ImageFile, size: number): Uint8Array {
+  for (const name of [path, target ?? ''])
+    if (Buffer.byteLength(name) > nameBytesMax)
+      throw new RangeError(`cannot write a tar archive: the path ${JSON.stringify(name)} is longer than ${nameBytesMax} bytes`)
   const isDirectory = path.endsWith('/')
   const head = Buffer.alloc(blockSize)
   const octal = (value: number, at: number, length: number) => head.write(`${value.toString(8).padStart(length - 1, '0')}\0`, at)
