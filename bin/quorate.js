@@ -4,6 +4,7 @@ const { existsSync } = require('node:fs')
 const { join } = require('node:path')
 const { runCached } = require('./code-cache.js')
 const { tuneV8 } = require('./v8-flags.js')
+const { tuningVariable } = require('./v8-profiles.js')
 
 const dist = join(__dirname, '..', 'dist')
 const [word = '', ...flags] = process.argv.slice(2)
@@ -20,6 +21,11 @@ function bundleFile() {
   return flags[0]?.startsWith('--') && existsSync(own) ? own : join(dist, 'quorate.cjs')
 }
 
+const tuning = process.env[tuningVariable]
+if (tuning && tuning !== 'on' && tuning !== 'off') {
+  console.error(`quorate: invalid ${tuningVariable}: ${JSON.stringify(tuning)}\nSet it to "on" or "off", or remove it.`)
+  process.exit(2)
+}
 const file = bundleFile()
 if (!existsSync(file)) {
   console.error('quorate: cannot start: dist/quorate.cjs is missing\nRun `make build` in the repository to build it.')

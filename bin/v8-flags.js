@@ -1,61 +1,30 @@
-// Tunes V8's garbage collector and compiler for the command that this process runs.
+// Applies the profiles of v8-profiles.js to this process.
 const v8 = require('node:v8')
-
-/**
- * V8 accepts a code cache only under the flags that created it, including the cache of Node's own modules. Quorate's flags differ
- * between processes but do not affect the cached code, so it loads code under these defaults.
- */
-const defaults = {
-  'min-semi-space-size': 0,
-  'max-semi-space-size': 0,
-  'semi-space-growth-factor': 2,
-  'heap-growing-percent': 0,
-  'initial-old-space-size': 0,
-  'max-inlined-bytecode-size-cumulative': 920,
-  'incremental-marking-task': true,
-  turbofan: true,
-}
+const { defaults, isTuningOff, profiles, toFlags } = require('./v8-profiles.js')
 
 const largeHeapBytes = 64 * 2 ** 20
 const heapCheckMs = 5_000
 /** The time for which a process that started with --no-turbofan runs without the optimizing compiler. */
 const startUpMs = 2_000
 
-const forLargeHeap = {
-  // Frequent collections keep a small cluster small, but take almost a third of the time of a large one. V8 may therefore enlarge the
-  // young generation, and waits longer between full collections.
-  'semi-space-growth-factor': 2,
-  'heap-growing-percent': 70,
-  // In Node.js 20, the task schedules the whole heap to be marked within half a second, which almost stops the main thread. Without it,
-  // marking advances in proportion to allocation, and other threads do most of it. Later versions gain nothing from turning it off.
-  'incremental-marking-task': !process.versions.node.startsWith('20.'),
-}
-
 /**
- * Sets the flags, and returns a function that runs its argument under V8's defaults.
+ * Returns a function that runs its argument under V8's defaults, and then sets this process's flags. Code must load that way, because V8
+ * accepts a code cache only under the flags that created it. That includes the cache of Node's own modules.
  * @param {string} command
  * @param {readonly string[]} execArgv The flags with which Node.js started. The sizes among them have already taken effect.
  * @param {Pick<typeof v8, 'setFlagsFromString' | 'getHeapSpaceStatistics'>} engine
  * @returns {<T>(act: () => T) => T}
  */
 function tuneV8(command, execArgv, engine = v8) {
-  const given = (name) => execArgv.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1]
-  const set = (flags) => {
-    for (const [name, value] of Object.entries(flags)) engine.setFlagsFromString(flagText(name, value))
+  if (isTuningOff()) return (act) => act()
+  const set = (settings) => {
+    for (const flag of toFlags(settings)) engine.setFlagsFromString(flag)
   }
-  // The processes that hold a local cluster's objects start with a young generation that has room to grow.
-  const isElastic = given('min-semi-space-size') !== undefined
-  const own = {
-    // A kubelet shares its host's memory with the workloads, so it collects garbage early.
-    'heap-growing-percent': command === 'kubelet' ? 20 : (given('heap-growing-percent') ?? 0),
-    'semi-space-growth-factor': isElastic ? 1 : 2,
-    // With few CPUs, the compiler takes time from requests. A fifth of the budget made sequential writes 5 to 30% faster.
-    'max-inlined-bytecode-size-cumulative': 200,
-    turbofan: !execArgv.includes('--no-turbofan'),
-  }
+  const active = activeProfiles(command, execArgv)
+  const own = Object.assign(givenSettings(execArgv), ...active.map(({ running }) => running))
   const change = (flags) => set(Object.assign(own, flags))
   if (!own.turbofan) setTimeout(() => change({ turbofan: true }), startUpMs).unref()
-  if (isElastic) whenHeapIsLarge(engine, () => change(forLargeHeap))
+  for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => change(largeHeap))
   return (act) => {
     set(defaults)
     try {
@@ -81,13 +50,24 @@ function whenHeapIsLarge(engine, act) {
 }
 
 /**
- * @param {string} name
- * @param {string | number | boolean} value
- * @returns {string}
+ * Returns the common profile, each profile whose start flags this process has, and the kubelet's profile for that command.
+ * @param {string} command
+ * @param {readonly string[]} execArgv
+ * @returns {{ running?: object, largeHeap?: object }[]}
  */
-function flagText(name, value) {
-  if (typeof value !== 'boolean') return `--${name}=${value}`
-  return value ? `--${name}` : `--no-${name}`
+function activeProfiles(command, execArgv) {
+  const started = Object.values(profiles).filter(({ start }) => start && toFlags(start).every((flag) => execArgv.includes(flag)))
+  return [profiles.common, ...started, ...(command === 'kubelet' ? [profiles.kubelet] : [])]
+}
+
+/**
+ * Returns the command line's settings that V8 keeps reading, which must be restored after code has loaded.
+ * @param {readonly string[]} execArgv
+ * @returns {Record<string, string | number | boolean>}
+ */
+function givenSettings(execArgv) {
+  const growth = execArgv.find((flag) => flag.startsWith('--heap-growing-percent='))?.split('=')[1]
+  return { 'heap-growing-percent': growth ?? defaults['heap-growing-percent'], turbofan: !execArgv.includes('--no-turbofan') }
 }
 
 module.exports = { tuneV8 }

@@ -49,6 +49,9 @@ const yamlUsers = new Set(['api/codec/yaml/write-yaml.ts', 'client/kubeconfig/ed
 /** The one file that imports from a later layer: it loads each component by name when the component first runs. */
 const componentTable = 'component-base/components/mains.ts'
 
+/** The one file that imports from outside src/: it shares the table of V8's settings with the launcher. */
+const v8Tuning = 'component-base/v8-tuning.ts'
+
 /** A provider of local clusters is private, except to the list of providers and to the commands that its processes run. */
 const providerUsers = new Set(['local/clusters.ts', 'cli/machine-command.ts', 'cli/component-command.ts'])
 const providerOf = (path) => /^local\/providers\/([^/]+)\//.exec(path)?.[1]
@@ -90,6 +93,7 @@ for (const file of files(src)) {
       problems.push(`${from}: imports ${to}, which is private to its provider; use LocalCluster from local/cluster.ts`)
     if (toFolder === folder || isTest) continue
     if (from === componentTable && isDynamic) continue
+    if (from === v8Tuning && to === '../bin/v8-profiles.ts') continue
     if (!rowOf.has(folder)) problems.push(`${from}: the folder ${folder}/ has no layer in scripts/layers.mjs`)
     else if (!rowOf.has(toFolder)) problems.push(`${from}: imports ${to}, whose folder has no layer`)
     else if (rowOf.get(toFolder) >= rowOf.get(folder)) problems.push(`${from}: imports ${to}, which is not in an earlier layer`)

@@ -34,7 +34,7 @@ async function supervise(command: readonly string[], { pidFile, logFile }: { pid
     const log = openProcessLog(logFile)
     const child = spawn(process.execPath, [process.argv[1] as string, ...command], {
       stdio: ['ignore', log, log],
-      env: { ...process.env, ...smallEnvironment, [logFileVariable]: logFile },
+      env: { ...process.env, ...smallEnvironment(), [logFileVariable]: logFile },
     })
     closeProcessLog(log)
     let cancel = () => undefined as void

@@ -73,7 +73,7 @@ Wants=network-online.target
 After=network-online.target
 
 [Service]
-${Object.entries(smallEnvironment)
+${Object.entries(smallEnvironment())
   .map(([variable, value]) => `Environment=${variable}=${value}`)
   .join('\n')}
 ${(dropIn ? [execStart(spec, launcher, [])] : [...environmentFiles(spec), execStart(spec, launcher, [...args, ...fileVariables(spec)])]).join('\n')}

@@ -40,11 +40,12 @@ it("does not make a request wait for another sender's backlog", async () => {
   expect(passed.indexOf('kubectl')).toBe(9)
 })
 
-it('stops admitting overdue requests once their work has made the turn long', async () => {
+it.each([0, 100])('stops admitting overdue requests once their work, %i promises later, has made the turn long', async (promises) => {
   let nowMs = 0
   const turnstile = new Turnstile(() => nowMs)
   let passed = 0
-  const work = () => {
+  const work = async () => {
+    for (let i = 0; i < promises; i++) await Promise.resolve()
     nowMs += 2
     passed++
   }

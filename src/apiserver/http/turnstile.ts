@@ -54,8 +54,8 @@ export class Turnstile {
     const limit = this.#passed + perTurn
     // The loop also visits the senders that it moves to the end.
     for (const [sender, queue] of this.#waiting) {
-      // Node.js runs this callback after all promises, so the time then includes the work on the group.
-      if (this.#passed >= limit) return queueMicrotask(() => process.nextTick(() => this.#admitOverdue(turnStartMs)))
+      // The time of the turn must include the work on this group.
+      if (this.#passed >= limit) return afterPromises(() => this.#admitOverdue(turnStartMs))
       const { proceed } = queue.shift() as Waiting
       this.#waiting.delete(sender)
       if (queue.length > 0) this.#waiting.set(sender, queue)
@@ -68,4 +68,12 @@ export class Turnstile {
     if (this.#passed >= this.#overduePerTurn || nowMs - turnStartMs >= overdueWorkMs) return
     if ([...this.#waiting.values()].some(([first]) => first && nowMs - first.sinceMs >= overdueMs)) this.#admitGroup(turnStartMs)
   }
+}
+
+/**
+ * Calls `act` in this turn of the event loop, once no promise can advance. Node.js empties the microtask queue before it runs a tick that
+ * a microtask has scheduled.
+ */
+function afterPromises(act: () => void): void {
+  queueMicrotask(() => process.nextTick(act))
 }

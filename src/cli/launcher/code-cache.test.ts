@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
-import { elasticHeap, quickStart } from '../../local/config/node-flags.js'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { v8Flags } from '../../component-base/v8-tuning.js'
 
 function install(...bundles: string[]) {
   const root = mkdtempSync(join(tmpdir(), 'quorate-launcher-'))
@@ -35,6 +35,17 @@ it('says how to build a missing bundle', () => {
   expect(install().run(['up'])).toMatchObject({ status: 1, stderr: expect.stringContaining('make build') })
 })
 
+it('accepts only "on" and "off" for the tuning switch', () => {
+  const { run } = install('quorate')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  for (const value of ['on', 'off']) {
+    vi.stubEnv('QUORATE_V8_TUNING', value)
+    expect(run(['up'])).toMatchObject({ status: 0, stdout: 'quorate\n' })
+  }
+  vi.stubEnv('QUORATE_V8_TUNING', '0')
+  expect(run(['up'])).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining('invalid QUORATE_V8_TUNING: "0"') })
+})
+
 it('writes a cache for each command that succeeds', () => {
   const { run, caches } = install('quorate')
   for (const command of ['status', 'fail']) run([command])
@@ -52,7 +63,7 @@ it("accepts a cache under the flags of a local cluster's processes", () => {
   const files = () => caches().map((path) => [path, statSync(path).ino])
   run(['machine'])
   const written = files()
-  expect(run(['machine'], [...elasticHeap, ...quickStart])).toMatchObject({ status: 0, stderr: '' })
+  expect(run(['machine'], v8Flags('elastic', 'quickStart'))).toMatchObject({ status: 0, stderr: '' })
   expect(files()).toEqual(written)
 })
 

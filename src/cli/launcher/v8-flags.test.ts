@@ -1,12 +1,13 @@
 /** Tests bin/v8-flags.js against a record of the flags that it sets. */
 import { createRequire } from 'node:module'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { v8Flags } from '../../component-base/v8-tuning.js'
 
 const { tuneV8 } = createRequire(import.meta.url)('../../../bin/v8-flags.js')
-const elastic = ['--min-semi-space-size=4', '--heap-growing-percent=30']
+const elastic = v8Flags('elastic')
 
 beforeEach(() => void vi.useFakeTimers())
-afterEach(() => void vi.useRealTimers())
+afterEach(() => void vi.useRealTimers().unstubAllEnvs())
 
 function start(command: string, execArgv: string[] = []) {
   const flags: Record<string, string> = {}
@@ -39,6 +40,12 @@ it('collects less often once an elastic heap is large, also after more code is l
   load()
   expect(flags).toMatchObject({ 'semi-space-growth-factor': '2', 'heap-growing-percent': '70' })
   expect(flags['incremental-marking-task']).toBe(process.version.startsWith('v20.') ? 'off' : 'on')
+  expect(vi.getTimerCount()).toBe(0)
+})
+
+it('sets no flag, now or later, if tuning is off', () => {
+  vi.stubEnv('QUORATE_V8_TUNING', 'off')
+  expect(start('kubelet', elastic).flags).toEqual({})
   expect(vi.getTimerCount()).toBe(0)
 })
 

@@ -5,14 +5,21 @@ import type { ComponentOptions } from '../../kubelet/runtimes/cri/components/com
 import { hostProcess, withResolvedPath } from '../../kubelet/runtimes/native/host-process.js'
 import { componentProgram, type Program } from '../../kubelet/runtimes/native/program.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { kubeletHeap, smallAllocator } from '../small-memory.js'
+import { smallAllocator } from '../small-memory.js'
+import { tuningEnvironment, v8Flags } from '../v8-tuning.js'
 import { componentLogging } from './component-logging.js'
 import { componentMain, componentPurposes } from './mains.js'
 
 /** Returns the options that the kubelet needs to run the components of this installation in containers. */
 export function containerComponents(): ComponentOptions {
   const entry = realpathSync(process.argv[1] ?? '')
-  return { node: process.execPath, entry, names: Object.keys(componentPurposes), nodeFlags: kubeletHeap, environment: smallAllocator }
+  return {
+    node: process.execPath,
+    entry,
+    names: Object.keys(componentPurposes),
+    nodeFlags: v8Flags('container'),
+    environment: { ...smallAllocator, ...tuningEnvironment() },
+  }
 }
 
 /** Returns the program that runs a component in this process, or undefined for an unknown name. `etcd-host` runs as a child process. */

@@ -83,7 +83,7 @@ export async function startKubelet(cluster: ControlPlane, host: Host, more: read
     ...more,
   ]
   // Use the same environment as the kubelet's systemd unit.
-  const kubelet = host.service({ name: 'kubelet', argv: quorate('kubelet', ...flags), env: smallEnvironment })
+  const kubelet = host.service({ name: 'kubelet', argv: quorate('kubelet', ...flags), env: smallEnvironment() })
   await kubelet.start()
   const isRegistered = async () => (await cluster.tryKubectl(['get', 'node', host.name])).code === 0
   await until(`${host.name} to register`, isRegistered, () => kubelet.log().slice(-2000))

@@ -15,10 +15,11 @@ import { retry } from '../../../base/poll.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { untilAborted } from '../../../base/until-aborted.js'
 import { running } from '../../../component-base/components/component.js'
+import { v8Flags } from '../../../component-base/v8-tuning.js'
 import { sendControlRequest } from '../../home/control.js'
 import { bootScript } from './boot-script.js'
 import { recordVariable } from '../../home/run-record.js'
-import { fewArenas, kubeletHeap } from '../../../component-base/small-memory.js'
+import { fewArenas } from '../../../component-base/small-memory.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { serveHttpsProxy } from './https-proxy.js'
 import { firstProcess, mapUserIds } from './namespaces.js'
@@ -113,7 +114,7 @@ function hostCommand({ root, name, addresses: own, apiServers, command, mounts }
     recordVariable,
     `MALLOC_ARENA_MAX=${fewArenas.MALLOC_ARENA_MAX}`,
     node,
-    ...kubeletHeap,
+    ...v8Flags('container'),
     entry,
     'machine',
     '--config',

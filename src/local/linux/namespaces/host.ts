@@ -10,6 +10,7 @@ import { readIfPresent } from '../../../base/node/files.js'
 import { pollUntil } from '../../../base/poll.js'
 import { shellWord } from '../../../base/shell-word.js'
 import { scaled, slowMachineHint, timeoutScaleEnvironment } from '../../../base/timeout-scale.js'
+import { tuningEnvironment } from '../../../component-base/v8-tuning.js'
 import { bootScript, peersMark, peersScript, supervisorScript } from './boot-script.js'
 import { Cgroups, inCgroups } from './cgroups.js'
 import { type Addresses, addressesOn, type Fabric } from './fabric.js'
@@ -206,9 +207,12 @@ export class Host {
   /** Returns the arguments that run a program in the host as root, in /root, with a clean environment and the caller's TERM. */
   command(argv: readonly string[]): string[] {
     const { TERM } = process.env
-    const variables = Object.entries({ ...rootEnvironment, ...timeoutScaleEnvironment(), ...(TERM ? { TERM } : {}) }).map(
-      ([name, value]) => `${name}=${value}`,
-    )
+    const variables = Object.entries({
+      ...rootEnvironment,
+      ...timeoutScaleEnvironment(),
+      ...tuningEnvironment(),
+      ...(TERM ? { TERM } : {}),
+    }).map(([name, value]) => `${name}=${value}`)
     return [programFile('env'), '-i', ...variables, ...this.enter([...inHome, ...argv])]
   }
 
@@ -224,7 +228,7 @@ export class Host {
   async exec(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     return run(this.enter([...inHome, ...argv]), this.#fabric.clock, {
       ...options,
-      env: { ...rootEnvironment, ...timeoutScaleEnvironment(), ...options.env },
+      env: { ...rootEnvironment, ...timeoutScaleEnvironment(), ...tuningEnvironment(), ...options.env },
     })
   }
 

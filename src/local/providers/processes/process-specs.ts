@@ -7,12 +7,12 @@ import { permissiveSimulation } from '../../../api/simulation.js'
 import { socketUrl } from '../../../base/local-socket.js'
 import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
+import { type ProfileName, v8Flags } from '../../../component-base/v8-tuning.js'
 import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
 import { loadBalancerCidr } from '../../config/layout/components.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
 import { familiesOf } from '../../config/layout/subnets.js'
 import { nodeIps, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
-import { elasticHeap, quickStart, storeHeap } from '../../config/node-flags.js'
 import type { LocalContext } from '../../context.js'
 import { egressSocket } from '../../home/paths.js'
 import type { ProcessSpec } from '../../home/process-table.js'
@@ -25,7 +25,6 @@ import { tunnelOf, writeRealNode } from './real-node.js'
 import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './state.js'
 import { maintenanceUrl } from './store/store-access.js'
 import { binariesOf, kubeletVersionOf, releaseEtcd } from './upstream.js'
-import smallHeap from './small-heap.json' with { type: 'json' }
 
 /** The name of the embedded store's process. */
 export const storeProcess = 'store'
@@ -63,12 +62,8 @@ export function processSpec(context: LocalContext, cluster: ProcessCluster, name
   return etcd === undefined ? spec : { ...spec, env: { ...spec.env, QUORATE_ETCD: etcd } }
 }
 
-/**
- * `flags` are heap flags for Node.js, such as those of small-heap.json, which collect garbage before it doubles the resident memory.
- * Without them, each process grows as if it had the whole machine. In measurements, they saved a third of the memory at the same speed.
- */
-function nodeCommand({ launcher }: LocalContext, name: string, flags: readonly string[], args: readonly string[]): ProcessSpec {
-  return { name, command: launcher.node, args: [...flags, ...quickStart, launcher.entry, ...args], env: fewArenas }
+function nodeCommand({ launcher }: LocalContext, name: string, profiles: readonly ProfileName[], args: readonly string[]): ProcessSpec {
+  return { name, command: launcher.node, args: [...v8Flags(...profiles, 'quickStart'), launcher.entry, ...args], env: fewArenas }
 }
 
 /**
@@ -81,14 +76,19 @@ function withoutExtraCas(spec: ProcessSpec): ProcessSpec {
 
 function storeSpec(context: LocalContext, { paths }: ProcessCluster): ProcessSpec {
   const socket = context.platform.socketAddress(paths.socket(storeProcess))
-  return nodeCommand(context, storeProcess, storeHeap, [
-    'etcd',
-    '--name=store',
-    `--data-dir=${paths.store}`,
-    `--listen-client-urls=${socketUrl(socket)}`,
-    `--listen-maintenance-url=${maintenanceUrl(context, paths)}`,
-    '--initial-cluster-state=existing',
-  ])
+  return nodeCommand(
+    context,
+    storeProcess,
+    ['store'],
+    [
+      'etcd',
+      '--name=store',
+      `--data-dir=${paths.store}`,
+      `--listen-client-urls=${socketUrl(socket)}`,
+      `--listen-maintenance-url=${maintenanceUrl(context, paths)}`,
+      '--initial-cluster-state=existing',
+    ],
+  )
 }
 
 function etcdMemberSpec(context: LocalContext, { state, paths }: ProcessCluster, { name, ...ports }: EtcdMember): ProcessSpec {
@@ -108,31 +108,41 @@ function etcdMemberSpec(context: LocalContext, { state, paths }: ProcessCluster,
 
 function balancerSpec(context: LocalContext, { state, paths }: ProcessCluster): ProcessSpec {
   const backends = state.controlPlanes.map(({ name, ports }) => `${name}=127.0.0.1:${ports.apiServer}`)
-  return nodeCommand(context, balancerProcess, smallHeap, [
-    'lb',
-    `--listen=127.0.0.1:${state.apiPort}`,
-    `--backends=${backends.join(',')}`,
-    `--ca-file=${join(paths.pki, 'ca.crt')}`,
-    `--check-interval=${balancerCheckInterval}`,
-  ])
+  return nodeCommand(
+    context,
+    balancerProcess,
+    ['small'],
+    [
+      'lb',
+      `--listen=127.0.0.1:${state.apiPort}`,
+      `--backends=${backends.join(',')}`,
+      `--ca-file=${join(paths.pki, 'ca.crt')}`,
+      `--check-interval=${balancerCheckInterval}`,
+    ],
+  )
 }
 
 function fleetSpec(context: LocalContext, { state, paths }: ProcessCluster): ProcessSpec {
   const files = fleetFiles(paths)
   const kubeletVersion = kubeletVersionOf(state.settings)
-  return nodeCommand(context, fleetProcess, elasticHeap, [
-    'fleet',
-    `--kubeconfig=${files.kubeconfig}`,
-    `--config=${files.nodes}`,
-    '--address=127.0.0.1',
-    `--port=${state.fleetPort}`,
-    `--tls-cert-file=${files.cert}`,
-    `--tls-private-key-file=${files.key}`,
-    `--client-ca-file=${join(paths.pki, 'ca.crt')}`,
-    `--ip-families=${familiesOf(state.settings).join(',')}`,
-    ...(kubeletVersion ? [`--kubelet-version=${kubeletVersion}`] : []),
-    ...simulationFlags(state),
-  ])
+  return nodeCommand(
+    context,
+    fleetProcess,
+    ['elastic'],
+    [
+      'fleet',
+      `--kubeconfig=${files.kubeconfig}`,
+      `--config=${files.nodes}`,
+      '--address=127.0.0.1',
+      `--port=${state.fleetPort}`,
+      `--tls-cert-file=${files.cert}`,
+      `--tls-private-key-file=${files.key}`,
+      `--client-ca-file=${join(paths.pki, 'ca.crt')}`,
+      `--ip-families=${familiesOf(state.settings).join(',')}`,
+      ...(kubeletVersion ? [`--kubelet-version=${kubeletVersion}`] : []),
+      ...simulationFlags(state),
+    ],
+  )
 }
 
 /** Returns the flags of the processes that simulate pods. */
@@ -141,11 +151,11 @@ function simulationFlags({ settings }: ClusterState): string[] {
 }
 
 function machineSpec(context: LocalContext, { paths }: ProcessCluster, name: string): ProcessSpec {
-  return nodeCommand(context, name, elasticHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
+  return nodeCommand(context, name, ['elastic'], ['machine', '--config', machineConfigFile(paths.node(name))])
 }
 
 function realNodeSpec(context: LocalContext, { paths }: ProcessCluster, { name }: RealNode): ProcessSpec {
-  const spec = nodeCommand(context, name, smallHeap, ['machine', '--config', machineConfigFile(paths.node(name))])
+  const spec = nodeCommand(context, name, ['small'], ['machine', '--config', machineConfigFile(paths.node(name))])
   return { ...spec, env: { ...spec.env, PATH: programPath(process.env.PATH) } }
 }
 

@@ -4,7 +4,8 @@
  */
 import { runProgram } from '../../../../base/node/run-program.js'
 import { timeoutScaleEnvironment } from '../../../../base/timeout-scale.js'
-import { kubeletHeap, smallAllocator } from '../../../../component-base/small-memory.js'
+import { smallAllocator } from '../../../../component-base/small-memory.js'
+import { tuningEnvironment, v8Flags } from '../../../../component-base/v8-tuning.js'
 import { nativeImage } from '../../../../manifests/images.js'
 import type { LocalContext } from '../../../context.js'
 import { imagePath } from '../../../linux/container-host/image-archive.js'
@@ -57,13 +58,15 @@ function componentIn(image: string): string {
 }
 
 async function quorateImage(name: string, { tools, quorate }: BaseLayers, entrypoint?: string): Promise<LayeredImage> {
-  const command = [borrowed.node, ...kubeletHeap, `${borrowed.package}/bin/quorate.js`].join(' ')
+  const command = [borrowed.node, ...v8Flags('container'), `${borrowed.package}/bin/quorate.js`].join(' ')
   const scripts = components.map((each) => ({
     path: `usr/local/bin/${each}`,
     content: `#!/bin/sh\nexec ${command} ${each} "$@"\n`,
     mode: 0o755,
   }))
-  const variables = Object.entries({ ...smallAllocator, ...timeoutScaleEnvironment() }).map(([key, value]) => `${key}=${value}`)
+  const variables = Object.entries({ ...smallAllocator, ...tuningEnvironment(), ...timeoutScaleEnvironment() }).map(
+    ([key, value]) => `${key}=${value}`,
+  )
   return {
     name,
     layers: [tools, quorate, await layerOf(() => [tar(scripts)])],

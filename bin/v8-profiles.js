@@ -1,0 +1,83 @@
+// All of Quorate's V8 settings. The launcher applies them to its own process (v8-flags.js), and the bundle passes them to the processes
+// that it starts (src/component-base/v8-tuning.ts). They affect only speed and memory. src/cli/launcher/ tests their assumptions.
+
+/** If this variable is "off", Quorate leaves V8's settings alone. */
+const tuningVariable = 'QUORATE_V8_TUNING'
+
+const isNode20 = process.versions.node.startsWith('20.')
+
+/**
+ * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`, and
+ * adds those in `largeHeap` when the heap has grown.
+ */
+const profiles = {
+  // Every process. With few CPUs, the compiler takes time from requests. A fifth of its budget made sequential writes 5 to 30% faster.
+  common: { running: { 'max-inlined-bytecode-size-cumulative': 200 } },
+
+  // Every process of a local cluster. Optimizing the code that runs only during the start took a tenth of its CPU time, so the launcher
+  // turns the compiler on afterward. After Node.js 20, this flag implies others, which would stay in effect.
+  quickStart: { start: isNode20 ? { turbofan: false } : {} },
+
+  // A local cluster's load balancer and real node. By default, a process grows as if it had the whole machine. Collecting garbage
+  // earlier saved a third of the memory at the same speed.
+  small: { start: { 'max-semi-space-size': 4, 'heap-growing-percent': 30 } },
+
+  // A local cluster's store. Its heap is small, but V8 counts the buffers of recent writes against its limit. With less room to grow, a
+  // busy store would run a full collection about once a second.
+  store: { start: { 'max-semi-space-size': 4, 'heap-growing-percent': 150 } },
+
+  // A local cluster's control plane nodes and fleet, which hold its objects. They start small, but need no full collection to start.
+  elastic: {
+    start: { 'min-semi-space-size': 4, 'max-semi-space-size': 32, 'initial-old-space-size': 48, 'heap-growing-percent': 30 },
+    running: { 'semi-space-growth-factor': 1 },
+    largeHeap: {
+      // Frequent collections keep a small cluster small, but take almost a third of the time of a large one. V8 may therefore enlarge
+      // the young generation, and waits longer between full collections.
+      'semi-space-growth-factor': 2,
+      'heap-growing-percent': 70,
+      // In Node.js 20, the task schedules the whole heap to be marked within half a second, which almost stops the main thread. Without
+      // it, marking advances in proportion to allocation, and other threads do most of it. Later versions gain nothing from this.
+      'incremental-marking-task': !isNode20,
+    },
+  },
+
+  // A component in a container, which shares its host's memory with the workloads.
+  container: { start: { 'max-semi-space-size': 1, 'heap-growing-percent': 20 } },
+
+  // A service on a host. It gets its flags from NODE_OPTIONS, which accepts few of V8's.
+  service: { start: { 'max-semi-space-size': 1 } },
+
+  // `quorate kubelet`. As a service with 30 pods, it uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time.
+  kubelet: { running: { 'heap-growing-percent': 20 } },
+}
+
+/** V8's default for each flag above. A process cannot query them, so a test compares them with `node --v8-options`. */
+const defaults = {
+  'min-semi-space-size': 0,
+  'max-semi-space-size': 0,
+  'semi-space-growth-factor': 2,
+  'heap-growing-percent': 0,
+  'initial-old-space-size': 0,
+  'max-inlined-bytecode-size-cumulative': 920,
+  'incremental-marking-task': true,
+  turbofan: true,
+}
+
+/** @returns {boolean} */
+function isTuningOff() {
+  return process.env[tuningVariable] === 'off'
+}
+
+/**
+ * Returns the settings as command-line flags.
+ * @param {Record<string, string | number | boolean>} settings
+ * @returns {string[]}
+ */
+function toFlags(settings = {}) {
+  return Object.entries(settings).map(([name, value]) => {
+    if (typeof value !== 'boolean') return `--${name}=${value}`
+    return value ? `--${name}` : `--no-${name}`
+  })
+}
+
+module.exports = { defaults, isTuningOff, profiles, toFlags, tuningVariable }
