@@ -33,7 +33,7 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 
 /** Records the value that starts at `at` in `slot` and returns its end offset. */
-export type Note = (places: JsonOffsets, at: number, slot: number) => number
+export type Scan = (offsets: JsonOffsets, at: number, slot: number) => number
 
 export class JsonOffsets {
   json: Uint8Array = new Uint8Array(0)
@@ -45,16 +45,16 @@ export class JsonOffsets {
 
   /** Starts a new document. */
   begin(json: Uint8Array): void {
-    this.#take(json)
+    this.#switchTo(json)
     this.#used = 1
     this.#variables = []
   }
 
   /** Switches to `json` and returns whether it differs from the previous document only in variables. If so, the offsets are up to date. */
-  takeLike(json: Uint8Array): boolean {
+  rescanIfSameShape(json: Uint8Array): boolean {
     const { numbers } = this
     const known = this.#view
-    const view = this.#take(json)
+    const view = this.#switchTo(json)
     let from = 0
     let at = 0
     for (const slot of this.#variables) {
@@ -70,7 +70,7 @@ export class JsonOffsets {
     return at + length === json.length && isSame(known, from, view, at, length)
   }
 
-  #take(json: Uint8Array): DataView {
+  #switchTo(json: Uint8Array): DataView {
     this.json = json
     return (this.#view = new DataView(json.buffer, json.byteOffset, json.length))
   }
@@ -115,7 +115,7 @@ export class JsonOffsets {
     return end
   }
 
-  list(from: number, slot: number, note: Note): number {
+  list(from: number, slot: number, scan: Scan): number {
     const { json } = this
     let last = slot
     let at = afterSpace(json, from + 1)
@@ -124,12 +124,12 @@ export class JsonOffsets {
       const element = this.reserve(elementNumbers)
       this.numbers[last] = element
       last = element + valueNumbers
-      at = afterSpace(json, this.unlessNull(at, element, note))
+      at = afterSpace(json, this.unlessNull(at, element, scan))
     }
     return at + 1
   }
 
-  map(from: number, slot: number, note: Note): number {
+  map(from: number, slot: number, scan: Scan): number {
     const { json } = this
     let last = slot
     let at = afterSpace(json, from + 1)
@@ -139,14 +139,14 @@ export class JsonOffsets {
       this.numbers[last] = entry
       last = entry + valueNumbers
       at = afterColon(json, this.value(at, this.keyOf(entry)))
-      at = afterSpace(json, this.unlessNull(at, entry, note))
+      at = afterSpace(json, this.unlessNull(at, entry, scan))
     }
     return at + 1
   }
 
   /** Records the value, or leaves the slot empty for null. */
-  unlessNull(at: number, slot: number, note: Note): number {
-    return this.json[at] === nullStart ? at + nullText.length : note(this, at, slot)
+  unlessNull(at: number, slot: number, scan: Scan): number {
+    return this.json[at] === nullStart ? at + nullText.length : scan(this, at, slot)
   }
 
   /** Returns the next element, or 0 after the last. */

@@ -2,14 +2,22 @@
  * Transcodes JSON to protobuf without building an object. It records the offset of each field, builds a plan that orders the fields by tag,
  * and executes the plan. The plan is reused if the next object differs only in strings and numbers. As in gogo/protobuf, non-pointer fields
  * are always written and maps are sorted by key.
+ *
+ * For example, an HTTPHeader has the fields name = 1 and value = 2. For {"value":"b","name":"a"}, the three steps are:
+ *
+ * 1. Scan: the slot of `value` gets the offsets 9 and 12, and the slot of `name` gets 20 and 23.
+ * 2. Plan: open a message, the fixed tag 0a, the string in the slot of `name`, the fixed tag 12, the string in the slot of `value`, close.
+ * 3. Write: 06 (the length), 0a 01 61 (name), 12 01 62 (value). Tags and bytes are in hexadecimal.
+ *
+ * If {"value":"long","name":"c"} comes next, the text around its strings is the same. Only the two slots are updated before step 3.
  */
 import { ProtoWriter, wire } from '../../../base/protowire.js'
 import type { Field, Schema, StructSchema } from '../../schema/schema.js'
 import { afterColon, afterSpace, closeObject, comma, endOfText } from '../json-bytes.js'
 import { fieldsByTag } from '../protobuf-fields.js'
-import { type Note, JsonOffsets, valueNumbers } from './json-offsets.js'
+import { type Scan, JsonOffsets, valueNumbers } from './json-offsets.js'
 import { Plan } from './plan.js'
-import { planElement, planList, scalarPlanners, text, type ValuePlanner } from './scalars.js'
+import { planElement, planList, scalarPlanners, tagOf, text, type ValuePlanner } from './scalars.js'
 
 /** An object's first slot is always set. Inlined Go structs use it, because they are never absent. */
 const presenceSlot = 0
@@ -18,12 +26,12 @@ interface Member {
   /** The field name, including its quotes. */
   readonly name: Uint8Array
   readonly slot: number
-  readonly note: Note
-  readonly before: Before
+  readonly scan: Scan
+  readonly hint: OrderHint
 }
 
 /** Remembers which field came next last time, because objects of one type usually have the same field order. */
-interface Before {
+interface OrderHint {
   next?: Member
 }
 
@@ -50,34 +58,34 @@ const scalars = scalarPlanners(messagePlanner)
 /** Larger input gets its own buffers, so that they are not retained. */
 const keptBytesMax = 2 ** 18
 /** The offsets, plan and schema of the previous object. */
-const places = new JsonOffsets()
+const offsets = new JsonOffsets()
 const plan = new Plan()
 let planned: StructSchema | undefined
 
 /** Writes an object's JSON as a length-prefixed message. The JSON must be valid. */
 export function writeMessage(writer: ProtoWriter, schema: StructSchema, json: Uint8Array): void {
   if (json.length > keptBytesMax) return writeOnce(writer, messagePlanner(schema), json)
-  if (planned !== schema || !places.takeLike(json)) {
+  if (planned !== schema || !offsets.rescanIfSameShape(json)) {
     planned = undefined
-    makePlan(plan, places, messagePlanner(schema), json)
+    makePlan(plan, offsets, messagePlanner(schema), json)
     planned = schema
   }
-  plan.write(writer, places)
+  plan.write(writer, offsets)
 }
 
 function writeOnce(writer: ProtoWriter, planner: ValuePlanner, json: Uint8Array): void {
   const plan = new Plan()
-  const places = new JsonOffsets()
-  makePlan(plan, places, planner, json)
-  plan.write(writer, places)
+  const offsets = new JsonOffsets()
+  makePlan(plan, offsets, planner, json)
+  plan.write(writer, offsets)
 }
 
-function makePlan(plan: Plan, places: JsonOffsets, planner: ValuePlanner, json: Uint8Array): void {
-  places.begin(json)
+function makePlan(plan: Plan, offsets: JsonOffsets, planner: ValuePlanner, json: Uint8Array): void {
+  offsets.begin(json)
   plan.begin()
-  const slot = places.reserve(valueNumbers)
-  planner.note(places, 0, slot)
-  planner.plan(plan, places, slot)
+  const slot = offsets.reserve(valueNumbers)
+  planner.scan(offsets, 0, slot)
+  planner.plan(plan, offsets, slot)
   plan.finish()
 }
 
@@ -91,22 +99,22 @@ function makePlanner(schema: StructSchema): ValuePlanner {
   // Compiling on first use supports recursive types.
   let compiled: Message | undefined
   let zero: Uint8Array | undefined
-  const first: Before = {}
+  const first: OrderHint = {}
   const planner: ValuePlanner = {
     wireType: wire.bytes,
     get zero() {
       return (zero ??= zeroOf(planner))
     },
-    note(places, at, slot) {
+    scan(offsets, at, slot) {
       const { members } = (compiled ??= compile(schema))
-      const base = places.reserve(presenceSlot + 1 + members.length * valueNumbers)
-      places.numbers[slot] = base
-      places.numbers[base + presenceSlot] = 1
-      return noteMembers(places, at, base, members, first)
+      const base = offsets.reserve(presenceSlot + 1 + members.length * valueNumbers)
+      offsets.numbers[slot] = base
+      offsets.numbers[base + presenceSlot] = 1
+      return scanMembers(offsets, at, base, members, first)
     },
-    plan(plan, places, slot) {
+    plan(plan, offsets, slot) {
       const { parts } = (compiled ??= compile(schema))
-      planParts(plan, places, places.numbers[slot] as number, parts)
+      planParts(plan, offsets, offsets.numbers[slot] as number, parts)
     },
   }
   return planner
@@ -118,19 +126,19 @@ function zeroOf(planner: ValuePlanner): Uint8Array {
   return writer.finish()
 }
 
-function noteMembers(places: JsonOffsets, from: number, base: number, members: readonly Member[], first: Before): number {
-  const { json } = places
-  let before = first
+function scanMembers(offsets: JsonOffsets, from: number, base: number, members: readonly Member[], first: OrderHint): number {
+  const { json } = offsets
+  let hint = first
   let at = afterSpace(json, from + 1)
   while (json[at] !== closeObject) {
     if (json[at] === comma) at = afterSpace(json, at + 1)
-    let member = before.next
+    let member = hint.next
     if (!member || !isAt(json, at, member.name)) member = members.find(({ name }) => isAt(json, at, name))
     if (member) {
-      before.next = member
-      before = member.before
-      at = places.unlessNull(afterColon(json, at + member.name.length), base + member.slot, member.note)
-    } else at = places.skip(afterColon(json, endOfText(json, at) + 1))
+      hint.next = member
+      hint = member.hint
+      at = offsets.unlessNull(afterColon(json, at + member.name.length), base + member.slot, member.scan)
+    } else at = offsets.skip(afterColon(json, endOfText(json, at) + 1))
     at = afterSpace(json, at)
   }
   return at + 1
@@ -147,17 +155,17 @@ function compile({ fields }: StructSchema): Message {
     members: fields.map((field) => ({
       name: encoder.encode(JSON.stringify(field.name)),
       slot: slots.get(field) as number,
-      note: noteOf(field.schema),
-      before: {},
+      scan: scannerFor(field.schema),
+      hint: {},
     })),
     parts: partsOf(fields, 0, slots),
   }
 }
 
-function noteOf(schema: Schema): Note {
-  if (schema.kind !== 'list' && schema.kind !== 'map') return plannerOf(schema).note
-  const { note } = plannerOf(schema.element)
-  return schema.kind === 'list' ? (places, at, slot) => places.list(at, slot, note) : (places, at, slot) => places.map(at, slot, note)
+function scannerFor(schema: Schema): Scan {
+  if (schema.kind !== 'list' && schema.kind !== 'map') return plannerOf(schema).scan
+  const { scan } = plannerOf(schema.element)
+  return schema.kind === 'list' ? (offsets, at, slot) => offsets.list(at, slot, scan) : (offsets, at, slot) => offsets.map(at, slot, scan)
 }
 
 function plannerOf(schema: Schema): ValuePlanner {
@@ -166,14 +174,14 @@ function plannerOf(schema: Schema): ValuePlanner {
   throw new Error('assertion failed: a list of lists cannot be encoded as protobuf')
 }
 
-function planParts(plan: Plan, places: JsonOffsets, base: number, parts: readonly Part[]): void {
-  const { numbers } = places
+function planParts(plan: Plan, offsets: JsonOffsets, base: number, parts: readonly Part[]): void {
+  const { numbers } = offsets
   plan.open()
   for (const part of parts) {
     const slot = base + part.slot
     if (numbers[slot] !== 0) {
       if (part.tag !== 0) plan.fixed.varint(part.tag)
-      part.plan(plan, places, slot)
+      part.plan(plan, offsets, slot)
     } else if (part.zero !== undefined) plan.fixed.raw(part.zero)
   }
   plan.close()
@@ -190,25 +198,23 @@ const inlinedPart = (tag: number, parts: readonly Part[]): Part => ({
   slot: presenceSlot,
   tag: tagOf(tag, wire.bytes),
   zero: undefined,
-  plan: (plan, places, base) => planParts(plan, places, base, parts),
+  plan: (plan, offsets, base) => planParts(plan, offsets, base, parts),
 })
 
 function partOf({ schema, pointer }: Field, tag: number, slot: number): Part {
   const many = { slot, tag: 0, zero: undefined }
   if (schema.kind === 'list') {
     const element = plannerOf(schema.element)
-    return { ...many, plan: (plan, places, slot) => planList(plan, places, slot, tag, element) }
+    return { ...many, plan: (plan, offsets, slot) => planList(plan, offsets, slot, tag, element) }
   }
   if (schema.kind === 'map') {
     const element = plannerOf(schema.element)
-    return { ...many, plan: (plan, places, slot) => planMap(plan, places, slot, tag, element) }
+    return { ...many, plan: (plan, offsets, slot) => planMap(plan, offsets, slot, tag, element) }
   }
   const value = plannerOf(schema)
   const hasZero = !pointer && !(schema.kind === 'scalar' && withoutZero.has(schema.scalar))
   return { slot, tag: tagOf(tag, value.wireType), zero: hasZero ? tagged(tag, value) : undefined, plan: value.plan }
 }
-
-const tagOf = (field: number, wireType: number) => field * 8 + wireType
 
 function tagged(tag: number, { wireType, zero }: ValuePlanner): Uint8Array {
   const writer = new ProtoWriter()
@@ -221,14 +227,14 @@ function tagged(tag: number, { wireType, zero }: ValuePlanner): Uint8Array {
 const withoutZero: ReadonlySet<string> = new Set(['bytes', 'items', 'any', 'schemaOrArray', 'schemaOrBool', 'schemaOrStrings'])
 
 /** A map is a list of entries { key: 1, value: 2 }, written in the order of their keys. */
-function planMap(plan: Plan, places: JsonOffsets, slot: number, tag: number, element: ValuePlanner): void {
-  for (const entry of places.entries(slot)) {
+function planMap(plan: Plan, offsets: JsonOffsets, slot: number, tag: number, element: ValuePlanner): void {
+  for (const entry of offsets.entries(slot)) {
     plan.fixed.tag(tag, wire.bytes)
     plan.open()
     plan.fixed.tag(1, wire.bytes)
-    text(plan.fixed, places, places.keyOf(entry))
+    text(plan.fixed, offsets, offsets.keyOf(entry))
     plan.fixed.tag(2, element.wireType)
-    planElement(plan, places, entry, element)
+    planElement(plan, offsets, entry, element)
     plan.close()
   }
 }

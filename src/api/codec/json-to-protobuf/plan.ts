@@ -6,7 +6,7 @@ import { ProtoWriter } from '../../../base/protowire.js'
 import type { JsonOffsets } from './json-offsets.js'
 
 /** Writes the value recorded in `slot`. */
-export type Write = (writer: ProtoWriter, places: JsonOffsets, slot: number) => void
+export type Write = (writer: ProtoWriter, offsets: JsonOffsets, slot: number) => void
 
 /** Markers for the start and end of a message. Real slots are positive. */
 const [opens, closes] = [0, -1]
@@ -58,7 +58,7 @@ export class Plan {
     this.#bytes = this.fixed.take()
   }
 
-  write(writer: ProtoWriter, places: JsonOffsets): void {
+  write(writer: ProtoWriter, offsets: JsonOffsets): void {
     const bytes = this.#bytes
     const steps = this.#steps
     const open: number[] = []
@@ -68,7 +68,7 @@ export class Plan {
       if (end > from) writer.part(bytes, from, end)
       from = end
       const slot = steps[at + 1] as number
-      if (slot > 0) (this.#writes[i] as Write)(writer, places, slot)
+      if (slot > 0) (this.#writes[i] as Write)(writer, offsets, slot)
       else if (slot === opens) open.push(at + 2, writer.begin(steps[at + 2] as number))
       else {
         const start = open.pop() as number
