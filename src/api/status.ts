@@ -157,7 +157,6 @@ export const unexplained = (code: number, message: string) =>
 /** The patch cannot be applied to the object. */
 export const unprocessable = () => failure(422, 'Invalid', 'the server rejected our request due to an error in our request', {})
 export const expired = (message: string) => failure(410, 'Expired', message)
-export const gone = (message: string) => failure(410, 'Gone', message)
 export const tooLarge = (message: string) => failure(413, 'RequestEntityTooLarge', `Request entity too large: ${message}`)
 export const tooManyRequests = (message: string, retryAfterSeconds: number) =>
   failure(429, 'TooManyRequests', message, { retryAfterSeconds })

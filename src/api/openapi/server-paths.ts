@@ -1,4 +1,4 @@
-/** The paths of discovery, of the version and of OpenID: in version 3 most of them have a document of their own. */
+/** Describes the discovery, version and OpenID endpoints. In OpenAPI v3, most of them have their own document. */
 import { apiVersionOf, type GroupVersionKind } from '../object.js'
 import { objectTypes, type Operation, pathItem } from './operation.js'
 import { groupVersionName, tagOf } from './operation-names.js'

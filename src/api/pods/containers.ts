@@ -7,3 +7,8 @@ export function allContainers(spec: PodSpec | undefined): readonly AnyContainer[
   if (!spec?.initContainers && !spec?.ephemeralContainers) return spec?.containers ?? []
   return [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])]
 }
+
+/** Returns the init containers, followed by the regular containers. */
+export function initAndRegularContainers(spec: PodSpec | undefined): Container[] {
+  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+}

@@ -42,7 +42,7 @@ const wholeResources = new Set([
   'services.loadbalancers',
 ])
 const podResources = new Set(['cpu', 'memory'])
-const second = 1_000_000_000n
+const nanosPerUnit = 1_000_000_000n
 const hugePages = 'hugepages-'
 
 export const isHugePages = (name: string): boolean => name.startsWith(hugePages)
@@ -86,7 +86,8 @@ function validatePodResourceName(errors: FieldErrors, path: string, name: string
 export function validateAmount(errors: FieldErrors, path: string, name: string, value: string): void {
   const { nanos } = amountOf(value)
   if (nanos < 0n) errors.invalid(path, value, 'must be greater than or equal to 0')
-  if ((wholeResources.has(name) || isExtendedResource(name)) && nanos % second !== 0n) errors.invalid(path, value, 'must be an integer')
+  if ((wholeResources.has(name) || isExtendedResource(name)) && nanos % nanosPerUnit !== 0n)
+    errors.invalid(path, value, 'must be an integer')
 }
 
 export function nonNegativeAmount(errors: FieldErrors, path: string, value: string): void {
@@ -99,7 +100,7 @@ export function positiveAmount(errors: FieldErrors, path: string, value: string)
 /** The quantity must be a multiple of the page size in the name, as in "hugepages-2Mi". */
 function validateHugePage(errors: FieldErrors, path: string, name: string, value: string): void {
   const size = amountOf(name.slice(hugePages.length)).nanos
-  if (size <= 0n || size % second !== 0n || amountOf(value).nanos % size !== 0n)
+  if (size <= 0n || size % nanosPerUnit !== 0n || amountOf(value).nanos % size !== 0n)
     errors.invalid(path, value, `is not positive integer multiple of ${name.slice(hugePages.length)}`)
 }
 

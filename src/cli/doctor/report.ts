@@ -1,4 +1,5 @@
 /** Formats a diagnosis as text. */
+import { counted } from '../../base/counted.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { hiddenText } from '../../doctor/changes/difference-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
@@ -87,5 +88,3 @@ function notCheckedText(notChecked: Diagnosis['notChecked']): string {
     ),
   ].join('\n')
 }
-
-const counted = (number: number, one: string) => `${number} ${one}${number === 1 ? '' : 's'}`

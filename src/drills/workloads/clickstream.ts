@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { sh } from '../../base/shell-word.js'
 import { resources } from '../../client/resources.js'
 import { demoImage } from '../../manifests/images.js'
@@ -41,7 +42,7 @@ export const clickstream: Drill = task({
     }),
   async evaluate(context) {
     const pod = (await lookUp(context, resources.deployments, 'clickstream'))?.spec?.template.spec
-    const containers = (await isRunning(context, 'clickstream', 1)) ? [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])] : []
+    const containers = (await isRunning(context, 'clickstream', 1)) ? initAndRegularContainers(pod) : []
     const shipper = containers.find(({ name }) => name === 'shipper')
     const volume = pod?.containers
       .find(({ name }) => name === 'clickstream')

@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { quantityValue } from '../../api/quantity.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
@@ -71,7 +72,7 @@ function requested(pod: Pod, resource: string): number {
 export function offenders({ spec }: Pod, use: PodUse, signal: Signal): { container: Container; used: number; request: string }[] {
   const resource = resourceOf(signal)
   if (resource !== 'memory' && resource !== 'ephemeral-storage') return []
-  const all = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+  const all = initAndRegularContainers(spec)
   return all.flatMap((container) => {
     const found = use.containers.find(({ name }) => name === container.name)
     const request = container.resources?.requests?.[resource] ?? '0'

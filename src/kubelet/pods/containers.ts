@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { isRestarted, isRestartedByRule, restartsAll } from '../../api/pods/restart.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
@@ -44,7 +45,7 @@ export function restartsAfter(pod: Pod, container: Container, exitCode: number, 
 
 /** Returns the containers whose exit triggers a pending restart of all containers, including init containers (KEP-5532). */
 export function restartSources({ spec }: Pod, runtime: RuntimePod | undefined): Container[] {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].filter((container) => {
+  return initAndRegularContainers(spec).filter((container) => {
     if (!container.restartPolicyRules) return false
     const current = currentAttempt(runtime, container.name)
     return current?.state === 'exited' && !current.earlierSandbox && restartsAll(container, current.exitCode ?? 0)

@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { resourcesByClaim } from '../../api/pods/extended-resources.js'
 import type { Amount } from '../../api/resource-usage/amount.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
@@ -63,7 +64,7 @@ const nothing: PodShare = { requests: [], ports: [] }
 /** Returns the pod's requests and host ports, excluding resources that a ResourceClaim provides. */
 export function shareOf(pod: Pod): PodShare {
   const { spec } = pod
-  const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+  const containers = initAndRegularContainers(spec)
   const asks = spec?.overhead || spec?.resources || containers.some(({ resources }) => resources?.requests)
   const claimed = resourcesByClaim(pod)
   const requests = asks

@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import type { Container, Pod, ResourceRequirements } from '../../api/types/core-v1.js'
 import { amountOf } from '../../api/resource-usage/amount.js'
 
@@ -16,7 +17,7 @@ export type Resizable = (typeof resizable)[number]
 
 /** Includes init containers (InPlacePodVerticalScalingInitContainers). */
 export function resizableContainers({ spec }: Pod): Container[] {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+  return initAndRegularContainers(spec)
 }
 
 export function allocationInSpec(pod: Pod): Map<string, ResourceRequirements> {

@@ -63,10 +63,6 @@ export function servicePortName({ namespace, service, portName }: ServicePort): 
   return portName === '' ? `${namespace}/${service}` : `${namespace}/${service}:${portName}`
 }
 
-export function isProxied({ spec }: Service): boolean {
-  return spec !== undefined && spec.type !== 'ExternalName' && spec.clusterIP !== undefined && !['', 'None'].includes(spec.clusterIP)
-}
-
 function clusterIpOf(spec: ServiceSpec, family: IpFamily): string | undefined {
   if (spec.type === 'ExternalName' || spec.clusterIP === 'None') return undefined
   const all = spec.clusterIPs?.length ? spec.clusterIPs : [spec.clusterIP]

@@ -1,6 +1,7 @@
 /** Upstream's KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with its defaults. */
 import { decodeNulls } from '../../api/codec/config-shape.js'
 import { QuorateError } from '../../base/errors.js'
+import { isRecord } from '../../base/record.js'
 import { type ExtenderConfig, extenderErrors } from './extenders.js'
 import { type PluginConfig, pluginConfigErrors } from './plugin-args.js'
 import { schedulerConfigShape } from './shape.js'
@@ -116,8 +117,4 @@ function validate(config: SchedulerConfig): void {
     ...extenderErrors(config.extenders),
   ]
   if (errors.length > 0) throw new ConfigError(errors.join('; '))
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -1,6 +1,7 @@
 /** Validates pod status updates (core/v1). */
 import { lazily } from '../../../base/lazily.js'
 import { groupBy } from '../../lists.js'
+import { initAndRegularContainers } from '../../pods/containers.js'
 import type { Container, ContainerStatus, Pod, PodExtendedResourceClaimStatus } from '../../types/core-v1.js'
 import { isRestarted, mayRestartAll } from '../../pods/restart.js'
 import { amountOf } from '../../resource-usage/amount.js'
@@ -160,7 +161,7 @@ function validateExtendedClaim(errors: FieldErrors, path: string, { status, spec
   // A list without omitempty is null when it is empty.
   const requestMappings = claim.requestMappings ?? []
   if (requestMappings.length === 0) errors.required(`${path}.requestMappings`, 'at least one request mapping is required')
-  const containers = groupBy([...(spec?.initContainers ?? []), ...(spec?.containers ?? [])], ({ name }) => name)
+  const containers = groupBy(initAndRegularContainers(spec), ({ name }) => name)
   const seen = new Set<string>()
   for (const [i, { containerName = '', resourceName = '', requestName = '' }] of requestMappings.entries()) {
     const at = `${path}.requestMappings[${i}]`

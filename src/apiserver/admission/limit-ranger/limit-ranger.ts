@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import type { Container, LimitRange, LimitRangeItem, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
@@ -60,7 +61,7 @@ function setDefaults(pod: Pod, limits: readonly LimitRangeItem[]): void {
 }
 
 function podViolations(pod: Pod, limits: readonly LimitRangeItem[]): string[] {
-  const containers = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])]
+  const containers = initAndRegularContainers(pod.spec)
   return limits.flatMap((item) => {
     if (item.type === 'Container')
       return containers.flatMap(({ resources: of }) => limitViolations(item, 'Container', amountsOf(of?.requests), amountsOf(of?.limits)))

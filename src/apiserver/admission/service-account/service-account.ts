@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Container, Pod, ServiceAccount, Volume } from '../../../api/types/core-v1.js'
 import { enforceMountableSecretsAnnotation } from '../../../api/well-known.js'
@@ -84,7 +85,7 @@ function mountToken(pod: Pod, newName: () => string): void {
   const spec = pod.spec
   if (!spec) return
   const hasMount = (container: Container) => container.volumeMounts?.some((mount) => mount.mountPath === mountPath) ?? false
-  const without = [...(spec.initContainers ?? []), ...(spec.containers ?? [])].filter((container) => !hasMount(container))
+  const without = initAndRegularContainers(spec).filter((container) => !hasMount(container))
   if (without.length === 0) return
   const existing = spec.volumes?.find((volume) => volume.name.startsWith(volumePrefix))
   const name = existing?.name ?? newName()
@@ -111,9 +112,7 @@ function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccou
   if (!parseBool(account.metadata.annotations?.[enforceMountableSecretsAnnotation] ?? '')) return
   const { spec } = pod
   const isNew = request.operation === 'CREATE'
-  const containers = isNew
-    ? [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
-    : ((spec?.ephemeralContainers ?? []) as Container[])
+  const containers = isNew ? initAndRegularContainers(spec) : ((spec?.ephemeralContainers ?? []) as Container[])
   const mounted = isNew ? (spec?.volumes ?? []).flatMap(({ secret }) => (secret ? [secret.secretName] : [])) : []
   const pulled = isNew ? (spec?.imagePullSecrets ?? []) : []
   requireListedSecrets(request, account.secrets, [...mounted, ...containers.flatMap(secretsOfEnvironment)])

@@ -1,4 +1,4 @@
-import type { AnyContainer } from '../../../api/pods/containers.js'
+import { type AnyContainer, initAndRegularContainers } from '../../../api/pods/containers.js'
 import type {
   Pod,
   PodSecurityContext,
@@ -83,7 +83,7 @@ export function containerSecurity(input: SecurityContextInput): object {
 
 export function sandboxSecurity(pod: Pod, users: UserNamespace): SandboxSecurity {
   const shared = pod.spec?.securityContext ?? {}
-  const all: readonly AnyContainer[] = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])]
+  const all: readonly AnyContainer[] = initAndRegularContainers(pod.spec)
   return {
     namespaceOptions: podNamespaces(pod, users),
     ...(shared.seLinuxOptions ? { selinuxOptions: selinuxOf(shared.seLinuxOptions) } : {}),

@@ -7,6 +7,7 @@
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import type { ComponentDeps } from '../../../base/component.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
@@ -71,7 +72,7 @@ interface NativePod extends RuntimePod {
 
 /** Returns whether all of a pod's images are Quorate components. */
 export function isNativePod({ spec }: Pod): boolean {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].every(({ image }) => imagePattern.test(image ?? ''))
+  return initAndRegularContainers(spec).every(({ image }) => imagePattern.test(image ?? ''))
 }
 
 /** Returns NAME for the image `quorate/NAME:TAG`, and undefined for any other image. */
