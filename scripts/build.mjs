@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { buildIdOf } from './build-id.mjs'
 import { writeDeclarations } from './declarations.mjs'
 import { noticesOf } from './notices.mjs'
 
@@ -33,7 +34,7 @@ export const bundling = {
   // lmdb loads a prebuilt binary beside its own files, so it stays a dependency.
   // @grpc/grpc-js requires @grpc/proto-loader only for services that Quorate does not use (channelz and ORCA).
   external: ['lmdb', '@grpc/proto-loader'],
-  define: { 'process.env.QUORATE_VERSION': JSON.stringify(version) },
+  define: { 'process.env.QUORATE_VERSION': JSON.stringify(version), 'process.env.QUORATE_BUILD_ID': JSON.stringify(buildIdOf(root)) },
   plugins: [jsonAsText],
   sourcemap: 'linked',
   sourcesContent: false,

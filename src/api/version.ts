@@ -3,8 +3,12 @@ export const kubernetesVersion = 'v1.37.0'
 /** The minor version of that release: 37 for v1.37.0. */
 export const kubernetesMinor = Number(kubernetesVersion.split('.')[1])
 export const packageVersion = process.env.QUORATE_VERSION ?? '0.0.0-dev'
-/** The version that /version and nodes report, which is the Kubernetes release plus Quorate's version. */
-export const gitVersion = `${kubernetesVersion}+quorate.${packageVersion}`
+/** A digest of the sources, which distinguishes builds that have the same version. See scripts/build-id.mjs. */
+export const buildId = process.env.QUORATE_BUILD_ID ?? '00000000'
+/** The Kubernetes release plus Quorate's version, which many builds share. */
+export const releaseVersion = `${kubernetesVersion}+quorate.${packageVersion}`
+/** The version that /version and nodes report. Semantic Versioning ignores the part after "+" when it compares versions. */
+export const gitVersion = `${releaseVersion}.${buildId}`
 /** The output of --version, in the format of upstream's components. */
 export const versionLine = `Kubernetes ${gitVersion}`
 export const platformName = `${process.platform === 'win32' ? 'windows' : process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander'
 import { packageDigest, runningPackage } from '../adm/provider/build-digest.js'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
-import { gitVersion, packageVersion, platformName } from '../api/version.js'
+import { buildId, gitVersion, packageVersion, platformName } from '../api/version.js'
 import { withExamples } from '../component-base/help-examples.js'
 
 export function addVersion(program: Command): void {
@@ -14,7 +14,7 @@ export function addVersion(program: Command): void {
     )
     .action(({ output }: { output?: 'short' | 'json' | 'yaml' }) => console.log(versionText(output)))
   withExamples(version, [
-    ['quorate version', 'Print both versions'],
+    ['quorate version', 'Print both versions. The Kubernetes version ends with the build ID'],
     ['quorate version -o short', 'Print only the Kubernetes version'],
   ])
 }
@@ -27,6 +27,7 @@ function versionText(output: 'short' | 'json' | 'yaml' | undefined): string {
   const all = {
     version: packageVersion,
     build: packageDigest(runningPackage()),
+    buildId,
     gitVersion,
     clientVersion: { major, minor, gitVersion, platform: platformName },
   }

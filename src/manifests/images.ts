@@ -1,8 +1,11 @@
 /** The image names of Quorate's components. The kubelet runs them without pulling anything. */
-import { gitVersion } from '../api/version.js'
+import { releaseVersion } from '../api/version.js'
 
-/** The tag changes with Quorate's version, so an upgrade replaces the pods. As in kubeadm, "_" replaces "+". */
-export const nativeTag = gitVersion.replace('+', '_')
+/**
+ * The tag changes with Quorate's version, so an upgrade replaces the pods. As in kubeadm, "_" replaces "+". It has no build ID, because
+ * an upstream lab imports images by this name, and a node that another build adds must have those that the DaemonSets use.
+ */
+export const nativeTag = releaseVersion.replace('+', '_')
 
 export function nativeImage(component: string): string {
   return `quorate/${component}:${nativeTag}`

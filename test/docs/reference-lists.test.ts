@@ -21,6 +21,6 @@ it("docs/reference/environment.md lists every variable of Quorate's own", () => 
     .filter((file) => /(?<!\.test)\.ts$/.test(file))
     .flatMap((file) => readFileSync(join(root, 'src', file), 'utf8').match(/\bQUORATE_[A-Z_]+/g) ?? [])
   expect(variables).toContain('QUORATE_HOME')
-  // The build replaces QUORATE_VERSION with a constant, so it is never read from the environment.
-  expect(undocumented('docs/reference/environment.md', variables)).toEqual(['QUORATE_VERSION'])
+  // The build replaces these with constants, so they are never read from the environment.
+  expect(undocumented('docs/reference/environment.md', variables).toSorted()).toEqual(['QUORATE_BUILD_ID', 'QUORATE_VERSION'])
 })

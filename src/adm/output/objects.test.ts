@@ -39,8 +39,8 @@ it('lists the upgrades for each node, and omits an empty list', () => {
     Version,
     Version,
   ]
-  const worker = { name: 'w', role: 'worker', ready: true, version: old, isBehind: true } as const
-  const plan = { target, cluster: old, errors: [], nodes: [worker, { ...worker, name: 'cp', version: target, isBehind: false }] }
+  const worker = { name: 'w', role: 'worker', ready: true, version: old, needsUpgrade: true } as const
+  const plan = { target, cluster: old, errors: [], nodes: [worker, { ...worker, name: 'cp', version: target, needsUpgrade: false }] }
   expect(upgradePlanOutput(plan)).toMatchObject({
     kind: 'UpgradePlan',
     apiVersion,

@@ -54,7 +54,7 @@ export function expirationOutput(
 /** Returns the output of `upgrade plan`: the only available version, with the components that change on each node. */
 export function upgradePlanOutput({ target, nodes }: UpgradePlan): OutputObject {
   const components = nodes
-    .filter(({ isBehind }) => isBehind)
+    .filter(({ needsUpgrade }) => needsUpgrade)
     .flatMap(({ name: nodeName, role, version }) =>
       [...(role === 'control-plane' ? controlPlaneComponents : []), 'kubelet'].map((name) => ({
         name,

@@ -1,4 +1,4 @@
-/** Identifies a build by the SHA-256 digest of its bundle, because every commit between two releases has the same version. */
+/** Computes the SHA-256 digest of a package's bundle. Unlike the build ID, it can be read from any release's tarball without running it. */
 import { createHash } from 'node:crypto'
 import { readFileSync, realpathSync } from 'node:fs'
 import { join, resolve } from 'node:path'

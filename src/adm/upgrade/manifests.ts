@@ -1,5 +1,5 @@
 /** Pairs the static pod manifests of the installed Quorate with the current ones, which a rollback restores. */
-import { spawnSync } from '../../base/node/child-process.js'
+import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff'
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../manifests/control-plane.js'
 import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { flagIn, memberManifestPath } from '../etcd/own-member.js'
@@ -43,10 +43,8 @@ function othersIn(manifest: string, own: string): EtcdMember[] {
     .filter(({ name }) => name !== '' && name !== own)
 }
 
-/** Returns the output of `diff -u`, or an empty string if the manifest does not change. */
-export function manifestDiff({ path, before, after }: ManifestChange, files: NodeFiles): string {
+/** Returns a unified diff, or an empty string if the manifest does not change. */
+export function manifestDiff({ path, before, after }: Omit<ManifestChange, 'pod'>): string {
   if (before === after) return ''
-  const labels = [`--label=${path}`, '--label=new manifest']
-  const { stdout, error } = spawnSync('diff', ['-u', ...labels, files.locate(path), '-'], { input: after, encoding: 'utf8' })
-  return error ? `${path} would change (install diff to see the details)\n` : stdout
+  return createTwoFilesPatch(path, 'new manifest', before, after, undefined, undefined, { context: 3, headerOptions: FILE_HEADERS_ONLY })
 }

@@ -5,7 +5,7 @@ import type { Node } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { compareVersions, parseVersion, validateVersionSkew, type Version } from './versions.js'
+import { compareVersions, isOrderUnknown, parseVersion, validateVersionSkew, type Version } from './versions.js'
 
 export interface UpgradePlan {
   readonly target: Version
@@ -21,7 +21,8 @@ export interface PlannedNode {
   readonly role: 'control-plane' | 'worker'
   readonly ready: boolean
   readonly version: Version
-  readonly isBehind: boolean
+  /** Whether the node runs an older version than the target, or another build of the same version. */
+  readonly needsUpgrade: boolean
 }
 
 /** `targetText` is the gitVersion of the installed Quorate. The client must be able to list Nodes. Throws QuorateError NoControlPlane. */
@@ -52,11 +53,28 @@ export async function planWorkerUpgrade(client: Client, { targetText, name }: { 
   return { target, cluster, nodes, errors }
 }
 
+/** Returns a warning for each build in the cluster that may be newer than the installed one. */
+export function buildWarnings({ target, cluster, nodes }: UpgradePlan): string[] {
+  const others = [cluster, ...nodes.map(({ version }) => version)].filter((version) => isOrderUnknown(version, target))
+  return [...new Set(others.map(({ buildId }) => buildId))].map(
+    (buildId) =>
+      `cannot determine whether the installed build ${target.buildId} is newer than the build ${buildId} in the cluster, because they have the same version. Check that this is not a downgrade, and upgrade the control plane nodes first.`,
+  )
+}
+
 function plannedNode(node: Node, target: Version): PlannedNode[] {
   const { metadata, status } = node
   const version = parseVersion(status?.nodeInfo?.kubeletVersion ?? '')
   if (!version) return []
   const ready = isReady(node)
   const role = metadata.labels?.[controlPlaneLabel] === undefined ? 'worker' : 'control-plane'
-  return [{ name: metadata.name ?? '', role, ready, version, isBehind: compareVersions(version, target) < 0 }]
+  return [
+    {
+      name: metadata.name ?? '',
+      role,
+      ready,
+      version,
+      needsUpgrade: compareVersions(version, target) < 0 || isOrderUnknown(version, target),
+    },
+  ]
 }

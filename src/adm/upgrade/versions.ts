@@ -1,7 +1,7 @@
 /**
  * Compares versions and enforces the Kubernetes version skew policy. A control plane is upgraded one minor version at a time. A kubelet is
  * at most three minor versions older than the API server, and never newer. Within one Kubernetes version, Quorate's version decides the
- * order, as in "v1.36.0+quorate.0.2.0".
+ * order, as in "v1.36.0+quorate.0.2.0". A build ID may follow. Two IDs show that builds differ, but not which is newer.
  */
 
 export interface Version {
@@ -9,6 +9,8 @@ export interface Version {
   readonly minor: number
   /** The major, minor and patch numbers of Kubernetes, followed by those of Quorate. */
   readonly numbers: readonly number[]
+  /** Undefined for upstream Kubernetes, and for the builds of Quorate that predate build IDs. */
+  readonly buildId: string | undefined
 }
 
 export interface Skew {
@@ -27,13 +29,19 @@ export function parseVersion(text: string): Version | undefined {
   const [, release = '', own = '0.0.0'] = /^v?(1\.\d+\.\d+)(?:[+_]quorate\.(\d+\.\d+\.\d+).*)?/.exec(text) ?? []
   if (release === '') return undefined
   const numbers = [...release.split('.'), ...own.split('.')].map(Number)
-  return { text, minor: numbers[1] ?? 0, numbers }
+  return { text, minor: numbers[1] ?? 0, numbers, buildId: /[+_]quorate\..+\.([0-9a-f]{8})$/.exec(text)?.[1] }
 }
 
-/** Returns a negative number if `a` is older than `b`. */
+/** Returns a negative number if `a` is older than `b`, and 0 if they are equal or their order is unknown. */
 export function compareVersions(a: Version, b: Version): number {
   const at = a.numbers.findIndex((number, index) => number !== b.numbers[index])
-  return at < 0 ? 0 : (a.numbers[at] ?? 0) - (b.numbers[at] ?? 0)
+  if (at >= 0) return (a.numbers[at] ?? 0) - (b.numbers[at] ?? 0)
+  return Number(a.buildId !== undefined) - Number(b.buildId !== undefined)
+}
+
+/** Returns whether these are different builds of one version, either of which may be the newer one. */
+export function isOrderUnknown(a: Version, b: Version): boolean {
+  return compareVersions(a, b) === 0 && a.buildId !== b.buildId
 }
 
 /** Returns whether an earlier release of Quorate can have provided this version. The first release served v1.36.0. */

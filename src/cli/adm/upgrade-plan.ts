@@ -6,9 +6,9 @@ import { nodeFiles } from '../../adm/machine/node-files.js'
 import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
 import { upgradePlanOutput } from '../../adm/output/objects.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
-import { planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
+import { buildWarnings, planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
 import { isEarlierRelease, parseVersion, type Version } from '../../adm/upgrade/versions.js'
-import { gitVersion, kubernetesVersion } from '../../api/version.js'
+import { gitVersion, kubernetesVersion, releaseVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
@@ -44,6 +44,7 @@ async function showPlan(version: string | undefined, { config, kubeconfig, outpu
   const client = clusterClient(nodeFiles(), [kubeconfig ?? kubeconfigPath('admin')])
   try {
     const plan = await planUpgrade(client, gitVersion)
+    for (const warning of buildWarnings(plan)) printWarning(warning)
     if (printConfig) console.error(clusterConfigurationText(await readClusterConfiguration(client)))
     if (output === 'text') console.log(planText(plan))
     else process.stdout.write(objectsText([upgradePlanOutput(plan)], output))
@@ -53,15 +54,15 @@ async function showPlan(version: string | undefined, { config, kubeconfig, outpu
 }
 
 export function planText({ target, cluster, nodes, errors }: UpgradePlan): string {
-  const behind = nodes.filter(({ isBehind }) => isBehind)
-  const first = behind.find(({ role }) => role === 'control-plane')
+  const pending = nodes.filter(({ needsUpgrade }) => needsUpgrade)
+  const first = pending.find(({ role }) => role === 'control-plane')
   const command = (name: string) => (name === first?.name ? `quorate upgrade apply ${kubernetesVersion}` : 'quorate upgrade node')
-  const ordered = behind.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'))
+  const ordered = pending.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'))
   return [
     `[upgrade/versions] Cluster version: ${escapeLine(cluster.text)}`,
     `[upgrade/versions] Installed Quorate version: ${target.text}`,
     '',
-    ...(behind.length === 0
+    ...(pending.length === 0
       ? ['All nodes are up to date. There is nothing to upgrade.']
       : [
           table([
@@ -78,7 +79,7 @@ export function planText({ target, cluster, nodes, errors }: UpgradePlan): strin
 /** Only the installed version can be applied. The version of an earlier release gets a warning, so that existing scripts keep working. */
 export function assertOwnVersion(version: string | undefined): void {
   const asked = version === undefined ? undefined : parseVersion(version)
-  if (version === undefined || asked?.text === gitVersion || asked?.text.replace(/^v?/, 'v') === kubernetesVersion) return
+  if (version === undefined || [gitVersion, releaseVersion, kubernetesVersion].includes(version.replace(/^v?/, 'v'))) return
   if (asked && isEarlierRelease(asked, parseVersion(gitVersion) as Version))
     return console.error(
       `[upgrade] WARNING: ignoring the version ${escapeLine(version)}, because the installed Quorate upgrades only to ${kubernetesVersion}.`,

@@ -22,7 +22,7 @@ import { kubeletService } from '../../adm/service/choose.js'
 import { componentUnits } from '../../adm/service/component-units.js'
 import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { manifestDiff } from '../../adm/upgrade/manifests.js'
-import { planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
+import { buildWarnings, planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { parseBool } from '../../base/parse-bool.js'
@@ -49,7 +49,7 @@ export function addUpgrade(program: Command): void {
     upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'),
   ).action((flags: UpgradeFlags) =>
     withContext({ ...flags, dryRun: true }, async (context) => {
-      for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
+      for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change)))
     }),
   )
   withExamples(diff, [['quorate upgrade diff', 'Preview the changes on a control plane node']])
@@ -136,12 +136,11 @@ function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): Upgrade
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
   const work = async (context: UpgradeContext): Promise<void> => {
-    for (const warning of await upgradeWarnings(context)) printWarning(warning)
+    for (const warning of [...buildWarnings(context.plan), ...(await upgradeWarnings(context))]) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
     console.log(planText(context.plan))
-    if (context.isControlPlane)
-      for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change, context.files)))
+    if (context.isControlPlane) for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change)))
     const skipped = new Set(flags.skipPhases)
     for (const { name, description, when } of phases)
       if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)

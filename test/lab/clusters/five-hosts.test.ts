@@ -3,6 +3,7 @@
  * may be lost when one host or all hosts fail. The first release creates the cluster if the git history has it.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { kubernetesVersion } from '../../../src/api/version.js'
 import { buildRelease, firstGitVersion, firstRelease, missingRelease } from '../../support/releases.js'
@@ -12,7 +13,7 @@ import type { Host } from '../../support/hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../../support/hosts/hosts.js'
 import { busyboxImage } from '../../support/hosts/images.js'
 import { type LoadReport, startLoad } from '../../support/hosts/load.js'
-import { copyPackage, install, installedCommand } from '../../support/hosts/packages.js'
+import { copyPackage, install, installedCommand, reportedVersion } from '../../support/hosts/packages.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
 const missingHistory = missingRelease(firstRelease)
@@ -42,7 +43,12 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     hosts = await Promise.all(names.map((name) => fabric.addHost(name)))
     const old = missingHistory ? copyPackage(packages, '0.1.0') : await buildRelease(firstRelease, packages)
     await Promise.all(hosts.map((host) => install(host, old)))
-    cluster = await makeCluster(fabric, { controlPlanes: controlPlanes(), workers: hosts.slice(3), command: installedCommand })
+    cluster = await makeCluster(fabric, {
+      controlPlanes: controlPlanes(),
+      workers: hosts.slice(3),
+      command: installedCommand,
+      reportedVersion,
+    })
     await Promise.all(hosts.slice(3).map((host) => host.importImages(busyboxImage('docker.io/library/busybox:1.36'))))
     for (const name of ['steady', 'rolling']) {
       await cluster.kubectl('create', 'deployment', name, '--image=busybox:1.36', '--', 'sh', '-c', 'trap exit TERM; sleep 100000 & wait')
@@ -58,7 +64,8 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
   /** Upgrades one host after another under load. A rollout after each one proves that the mix of versions runs workloads. */
   async function expectUpgrade(from: string, packageVersion: string): Promise<void> {
     const next = copyPackage(packages, packageVersion)
-    const to = `${kubernetesVersion}+quorate.${packageVersion}`
+    const to = await reportedVersion(next)
+    expect(to).toContain(`${kubernetesVersion}+quorate.${packageVersion}.`)
     const steadyPods = () =>
       cluster.kubectl('get', 'pods', '-l', 'app=steady', '-o', 'jsonpath={.items[*].status.containerStatuses[*].containerID}')
     const containers = await steadyPods()
@@ -95,8 +102,8 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     },
   )
 
-  it('are upgraded within a Kubernetes version, and no request fails', { timeout: 600_000 }, () =>
-    expectUpgrade(`${kubernetesVersion}+quorate.0.1.0`, '0.2.0'),
+  it('are upgraded within a Kubernetes version, and no request fails', { timeout: 600_000 }, async () =>
+    expectUpgrade(await reportedVersion(join(packages, '0.1.0')), '0.2.0'),
   )
 
   it('tolerate the loss of one host, which then rejoins', { timeout: 600_000 }, async () => {

@@ -4,6 +4,7 @@
  */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { must } from '../programs.js'
 import { packageDir } from './control-plane.js'
 import type { Host } from './host.js'
 
@@ -26,6 +27,11 @@ export function copyPackage(into: string, version: string): string {
   writeFileSync(join(directory, 'dist/quorate.cjs'), built.replace(own, `packageVersion=${JSON.stringify(version)}`))
   symlinkSync(join(packageDir, 'node_modules'), join(directory, 'node_modules'))
   return directory
+}
+
+/** Returns the version that the API servers and kubelets of a package report. */
+export async function reportedVersion(directory: string): Promise<string> {
+  return (await must(process.execPath, [join(directory, 'bin/quorate.js'), 'version', '-o', 'short'])).trim()
 }
 
 export async function install(host: Host, directory: string): Promise<void> {

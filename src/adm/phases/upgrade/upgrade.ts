@@ -69,7 +69,7 @@ const postUpgradePhase: Phase<UpgradeContext> = {
   name: 'post-upgrade',
   description: 'Report the result and list the nodes that still need an upgrade',
   run({ print, plan, init }) {
-    const left = plan.nodes.filter(({ isBehind, name }) => isBehind && name !== init.nodeRegistration.name).map(({ name }) => name)
+    const left = plan.nodes.filter(({ needsUpgrade, name }) => needsUpgrade && name !== init.nodeRegistration.name).map(({ name }) => name)
     print(`\n[upgrade] SUCCESS! This node was upgraded to ${plan.target.text}.`)
     if (left.length > 0)
       print(
