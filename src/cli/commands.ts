@@ -11,28 +11,42 @@ export interface Commands {
   load(): Promise<(program: Command) => void>
 }
 
-const local: readonly Commands[] = [
+const main: readonly Commands[] = [
   { names: ['up'], load: async () => (await import('./local/up.js')).addUp },
+  { names: ['status'], load: async () => (await import('./local/status.js')).addStatus },
+  { names: ['list'], load: async () => (await import('./local/list.js')).addList },
   { names: ['down'], load: async () => (await import('./local/down.js')).addDown },
   { names: ['delete'], load: async () => (await import('./local/down.js')).addDelete },
-  { names: ['list'], load: async () => (await import('./local/list.js')).addList },
-  { names: ['status'], load: async () => (await import('./local/status.js')).addStatus },
-  { names: ['kill', 'stop', 'start', 'pause', 'resume'], load: async () => (await import('./local/power.js')).addPower },
-  { names: ['ssh', 'partition', 'heal'], load: async () => (await import('./local/hosts.js')).addHostCommands },
+  { names: ['doctor'], load: async () => (await import('./doctor/doctor.js')).addDoctor },
+  { names: ['dashboard'], load: async () => (await import('./dashboard/dashboard.js')).addDashboard },
+]
+
+const local: readonly Commands[] = [
+  { names: ['kubeconfig'], load: async () => (await import('./local/kubeconfig.js')).addKubeconfig },
+  { names: ['node'], load: async () => (await import('./local/node.js')).addNode },
   { names: ['logs'], load: async () => (await import('./local/logs.js')).addLogs },
   { names: ['load'], load: async () => (await import('./local/load.js')).addLoad },
   { names: ['service'], load: async () => (await import('./local/service.js')).addService },
-  { names: ['node'], load: async () => (await import('./local/node.js')).addNode },
-  { names: ['kubeconfig'], load: async () => (await import('./local/kubeconfig.js')).addKubeconfig },
-  { names: ['drill'], load: async () => (await import('./drill/drill.js')).addDrill },
-  { names: ['envtest'], load: async () => (await import('./local/envtest.js')).addEnvtest },
-  { names: ['explore'], load: async () => (await import('./explore/explore.js')).addExplore },
+  { names: ['ssh'], load: async () => (await import('./local/hosts.js')).addSsh },
   { names: ['kind'], load: async () => (await import('./kind/kind.js')).addKind },
   { names: ['machine'], load: async () => (await import('./machine-command.js')).addMachine },
+]
+
+const failures: readonly Commands[] = [
+  { names: ['kill', 'stop', 'start', 'pause', 'resume'], load: async () => (await import('./local/power.js')).addPower },
+  { names: ['partition', 'heal'], load: async () => (await import('./local/hosts.js')).addPartitions },
+  { names: ['drill'], load: async () => (await import('./drill/drill.js')).addDrill },
+]
+
+const testing: readonly Commands[] = [
+  { names: ['envtest'], load: async () => (await import('./local/envtest.js')).addEnvtest },
+  { names: ['explore'], load: async () => (await import('./explore/explore.js')).addExplore },
+  { names: ['e2e'], load: async () => (await import('./e2e/e2e.js')).addE2e },
   { names: ['envtest-control-plane'], load: async () => (await import('./local/envtest-control-plane.js')).addEnvtestControlPlane },
 ]
 
 const onHosts: readonly Commands[] = [
+  { names: ['design'], load: async () => (await import('./design/design.js')).addDesign },
   { names: ['init'], load: async () => (await import('./adm/init.js')).addInit },
   { names: ['join'], load: async () => (await import('./adm/join.js')).addJoin },
   { names: ['reset'], load: async () => (await import('./adm/reset.js')).addReset },
@@ -45,13 +59,6 @@ const onHosts: readonly Commands[] = [
   { names: ['crictl'], load: async () => (await import('../crictl/crictl.js')).addCrictl },
   { names: ['provider'], load: async () => (await import('./adm/provider.js')).addProvider },
   { names: ['supervise'], load: async () => (await import('./supervise-command.js')).addSupervise },
-]
-
-const diagnosis: readonly Commands[] = [
-  { names: ['dashboard'], load: async () => (await import('./dashboard/dashboard.js')).addDashboard },
-  { names: ['doctor'], load: async () => (await import('./doctor/doctor.js')).addDoctor },
-  { names: ['e2e'], load: async () => (await import('./e2e/e2e.js')).addE2e },
-  { names: ['design'], load: async () => (await import('./design/design.js')).addDesign },
 ]
 
 function componentCommand(name: string): Commands {
@@ -75,11 +82,16 @@ const others: readonly Commands[] = [
   { names: ['help'], load: async () => (await import('./help.js')).addHelp },
 ]
 
+export const mainHeading = 'Main commands:'
+export const componentsHeading = 'Cluster components:'
+
 /** The commands by the heading of their group. */
 export const commandGroups: Readonly<Record<string, readonly Commands[]>> = {
-  'Local cluster commands:': local,
-  'Commands for clusters on real hosts:': onHosts,
-  'Diagnosis and planning commands:': diagnosis,
-  'Cluster components:': components,
-  'Other commands:': others,
+  [mainHeading]: main,
+  'Local clusters:': local,
+  'Failures:': failures,
+  'Testing:': testing,
+  'Real hosts:': onHosts,
+  'Other:': others,
+  [componentsHeading]: components,
 }

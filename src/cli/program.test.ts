@@ -1,7 +1,8 @@
 import type { Command } from 'commander'
 import { expect, test } from 'vitest'
-import { componentMain } from '../component-base/components/mains.js'
+import { componentMain, componentPurposes } from '../component-base/components/mains.js'
 import { commandGroups } from './commands.js'
+import { topicText } from './help-layout.js'
 import { createProgram, programFor } from './program.js'
 
 function everyCommand(command: Command, path = ''): [path: string, command: Command][] {
@@ -40,4 +41,44 @@ test('a command line loads only its command, unless it needs the whole tree', as
   const all = await namesFor()
   expect(all).toContain('doctor')
   for (const word of ['help', 'complete', 'completion', '--help', 'statsu']) expect(await namesFor(word)).toEqual(all)
+})
+
+function printedHelp(command: Command): string {
+  let text = ''
+  command.configureOutput({ writeOut: (written) => (text += written), getOutHelpWidth: () => 80 }).outputHelp()
+  return text
+}
+
+test('all help fits 80 columns, except for URLs', async () => {
+  const program = await createProgram()
+  // etcd-host prints the help of the installed etcd.
+  const components = Object.keys(componentPurposes).filter((name) => name !== 'etcd-host')
+  const texts = [
+    printedHelp(program),
+    ...['commands', 'components'].map((topic) => topicText(program, topic)),
+    ...everyCommand(program).map(([, command]) => printedHelp(command)),
+    ...(await Promise.all(components.map(async (name) => (await componentMain(name))?.help()))),
+  ]
+  const lines = texts.join('\n').split('\n')
+  expect(lines.filter((line) => line.length > 80 && !/^https:\S+$/.test(line))).toEqual([])
+})
+
+test('the overview is short, and names every command that the components topic does not list', async () => {
+  const program = await createProgram()
+  const overview = printedHelp(program)
+  expect(overview.split('\n').length).toBeLessThanOrEqual(32)
+  expect(overview).toContain('simulated by default')
+  const listed = (topic: string): string[] => topicText(program, topic)?.match(/(?<=^ {2})\S+/gm) ?? []
+  const names = everyCommand(program).flatMap(([path]) => (path.includes(' ') ? [] : [path]))
+  expect([...listed('commands'), ...listed('components')]).toEqual(names)
+  expect(overview.split(/[\s,]+/)).toEqual(expect.arrayContaining(listed('commands')))
+  expect(overview).not.toContain('kubelet')
+})
+
+test.each([
+  ['1', /pods, services\. Did you mean --control-planes 1\?$/],
+  ['units', /pods, services\.$/],
+])('up rejects --control-plane %s, and suggests --control-planes only for a number', async (value, message) => {
+  const [up] = (await programFor(['up'])).commands
+  expect(() => up?.configureOutput({ writeErr() {} }).parseOptions(['--control-plane', value])).toThrow(message)
 })

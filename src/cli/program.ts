@@ -1,8 +1,8 @@
 /** Assembles the command tree from commands.ts. Shell completion and docs/reference/cli.md are derived from this tree. */
 import { Command } from 'commander'
 import { packageVersion } from '../api/version.js'
-import { withExamples } from '../component-base/help-examples.js'
 import { type Commands, commandGroups } from './commands.js'
+import { commandLayout, overview } from './help-layout.js'
 import { writeUsageError } from './safe-output.js'
 
 /** The commands that read the whole tree. */
@@ -19,24 +19,24 @@ export function programFor([name = '']: readonly string[]): Promise<Command> {
 /** Returns the root command. Parsing throws a CommanderError instead of exiting, so the caller chooses the exit code. */
 export async function createProgram(groups: Readonly<Record<string, readonly Commands[]>> = commandGroups): Promise<Command> {
   const program = new Command('quorate')
-    .description('Create and manage highly available, Kubernetes-compatible clusters')
+    .description(
+      'Create and manage highly available, Kubernetes-compatible clusters. Start with "quorate up", then use kubectl. Pods are simulated by default: to run real containers on Linux, use "quorate up --runtime cri".',
+    )
     .version(packageVersion, '--version', 'Print the Quorate version')
     .helpOption('-h, --help', 'Show help for this command')
     // Without this, a command would consume a subcommand's flag that has the same name as one of its own.
     .enablePositionalOptions()
     .showSuggestionAfterError()
     .configureOutput({ outputError: writeUsageError })
+    .configureHelp(commandLayout)
     .exitOverride()
   for (const [heading, group] of Object.entries(groups)) {
     program.commandsGroup(heading)
     for (const { load } of group) (await load())(program)
   }
   addHelpHints(program, 'quorate')
-  return withExamples(program, [
-    ['quorate up', 'Create a local cluster and point kubectl at it'],
-    ['quorate status', 'Show its nodes and control plane components'],
-    ['quorate up --help', 'Show the flags and examples of a command'],
-  ])
+  // A command copies its parent's layout when it is added, so this changes only the root.
+  return program.configureHelp({ formatHelp: overview })
 }
 
 /** Ends each usage error with a pointer to the command's help, and removes the `help` subcommand that Commander adds to every group. */

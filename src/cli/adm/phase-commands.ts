@@ -1,6 +1,7 @@
 /** Adds `COMMAND phase NAME [SUBPHASE]`, which runs a single phase as in kubeadm. */
 import type { Command } from 'commander'
 import type { Phase, PhaseContext } from '../../adm/phases/phase.js'
+import { twoColumns } from '../help-layout.js'
 
 export interface PhaseCommands<F> {
   /** Adds the flags of the parent command. */
@@ -18,8 +19,7 @@ export function addPhases<C extends PhaseContext, F>(
   for (const { name, description, phases: inner = [] } of phases) {
     const parts = inner.map((each) => each.name)
     const each = withFlags(parent.command(name).description(description))
-    if (parts.length > 0)
-      each.addHelpText('after', `\nSubphases:\n${inner.map((part) => `  ${part.name.padEnd(28)}${part.description}`).join('\n')}`)
+    if (parts.length > 0) each.addHelpText('after', () => `\nSubphases:\n${twoColumns(inner.map((part) => [part.name, part.description]))}`)
     each
       .argument('[args...]', parts.length > 0 ? `Subphase to run: ${['all', ...parts].join(', ')} (default: all)` : '')
       .action((words: string[], flags: F) => {

@@ -24,7 +24,7 @@ function installHelp(setting: string): string {
 Installing Quorate on the hosts:
   Each host downloads Node.js, containerd and etcd. It then installs the copy of
   Quorate that you are running, and downloads its dependencies with npm.
-  To install a different build, specify its tarball with ${setting}.`
+  To install another build, name its tarball with ${setting}.`
 }
 
 export function addProvider(program: Command): void {

@@ -18,6 +18,7 @@ The URL contains a secret token. Press Ctrl+C to stop the dashboard.`
 export function addDashboard(program: Command): void {
   const command = program
     .command('dashboard')
+    .summary('Show quorum, leaders and failovers of any cluster in a browser')
     .description('Show quorum, leaders and failovers of any Kubernetes cluster in a browser')
     .addOption(
       new Option('-c, --cluster <name>', 'Name of a local cluster to show instead of a kubeconfig context').conflicts([

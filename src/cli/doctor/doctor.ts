@@ -18,6 +18,7 @@ interface Flags extends ExamineFlags {
 
 export function addDoctor(program: Command): void {
   const command = withTargetOptions(program.command('doctor'))
+    .summary('Find the root causes of failures in any Kubernetes cluster')
     .description('Find the root causes of failures in any Kubernetes cluster (read-only unless you pass --probe)')
     .option('-n, --namespace <name>', 'Namespace to check (default: all namespaces)')
     .option(

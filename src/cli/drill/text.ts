@@ -1,6 +1,7 @@
 /** Formats the output of the drill commands. */
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { wrapText } from '../../base/wrap-text.js'
 import type { Drill } from '../../drills/drill.js'
 import { runsOnOf } from '../../drills/fit.js'
 import type { Done } from '../../drills/record.js'
@@ -36,7 +37,7 @@ export function assignmentLines(drill: Drill, filesDirectory: string): readonly 
   const where = drill.isClusterWide ? 'the whole cluster, including its hosts and processes' : `namespace ${namespaceOf(drill)}`
   return [
     '',
-    wrapped(drill.complaint, '  '),
+    ...wrapText(drill.complaint, columns, '  '),
     '',
     `${drill.isTask ? 'Where to work:' : 'Where to look:'}   ${where}`,
     ...(drill.files ? [`Files:           ${filesDirectory}`] : []),
@@ -73,7 +74,7 @@ export function solutionText({ isTask, solution: { fault, find, mend } }: Drill)
   const section = (heading: string, commands: readonly string[]) =>
     commands.length === 0 ? [] : [heading, ...commands.map((command) => (command.includes('\n') ? command : `  ${command}`))]
   return [
-    wrapped(fault, ''),
+    ...wrapText(fault, columns),
     '',
     ...section(isTask ? 'What to check first:' : 'How to diagnose it:', find),
     ...section(isTask ? 'One way to do it:' : 'One way to fix it:', mend),
@@ -83,14 +84,4 @@ export function solutionText({ isTask, solution: { fault, find, mend } }: Drill)
 export function durationText(ms: number): string {
   const seconds = Math.round(ms / 1000)
   return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`
-}
-
-function wrapped(text: string, indent: string): string {
-  const lines = ['']
-  for (const word of text.split(' ')) {
-    const line = lines.at(-1) ?? ''
-    if (line.length + word.length < columns) lines[lines.length - 1] = line === '' ? word : `${line} ${word}`
-    else lines.push(word)
-  }
-  return lines.map((line) => indent + line).join('\n')
 }

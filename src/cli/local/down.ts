@@ -30,6 +30,7 @@ export function addDown(program: Command): void {
 export function addDelete(program: Command): void {
   const command = program
     .command('delete')
+    .summary('Delete a local cluster and its data')
     .description('Delete a local cluster, including its data and its kubeconfig context')
     .addArgument(clusterArgument())
     .action(async (given: string | undefined) => {

@@ -14,8 +14,7 @@ interface Flags {
   readonly output?: 'json'
 }
 
-export function addHostCommands(program: Command): void {
-  addSsh(program)
+export function addPartitions(program: Command): void {
   addPartition(program)
   addHeal(program)
 }
@@ -25,7 +24,7 @@ The node needs no SSH server. A command that is one word runs in a shell on the
 node. A command of several words runs as it is, without a shell. The exit code
 is the command's.`
 
-function addSsh(program: Command): void {
+export function addSsh(program: Command): void {
   const command = program
     .command('ssh')
     .description('Open a root shell on a node of a cluster created with `--runtime hosts`')

@@ -54,7 +54,8 @@ export function addNode(program: Command): void {
   withExamples(add, [
     ['quorate node add', 'Add one worker'],
     ['quorate node add --count 100', 'Add 100 workers'],
-    ['quorate node add --label pool=gpu --taint gpu:NoSchedule --capacity nvidia.com/gpu=2', 'Add a simulated GPU node'],
+    ['quorate node add --label pool=batch', 'Add a node with a label'],
+    ['quorate node add --taint gpu:NoSchedule --capacity nvidia.com/gpu=2', 'Add a simulated GPU node'],
     ['quorate node add --control-plane --count 2', 'Grow the control plane from three nodes to five'],
   ])
   const remove = node

@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { clusterIpFamilies } from '../../api/ip-families.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
@@ -30,7 +30,7 @@ export function addUp(program: Command): void {
     .command('up')
     .description('Create or start a local cluster')
     .argument('[cluster]', 'Name of the cluster', defaultClusterName)
-    .option('--config <file>', 'kind configuration file that describes the cluster, or - for standard input')
+    .optionsGroup('Cluster layout:')
     .option('--control-planes <count>', 'Number of control plane nodes: 1, 3, 5, 7 or 9 (default: 3)', wholeNumber)
     .option(
       '--workers <count>',
@@ -47,23 +47,24 @@ export function addUp(program: Command): void {
     )
     .addOption(
       new Option(
+        '--ip-family <family>',
+        'IP family of nodes, pods and Services. "dual" gives them both IPv4 and IPv6 addresses (default: ipv4)',
+      ).choices(clusterIpFamilies),
+    )
+    .option('--config <file>', 'kind configuration file that describes the cluster, or - for standard input')
+    .optionsGroup('Pods and images:')
+    .addOption(
+      new Option(
         '--runtime <kind>',
         'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
           '"process" adds a node that runs each container\'s command as a local process, ' +
           'and "hosts" makes every node a host with systemd and containerd, built by init and join (Linux only, needs root) (default: sim)',
       ).choices(runtimes),
     )
-    .addOption(
-      new Option(
-        '--ip-family <family>',
-        'IP family of nodes, pods and Services. "dual" gives them both IPv4 and IPv6 addresses (default: ipv4)',
-      ).choices(clusterIpFamilies),
-    )
     .option(
       '--permissive',
       'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing',
     )
-    .option('--faults', 'Serve the FaultRule resource, with which tests make API requests fail')
     .option(
       '--registry <host:port>',
       'With --runtime cri or hosts, a registry with plain HTTP that the nodes pull from, such as localhost:5001',
@@ -74,25 +75,25 @@ export function addUp(program: Command): void {
       'With --runtime cri or hosts, a mirror of docker.io or of the named registry. Can be repeated',
       registryMirrors,
     )
-    .addOption(
-      new Option(
-        '--control-plane <kind>',
-        'With --runtime hosts, whether the API server, controller manager, scheduler and kube-proxy run as pods or as systemd services (default: pods)',
-      ).choices(['pods', 'services']),
-    )
+    .optionsGroup('API access:')
+    .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
+    .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
+    .option('--faults', 'Serve the FaultRule resource, with which tests make API requests fail')
+    .optionsGroup('Labs:')
+    .addOption(controlPlaneOption())
     .option('--no-init', 'With --runtime hosts, leave the hosts prepared but empty, so that you can run init and join yourself')
     .option('--no-pod-network', 'With --runtime hosts, leave out the built-in pod network, so that you can install another one')
     .option('--offline', 'With --runtime hosts, give the hosts no outbound network access, not even to pull images')
     .option('--host-root <dir>', "With --runtime hosts and --no-init, boot the hosts from this Linux distribution's root directory")
-    .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
-    .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
+  withDistributionOptions(command.optionsGroup('Upstream Kubernetes:'))
+    .optionsGroup('Options:')
     .addOption(waitOption('Maximum time without progress while waiting for all nodes to be Ready, or 0 to wait only for the control plane'))
     .addOption(outputOption())
     .addHelpText('after', details)
     .action((name: string, flags: UpFlags, { args }: Command) =>
       runUp(args.length > 0 ? name : undefined, flags, flags.config === undefined ? undefined : readKindFile(flags.config)),
     )
-  withExamples(withDistributionOptions(command), [
+  withExamples(command, [
     ['quorate up', 'Create a cluster with three control plane nodes and two simulated workers'],
     ['quorate up dev --control-planes 1', 'Create a small cluster named "dev", with the context quorate-dev'],
     ['quorate up big --workers 1000', 'Simulate 1,000 workers'],
@@ -106,6 +107,21 @@ export function addUp(program: Command): void {
     ['quorate up lab --runtime hosts', 'As root, build a kubeadm-style cluster whose nodes are hosts with systemd'],
     ['quorate up --api-port 6443 -o json', 'Use a fixed API port and print the result as JSON'],
   ])
+}
+
+/** Returns --control-plane. A number as its value is most likely a typo of --control-planes. */
+function controlPlaneOption(): Option {
+  const kinds = ['pods', 'services']
+  return new Option(
+    '--control-plane <kind>',
+    'With --runtime hosts, whether the API server, controller manager, scheduler and kube-proxy run as pods or as systemd services (default: pods)',
+  )
+    .choices(kinds)
+    .argParser((value) => {
+      if (kinds.includes(value)) return value
+      const suggestion = /^\d+$/.test(value) ? ` Did you mean --control-planes ${value}?` : ''
+      throw new InvalidArgumentError(`Allowed choices are ${kinds.join(', ')}.${suggestion}`)
+    })
 }
 
 async function runUp(name: string | undefined, flags: UpFlags, file: KindFile | undefined): Promise<void> {

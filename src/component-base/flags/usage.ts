@@ -1,4 +1,6 @@
 /** Formats a component's --help. */
+import { wrapText } from '../../base/wrap-text.js'
+import { exampleText, helpWidth } from '../help-examples.js'
 import type { FlagDefinition, FlagTable } from './flags.js'
 
 /** A flag table with the text that --help and docs/reference/component-flags.md print around it. */
@@ -13,7 +15,14 @@ export interface DocumentedFlags extends FlagTable {
 
 /** Returns the text of --help, which lists the implemented flags by section. */
 export function usage({ component, definitions, implemented, description, example, reference }: DocumentedFlags): string {
-  const lines = [...wrap(description, 100), '', `Usage:\n  quorate ${component} [flags]`, '', `Example:\n  quorate ${component} ${example}`]
+  const lines = [
+    ...wrapText(description, helpWidth),
+    '',
+    `Usage:\n  quorate ${component} [flags]`,
+    '',
+    'Example:',
+    exampleText(`quorate ${component} ${example}`),
+  ]
   const bySection = new Map<string, FlagDefinition[]>()
   for (const definition of definitions) {
     if (!implemented.has(definition.name)) continue
@@ -23,18 +32,16 @@ export function usage({ component, definitions, implemented, description, exampl
   for (const [section, found] of bySection)
     lines.push('', `${section[0]?.toUpperCase()}${section.slice(1)} flags:`, '', ...found.flatMap(flagLines))
   if (reference) {
-    lines.push('', `For a description of each flag, see ${reference}`)
-    lines.push('Kubernetes flags that are not listed here are accepted only at their default values.')
+    lines.push('', 'For a description of each flag, see', reference)
+    lines.push('Other Kubernetes flags are accepted only at their default values.')
   }
   return `${lines.join('\n')}\n`
 }
 
 function flagLines({ name, type, default: standard, help = '' }: FlagDefinition): string[] {
-  const flag = `      --${name} ${type === 'bool' ? '' : type}`.trimEnd() + (standard ? ` (default ${standard})` : '')
-  return [flag, ...wrap(help, 88).map((line) => `            ${line}`)]
-}
-
-/** Breaks text at spaces. A word that is longer than `width` gets a line of its own. */
-function wrap(text: string, width: number): string[] {
-  return text.match(new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S+`, 'g')) ?? []
+  const indent = ' '.repeat(12)
+  const flag = `      --${name} ${type === 'bool' ? '' : type}`.trimEnd()
+  const note = standard ? `(default ${standard})` : ''
+  const oneLine = `${flag} ${note}`.trimEnd()
+  return [...(oneLine.length <= helpWidth ? [oneLine] : [flag, ...wrapText(note, helpWidth, indent)]), ...wrapText(help, helpWidth, indent)]
 }

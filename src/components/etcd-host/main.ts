@@ -2,7 +2,8 @@
 import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { etcdHelp, startEtcd } from '../../component-base/etcd-process.js'
 
-const introduction = `Run the etcd binary that is installed on this host. All flags are passed to etcd.
+const introduction = `Run the etcd binary that is installed on this host.
+All flags are passed to etcd.
 
 Usage:
   quorate etcd-host [etcd flags]

@@ -119,7 +119,8 @@ function phases(group: Command): string[] {
 
 /** Subphases are values of an argument, so only the phase's help lists their descriptions. */
 function subphases(phase: Command): [name: string, description: string][] {
-  return [...helpFooter(phase).notes.matchAll(/^ {2}(\S+) +(.+)$/gm)].map(([, name = '', description = '']) => [name, description])
+  const unwrapped = helpFooter(phase).notes.replaceAll(/\n {3,}/g, ' ')
+  return [...unwrapped.matchAll(/^ {2}(\S+) +(.+)$/gm)].map(([, name = '', description = '']) => [name, description])
 }
 
 function flagsOf(command: Command): Option[] {
