@@ -43,12 +43,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     hosts = await Promise.all(names.map((name) => fabric.addHost(name)))
     const old = missingHistory ? copyPackage(packages, '0.1.0') : await buildRelease(firstRelease, packages)
     await Promise.all(hosts.map((host) => install(host, old)))
-    cluster = await makeCluster(fabric, {
-      controlPlanes: controlPlanes(),
-      workers: hosts.slice(3),
-      command: installedCommand,
-      reportedVersion,
-    })
+    cluster = await makeCluster(fabric, { controlPlanes: controlPlanes(), workers: hosts.slice(3), command: installedCommand })
     await Promise.all(hosts.slice(3).map((host) => host.importImages(busyboxImage('docker.io/library/busybox:1.36'))))
     for (const name of ['steady', 'rolling']) {
       await cluster.kubectl('create', 'deployment', name, '--image=busybox:1.36', '--', 'sh', '-c', 'trap exit TERM; sleep 100000 & wait')
