@@ -1,4 +1,5 @@
 /** Decides the next step for a PV, without I/O. */
+import { isProvisionedDirectory } from '../../api/provisioned-volumes.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import { provisionedByAnnotation } from '../../api/well-known.js'
 import { migratedTo, hasAnnotation } from './binding.js'
@@ -53,12 +54,13 @@ export function reclaim(volume: PersistentVolume): Reclaim {
 }
 
 /**
- * Returns the reason that the controller cannot delete the PV, if any. It supports only hostPath volumes under /tmp, and deletes only the
- * API object, not the directory on the node.
+ * Returns the reason that the controller cannot delete the PV, if any. It supports only hostPath volumes that were provisioned or are
+ * under /tmp, and deletes only the API object, not the directory on the node.
  */
-function undeletable({ spec, metadata }: PersistentVolume): string | undefined {
+function undeletable(volume: PersistentVolume): string | undefined {
+  const { spec, metadata } = volume
   const prefix = `error getting deleter volume plugin for volume "${metadata.name}": `
   if (!spec?.hostPath) return `${prefix}no deletable volume plugin matched`
-  if (/^\/tmp\/.+/.test(spec.hostPath.path)) return undefined
+  if (isProvisionedDirectory(volume) || /^\/tmp\/.+/.test(spec.hostPath.path)) return undefined
   return `host_path deleter only supports /tmp/.+ but received provided ${spec.hostPath.path}`
 }
