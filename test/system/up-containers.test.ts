@@ -174,7 +174,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
 
     it.runIf(name === 'as-root')('passes quorate e2e with a loaded image (tested only as root, to save time)', async () => {
       const { checks } = JSON.parse(await cluster.quorate('e2e', '--image', image, '-o', 'json')) as E2eReport
-      expect(checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['cross-node', 'persistence'])
+      expect(checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['cross-node'])
     })
 
     it('freezes its containers while it is paused', async () => {

@@ -69,10 +69,10 @@ async function expectOnlyFlannel(): Promise<void> {
   }
 }
 
-/** Runs `quorate e2e`, which must pass. Leaves out the persistence check, which is skipped because only root can write to a volume. */
+/** Runs `quorate e2e`, which must pass. */
 async function checksNotPassed(): Promise<E2eReport['checks']> {
   const { checks }: E2eReport = JSON.parse(await lab.quorate('e2e', '-o', 'json'))
-  return checks.filter(({ status, id }) => status !== 'passed' && id !== 'persistence')
+  return checks.filter(({ status }) => status !== 'passed')
 }
 
 async function expectHealthy(): Promise<void> {
