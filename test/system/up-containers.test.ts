@@ -77,7 +77,8 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       }
       writeFileSync(join(files, 'kind.json'), JSON.stringify({ kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', nodes: [node] }))
       const registries = [`--registry=${registry.address}`, `--registry-mirror=mirrored.test=http://${registry.address}`]
-      nodeHome = mkdtempSync(join(tmpdir(), 'quorate-node-'))
+      // Unlike the node's other directories, its /var survives the power cut below.
+      nodeHome = mkdtempSync(join(name === 'as-root' ? '/var/tmp' : tmpdir(), 'quorate-node-'))
       chmodSync(nodeHome, 0o755)
       nodeBinary = installNode(nodeHome)
       // The commands run on that copy, in a directory that the node does not share with the machine.

@@ -69,8 +69,9 @@ ln -sfn /run "$root/var/run"
 mount --bind "$base/etc/kubernetes" "$root/etc/kubernetes"
 mount --bind "$base/run" "$root/run/machine"
 while [ "$count" -gt 0 ]; do
-  if [ ! -e "$root$1" ]; then
-    if [ -d "$1" ]; then mkdir -p "$root$1"; else mkdir -p "$(dirname "$root$1")"; : > "$root$1"; fi
+  # /var is on the node's disk, so it still has the empty mount points of the previous boot.
+  if [ ! -e "$root$1" ] || { [ "\${1#/var/}" != "$1" ] && [ ! "$1" -ef "$root$1" ]; }; then
+    if [ -d "$1" ]; then mkdir -p "$root$1"; elif [ ! -e "$root$1" ]; then mkdir -p "$(dirname "$root$1")"; : > "$root$1"; fi
     mount --rbind "$1" "$root$1"
     if [ -f "$1" ]; then mount -o remount,ro,bind "$root$1"; fi
   fi
