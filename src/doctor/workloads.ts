@@ -1,7 +1,8 @@
 /** Groups pods by workload, because a mistake in a template affects all its pods and has a single fix. */
+import { initAndRegularContainers } from '../api/pods/containers.js'
 import type { KubeObject } from '../api/object.js'
 import { isMirrorPod } from '../api/pods/pod-state.js'
-import type { Container, ContainerStatus, Pod, PodSpec } from '../api/types/core-v1.js'
+import type { Container, ContainerStatus, Pod } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import type { ClusterView } from './cluster-view.js'
 import { customGroupOf, type Subject, subjectOf } from './subject.js'
@@ -38,11 +39,6 @@ async function indexOwners(cluster: ClusterView): Promise<WorkloadOf> {
 const keyOfOwner = (kind: string, { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string }) =>
   `${kind}/${namespace}/${name}`
 
-/** Returns the init containers and then the regular ones. Ephemeral containers are no part of a workload. */
-export function initAndAppContainers(spec: PodSpec | undefined): readonly Container[] {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
-}
-
 /** A container of an active pod, with its status. */
 export interface PodContainer {
   readonly pod: Pod
@@ -56,7 +52,7 @@ export async function activeContainers(cluster: ClusterView): Promise<readonly P
   return pods.filter(isActivePod).flatMap((pod) => {
     const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {}
     const statuses = [...initContainerStatuses, ...containerStatuses]
-    return initAndAppContainers(pod.spec).map((container) => ({
+    return initAndRegularContainers(pod.spec).map((container) => ({
       pod,
       container,
       status: statuses.find(({ name }) => name === container.name),

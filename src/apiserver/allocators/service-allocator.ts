@@ -2,6 +2,7 @@ import { groupBy } from '../../api/lists.js'
 import { type FieldError, internalError, invalid } from '../../api/status.js'
 import type { Service, ServiceSpec } from '../../api/types/core-v1.js'
 import { isHeadless, mayHaveNodePorts, needsClusterIp, needsHealthCheckPort, wantsNodePorts } from '../registry/core/service-fields.js'
+import type { Allocation } from '../registry/strategy.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
 import { pathSegmentErrors } from '../../api/validation/name-errors.js'
 import { AddressUnavailable, type ClusterIpAllocator, type Owner } from './cluster-ip.js'
@@ -9,17 +10,11 @@ import type { IpFamily } from '../../api/ip.js'
 import { type NodePortAllocator, PortUnavailable } from './node-port.js'
 import { fillFamilies } from './service-families.js'
 
-/** Call `undo` after a failed write to release the new IPs and ports, or `done` after a successful one to release the dropped ones. */
-export interface Allocation {
-  undo(): Promise<void>
-  done(): Promise<void>
-}
-
 export interface ServiceAllocator {
   /** Sets the Service's IP families, before the rest of validation. Throws an Invalid StatusError. */
   initIpFamilies(service: Service, old: Service | undefined): void
   /** Assigns cluster IPs and node ports, and reserves them if `reserve` is true. Throws an Invalid StatusError. */
-  allocate(service: Service, old: Service | undefined, reserve: boolean): Promise<Allocation>
+  allocate(service: Service, old: Service | undefined, reserve: boolean): Promise<Required<Allocation>>
   /** Releases the IPs and ports of a deleted Service. */
   releaseAll(service: Service): Promise<void>
 }

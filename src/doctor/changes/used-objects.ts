@@ -1,10 +1,10 @@
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Subject } from '../subject.js'
-import { initAndAppContainers } from '../workloads.js'
 
 /** Returns the ConfigMaps, Secrets and ServiceAccount that a pod refers to, including optional ones. */
 export function objectsUsedBy({ metadata: { namespace = '' }, spec }: Pod): readonly Subject[] {
-  const containers = initAndAppContainers(spec)
+  const containers = initAndRegularContainers(spec)
   const variables = containers.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom))
   const imports = containers.flatMap(({ envFrom = [] }) => envFrom)
   const volumes = spec?.volumes ?? []

@@ -1,9 +1,9 @@
 /** Finds the setting of a pod that an error mentions. It compares words, so the wording of the error does not matter. */
+import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { posix } from 'node:path'
 import type { ConfigMap, Container, Pod, Volume } from '../../api/types/core-v1.js'
 import { subjectOf, subjectText } from '../subject.js'
 import { editDistance, nearestWord } from '../typos.js'
-import { initAndAppContainers } from '../workloads.js'
 
 /** A container, with the ConfigMaps of its namespace. */
 export interface Scene {
@@ -108,7 +108,7 @@ function pathIn(scene: Scene, line: string): string | undefined {
 }
 
 function isMounted({ spec }: Pod, volume: string): boolean {
-  return initAndAppContainers(spec).some(({ volumeMounts = [], volumeDevices = [] }) =>
+  return initAndRegularContainers(spec).some(({ volumeMounts = [], volumeDevices = [] }) =>
     [...volumeMounts, ...volumeDevices].some(({ name }) => name === volume),
   )
 }

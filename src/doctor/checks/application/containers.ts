@@ -1,4 +1,5 @@
 /** Helpers that describe containers, their events and their probes. */
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { isReady } from '../../../api/conditions.js'
 import type { Container, Event, LifecycleHandler, Pod, Probe } from '../../../api/types/core-v1.js'
 import { isSidecar } from '../../../kubelet/pods/containers.js'
@@ -6,7 +7,6 @@ import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { PodContainer } from '../../workloads.js'
-import { initAndAppContainers } from '../../workloads.js'
 
 /** Returns whether the container is an init container and not a sidecar. */
 export function isInit({ pod, container }: PodContainer): boolean {
@@ -77,7 +77,7 @@ export const isLikeSidecar = ({ name, image, ports = [], command = [], args = []
 export function portHint({ pod: { spec }, container }: PodContainer, { httpGet, tcpSocket, grpc }: Probe): string | undefined {
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   const { ports = [] } = container
-  const all = initAndAppContainers(spec).flatMap((each) => each.ports ?? [])
+  const all = initAndRegularContainers(spec).flatMap((each) => each.ports ?? [])
   if (port === undefined || (typeof port === 'number' && all.length === 0)) return undefined
   if ((typeof port === 'string' ? ports : all).some(({ name, containerPort }) => port === name || port === containerPort)) return undefined
   const declared = ports.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort)).join(', ')

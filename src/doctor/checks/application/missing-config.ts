@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { blockedBySimulationAdvice, isSimulatedPod } from '../../../api/simulation.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
@@ -7,7 +8,7 @@ import { environmentNeeds, type Need, volumeNeeds } from '../../../kubelet/volum
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { controllerManagerSubjects, subjectOf, subjectText } from '../../subject.js'
-import { grouped, isActivePod, podsText, workloadOf, initAndAppContainers } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
 import { nearestWord } from '../../typos.js'
 import { visible } from '../../visible.js'
@@ -66,7 +67,7 @@ function isBlocked(pod: Pod, nowMs: number, writerOf: WriterOf): boolean {
 }
 
 async function missingOf(cluster: ClusterView, pod: Pod): Promise<readonly Missing[]> {
-  const all = initAndAppContainers(pod.spec)
+  const all = initAndRegularContainers(pod.spec)
   // The kubelet leaves out volumes that no container uses.
   const used = new Set(all.flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name)))
   const needs: readonly Need[] = [...volumeNeeds(pod).filter(({ volume }) => used.has(volume)), ...all.flatMap(environmentNeeds)]

@@ -1,3 +1,4 @@
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
@@ -5,7 +6,7 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import { grouped, podsText, workloadOf, initAndAppContainers } from '../../workloads.js'
+import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { failingLog, isFailing } from './containers.js'
 import { addressRules } from './logged-addresses.js'
 import { specRules } from './logged-errors.js'
@@ -53,7 +54,7 @@ async function findingsOf(
   services: readonly Service[],
 ): Promise<Finding[]> {
   const [pod] = pods
-  for (const container of initAndAppContainers(pod.spec)) {
+  for (const container of initAndRegularContainers(pod.spec)) {
     const lines = [...(await failingLog(cluster, pod, container.name)), ...runtimeErrors(pod, container)]
     for (const line of lines.slice(-linesMax).reverse()) {
       const [conclusion] = [...specRules, ...addressRules].flatMap((rule) => rule({ pod, container, services }, line) ?? [])

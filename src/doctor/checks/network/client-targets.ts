@@ -1,10 +1,10 @@
 /** Finds the addresses that a pod connects to, in its configuration and in its log. */
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { ClusterView } from '../../cluster-view.js'
 import type { Subject } from '../../subject.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { readConfigMap } from './addons/cluster-settings.js'
-import { initAndAppContainers } from '../../workloads.js'
 import { configMapsIn } from '../../config-maps.js'
 
 /** An address that a pod connects to. */
@@ -41,11 +41,11 @@ export function targetsOf(variables: Readonly<Record<string, string | undefined>
 
 /** Returns the addresses in the literal values of the pod's variables. */
 export const targetsInEnv = (pod: Pod): readonly Target[] =>
-  initAndAppContainers(pod.spec).flatMap(({ env = [] }) => targetsOf(Object.fromEntries(env.map(({ name, value }) => [name, value]))))
+  initAndRegularContainers(pod.spec).flatMap(({ env = [] }) => targetsOf(Object.fromEntries(env.map(({ name, value }) => [name, value]))))
 
 /** Returns the addresses that the pod's variables take from ConfigMaps. */
 export async function targetsInConfigMaps(cluster: ClusterView, pod: Pod): Promise<readonly Target[]> {
-  const found = initAndAppContainers(pod.spec).flatMap(({ env = [], envFrom = [] }) => {
+  const found = initAndRegularContainers(pod.spec).flatMap(({ env = [], envFrom = [] }) => {
     const references = [...envFrom.map((each) => each.configMapRef), ...env.map((each) => each.valueFrom?.configMapKeyRef)]
     return [...new Set(references.flatMap((each) => each?.name ?? []))].map(async (map) => {
       const data = await dataOf(cluster, pod, map)
@@ -71,7 +71,7 @@ function targetsInText(text: string, setting: string): readonly Target[] {
 
 /** Returns the addresses in the pod's commands, and in the files that it mounts from ConfigMaps. */
 export async function targetsInFiles(cluster: ClusterView, pod: Pod): Promise<readonly Target[]> {
-  const inCommands = initAndAppContainers(pod.spec).flatMap(({ name, command = [], args = [] }) => [
+  const inCommands = initAndRegularContainers(pod.spec).flatMap(({ name, command = [], args = [] }) => [
     ...targetsInText(command.join(' '), `the command of container ${name}`),
     ...targetsInText(args.join(' '), `the args of container ${name}`),
   ])
