@@ -3,6 +3,7 @@
  * it names the objects that could explain a finding in `because`, and diagnose.ts uses those links to find the root causes.
  */
 import type { ClusterView } from './cluster-view.js'
+import type { Evidence } from './evidence.js'
 import type { Subject } from './subject.js'
 
 /** The part of the cluster that a check covers. */
@@ -38,7 +39,7 @@ export interface Finding {
   /** The objects whose problems would explain this finding, such as a Deployment's pods or a pod's node. */
   readonly because?: readonly Subject[]
   /** The supporting observations, one line each: statuses, events and log lines. */
-  readonly evidence: readonly string[]
+  readonly evidence: readonly Evidence[]
   /** The next step as full sentences, without commands. */
   readonly remedy: string
   /** The commands for that step, in order. Each must run as pasted. Build them with kubectl.ts, host/scripts.ts or `sh`. */
@@ -63,6 +64,8 @@ export interface Finding {
   readonly isClusterWide?: true
   /** Marks a problem that has not caused a failure yet, such as an expiring certificate. Risks do not affect the exit code. */
   readonly isRisk?: true
+  /** Marks errors with no second sign of harm. An observation is no cause: it explains nothing, and gets no rollback or exit code. */
+  readonly isObservation?: true
 }
 
 /** A finding with the ID and area of the check that reported it. */

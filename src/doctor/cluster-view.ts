@@ -39,11 +39,31 @@ export interface ClusterView {
   eventsOf(subject: Subject): Promise<readonly Event[]>
   /** Returns the last lines of a container's log, or none if it is unavailable. `previous` selects the previous run. */
   lastLines(pod: Pod, container: string, options?: { readonly previous?: boolean }): Promise<readonly string[]>
+  /** Returns a part of a container's log with the time of each line, or undefined if it is unavailable. */
+  timedLog(pod: Pod, container: string, window: LogWindow): Promise<readonly TimedLine[] | undefined>
   /** Sends a GET request to a path such as /readyz?verbose. */
   text(path: string): Promise<TextResponse>
   /** Sends a GET that the API server forwards, as to a kubelet. Returns undefined if no response arrives in time. */
   forwarded(path: string): Promise<TextResponse | undefined>
   readonly local?: LocalAccess | undefined
+  /** The samples, limits and failed reads that may hide a failure. Checks add to it, and each entry makes the diagnosis incomplete. */
+  readonly unseen: NotChecked[]
+}
+
+/** A check that could not run, or could not read everything. */
+export interface NotChecked {
+  readonly check: string
+  readonly why: string
+}
+
+/** The last lines of a log, or its first bytes from a time onward. The time defaults to the start of the log. */
+export type LogWindow = ({ readonly tailLines: number } | { readonly limitBytes: number; readonly sinceTime?: string }) & {
+  readonly previous?: true
+}
+
+export interface TimedLine {
+  readonly ms: number
+  readonly text: string
 }
 
 /** Returns the decoded values of a Secret, or none if it does not exist. Throws StatusError Forbidden. */
@@ -79,6 +99,11 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
     return known as Promise<readonly T[]>
   }
   const responses = new Map<string, Promise<TextResponse | undefined>>()
+  const forwarded: ClusterView['forwarded'] = (path) => {
+    const known = responses.get(path) ?? readForwarded(client, path)
+    responses.set(path, known)
+    return known
+  }
   const logs = new Map<string, Promise<readonly string[]>>()
   const secrets = new Map<string, ReturnType<SecretData>>()
   const secretData: SecretData = (inNamespace, name) => {
@@ -125,11 +150,13 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
       const { status, body } = await client.raw({ method: 'GET', path })
       return { status, body: new TextDecoder().decode(body) }
     },
-    forwarded: (path) => {
-      const known = responses.get(path) ?? readForwarded(client, path)
-      responses.set(path, known)
-      return known
+    forwarded,
+    timedLog: async ({ metadata }, container, window) => {
+      const query = Object.entries({ container, ...window, timestamps: true }).map(([key, value]) => `${key}=${encodeURIComponent(value)}`)
+      const response = await forwarded(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log?${query.join('&')}`)
+      return response?.status === 200 ? timedLinesOf(response.body) : undefined
     },
+    unseen: [],
   }
 }
 
@@ -141,6 +168,14 @@ async function readSecret(client: Client, namespace: string, name: string): Retu
 async function readLog(client: Client, path: string): Promise<readonly string[]> {
   const answer = await client.raw({ method: 'GET', path, timeoutMs: kubeletTimeoutMs }).catch(() => undefined)
   return answer?.status === 200 ? linesOf(answer.body).map(asKlogText) : []
+}
+
+function timedLinesOf(log: string): readonly TimedLine[] {
+  return log.split('\n').flatMap((line) => {
+    const [time = '', text = ''] = line.split(/ (.*)/s)
+    const ms = Date.parse(time)
+    return ms ? [{ ms, text }] : []
+  })
 }
 
 async function readForwarded(client: Client, path: string): Promise<TextResponse | undefined> {

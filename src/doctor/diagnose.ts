@@ -6,6 +6,8 @@ import { StatusError } from '../api/status.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { ConnectionError } from '../client/client.js'
 import type { Area, Check, Finding, Found } from './check.js'
+import type { NotChecked } from './cluster-view.js'
+import { evidenceText } from './evidence.js'
 import { joinCauses } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 import { isOutOfReach } from './out-of-reach.js'
@@ -22,6 +24,8 @@ export interface Diagnosis {
   readonly verdict: 'healthy' | 'unhealthy' | 'inconclusive'
   /** The root causes. Failures precede risks. In each group, cluster infrastructure comes first, then the causes with the most effects. */
   readonly causes: readonly Cause[]
+  /** Errors and warnings with no second sign of harm. They do not affect the verdict. */
+  readonly observations: readonly Cause[]
   readonly notChecked: readonly NotChecked[]
   /** The objects that are not healthy yet and that no finding covers. They do not affect the verdict. */
   readonly tooYoung: readonly YoungObject[]
@@ -34,10 +38,11 @@ export interface Diagnosis {
 }
 
 /** A finding that no other finding explains. */
-export interface Cause extends Finding {
+export interface Cause extends Omit<Finding, 'evidence'> {
   /** The ID of the check that reported the finding. */
   readonly check: string
   readonly area: Area
+  readonly evidence: readonly string[]
   /** The next step without its commands. `remedy` has both in one line, with the first change and its rollback. */
   readonly advice: string
   readonly commands: readonly string[]
@@ -47,12 +52,6 @@ export interface Cause extends Finding {
   readonly rollback: readonly string[]
   /** The `cause` text of every finding that follows from this one, in causal order. */
   readonly leadsTo: readonly string[]
-}
-
-/** A check that could not run, for example because the user lacks a permission. */
-export interface NotChecked {
-  readonly check: string
-  readonly why: string
 }
 
 /** The findings of a set of checks, before root causes are separated from effects. */
@@ -107,13 +106,15 @@ function whyNot({ message, reason, status }: StatusError): string {
 
 /** Reduces the findings to their root causes. */
 export function diagnose(examinations: readonly Examination[], namespace?: string, target: KubectlTarget = {}): Diagnosis {
-  const found = withoutNeedlessFallbacks(examinations.flatMap((each) => each.found))
+  const all = examinations.flatMap((each) => each.found)
+  const found = withoutNeedlessFallbacks(all.filter(({ isObservation }) => !isObservation))
   const causes = causesOf(found, namespace, target)
   const covered = mentionedIn(found)
   const verdict = verdictOf(causes, examinations)
   return {
     verdict,
     causes,
+    observations: all.filter((each) => each.isObservation && isIn(namespace, each)).map((each) => causeOf(each, [], target)),
     tooYoung: examinations
       .flatMap(({ young = [] }) => young)
       .filter((object) => (namespace === undefined || object.namespace === namespace) && !covered.has(subjectText(object))),
@@ -139,16 +140,18 @@ function verdictOf(causes: readonly Cause[], examinations: readonly Examination[
   return examinations.some(({ isIncomplete }) => isIncomplete) ? 'inconclusive' : 'healthy'
 }
 
+function isIn(namespace: string | undefined, { isClusterWide, about }: Found): boolean {
+  return namespace === undefined || isClusterWide || about.some((subject) => subject.namespace === namespace)
+}
+
 function causesOf(found: readonly Found[], namespace: string | undefined, target: KubectlTarget): readonly Cause[] {
-  const isIn = (finding: Found) =>
-    namespace === undefined || finding.isClusterWide || finding.about.some((subject) => subject.namespace === namespace)
   const roots = joinCauses([...rootCauses(found)])
   const explained = new Set(roots.flatMap(([finding, effects]) => (finding.isLatent || finding.confidence === 'likely' ? [] : effects)))
   // A guess adds nothing if a certain cause explains the same effects.
   const isNeeded = ({ confidence }: Found, effect: Found) => confidence !== 'likely' || !explained.has(effect)
   return roots
     .filter(([finding, effects]) => !finding.isLatent || effects.some((effect) => isNeeded(finding, effect)))
-    .filter(([finding, effects]) => isIn(finding) || effects.some(isIn))
+    .filter(([finding, effects]) => [finding, ...effects].some((each) => isIn(namespace, each)))
     .map(([finding, effects]) => causeOf(finding, effects, target))
     .sort((a, b) => rankOf(a) - rankOf(b) || b.leadsTo.length - a.leadsTo.length || compare(a.cause, b.cause))
 }
@@ -163,6 +166,7 @@ function causeOf({ because: _, isLogged: _isLogged, remedy, ...finding }: Found,
   const { changes = [], rollback = [] } = [finding, ...effects].find((each) => each.changes?.length) ?? {}
   return {
     ...finding,
+    evidence: [...new Set(finding.evidence.map(evidenceText))],
     remedy: remedyLine({ remedy, changes, rollback, commands: finding.commands }, target),
     changes,
     rollback: aimed(rollback),

@@ -108,8 +108,9 @@ async function examineByApi(
     }
     if (options.namespace !== undefined) await assertNamespace(client, options.namespace)
     const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
-    const isIncomplete = examination.isIncomplete || failures.length > 0
-    return { ...(await withContext(cluster, { ...examination, young, isIncomplete })), api: cluster }
+    const result = await withContext(cluster, { ...examination, young })
+    const isIncomplete = result.isIncomplete || failures.length > 0 || cluster.unseen.length > 0
+    return { ...result, notChecked: [...result.notChecked, ...cluster.unseen], isIncomplete, api: cluster }
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
     return await examineAccess(() => examine([connection], { ...access, nowMs: options.nowMs, behind, local: hosts }))

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { evidenceText } from './evidence.js'
 import { shownLines, errorLine } from './log-lines.js'
 
 test('the exception counts, not the stack trace below it', () => {
@@ -39,12 +40,12 @@ test('strips timestamps and structured log framing, and selects nothing from a l
 
 test('shows a long log from its error line, or else its end', () => {
   const trace = Array.from({ length: 20 }, (_, index) => `\tframe ${index}`)
-  expect(shownLines(['begin', 'panic: nil map', ...trace])).toEqual([
+  expect(shownLines(['begin', 'panic: nil map', ...trace]).map(evidenceText)).toEqual([
     'log: panic: nil map',
     'log: frame 0',
     'log: frame 1',
     'log: frame 2',
     'log: frame 3',
   ])
-  expect(shownLines(['1', '2', '3', '4', '5', '6'])).toEqual(['log: 2', 'log: 3', 'log: 4', 'log: 5', 'log: 6'])
+  expect(shownLines(['1', '2', '3', '4', '5', '6']).map(evidenceText)).toEqual(['log: 2', 'log: 3', 'log: 4', 'log: 5', 'log: 6'])
 })

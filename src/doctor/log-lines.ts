@@ -1,4 +1,5 @@
 /** Selects the line of a log that explains a failure, and the lines to show as evidence. */
+import { logQuote, type Quote } from './evidence.js'
 import { clipped } from './text.js'
 
 const shownMax = 5
@@ -18,11 +19,11 @@ export function errorLine(lines: readonly string[]): string | undefined {
 }
 
 /** Returns the last lines, or the lines from the error onward if a stack trace follows it. */
-export function shownLines(lines: readonly string[]): readonly string[] {
+export function shownLines(lines: readonly string[]): readonly Quote[] {
   const last = Math.max(0, lines.length - shownMax)
   const telling = errorLineIndex(lines)
   const from = telling < 0 ? last : Math.min(last, telling)
-  return lines.slice(from, from + shownMax).map((line) => `log: ${clipped(line)}`)
+  return lines.slice(from, from + shownMax).map(logQuote)
 }
 
 /** Frames of a stack trace, and details of an error, are indented. */

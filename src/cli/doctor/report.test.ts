@@ -16,7 +16,7 @@ const cause = (more: object) => ({
   ...more,
 })
 
-const unhealthy = { verdict: 'unhealthy', tooYoung: [], recentChanges: [] } as const
+const unhealthy = { verdict: 'unhealthy', observations: [], tooYoung: [], recentChanges: [] } as const
 
 test('lists risks after failures and counts them separately', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
@@ -64,13 +64,19 @@ test('no field can break a line or control the terminal', () => {
 
 test('an inconclusive result is not an all-clear', () => {
   const notChecked = [{ check: 'crash-loop', why: 'no permission to read pods' }]
-  const text = reportText({ verdict: 'inconclusive', causes: [], tooYoung: [], recentChanges: [], notChecked, checked: 2 }, 'prod')
+  const text = reportText(
+    { verdict: 'inconclusive', causes: [], observations: [], tooYoung: [], recentChanges: [], notChecked, checked: 2 },
+    'prod',
+  )
   expect(text).toMatch(/^prod: inconclusive \(2 checks\)\n\nEssential checks could not run.*crash-loop: no permission to read pods$/s)
 })
 
 test('young objects are counted below an unchanged first line', () => {
   const tooYoung = Array.from({ length: 7 }, (_, index) => ({ kind: 'Pod', namespace: 'shop', name: `web-${index}`, state: 'not ready' }))
-  const lines = reportText({ verdict: 'healthy', causes: [], tooYoung, recentChanges: [], notChecked: [], checked: 9 }, 'prod').split('\n')
+  const lines = reportText(
+    { verdict: 'healthy', causes: [], tooYoung, observations: [], recentChanges: [], notChecked: [], checked: 9 },
+    'prod',
+  ).split('\n')
   expect(lines.slice(0, 4)).toEqual([
     'prod: no failures found (9 checks)',
     '',

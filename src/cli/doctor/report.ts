@@ -10,7 +10,7 @@ const effectsMax = 8
 
 /** `name` is the display name of the cluster. */
 export function reportText(
-  { verdict, causes, tooYoung, recentChanges, notChecked, checked, trafficTried }: Diagnosis,
+  { verdict, causes, observations, tooYoung, recentChanges, notChecked, checked, trafficTried }: Diagnosis,
   name: string,
 ): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
@@ -25,6 +25,7 @@ export function reportText(
     `${escapeLine(name)}: ${summary[verdict]}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
     ...failures.map((cause, at) => causeText(cause, `${at + 1}. `)),
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
+    ...(observations.length > 0 ? [observationsText(observations)] : []),
     ...(verdict === 'inconclusive' ? [inconclusiveText] : []),
     ...(tooYoung.length > 0 ? [tooYoungText(tooYoung)] : []),
     ...(recentChanges.length > 0 ? [['Changed in the last hour:', ...recentChanges.map(indented)].map(escapeLine).join('\n')] : []),
@@ -63,6 +64,17 @@ const hiddenValuesText =
   'Changed values that could be credentials are hidden. To print them, run the doctor on the cluster with --show-values.'
 
 const noTrafficText = 'No traffic was tried. With --probe, the doctor tests DNS, Services and the pod network from temporary pods.'
+
+const observationsMax = 5
+
+function observationsText(observations: readonly Cause[]): string {
+  const more = observations.length - observationsMax
+  return [
+    'Observed, with no other sign of harm:',
+    ...observations.slice(0, observationsMax).map(({ cause }) => escapeLine(indented(cause))),
+    ...(more > 0 ? [`  and ${more} more, which -o json lists`] : []),
+  ].join('\n')
+}
 
 const youngMax = 5
 

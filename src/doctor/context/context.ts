@@ -15,6 +15,7 @@ import { type Symptom, suspectsOf } from '../changes/suspects.js'
 import type { Finding, Found } from '../check.js'
 import type { ClusterView } from '../cluster-view.js'
 import type { Examination } from '../diagnose.js'
+import { evidenceText, quotedFrom } from '../evidence.js'
 import { isErrorLine } from '../log-lines.js'
 import { type Subject, subjectText } from '../subject.js'
 import { clipped } from '../text.js'
@@ -47,7 +48,7 @@ export async function withContext(cluster: ClusterView, examination: Examination
 }
 
 async function extendAll(cluster: ClusterView, found: readonly Found[], young: readonly Subject[]): Promise<readonly Found[]> {
-  const failures = found.filter(({ isRisk, about }) => !isRisk && about.some(({ namespace }) => namespace))
+  const failures = found.filter(({ isRisk, isObservation, about }) => !isRisk && !isObservation && about.some(({ namespace }) => namespace))
   if (failures.length === 0) return found
   const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
   const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
@@ -78,7 +79,12 @@ async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Sym
     const own = new Set(here.flatMap(({ kind, name }) => (podKinds.has(kind) && pods.get(`${namespace}/${name}`)) || []))
     const failing = [...own].slice(0, podsMax)
     const objects = about.filter(({ kind }) => !podKinds.has(kind))
-    return { namespace, pods: failing, subjects: [...objects, ...failing.map(workload)], text: [cause, ...evidence].join('\n') }
+    return {
+      namespace,
+      pods: failing,
+      subjects: [...objects, ...failing.map(workload)],
+      text: [cause, ...evidence.map(evidenceText)].join('\n'),
+    }
   }
 }
 
@@ -101,7 +107,7 @@ async function extended(cluster: ClusterView, finding: Found, symptom: Symptom):
 async function originOf(cluster: ClusterView, pod: Pod, { evidence }: Finding): Promise<string | undefined> {
   const { namespace = '' } = pod.metadata
   const { configMaps } = await historyOf(cluster, namespace)
-  const logged = evidence.filter((line) => line.startsWith('log: ')).map((line) => line.slice('log: '.length))
+  const logged = quotedFrom('log', evidence)
   // Some programs print the location of an error on the lines before it.
   for (const line of logged.some(isErrorLine) ? [...logged.filter(isErrorLine).reverse(), ...logged] : []) {
     const missing = await missingInApi(cluster, namespace, line)

@@ -11,7 +11,7 @@ const namespaceOf = ({ about }: Found): string | undefined => about[0]?.namespac
 /** Makes logged errors the effects of the finding that is closest to their change, or else deepest in the application. */
 export function linked(all: readonly Ranked[], young: readonly Subject[]): readonly Found[] {
   const leaders = all
-    .filter(({ finding }) => !finding.isRisk && !finding.isLatent)
+    .filter(({ finding }) => !finding.isRisk && !finding.isObservation && !finding.isLatent)
     .sort((a, b) => Number(isLogged(a.finding)) - Number(isLogged(b.finding)) || a.distance - b.distance || a.reach - b.reach)
     .map(({ finding }) => finding)
   const starting = new Set(young.map(({ namespace }) => namespace))

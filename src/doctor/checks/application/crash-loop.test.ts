@@ -51,7 +51,7 @@ test('a failing process is one finding for all pods of a Deployment, with its ex
   expect(findings[0]?.evidence[0]).toMatch(
     /^3 pods .*: waiting \(CrashLoopBackOff\), restarted \d times, last exited \d+s ago with code 127 \(Error\)$/,
   )
-  expect(findings[0]?.evidence).toContain('log: sh: serve: not found')
+  expect(findings[0]?.evidence).toContainEqual({ source: 'log', text: 'sh: serve: not found' })
 })
 
 test('an OOM-killed container is reported with its limit, and is a risk while it runs again', async () => {

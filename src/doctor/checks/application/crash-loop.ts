@@ -5,6 +5,7 @@ import { sh } from '../../../base/shell-word.js'
 import { restartsAfter } from '../../../kubelet/pods/containers.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { quotedFrom } from '../../evidence.js'
 import { subjectOf } from '../../subject.js'
 import { type PodContainer, activeContainers, grouped, podsText, workloadOf } from '../../workloads.js'
 import { shownLines, errorLine } from '../../log-lines.js'
@@ -93,7 +94,7 @@ async function findingOf(cluster: ClusterView, crashes: readonly [Crash, ...Cras
   const shown = shownLines(log)
   const reported = clipped(lastRun?.message ?? '')
   // The termination message often repeats the cause or the log.
-  const isNews = reported && !problem.why && !shown.some((line) => reported.includes(line.slice('log: '.length)))
+  const isNews = reported && !problem.why && !shown.some(({ text }) => reported.includes(clipped(text)))
   return {
     ...(await causeOf(cluster, crashes[0], log)),
     about: crashes.map((each) => subjectOf('Pod', each.pod)),
@@ -123,7 +124,7 @@ async function causeOf(cluster: ClusterView, { name, pod, container, problem, la
       remedy: 'Set resources.limits.memory on the container, or raise the default and recreate the pod.',
       commands: [sh`kubectl edit limitrange ${range} -n ${pod.metadata.namespace}`],
     }
-  const service = because ? undefined : await unknownService(cluster, pod, shownLines(log))
+  const service = because ? undefined : await unknownService(cluster, pod, quotedFrom('log', shownLines(log)))
   if (service)
     return {
       cause: `${name} ${says}: it tries to reach Service ${service}, which does not exist`,

@@ -3,6 +3,7 @@ import type { Container, Probe } from '../../../api/types/core-v1.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { type ClusterView, logLines } from '../../cluster-view.js'
+import { logQuote } from '../../evidence.js'
 import { errorLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
@@ -129,7 +130,7 @@ async function ofProbes(cluster: ClusterView, { pods, owner, logs }: WorkloadLog
 
 const findingOf = (owner: string, { why, remedy, line }: Mismatch): Omit<Finding, 'about'> => ({
   cause: `${owner} ${why}`,
-  evidence: [`log: ${clipped(line)}`],
+  evidence: [logQuote(line)],
   remedy,
   confidence: 'likely',
 })

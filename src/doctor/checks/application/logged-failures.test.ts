@@ -23,12 +23,11 @@ async function changeAMinuteAgo() {
 /** Returns the causes for a pod that has logged the line at each of these times. */
 async function causesOf(secondsAgo, line = 'error: cannot convert the price') {
   const nowMs = patient.clock.now()
-  const body = secondsAgo.map((seconds) => `${new Date(nowMs - seconds * 1000).toISOString()} ${line}\n`).join('')
   const view = viewCluster(patient.client, { nowMs })
   const logging = {
     ...view,
     lastLines: async () => secondsAgo.map(() => line),
-    forwarded: async (path) => (path.includes('/log?') ? { status: 200, body } : view.forwarded(path)),
+    timedLog: async () => secondsAgo.map((seconds) => ({ ms: nowMs - seconds * 1000, text: line })),
   }
   return (await loggedFailures.run(logging)).map(({ cause }) => cause)
 }

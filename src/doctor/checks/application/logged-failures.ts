@@ -3,8 +3,9 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { type Symptom, suspectsOf } from '../../changes/suspects.js'
 import type { Check, Finding } from '../../check.js'
-import type { ClusterView } from '../../cluster-view.js'
+import type { ClusterView, TimedLine } from '../../cluster-view.js'
 import { missingInApi } from '../../context/error-kinds.js'
+import { logQuote } from '../../evidence.js'
 import { errorLine, isFailureLine, isTroubleLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
@@ -27,11 +28,6 @@ const newMs = 60 * 60_000
 const chronicMs = 60_000
 /** A server's readiness is recorded in whole seconds, and takes a moment to reach its clients. */
 const spreadMs = 2_000
-
-interface TimedLine {
-  readonly ms: number
-  readonly text: string
-}
 
 /** Many healthy applications log errors, so they count only if they are new and continue, or name something that does not exist. */
 export const loggedFailures: Check = {
@@ -60,7 +56,7 @@ async function findingsOf(cluster: ClusterView, { pods }: WorkloadLog, index: nu
   const errors = lines.filter(isTroubleLine)
   if (errors.length < 2) return []
   const owner = (await workloadOf(cluster))(pod)
-  const log = await timedLog(cluster, pod, container)
+  const log = (await cluster.timedLog(pod, container, { tailLines: historyLines })) ?? []
   const isRecent = cluster.nowMs - (log.at(-1)?.ms ?? 0) < retryMs
   const missing = isRecent ? await missingInApi(cluster, namespace, lines.slice(-1).find(isTroubleLine) ?? '') : undefined
   const symptom = { namespace, subjects: [owner], pods, text: errors.join('\n') }
@@ -71,7 +67,7 @@ async function findingsOf(cluster: ClusterView, { pods }: WorkloadLog, index: nu
     cause: `container ${container} of ${subjectText(owner)} is ready, but keeps logging errors: ${error}`,
     about: pods.map((each) => subjectOf('Pod', each)),
     because: [...(await servicesBlamed(cluster, pod, errors)), specSubject(subjectOf('Pod', pod))],
-    evidence: [podsText(pods), ...[...new Set(errors)].slice(-2).map((line) => `log: ${clipped(line)}`)],
+    evidence: [podsText(pods), ...[...new Set(errors)].slice(-2).map(logQuote)],
     remedy: missing ? 'Create what is missing, or correct the application.' : 'Find out from the log what has stopped working.',
     commands: [sh`kubectl logs ${name} -n ${namespace} -c ${container} --timestamps`],
     confidence: 'likely',
@@ -110,14 +106,4 @@ function continues(times: readonly number[], nowMs: number): boolean {
   const latest = times.slice(-recentLines)
   const gapMs = spanOf(latest) / (latest.length - 1)
   return times.length >= errorsMin && spanOf(times) >= lastingMs && nowMs - (times.at(-1) ?? 0) < Math.min(3 * gapMs + lastingMs, retryMs)
-}
-
-async function timedLog(cluster: ClusterView, { metadata }: Pod, container: string): Promise<readonly TimedLine[]> {
-  const query = `container=${encodeURIComponent(container)}&tailLines=${historyLines}&timestamps=true`
-  const response = await cluster.forwarded(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log?${query}`)
-  return (response?.status === 200 ? response.body.split('\n') : []).flatMap((line) => {
-    const [time = '', text = ''] = line.split(/ (.*)/s)
-    const ms = Date.parse(time)
-    return ms ? [{ ms, text }] : []
-  })
 }

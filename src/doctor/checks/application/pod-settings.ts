@@ -4,8 +4,8 @@ import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { logQuote } from '../../evidence.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { clipped } from '../../text.js'
 import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { failingLog, isFailing } from './containers.js'
 import { addressRules } from './logged-addresses.js'
@@ -62,7 +62,7 @@ async function findingsOf(
       const finding: Finding = {
         cause: `container ${container.name} of ${owner} fails: ${conclusion.why}`,
         about: pods.map((each) => subjectOf('Pod', each)).flatMap((subject) => [subject, specSubject(subject)]),
-        evidence: [podsText(pods), `log: ${clipped(line)}`],
+        evidence: [podsText(pods), logQuote(line)],
         remedy: conclusion.remedy,
         commands: conclusion.commands,
         confidence: 'likely',

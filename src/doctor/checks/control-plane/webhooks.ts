@@ -4,6 +4,7 @@ import { resources } from '../../../client/resources.js'
 import { ageMs, changedAt } from '../../age.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { logQuote } from '../../evidence.js'
 import { kubectlOn, lastResort, withBackup } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
@@ -209,7 +210,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Unhealthy, ...Un
         ),
       ...(isLocked ? [`it also intercepts new pods in its own namespace ${home?.metadata.name}, so its own pods cannot be recreated`] : []),
       ...(wildcards.length > 0 ? [`${wildcards.join(', ')} also matches subresources, such as status, binding, eviction and exec`] : []),
-      ...(logged ? [clipped(`log: ${logged}`)] : []),
+      ...(logged ? [logQuote(logged)] : []),
       ...(call ? [clipped(`last failed call: ${call.error}`)] : []),
     ],
     ...(isDeadlock

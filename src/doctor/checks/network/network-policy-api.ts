@@ -3,10 +3,10 @@ import type { NetworkPolicyPeer } from '../../../api/types/networking-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { logQuote } from '../../evidence.js'
 import { kubectlOn } from '../../kubectl.js'
 import { readObject } from '../../read-object.js'
 import { subjectOf } from '../../subject.js'
-import { clipped } from '../../text.js'
 import { currentLines, workloadLogs } from '../application/workload-logs.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { connectionsSubject, noConnection } from './client-targets.js'
@@ -49,7 +49,7 @@ export const networkPolicyApi: Check = {
       const finding: Finding = {
         cause: `${owner} cannot reach the API server: no egress rule of ${policiesText(policies)} allows port ${port} of its address`,
         about: pods.flatMap((pod) => [connectionsSubject(pod), ...(isReady ? [] : [subjectOf('Pod', pod)])]),
-        evidence: [`log: ${clipped(line)}`],
+        evidence: [logQuote(line)],
         remedy: `Add an egress rule for port ${port}, with an ipBlock for the endpoints of Service default/kubernetes.`,
         commands: [kubectlOn('edit', subjectOf('NetworkPolicy', policies[0]))],
         confidence: 'likely',

@@ -6,6 +6,7 @@ import { isHeadless } from '../../../controllers/common/service-pods.js'
 import { ageMs, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { logQuote } from '../../evidence.js'
 import { jsonPatch } from '../../kubectl.js'
 import { errorLine, isFailureLine } from '../../log-lines.js'
 import { lookupsSubject, subjectOf } from '../../subject.js'
@@ -106,7 +107,7 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
       cause: `${owner} cannot reach ${target.host}${target.port ? `:${target.port}` : ''}${target.setting ? ` (${target.setting})` : ''}: ${conclusion.why}`,
       about: pods.flatMap((each) => [connectionsSubject(each), ...(isReady ? [] : [subjectOf('Pod', each)])]),
       because: [...(conclusion.because ?? []), specSubject(subjectOf('Pod', pod)), lookupsSubject(pod)],
-      evidence: [podsText(pods), ...(error ? [`log: ${error}`] : [])],
+      evidence: [podsText(pods), ...(error ? [logQuote(error)] : [])],
       remedy: conclusion.remedy,
       commands: conclusion.commands,
       confidence: 'likely',

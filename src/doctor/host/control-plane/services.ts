@@ -4,6 +4,7 @@ import { flagsIn } from '../../../base/flags-in.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
+import { journalQuote } from '../../evidence.js'
 import { componentSubject, machineSubject } from '../../subject.js'
 import { nearestWord } from '../../typos.js'
 import { componentUnit, serviceNames } from '../component-unit.js'
@@ -63,7 +64,7 @@ async function proxyFailure({ node, view }: VisibleHost, unit: Unit): Promise<Ho
   const right = meant && posix.join(posix.dirname(config), meant)
   return {
     cause: `the kube-proxy service on ${node} sets --config=${config}, but that file does not exist`,
-    evidence: [stateText(unit), ...(error ? [`journal: ${error}`] : [])],
+    evidence: [stateText(unit), ...(error ? [journalQuote(error)] : [])],
     remedy: right ? `Set --config=${right}, reload systemd, and restart the service.` : 'Restore the file, or correct the path.',
     commands: [
       view.command(

@@ -1,5 +1,6 @@
 /** Finds kubeconfigs that cannot be loaded, or that send a control plane component to the wrong address. */
 import { sh } from '../../../base/shell-word.js'
+import { logQuote } from '../../evidence.js'
 import { clipped } from '../../text.js'
 import { ifReadable } from '../per-host.js'
 import { lastLinesOn } from '../pod-logs.js'
@@ -29,7 +30,7 @@ export async function kubeconfigProblems(survey: Survey, node: HostPki, kubeconf
     {
       file: kubeconfig,
       defect: `has the server ${clipped(server)}, but the API server is at ${expected}`,
-      evidence: [error ? `log: ${clipped(error)}` : 'no API server or other kubeconfig has that address'],
+      evidence: [error ? logQuote(error) : 'no API server or other kubeconfig has that address'],
       users,
       remedy: `Set the server to ${expected}.`,
       fix: [setCluster(node, kubeconfig, sh`--server ${expected}`)],

@@ -1,7 +1,7 @@
 /** Finds components that still use a certificate after it was replaced on disk. */
 import type { Finding } from '../../check.js'
+import { logQuote } from '../../evidence.js'
 import { servedCertificateSubject } from '../../subject.js'
-import { clipped } from '../../text.js'
 import { lastLinesOn, startedMsOn } from '../pod-logs.js'
 import type { Credential, HostPki } from './inventory.js'
 import { apiServerUrl, requiredNames } from './names.js'
@@ -66,7 +66,7 @@ async function staleClient(node: HostPki, credential: Credential): Promise<Stale
   const change = await changeAfterStart(node, credential)
   const error =
     change.length > 0 ? (await lastLinesOn(node.host.view, component)).slice(-3).find((line) => rejection.test(line)) : undefined
-  return error ? [{ credential, evidence: [...change, `log: ${clipped(error)}`] }] : []
+  return error ? [{ credential, evidence: [...change, logQuote(error)] }] : []
 }
 
 /** Returns one line of evidence if the file is newer than its component's process. */

@@ -1,5 +1,6 @@
 /** A defect in one file, and the finding that combines the defects of a host. */
 import type { Finding } from '../../check.js'
+import type { Evidence } from '../../evidence.js'
 import { adminCredentialsSubject, componentSubject, flagsSubject, machineSubject, processSubject, type Subject } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { certificatesSubject } from '../components.js'
@@ -16,7 +17,7 @@ export interface Problem {
   readonly file: Pick<Pem, 'path' | 'field'>
   /** Completes the sentence that starts with the file and the node. */
   readonly defect: string
-  readonly evidence?: readonly string[]
+  readonly evidence?: readonly Evidence[]
   /** The users that fail as a result. Without any, the problem is only a risk. */
   readonly users: readonly User[]
   readonly remedy: string

@@ -1,6 +1,7 @@
 /** Explains a kubelet that is not running. The first rule that applies counts, because a kubelet stops at its first error. */
 import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
+import { journalQuote } from '../../evidence.js'
 import { PartlyChecked } from '../../partly-checked.js'
 import { machineSubject } from '../../subject.js'
 import { certificatesSubject } from '../components.js'
@@ -80,8 +81,8 @@ async function failureOf(kubelet: Kubelet, all: Hosts): Promise<Finding> {
     (unit?.isStopped ? stopped(kubelet, unit) : undefined) ??
     (unit?.needsReload && !error ? notReloaded(kubelet, unit) : undefined) ??
     unexplained(kubelet, error ? `fails to start: ${error}` : `is not listening on port ${kubelet.port}`)
-  const seen = [...(unit ? [stateText(unit)] : []), ...(error && !problem.cause.includes(error) ? [`journal: ${error}`] : [])]
-  return { ...problem, about, evidence: [...new Set([...problem.evidence, ...seen])] }
+  const seen = [...(unit ? [stateText(unit)] : []), ...(error && !problem.cause.includes(error) ? [journalQuote(error)] : [])]
+  return { ...problem, about, evidence: [...problem.evidence, ...seen] }
 }
 
 async function portTaken(kubelet: Kubelet): Promise<HostProblem | undefined> {

@@ -1,8 +1,8 @@
 /** Settings with which a kubelet starts, but which do not fit its host. */
 import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
+import { journalQuote } from '../../evidence.js'
 import { machineSubject } from '../../subject.js'
-import { clipped } from '../../text.js'
 import { editScript, replaceField } from '../control-plane/edits.js'
 import type { Hosts } from '../host.js'
 import { allFindings, perHost, type VisibleHost } from '../per-host.js'
@@ -45,7 +45,7 @@ async function nodeName(kubelet: Kubelet): Promise<readonly Finding[]> {
     {
       cause: `${override ? settingText(kubelet, override) : `the hostname of ${node}`} is ${name}, but the kubelet's certificate is for Node ${node}`,
       about: [machineSubject(node)],
-      evidence: [rejected ? `journal: ${clipped(rejected)}` : 'the API server will reject the kubelet after its next restart'],
+      evidence: [rejected ? journalQuote(rejected) : 'the API server will reject the kubelet after its next restart'],
       remedy: `Change the name back to ${node}, and restart the kubelet. To rename a node, reset it and join it again.`,
       commands: override
         ? change(kubelet, override, node)

@@ -6,6 +6,7 @@ import { withBrackets } from '../../../../base/host-port.js'
 import { currentCluster, parseKubeconfig } from '../../../../client/kubeconfig/config.js'
 import type { Finding } from '../../../check.js'
 import type { ClusterView } from '../../../cluster-view.js'
+import { logQuote } from '../../../evidence.js'
 import { readObject } from '../../../read-object.js'
 import { subjectText } from '../../../subject.js'
 import { clipped } from '../../../text.js'
@@ -48,7 +49,7 @@ export async function kubeconfigFinding(
   return {
     cause: `${file.key} in ${subjectText(file.configMap)} names the server ${server.origin}, but the API server is at ${wanted}`,
     about: affectedBy(addon),
-    evidence: [complaint ? `log: ${clipped(complaint)}` : `${subjectText(addon.subject)} reads this file when its pods start`],
+    evidence: [complaint ? logQuote(complaint) : `${subjectText(addon.subject)} reads this file when its pods start`],
     remedy: `Set the server to ${wanted}, and restart the pods.`,
     commands: rewriteCommands(addon, file, file.text.replace(/(\bserver"?: *"?)[^\s",]+/, `$1${wanted}`)),
     confidence: complaint ? 'certain' : 'likely',

@@ -2,6 +2,7 @@
 import { ConnectionError } from '../../../../client/client.js'
 import type { KubeObject, TypedResource } from '../../../../api/object.js'
 import { StatusError } from '../../../../api/status.js'
+import type { Evidence } from '../../../evidence.js'
 import type { Subject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
 import { type Edit, setFlag } from '../edits.js'
@@ -31,7 +32,7 @@ export interface Problem {
   readonly edits?: readonly Edit[]
   /** The scripts to run on the host, after the edits. */
   readonly scripts?: readonly string[]
-  readonly evidence?: readonly string[]
+  readonly evidence?: readonly Evidence[]
   /** The objects that the problem affects, in addition to the component. */
   readonly about?: readonly Subject[]
   /** True if the flag can be right and its file wrong. A finding about the host's certificates then explains the problem. */

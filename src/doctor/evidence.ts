@@ -1,0 +1,24 @@
+/** The evidence of a finding. It stays data until the diagnosis is rendered, so that the wording of a report cannot change a diagnosis. */
+import { clipped } from './text.js'
+
+/** A string is a statement of the doctor, and is only for people to read. Analysis reads quotes. */
+export type Evidence = string | Quote
+
+/** Text that another program wrote. */
+export interface Quote {
+  readonly source: 'log' | 'journal'
+  readonly text: string
+}
+
+export const logQuote = (text: string): Quote => ({ source: 'log', text })
+export const journalQuote = (text: string): Quote => ({ source: 'journal', text })
+
+/** Returns the text of the quotes from one source. */
+export function quotedFrom(source: Quote['source'], evidence: readonly Evidence[]): readonly string[] {
+  return evidence.flatMap((each) => (typeof each !== 'string' && each.source === source ? [each.text] : []))
+}
+
+/** Returns the line that the report shows. */
+export function evidenceText(evidence: Evidence): string {
+  return typeof evidence === 'string' ? evidence : `${evidence.source}: ${clipped(evidence.text)}`
+}
