@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { type Address, addressText } from '../../client/https/address.js'
-import { join, type Relay, serveConnections } from '../linux/container-host/relay.js'
+import { join, type Relay, serveConnections } from '../relay.js'
 import type { Forward } from './forwards.js'
 
 export interface ForwarderOptions {

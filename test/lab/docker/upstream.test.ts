@@ -1,13 +1,10 @@
 /** The upstream distribution in a Docker engine. The tests depend on their order. */
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { demoImage } from '../../../src/manifests/images.js'
-import { startEngine, type TestEngine, whyNoEngine } from '../../support/engine/engine.js'
-import { type Installation, installForUser } from '../../support/engine/user.js'
-import { type PlainUser, plainUser } from '../../support/hosts/plain-user.js'
+import { describeLaptop } from '../../support/engine/as-user.js'
 import { upstreamEnvironment } from '../../upstream/distribution/releases.js'
 
 const name = 'upstream'
-const timeoutMs = 1_200_000
 const soon = { timeout: 300_000, interval: 3000 }
 const workload = `
 apiVersion: v1
@@ -33,35 +30,24 @@ metadata: { name: client }
 spec: { nodeName: cp-1, containers: [{ name: client, image: '${demoImage}' }] }
 `
 
-const reason = whyNoEngine('docker')
-
-describe.skipIf(reason)(`an upstream lab in Docker${reason ? ` (${reason})` : ''}`, { timeout: timeoutMs }, () => {
-  let user: PlainUser
-  let engine: TestEngine
-  let installed: Installation
+describeLaptop('docker', 'an upstream lab in Docker', (laptop) => {
   const inPod = (pod: string, script: string): Promise<string> =>
-    vi.waitFor(() => installed.must('kubectl', ['exec', pod, '--', 'sh', '-ec', script]), soon)
+    vi.waitFor(() => laptop.user.must('kubectl', ['exec', pod, '--', 'sh', '-ec', script]), soon)
   const fetchSite = (): Promise<string> => inPod('client', 'wget -q -T 5 -O - http://site')
 
   beforeAll(async () => {
-    user = plainUser()
-    engine = await startEngine('docker', { user })
-    installed = await installForUser(user, engine)
     // This is the last release that also runs on cgroup v1.
     const env = upstreamEnvironment('1.34')
-    await installed.must('quorate', ['up', name, '--driver=docker', '--control-planes=1', '--workers=1'], { env })
-    await installed.must('kubectl', ['apply', '--filename=-'], { input: workload })
-  }, timeoutMs)
+    await laptop.user.must('quorate', ['up', name, '--driver=docker', '--control-planes=1', '--workers=1'], { env })
+    await laptop.user.must('kubectl', ['apply', '--filename=-'], { input: workload })
+  })
 
   afterAll(async () => {
-    await installed?.run('quorate', ['delete', name])
-    await engine?.close()
-    installed?.remove()
-    user?.close()
-  }, timeoutMs)
+    await laptop.user?.run('quorate', ['delete', name])
+  })
 
   it("runs upstream's kubelet on both nodes", async () => {
-    const versions = await installed.must('kubectl', ['get', 'nodes', '--output=jsonpath={..kubeletVersion}'])
+    const versions = await laptop.user.must('kubectl', ['get', 'nodes', '--output=jsonpath={..kubeletVersion}'])
     expect(versions).toMatch(/^v1\.34\.\d+ v1\.34\.\d+$/)
   })
 
@@ -71,15 +57,15 @@ describe.skipIf(reason)(`an upstream lab in Docker${reason ? ` (${reason})` : ''
 
   it('passes quorate doctor', async () => {
     await vi.waitFor(async () => {
-      const { code, stdout, stderr } = await installed.run('quorate', ['doctor', '--cluster', name])
+      const { code, stdout, stderr } = await laptop.user.run('quorate', ['doctor', '--cluster', name])
       expect(code, stdout + stderr).toBe(0)
     }, soon)
   })
 
   it('keeps the data of a PVC and the Service after down and up', async () => {
     await inPod('web', 'echo kept > /data/note')
-    await installed.quorate('down', name)
-    await installed.quorate('up', name)
+    await laptop.user.quorate('down', name)
+    await laptop.user.quorate('up', name)
     expect(await inPod('web', 'cat /data/note')).toBe('kept\n')
     expect(await fetchSite()).toBe('web\n')
   })

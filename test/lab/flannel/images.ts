@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ImageFile } from '../../../src/local/linux/container-host/tar.js'
+import type { ImageFile } from '../../../src/local/images/tar.js'
 import { programFiles } from '../../upstream/conformance/program-files.js'
 import { busyboxImage } from '../../support/hosts/images.js'
 import { must } from '../../support/programs.js'

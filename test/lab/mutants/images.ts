@@ -1,7 +1,7 @@
 /** Builds the images of applications from BusyBox and this machine's programs. Nothing is pulled. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import type { ImageFile } from '../../../src/local/linux/container-host/tar.js'
+import type { ImageFile } from '../../../src/local/images/tar.js'
 import { programFiles } from '../../upstream/conformance/program-files.js'
 import { busyboxImage } from '../../support/hosts/images.js'
 

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { imageArchitecture, type ImageOptions, makeImage } from '../../../src/local/linux/container-host/image-archive.js'
-import { tar } from '../../../src/local/linux/container-host/tar.js'
+import { tar } from '../../../src/local/images/tar.js'
 
 export { pauseImage, pauseName } from '../../../src/local/linux/container-host/pause-image.js'
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, vi } from 'vitest'
 import { freePort } from '../../../src/base/testdata/free-ports.js'
-import { tar } from '../../../src/local/linux/container-host/tar.js'
+import { tar } from '../../../src/local/images/tar.js'
 
 export interface TestRegistry {
   /** HOST:PORT */

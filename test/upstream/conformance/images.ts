@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ImageConfig } from '../../../src/local/linux/container-host/image-archive.js'
-import type { ImageFile } from '../../../src/local/linux/container-host/tar.js'
+import type { ImageFile } from '../../../src/local/images/tar.js'
 import { busyboxImage, group, passwd, pauseImage } from '../../support/hosts/images.js'
 import { binaryPath, sourceDirectory } from '../../support/kubernetes/binaries.js'
 import { programFiles } from './program-files.js'

@@ -1,7 +1,7 @@
 /** Returns the image files for a binary of this machine, including its shared libraries at their original paths. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import type { ImageFile } from '../../../src/local/linux/container-host/tar.js'
+import type { ImageFile } from '../../../src/local/images/tar.js'
 
 export function programFiles(program: string, path: string): ImageFile[] {
   const found = program.includes('/')

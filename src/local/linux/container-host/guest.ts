@@ -10,7 +10,7 @@ import { startKubeletComponent } from '../../../components/kubelet/main.js'
 import { serveControl } from '../../home/control.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { startContainerd } from './containerd.js'
-import { relay } from './relay.js'
+import { relay } from '../../relay.js'
 import { serveTunnel } from './tunnel.js'
 
 const proxyPort = 3_128

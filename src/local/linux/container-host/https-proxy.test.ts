@@ -7,7 +7,7 @@ import { silentLogger } from '../../../base/logger.js'
 import { realClock } from '../../../base/real-clock.js'
 import { type Proxy, serveHttpProxy, serveSocksProxy } from '../../../client/https/testdata/front-ends.js'
 import { proxySettingsOf, serveHttpsProxy } from './https-proxy.js'
-import { type Relay, relay } from './relay.js'
+import { type Relay, relay } from '../../relay.js'
 
 describe('the egress of a container host', () => {
   let dir: string

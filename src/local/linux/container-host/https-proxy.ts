@@ -13,7 +13,7 @@ import type { Logger } from '../../../base/logger.js'
 import { type Address, addressOf } from '../../../client/https/address.js'
 import { connectByProxy } from '../../../client/https/dial.js'
 import { proxyFromEnvironment } from '../../../client/https/proxy-settings.js'
-import { join, type Relay } from './relay.js'
+import { join, type Relay } from '../../relay.js'
 
 const closed = new BlockList()
 closed.addSubnet('127.0.0.0', 8, 'ipv4')

@@ -1,6 +1,6 @@
 /** Builds container images as OCI image layout archives for `ctr images import`, without downloading anything. */
 import { createHash } from 'node:crypto'
-import { type ImageFile, tar } from './tar.js'
+import { type ImageFile, tar } from '../../images/tar.js'
 
 export interface ImageConfig {
   readonly entrypoint?: readonly string[]

@@ -7,7 +7,7 @@ import { connect, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { contains, parseCidr, parseIp } from '../../../api/ip.js'
 import { addressOf, addressText } from '../../../client/https/address.js'
-import { join, type Relay, serveConnections } from './relay.js'
+import { join, type Relay, serveConnections } from '../../relay.js'
 
 const connectTimeoutMs = 3_000
 const notAttached = 'ENETUNREACH'

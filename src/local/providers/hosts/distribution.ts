@@ -2,7 +2,7 @@
 import type { KubeObject } from '../../../api/object.js'
 import type { ServiceComponent } from '../../../adm/service/component-units.js'
 import type { Client } from '../../../client/client.js'
-import type { ImageFile } from '../../linux/container-host/tar.js'
+import type { ImageFile } from '../../images/tar.js'
 import type { Host, StoredLab } from './driver.js'
 import type { KubeadmSettings } from './kubeadm-config.js'
 import type { LabHost } from './lab-state.js'

@@ -2,10 +2,11 @@
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
 import { addOnArgs, loadBalancerCidr } from '../../config/layout/components.js'
-import { tar } from '../../linux/container-host/tar.js'
+import { tar } from '../../images/tar.js'
 import { virtualIpOf } from './addresses.js'
 import type { Distribution, DistributionLab } from './distribution.js'
 import { quorateCommands } from './software/commands.js'
+import { unpackFiles } from './software/files.js'
 import type { HostSoftware } from './software/prepare.js'
 import { componentCommand } from './tools/shell.js'
 
@@ -37,7 +38,7 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     init: (_host, runInit) => runInit([`--virtual-ip=${virtualIpOf(lab.state)}`]),
     addOns: () => [defaultStorageClass(inTreeProvisionerName)],
     async installServiceBinaries(host, names) {
-      await host.must(['sh', '-ec', 'umask 022; tar -x -m -f - -C /'], { stdin: tar(names.map(componentCommand)) })
+      await host.must(['sh', '-ec', unpackFiles], { stdin: tar(names.map(componentCommand)) })
     },
     initCommands: () => [`quorate init --virtual-ip ${virtualIpOf(lab.state)} --upload-certs --pod-network-cidr 10.244.0.0/16`],
   }

@@ -11,12 +11,13 @@ import { sh } from '../../../../base/shell-word.js'
 import { scaled, slowMachineHint } from '../../../../base/timeout-scale.js'
 import { parsePodManifest } from '../../../../kubelet/files/static-pod.js'
 import { containerState } from '../../../../kubelet/runtimes/cri/api/types.js'
-import { type ImageFile, tar } from '../../../linux/container-host/tar.js'
+import { type ImageFile, tar } from '../../../images/tar.js'
 import { allSettled } from '../all-settled.js'
 import type { BootstrapOptions } from '../bootstrap.js'
 import { newestContainer, withRuntime } from '../containers.js'
 import { type Host, withPower } from '../driver.js'
 import type { Lab } from '../lab.js'
+import { unpackFiles } from '../software/files.js'
 import { stateDirectory } from '../software/survey.js'
 import { kubeProxyPod, replaceAddon } from './kube-proxy.js'
 import { unitOf } from './unit.js'
@@ -51,7 +52,7 @@ async function convert(lab: Lab, host: Host, proxyFiles: readonly ImageFile[], s
   await lab.distribution.installServiceBinaries(host, names)
   const units = await Promise.all(names.map((name) => unitFile(host, name)))
   const files = [...units.flat(), ...proxyFiles]
-  await host.must(['sh', '-ec', sh`umask 022; tar -x -m -f - -C /; sync; rm -f ${names.map(manifestOf)}`], { stdin: tar(files) })
+  await host.must(['sh', '-ec', `${unpackFiles}; sync; rm -f "$@"`, 'sh', ...names.map(manifestOf)], { stdin: tar(files) })
   const until = async (problem: string, check: string, isDone: () => Promise<boolean>): Promise<void> => {
     if (await pollUntil({ clock: lab.context.clock, timeoutMs, intervalMs: 500, signal }, isDone)) return
     throw new QuorateError('StartFailed', `${problem} on ${host.name}`, {

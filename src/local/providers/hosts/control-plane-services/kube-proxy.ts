@@ -6,7 +6,7 @@ import { readIfPresent, writeFileAtomically } from '../../../../base/node/files.
 import { retry } from '../../../../base/poll.js'
 import { resources } from '../../../../client/resources.js'
 import { createKubeconfig, kubeconfigText } from '../../../../pki/kubeconfig.js'
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
 import { virtualIpOf } from '../addresses.js'
 import { workingControlPlane } from '../bootstrap.js'
 import { connectToLab } from '../kubeconfig.js'

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import type { ComponentDeps } from '../../../../base/component.js'
 import { commandStream } from '../../../engine/command-stream.js'
-import { type Relay, serveConnections } from '../../../linux/container-host/relay.js'
+import { type Relay, serveConnections } from '../../../relay.js'
 import { type ContainerLink, sockets } from './config.js'
 import { demultiplex, Multiplexer } from './multiplex.js'
 

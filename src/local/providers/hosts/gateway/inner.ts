@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net'
 import type { RunningComponent } from '../../../../base/component.js'
 import { running } from '../../../../component-base/components/component.js'
-import { join, type Relay, serveConnections } from '../../../linux/container-host/relay.js'
+import { join, type Relay, serveConnections } from '../../../relay.js'
 import { serveTunnel } from '../../../linux/container-host/tunnel.js'
 import { apiServerPort, type InnerGatewayConfig, proxyPort, sockets } from './config.js'
 import { demultiplex, Multiplexer } from './multiplex.js'

@@ -9,7 +9,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { isWindows } from '../../../../base/testdata/windows.js'
 import { commandStream } from '../../../engine/command-stream.js'
 import { thisPlatform } from '../../../home/platform.js'
-import { serveConnections } from '../../../linux/container-host/relay.js'
+import { serveConnections } from '../../../relay.js'
 import { demultiplex, Multiplexer } from './multiplex.js'
 
 /** Does what socat does in a container. */

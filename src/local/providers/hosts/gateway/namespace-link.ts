@@ -5,7 +5,7 @@ import { type BoundChild, spawnBound } from '../../../../base/node/bound-child.j
 import { spawnSync } from '../../../../base/node/child-process.js'
 import type { LossyWrite } from '../../../../base/node/log-writer.js'
 import { recordVariable } from '../../../home/run-record.js'
-import { type Relay, relay } from '../../../linux/container-host/relay.js'
+import { type Relay, relay } from '../../../relay.js'
 import { type NamespaceLink, sockets } from './config.js'
 
 /** 10.0.2.3 is the DNS server of slirp4netns. */

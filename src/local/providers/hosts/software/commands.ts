@@ -1,5 +1,6 @@
 /** The commands that Quorate adds to a host. They are files on the PATH, so they also work without a login shell. */
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
+import { scriptFile } from './files.js'
 import { borrowed } from './programs.js'
 
 const borrowedKubectl = `if [ ! -x ${borrowed.kubectl} ]; then
@@ -24,19 +25,18 @@ exec /usr/local/bin/quorate crictl "$@"`
 const commonCommands: readonly ImageFile[] = [
   { path: 'usr/local/bin/node', target: borrowed.node },
   { path: 'usr/local/bin/quorate', target: `${borrowed.package}/bin/quorate.js` },
-  script('crictl', crictl),
+  scriptFile('usr/local/bin/crictl', crictl),
 ]
 
 export const quorateCommands: readonly ImageFile[] = [
   ...commonCommands,
   // With a link, init would write the name "kubeadm" into the kubelet's unit.
-  script('kubeadm', 'exec /usr/local/bin/quorate "$@"'),
-  script('kubectl', borrowedKubectl),
+  scriptFile('usr/local/bin/kubeadm', 'exec /usr/local/bin/quorate "$@"'),
+  scriptFile('usr/local/bin/kubectl', borrowedKubectl),
 ]
 
 /** A host of the upstream distribution has its own kubeadm and kubectl. */
-export const upstreamCommands: readonly ImageFile[] = [...commonCommands, script('kubectl', withCredentials('/usr/bin/kubectl'))]
-
-function script(name: string, body: string): ImageFile {
-  return { path: `usr/local/bin/${name}`, content: `#!/bin/sh\n${body}\n`, mode: 0o755 }
-}
+export const upstreamCommands: readonly ImageFile[] = [
+  ...commonCommands,
+  scriptFile('usr/local/bin/kubectl', withCredentials('/usr/bin/kubectl')),
+]

@@ -1,7 +1,7 @@
 /** The files that make containerd an enabled systemd service of a host. */
 import { QuorateError } from '../../../../base/errors.js'
 import { containerdConfig } from '../../../linux/container-host/containerd.js'
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
 
 /** The proxy is not in a drop-in, because its URL can contain a password and systemd shows units to every user. */
 export const proxyFile = '/etc/default/containerd-proxy'

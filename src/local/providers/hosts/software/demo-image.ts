@@ -1,7 +1,7 @@
 /** Builds the images that a host has without a pull: the demo image, from the host's BusyBox, and the pause image. */
 import { demoImage } from '../../../../manifests/images.js'
 import { makeImage } from '../../../linux/container-host/image-archive.js'
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
 import { pauseImage, pauseName } from '../../../linux/container-host/pause-image.js'
 import { pauseArchitectures } from '../../../linux/container-host/pause-program.js'
 

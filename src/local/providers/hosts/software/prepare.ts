@@ -2,11 +2,12 @@
  * Turns a booted host into an empty node, as "Preparing a host" in docs/hosts/deploy.md does. Configuration, services and images are set up
  * only once, so a user's changes to them survive a reboot. Quorate's commands and the proxy setting are refreshed on every call.
  */
-import { type ImageFile, tar } from '../../../linux/container-host/tar.js'
+import { type ImageFile, tar } from '../../../images/tar.js'
 import type { ContainerSettings } from '../lab-state.js'
 import { hostArchitecture } from './architecture.js'
 import { containerdFiles, pluginDirectory, proxyEnvironment, proxyFile } from './containerd-service.js'
 import { demoArchive, pauseArchive } from './demo-image.js'
+import { unpackFiles } from './files.js'
 import { preparedMarker, type Survey, stateDirectory, surveyHost } from './survey.js'
 import type { Target } from './target.js'
 import type { HostsFile } from '../../../config/layout/registries.js'
@@ -36,8 +37,7 @@ const sysctlFile = '/etc/sysctl.d/99-kubernetes.conf'
  * work, because entering a host is slow.
  */
 const script = `
-umask 022
-tar -x -m -f - -C /
+${unpackFiles}
 if cmp -s ${proxyFile}.new ${proxyFile}; then
   rm ${proxyFile}.new
 else

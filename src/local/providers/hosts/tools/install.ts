@@ -1,7 +1,8 @@
 /** Gives a host the commands that CKA courses use. It does so once, so a user's changes to them survive a reboot. */
-import { tar } from '../../../linux/container-host/tar.js'
+import { tar } from '../../../images/tar.js'
 import type { Host } from '../driver.js'
 import type { Lab } from '../lab.js'
+import { unpackFiles } from '../software/files.js'
 import { stateDirectory } from '../software/survey.js'
 import { shellFiles } from './shell.js'
 import { hostPatterns, labKeys, sshFiles, sshScript } from './ssh.js'
@@ -11,8 +12,7 @@ const marker = `${stateDirectory}/tools`
 
 /** Reads the files as a tar archive from its standard input. */
 const script = `
-umask 022
-tar -x -m -f - -C /
+${unpackFiles}
 ${sshScript}
 ${standInScript}
 : > ${marker}

@@ -1,15 +1,12 @@
 /** The `k` shortcut, kubectl's completion and the commands of a host's components. Paths are relative to the host's root. */
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
+import { scriptFile } from '../software/files.js'
 import { borrowed } from '../software/programs.js'
 
 /** bash-completion loads this file at the first Tab, so that a login does not have to run kubectl. */
 const completion = `source <(kubectl completion bash)
 complete -o default -F __start_kubectl k
 `
-
-export function scriptFile(path: string, body: string): ImageFile {
-  return { path, content: `#!/bin/sh\n${body}\n`, mode: 0o755 }
-}
 
 export const shellFiles: readonly ImageFile[] = [
   { path: 'etc/profile.d/kubectl-alias.sh', content: 'alias k=kubectl\n' },

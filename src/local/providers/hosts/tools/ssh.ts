@@ -6,7 +6,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../../base/node/files.js'
 import type { ClusterPaths } from '../../../home/paths.js'
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
 import { addressPrefix } from '../addresses.js'
 import type { LabState } from '../lab-state.js'
 

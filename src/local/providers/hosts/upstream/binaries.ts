@@ -4,6 +4,7 @@ import { binaryPath } from '../../../upstream/binaries.js'
 import type { UpstreamBinary, UpstreamRelease } from '../../../upstream/release.js'
 import type { DistributionLab } from '../distribution.js'
 import type { Host } from '../driver.js'
+import { unpackFiles } from '../software/files.js'
 import { tarOf } from './layers.js'
 
 const copyTimeoutMs = 600_000
@@ -19,7 +20,7 @@ export async function copyBinaries(
   const archive = tarOf(
     names.map((name) => ({ source: binaryPath(lab.context, release, name), path: posix.join(directory, name).slice(1) })),
   )
-  await host.must(['sh', '-ec', 'umask 022; tar -x -m -f - -C /'], {
+  await host.must(['sh', '-ec', unpackFiles], {
     stdin: Readable.from(archive, { objectMode: false }),
     timeoutMs: copyTimeoutMs,
   })

@@ -6,13 +6,14 @@ import { scaled } from '../../../../base/timeout-scale.js'
 import type { Client } from '../../../../client/client.js'
 import { resources } from '../../../../client/resources.js'
 import { retryUntilAborted } from '../../../api/objects.js'
-import { tar } from '../../../linux/container-host/tar.js'
+import { tar } from '../../../images/tar.js'
 import { etcdBinaries } from '../../../upstream/binaries.js'
 import type { UpstreamRelease } from '../../../upstream/release.js'
 import { allSettled } from '../all-settled.js'
 import type { DistributionLab } from '../distribution.js'
 import type { Host } from '../driver.js'
 import { hostArchitecture } from '../software/architecture.js'
+import { unpackFiles } from '../software/files.js'
 import { importImages } from '../software/images.js'
 import { stateDirectory } from '../software/survey.js'
 import { addOnFiles } from './add-ons.js'
@@ -68,7 +69,7 @@ async function installNodes(lab: DistributionLab, hosts: readonly Host[], releas
   await allSettled(
     hosts.map(async (host) => {
       await importFor(lab, host, images)
-      await host.must(['sh', '-ec', `umask 022; tar -x -m -f - -C /; ${enableKubelet}`], { stdin: files })
+      await host.must(['sh', '-ec', `${unpackFiles}; ${enableKubelet}`], { stdin: files })
     }),
   )
 }

@@ -1,5 +1,5 @@
 /** The systemd units of upstream's kubelet, at the paths of the official packages. */
-import type { ImageFile } from '../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../images/tar.js'
 
 const unitDirectory = 'usr/lib/systemd/system'
 

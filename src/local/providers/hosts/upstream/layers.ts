@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { createReadStream, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { type Blob, blobPath, type Image, layoutFiles } from '../../../linux/container-host/image-archive.js'
-import { type ImageFile, tar, tarHeader, tarPadding } from '../../../linux/container-host/tar.js'
+import { type ImageFile, tar, tarHeader, tarPadding } from '../../../images/tar.js'
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 

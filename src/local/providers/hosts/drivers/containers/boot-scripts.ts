@@ -2,7 +2,7 @@
 import { shellWord } from '../../../../../base/shell-word.js'
 import { systemPath } from '../../../../command-host.js'
 import { familiesOf } from '../../../../config/layout/subnets.js'
-import type { ImageFile } from '../../../../linux/container-host/tar.js'
+import type { ImageFile } from '../../../../images/tar.js'
 import { cgroupV1Arguments, maskUnits } from '../../../../linux/namespaces/boot-script.js'
 import type { Addresses } from '../../../../linux/namespaces/fabric.js'
 import { addressesEndingIn, gatewayAddresses } from '../../addresses.js'

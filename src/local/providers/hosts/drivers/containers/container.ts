@@ -1,7 +1,7 @@
 /** One container of a lab: a host or the gateway. Commands name it by its ID, so they cannot reach another container of the same name. */
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../../../base/node/files.js'
-import { type ImageFile, tar } from '../../../../linux/container-host/tar.js'
+import { type ImageFile, tar } from '../../../../images/tar.js'
 import type { Addresses } from '../../../../linux/namespaces/fabric.js'
 import type { Power, StoredLab } from '../../driver.js'
 import { type ContainerSettings, containerSettings, type LabState } from '../../lab-state.js'

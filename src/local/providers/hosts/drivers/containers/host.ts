@@ -18,7 +18,7 @@ import {
 } from '../../../../command-host.js'
 import { commandOn } from '../../../../context.js'
 import { commandStream } from '../../../../engine/command-stream.js'
-import { serveConnections } from '../../../../linux/container-host/relay.js'
+import { serveConnections } from '../../../../relay.js'
 import { printOutput } from '../../../../logs/command-log.js'
 import { copyLogs } from '../../../../logs/copy-logs.js'
 import { type LogsOptions, noLogYet, withoutCriPrefix } from '../../../../logs/logs.js'

@@ -12,7 +12,7 @@ import type { Random } from '../../../../../base/random.js'
 import type { Client } from '../../../../../client/client.js'
 import { type Address, addressOf } from '../../../../../client/https/address.js'
 import { resources } from '../../../../../client/resources.js'
-import { join, type Relay, serveConnections } from '../../../../linux/container-host/relay.js'
+import { join, type Relay, serveConnections } from '../../../../relay.js'
 
 /** The API server quotes the status line of a refusal in its own error, so that line carries the reason. */
 export function serveEgress(path: string, open: (target: Address) => Promise<Socket>): Promise<Relay> {
