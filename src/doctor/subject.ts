@@ -79,10 +79,10 @@ export const lookupsSubject = ({ metadata }: KubeObject): Subject => ({
 /**
  * A part of a node's network. "NetworkAgent" is the network add-on's pod, "PodNetwork" connects new pods, "Traffic" carries the packets of
  * running pods, "KubeletPort" is the path from the API server, and "Resolver" is the resolv.conf that the kubelet passes to pods.
- * "BridgeModule" is the br_netfilter kernel module.
+ * "BridgeModule" is the br_netfilter kernel module, and "ApiPath" is the path from the node to the API server.
  */
 export const networkSubject = (
-  kind: 'NetworkAgent' | 'PodNetwork' | 'Traffic' | 'KubeletPort' | 'Resolver' | 'BridgeModule',
+  kind: 'NetworkAgent' | 'PodNetwork' | 'Traffic' | 'KubeletPort' | 'Resolver' | 'BridgeModule' | 'ApiPath',
   node: string,
 ): Subject => ({
   kind,

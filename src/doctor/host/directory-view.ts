@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { messageOf } from '../../base/errors.js'
 import type { Mount } from '../../local/config/layout/settings.js'
 import { redact } from './redact.js'
-import { cachedView, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
+import { cachedView, failedRead, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
 
 /** `root` acts as "/" of the host. Without `runner`, the host cannot run programs. `mounts` are the paths that lie elsewhere. */
 export function directoryView(root: string, runner?: HostRunner, mounts: readonly Mount[] = []): HostView {
@@ -33,7 +33,7 @@ async function orAbsent<T>(path: string, read: (path: string) => Promise<T>): Pr
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'EISDIR') return undefined
-    throw unreadable(code === 'EACCES' ? `no permission to read ${path}` : `cannot read ${path}: ${messageOf(error)}`)
+    throw code === 'EACCES' ? unreadable(`no permission to read ${path}`) : failedRead(`cannot read ${path}: ${messageOf(error)}`)
   }
 }
 

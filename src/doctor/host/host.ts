@@ -11,7 +11,7 @@ export interface Host {
   readonly view?: HostView
   readonly role?: 'control-plane' | 'worker' | 'etcd'
   readonly isOn: boolean
-  /** The reason why a host that the user asked for cannot be inspected. */
+  /** The reason why a host that the user asked for cannot be inspected, or only in part. */
   readonly accessError?: string
   readonly isolation?: { readonly how: 'paused' | 'partitioned'; readonly undoCommand: string }
   /** The file system that holds the files of a node that is only a directory. */

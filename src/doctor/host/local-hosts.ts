@@ -15,19 +15,20 @@ import type { Host, SharedPart } from './host.js'
 import { queryStore } from './local-store.js'
 import { programTimeoutMs } from './run-program.js'
 import { shellView } from './shell-view.js'
+import { withSlowParts } from './slow-parts.js'
 import { surveyStaticPods } from './survey.js'
-import type { HostRunner, HostView } from './view.js'
+import { failedRead, type HostRunner, type HostView } from './view.js'
 
 export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<DoctorTarget['machines']> {
   const status = await settledStatus(cluster, clock)
   const { endpoints } = cluster.store
-  return {
+  return withSlowParts({
     cluster: cluster.name,
     hosts: await Promise.all(status.nodes.map((node) => withView(cluster, hostOf(status, node)))),
     // The user builds a --no-init cluster, so its plan does not say which etcd members should exist.
     shared: [...(cluster.isNoInit ? [] : [storePart(cluster, status)]), balancerPart(cluster, status)],
     ...(endpoints ? { storeAnswers: () => Promise.all(endpoints.map((endpoint) => queryStore(cluster, endpoint, clock))) } : {}),
-  }
+  })
 }
 
 function hostOf({ name, components }: ClusterStatus, { name: node, machine, role, paused, partition }: NodeStatus): Host {
@@ -56,8 +57,15 @@ async function withDirectory(host: Host, node: LocalNode): Promise<Host> {
   return { ...host, view: directoryView(root, undefined, node.settings?.mounts), fileSystem }
 }
 
+/** A lab ends a program with SIGKILL at its time limit. Its empty output would otherwise look like a result. */
+const killedCode = 137
+
 function viewOf({ name, driver }: LocalCluster, node: LocalNode): HostView {
-  const run: HostRunner = (argv) => node.exec(argv, { timeoutMs: programTimeoutMs })
+  const run: HostRunner = async (argv) => {
+    const result = await node.exec(argv, { timeoutMs: programTimeoutMs })
+    if (result.code === killedCode) throw failedRead(`${argv[0]} did not finish in time`)
+    return result
+  }
   // A container engine needs much CPU time to start a program. Dozens at once would starve the cluster that the doctor examines.
   const turns = new Turns()
   return shellView(

@@ -3,7 +3,7 @@ import { QuorateError } from '../../base/errors.js'
 import type { Finding } from '../check.js'
 import { PartlyChecked } from '../partly-checked.js'
 import type { Host, Hosts } from './host.js'
-import type { HostView } from './view.js'
+import { type HostView, isFailedRead } from './view.js'
 
 /** A host whose files the doctor can read. */
 export type VisibleHost = Host & { readonly view: HostView }
@@ -16,10 +16,10 @@ export function perHost(inspect: (host: VisibleHost, all: Hosts) => Promise<read
 }
 
 /** Joins the results of independent inspections. Throws PartlyChecked, with the findings of the others, if one could not read a host. */
-export async function allFindings(inspections: readonly Promise<readonly Finding[]>[]): Promise<Finding[]> {
+export async function allFindings(inspections: readonly Promise<readonly Finding[]>[], earlier: readonly Error[] = []): Promise<Finding[]> {
   const { values, errors } = await readEach(inspections)
   const partial = errors.flatMap((error) => (error instanceof PartlyChecked ? error.findings : []))
-  return unlessPartial([...values.flat(), ...partial], errors)
+  return unlessPartial([...values.flat(), ...partial], [...earlier, ...errors])
 }
 
 /** Separates the results of independent reads from the errors of unreadable hosts. Throws any other error. */
@@ -36,7 +36,8 @@ export async function readEach<T>(reads: readonly Promise<T>[]): Promise<{ reado
 
 /** Returns the findings, or throws PartlyChecked with them if a read has failed. */
 export function unlessPartial(findings: Finding[], errors: readonly Error[]): Finding[] {
-  if (errors.length > 0) throw new PartlyChecked([...new Set(errors.map(({ message }) => message))].join('; '), findings)
+  if (errors.length > 0)
+    throw new PartlyChecked([...new Set(errors.map(({ message }) => message))].join('; '), findings, errors.some(isFailedRead))
   return findings
 }
 

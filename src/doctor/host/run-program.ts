@@ -1,8 +1,9 @@
 import { delimiter } from 'node:path'
 import { execFile } from '../../base/node/child-process.js'
-import { type ProgramResult, unreadable } from './view.js'
+import { failedRead, type ProgramResult } from './view.js'
 
-export const programTimeoutMs = 10_000
+/** Leaves room for the longest request that a check sends from a host (sockets.ts). */
+export const programTimeoutMs = 20_000
 const outputBytesMax = 64 * 2 ** 20
 
 /** Runs a program on this machine without input. Throws HostUnreadable if it exceeds the limit for time or output. */
@@ -16,7 +17,7 @@ export function runProgram([program = '', ...args]: readonly string[], timeoutMs
       if (typeof code === 'number') resolve({ code, stdout, stderr })
       else
         reject(
-          unreadable(`${program} did not finish: ${error?.killed ? `no result within ${timeoutMs / 1000} s` : (code ?? error?.signal)}`),
+          failedRead(`${program} did not finish: ${error?.killed ? `no result within ${timeoutMs / 1000} s` : (code ?? error?.signal)}`),
         )
     })
     child.stdin?.end()

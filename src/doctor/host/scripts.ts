@@ -30,7 +30,7 @@ const backupDirectory = '/var/backups'
 export const saveState = (name: string, save: string): string =>
   `mkdir -p ${backupDirectory} && ${save} ${sh`"$(mktemp ${`${backupDirectory}/${name}${backupMark}XXXXXX`})"`}`
 
-const networkListings = { iptables: 'iptables-save', nftables: 'nft list ruleset', routes: 'ip route show table all' }
+const networkListings = { nftables: 'nft list ruleset', routes: 'ip route show table all' }
 
 /** Returns a script that saves the host's firewall rules or routes, and runs `script` only if that worked. */
 export const withNetworkBackup = (state: keyof typeof networkListings, script: string): string =>

@@ -1,6 +1,6 @@
 /** A host that the doctor reaches by running programs on it. The host needs only a POSIX shell and coreutils, not Quorate. */
 import { redact } from './redact.js'
-import { cachedView, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
+import { cachedView, failedRead, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
 
 /** Prints one line for each path: the file in Base64 after "=", or a word that says why it cannot be read. */
 const readFiles = `for path; do
@@ -24,7 +24,7 @@ const directoryType = 0o040000
 export function shellView(node: string, runner: HostRunner, command: HostView['command']): HostView {
   const script = async (text: string, args: readonly string[]) => {
     const { code, stdout, stderr } = await runner(['sh', '-c', text, 'sh', ...args])
-    if (code !== 0) throw unreadable(`cannot read ${args[0]} on ${node}: ${redact(stderr.trim()) || `exit code ${code}`}`)
+    if (code !== 0) throw failedRead(`cannot read ${args[0]} on ${node}: ${redact(stderr.trim()) || `exit code ${code}`}`)
     return stdout
   }
   const lineFor = batched(async (paths) => (await script(readFiles, paths)).split('\n'))
@@ -63,8 +63,15 @@ function batched(readAll: (paths: readonly string[]) => Promise<readonly string[
       })
       batch = { paths, lines }
     }
-    const index = batch.paths.push(path) - 1
-    return (await batch.lines)[index]
+    const { paths, lines } = batch
+    const index = paths.push(path) - 1
+    try {
+      return (await lines)[index]
+    } catch (error) {
+      if (paths.length === 1) throw error
+      // One path that hangs, such as on a dead NFS mount, must not lose the others.
+      return (await readAll([path]))[0]
+    }
   }
 }
 

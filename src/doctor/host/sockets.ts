@@ -1,7 +1,8 @@
 /** Inspects the TCP ports of a host, and tests connections from it. */
 import { addressOf } from '../../client/https/address.js'
 import { type Listener, listenersOf, listenState } from '../socket-table.js'
-import { type HostView, unreadable } from './view.js'
+import { ifReadable } from './per-host.js'
+import { type HostView, type ProgramResult, unreadable } from './view.js'
 
 /** Reads the listening sockets from /proc, because not every host has `ss`. */
 export async function listeners(view: HostView): Promise<readonly Listener[]> {
@@ -31,9 +32,23 @@ export interface Reply {
   readonly failure?: string
   /** The server's time, from the Date header. */
   readonly dateMs?: number
+  /** True if the server responded with 200, but only when it was given more time. */
+  readonly isSlowSuccess?: boolean
 }
 
-const timeoutSeconds = '3'
+const timeoutCodes = [28, 124]
+
+/** Returns the result of a request that takes a time limit. After a timeout, it tries a longer limit, because a slow server is not down. */
+export async function runPatiently(
+  view: HostView,
+  argvFor: (seconds: string) => readonly string[],
+  firstSeconds = '3',
+): Promise<ProgramResult & { readonly isSlow?: true }> {
+  const first = await view.run(argvFor(firstSeconds))
+  const second = timeoutCodes.includes(first.code) ? await ifReadable(view.run(argvFor('12'))) : undefined
+  return second ? { ...second, isSlow: true } : first
+}
+
 /** The meanings of the exit codes of curl and `timeout`. */
 const failures: Readonly<Record<number, string>> = {
   6: 'the name cannot be resolved',
@@ -46,12 +61,26 @@ const failures: Readonly<Record<number, string>> = {
 /** Sends a GET request from the host. It does not verify the certificate, and sends no secret. Without curl, it only connects. */
 export async function request(view: HostView, url: string): Promise<Reply> {
   if (!URL.canParse(url) || !/^https?:/.test(url)) return { failure: 'the URL is invalid' }
-  const options = ['--silent', '--insecure', '--globoff', '--noproxy', '*', '--max-time', timeoutSeconds]
-  const curl = await view.run(['curl', '--disable', ...options, '--output', '/dev/null', '--dump-header', '-', url])
+  const options = ['--silent', '--insecure', '--globoff', '--noproxy', '*']
+  const curl = await runPatiently(view, (seconds) => [
+    'curl',
+    '--disable',
+    ...options,
+    '--max-time',
+    seconds,
+    '--output',
+    '/dev/null',
+    '--dump-header',
+    '-',
+    url,
+  ])
   const { host, port } = addressOf(new URL(url))
-  const connect = ['timeout', timeoutSeconds, 'bash', '-c', ': < "/dev/tcp/$0/$1"', host, String(port)]
-  const { code } = curl.code === 127 ? await view.run(connect) : curl
+  const connect = (seconds: string) => ['timeout', seconds, 'bash', '-c', ': < "/dev/tcp/$0/$1"', host, String(port)]
+  const { code } = curl.code === 127 ? await runPatiently(view, connect) : curl
   if (code === 127) throw unreadable('cannot test connections without curl or bash')
   if (code !== 0) return { failure: failures[code] ?? 'the connection fails' }
-  return { dateMs: Date.parse(/^date: (.+)$/im.exec(curl.stdout)?.[1] ?? '') || undefined }
+  return {
+    dateMs: Date.parse(/^date: (.+)$/im.exec(curl.stdout)?.[1] ?? '') || undefined,
+    isSlowSuccess: curl.isSlow && /^HTTP\S+ 200/.test(curl.stdout),
+  }
 }

@@ -9,15 +9,17 @@ import type { Host, HostComponent } from './host.js'
 import { ifReadable } from './per-host.js'
 import { request } from './sockets.js'
 import { unitOn } from './systemd.js'
-import type { HostView } from './view.js'
+import { type HostView, watchedView } from './view.js'
 import { certifiedName, registeredName } from './worker/kubeconfig.js'
 import { kubeadmPaths, kubeletSetup } from './worker/kubelet-setup.js'
 
 /** The certificate has the name of the Node even if the hostname has changed since the host joined. */
 export async function surveyHost(view: HostView): Promise<Host> {
+  // No check repeats the probes of the static pods, so their failures are noted here.
+  const failures: string[] = []
   const [setup, components, etcd, kubelet] = await Promise.all([
     ifReadable(kubeletSetup(view)),
-    surveyStaticPods(view),
+    surveyStaticPods(watchedView(view, (why) => failures.push(why))),
     ifReadable(unitOn(view, 'etcd')),
     ifReadable(unitOn(view, 'kubelet')),
   ])
@@ -27,7 +29,14 @@ export async function surveyHost(view: HostView): Promise<Host> {
   const isNode = setup ? Boolean(setup.kubeconfigPath) : kubelet?.loadState === 'loaded'
   const isEtcd = !isNode && (has('etcd') || etcd?.loadState === 'loaded')
   const isControlPlane = has('kube-apiserver') || has('kube-controller-manager') || has('kube-scheduler')
-  return { node, view, role: isControlPlane ? 'control-plane' : isEtcd ? 'etcd' : 'worker', isOn: true, components }
+  return {
+    node,
+    view,
+    role: isControlPlane ? 'control-plane' : isEtcd ? 'etcd' : 'worker',
+    isOn: true,
+    components,
+    ...(failures[0] ? { accessError: `cannot probe all static pods of ${node}: ${failures[0]}` } : {}),
+  }
 }
 
 /** Probes a host's static pods and control plane services. It leaves out manifests that the user cannot read, which the checks of manifests report. */

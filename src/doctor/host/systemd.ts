@@ -1,5 +1,5 @@
 /** Reads the state, the command line and the journal of a systemd service. */
-import { type HostView, unreadable } from './view.js'
+import { failedRead, type HostView, unreadable } from './view.js'
 import { asKlogText } from '../json-log.js'
 
 /** A service as systemd has loaded it, which differs from its files until `systemctl daemon-reload`. */
@@ -40,7 +40,7 @@ export async function unitOn(view: HostView, name: string): Promise<Unit | undef
   if (!view.canRun) return undefined
   const { code, stdout, stderr } = await view.run(['systemctl', 'show', `${name}.service`, `--property=${properties}`])
   if (code === 127 || /not been booted with systemd/.test(stderr)) return undefined
-  if (code !== 0) throw unreadable(`cannot query systemd: ${stderr.trim()}`)
+  if (code !== 0) throw (/timed out/i.test(stderr) ? failedRead : unreadable)(`cannot query systemd: ${stderr.trim()}`)
   const all = (key: string) => stdout.split('\n').flatMap((line) => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
   const one = (key: string) => all(key)[0] ?? ''
   return {

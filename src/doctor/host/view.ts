@@ -3,6 +3,7 @@
  * host, over SSH and from a bundle. It replaces private keys and known forms of tokens in the text that it returns (redact.ts).
  */
 import { QuorateError } from '../../base/errors.js'
+import { PartlyChecked } from '../partly-checked.js'
 
 export interface HostView {
   /** False for a node of `quorate up` that is only a directory. Such a node has files, but `run` throws. */
@@ -42,6 +43,25 @@ export const fileBytesMax = 2 ** 20
 /** Returns the error for something that the doctor cannot read. The check that gets it is listed as not checked. */
 export function unreadable(message: string): QuorateError {
   return new QuorateError('HostUnreadable', message)
+}
+
+/** Returns the error for a read that should have worked, such as one that timed out. It also makes the verdict inconclusive. */
+export const failedRead = (message: string): QuorateError => new PartlyChecked(message, [], true)
+
+export const isFailedRead = (error: unknown): error is PartlyChecked => error instanceof PartlyChecked && error.isIncomplete
+
+/** Returns a view that reports each failed read before it throws. */
+export function watchedView(view: HostView, report: (why: string) => void): HostView {
+  const rethrow = (error: unknown): never => {
+    if (isFailedRead(error)) report(error.message)
+    throw error
+  }
+  return {
+    ...view,
+    file: (path) => view.file(path).catch(rethrow),
+    list: (directory) => view.list(directory).catch(rethrow),
+    run: (argv) => view.run(argv).catch(rethrow),
+  }
 }
 
 /** Returns a view that reads each file and directory, and runs each program, once for all checks. */

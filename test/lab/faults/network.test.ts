@@ -258,6 +258,11 @@ const podNetwork: readonly FaultCase[] = [
     cause: /firewall on worker-1 drops .* VXLAN traffic on port 8472/,
   },
   {
+    name: 'a firewall in front of cluster DNS',
+    fault: dropping('forward', 'th dport 53'),
+    cause: /firewall on worker-1 drops the DNS queries of pods on port 53/,
+  },
+  {
     name: 'a firewall that forwards nothing',
     fault: scripted('iptables -P FORWARD DROP', 'iptables -P FORWARD ACCEPT; iptables -F FORWARD'),
     cause: /firewall on worker-1 drops forwarded traffic .* DROP policy/,

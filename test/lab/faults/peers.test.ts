@@ -27,7 +27,8 @@ function withRules(on: string, chain: (addressOf: (node: string) => Promise<stri
 }
 
 const smallPath = withRules(node, () => 'type filter hook forward priority -10; iifname != "cni0" meta length > 1300 drop')
-const noApi = withRules(node, () => 'type filter hook forward priority -10; tcp dport 6443 ct state new drop')
+/** host-firewall cannot evaluate the length of a packet, so only the probe finds this rule. */
+const noApi = withRules(node, () => 'type filter hook forward priority -10; tcp dport 6443 ct state new meta length > 20 drop')
 const staleAddress = withRules(
   'cp-1',
   async (addressOf) =>

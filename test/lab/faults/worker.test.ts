@@ -95,7 +95,7 @@ const drills: readonly (readonly [Drill, RegExp])[] = [
   [packing, /clientCAFile in \S+config.yaml on worker-1 is \S+cluster-ca.crt, which does not exist/],
   [scales, /config.yaml on worker-1 is not valid YAML: line \d+/],
   [courier, /kubelet.conf on worker-1 is https:\S+:6433, but the API server is at https:\S+:6443/],
-  [customs, /nftables rule in table inet hardening on worker-1 blocks .*: tcp dport 6443 drop/],
+  [customs, /firewall on worker-1 drops connections to the API server .* inet hardening output \(tcp dport 6443 drop/],
   [forklift, /^the containerd service on worker-1 is stopped and disabled$/],
   [pallets, /disabled_plugins in \/etc\/containerd\/config.toml on worker-1 turns off the CRI plugin/],
 ]
@@ -222,11 +222,27 @@ const connections: readonly FaultCase[] = [
     cause: /\/etc\/hosts on worker-1 maps cp-1, the name of the API server, to 127.0.0.9 instead of 10.89.0.11/,
   },
   {
+    name: 'a firewall that drops the replies of the API server',
+    fault: scripted([], `iptables -I INPUT -p tcp --sport 6443 -j DROP; ${restart('kubelet')}`, {
+      cleanUp: 'iptables -D INPUT -p tcp --sport 6443 -j DROP',
+    }),
+    cause: /firewall on worker-1 drops the replies to connections to the API server .*--sport 6443 -j DROP/,
+  },
+  {
+    name: 'a --node-ip that the host has lost',
+    fault: scripted(
+      ['/var/lib/kubelet/kubeadm-flags.env'],
+      `sed -i 's/ARGS="/&--node-ip=10.89.0.98 /' /var/lib/kubelet/kubeadm-flags.env; ${restart('kubelet')}`,
+      during('grep -q 10.89.0.98 /var/lib/kubelet/kubeadm-flags.env'),
+    ),
+    cause: /^worker-1 .* the IP address 10.89.0.98, which the kubelet's --node-ip/,
+  },
+  {
     name: 'iptables rule',
     fault: scripted([], `iptables -A OUTPUT -p tcp --dport 6443 -j REJECT; ${restart('kubelet')}`, {
       cleanUp: 'iptables -D OUTPUT -p tcp --dport 6443 -j REJECT',
     }),
-    cause: /an iptables rule on worker-1 blocks .*--dport 6443 -j REJECT/,
+    cause: /firewall on worker-1 drops connections to the API server .*--dport 6443 -j REJECT/,
   },
 ]
 

@@ -7,6 +7,7 @@ import { shownLines } from '../../log-lines.js'
 import { componentSubject, flagsSubject } from '../../subject.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
+import { addressesSubject } from '../network/address.js'
 import { allFindings, perHost } from '../per-host.js'
 import { etcdAnswers } from './etcd/survey.js'
 import { defaultsFor } from './expected.js'
@@ -143,7 +144,7 @@ function findingOf(site: Site, problem: Problem): Finding {
       ...about,
       ...(mayBeInFile ? [] : [flagsSubject(component, host.node)]),
     ],
-    because: mayBeInFile ? [certificatesSubject(host)] : [],
+    because: [addressesSubject(component, host.node), ...(mayBeInFile ? [certificatesSubject(host)] : [])],
     evidence: [...evidence, ...shownLines(log)],
     remedy,
     commands: [...editCommands(site, edits), ...scripts.map(view.command)],

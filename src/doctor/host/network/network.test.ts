@@ -111,7 +111,7 @@ test.each<[RegExp, string, FakeMachine]>([
   ],
   [
     /drop policy of nftables/,
-    'nft insert rule inet filter input udp dport 8472 accept',
+    'nft insert rule inet filter input ip saddr 192.0.2.12 udp dport 8472 accept',
     nft('drop', [toPort('tcp', 22), { accept: null }]),
   ],
   [/no route to the pod CIDR of Node node-2/, 'kubectl delete pod', { programs: { 'ip -json route': JSON.stringify(routes.slice(0, 2)) } }],

@@ -9,13 +9,16 @@ import { clipped } from '../../text.js'
 import { visible } from '../../visible.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
-import { type HostView, unreadable } from '../view.js'
+import { failedRead, type HostView, unreadable } from '../view.js'
 import { type KubeletSetup, kubeletSetup } from '../worker/kubelet-setup.js'
 import { unlessForbidden } from '../../checks/workload/unless-forbidden.js'
 
-export interface NodeContext {
+export interface NamedView {
   readonly name: string
   readonly view: HostView
+}
+
+export interface NodeContext extends NamedView {
   readonly kubelet: KubeletSetup
   readonly nowMs: number
   readonly api: ClusterView | undefined
@@ -63,22 +66,24 @@ export interface Route {
   readonly type?: string
   readonly dev?: string
   readonly gateway?: string
+  readonly prefsrc?: string
   readonly metric?: number
 }
 
 /** Returns the output of a program that prints JSON. */
-export async function jsonOf<T>({ name, view }: NodeContext, argv: readonly string[]): Promise<T> {
+export async function jsonOf<T>({ name, view }: NamedView, argv: readonly string[]): Promise<T> {
   const { code, stdout, stderr } = await view.run(argv)
   try {
     if (code === 0) return JSON.parse(stdout) as T
   } catch {
     // Old versions of ip ignore -json.
   }
-  throw unreadable(`${argv[0]} failed on ${name}: ${clipped(stderr) || 'it is not installed or prints no JSON'}`)
+  const failure = code === 0 || code === 127 ? unreadable : failedRead
+  throw failure(`${argv[0]} failed on ${name}: ${clipped(stderr) || 'it is not installed or prints no JSON'}`)
 }
 
 /** Returns the function that selects the route of the main table for an IPv4 address, as the kernel does. */
-export async function routerOf(context: NodeContext): Promise<(address: string | undefined) => Route | undefined> {
+export async function routerOf(context: NamedView): Promise<(address: string | undefined) => Route | undefined> {
   const cidrOf = ({ dst }: Route): Cidr | undefined => parseCidr(dst === 'default' ? '0.0.0.0/0' : dst.includes('/') ? dst : `${dst}/32`)
   const routes = (await jsonOf<readonly Route[]>(context, ['ip', '-json', 'route']))
     .flatMap((route) => [cidrOf(route) ?? []].flat().map((cidr) => ({ route, cidr })))

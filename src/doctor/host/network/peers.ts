@@ -4,16 +4,8 @@ import type { Check, Finding } from '../../check.js'
 import { networkSubject, type Subject } from '../../subject.js'
 import type { Hosts } from '../host.js'
 import { isVisible, readEach, unlessPartial, type VisibleHost } from '../per-host.js'
-import { addressOf, jsonOf, type NodeContext, nodeContextOf, podAddressOf, routerOf } from './node-context.js'
-
-/** An entry of `ip -json -details address`. */
-interface Link {
-  readonly ifname: string
-  readonly mtu: number
-  readonly link_netnsid?: number
-  readonly linkinfo?: { readonly info_kind?: string }
-  readonly addr_info?: readonly { readonly local?: string }[]
-}
+import { hasIp, type Link, linksOf } from './interfaces.js'
+import { addressOf, type NodeContext, nodeContextOf, podAddressOf, routerOf } from './node-context.js'
 
 interface Peer extends NodeContext {
   readonly links: readonly Link[]
@@ -43,7 +35,6 @@ export const peers: Check<Hosts> = {
   },
 }
 
-const has = ({ addr_info = [] }: Link, address: string | undefined): boolean => addr_info.some(({ local }) => local && local === address)
 const pathsOf = ({ name }: Peer): readonly Subject[] => [networkSubject('Traffic', name), networkSubject('KubeletPort', name)]
 
 async function peerOf(host: VisibleHost, hosts: Hosts): Promise<Peer | undefined> {
@@ -51,8 +42,8 @@ async function peerOf(host: VisibleHost, hosts: Hosts): Promise<Peer | undefined
   if (!context) return undefined
   const { node, peers: others } = context
   if (!node || !others[0]) return undefined
-  const links = await jsonOf<readonly Link[]>(context, ['ip', '-json', '-details', 'address'])
-  const uplink = links.find((link) => has(link, addressOf(node)))
+  const links = await linksOf(context)
+  const uplink = links.find((link) => hasIp(link, addressOf(node)))
   if (!uplink) return undefined
   const podMtus = links
     .filter((link) => link !== uplink && link.link_netnsid !== undefined && !link.addr_info?.some(isIpv4))
@@ -67,8 +58,7 @@ const isIpv4 = ({ local = '' }: { readonly local?: string }): boolean => local.i
 /** The NAT interface of VirtualBox, for example, has the same address in every VM. */
 function sharedAddress(peer: Peer, all: readonly Peer[]): readonly Finding[] {
   const address = peer.node && addressOf(peer.node)
-  // kube-proxy's IPVS mode puts the external addresses of Services on a dummy interface of every host.
-  const other = all.find((each) => each !== peer && each.links.some((link) => link.ifname !== 'kube-ipvs0' && has(link, address)))
+  const other = all.find((each) => each !== peer && each.links.some((link) => hasIp(link, address)))
   if (!other) return []
   return [
     {

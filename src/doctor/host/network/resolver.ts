@@ -6,6 +6,7 @@ import { restartCommand } from '../../checks/network/addons/repairs.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { networkSubject } from '../../subject.js'
 import type { Hosts } from '../host.js'
+import type { HostView } from '../view.js'
 import { type Kubelet, perKubelet, setField } from '../worker/kubelet.js'
 
 const defaultPath = '/etc/resolv.conf'
@@ -25,17 +26,20 @@ export const resolver: Check<Hosts> = {
   run: perKubelet(async (kubelet, { api }) => (api ? inspect(kubelet, api) : [])),
 }
 
+/** Returns the servers in a resolv.conf file. */
+export async function nameserversIn(view: HostView, path: string): Promise<readonly string[]> {
+  return [...((await view.file(path)) ?? '').matchAll(/^\s*nameserver\s+(\S+)/gm)].map(([, server = '']) => server)
+}
+
 async function inspect(kubelet: Kubelet, api: ClusterView): Promise<readonly Finding[]> {
   const { node, view, setup } = kubelet
   const clusterDns = setup.setting('clusterDNS')?.value.split(',') ?? []
   const isLoop = (server: string) => /^(127\.|::1$)/.test(server) || clusterDns.includes(server)
-  const serversIn = async (path: string) =>
-    [...((await view.file(path)) ?? '').matchAll(/^\s*nameserver\s+(\S+)/gm)].map(([, server = '']) => server)
   const path = setup.setting('resolvConf')?.value ?? defaultPath
-  const looping = (await serversIn(path)).find(isLoop)
+  const looping = (await nameserversIn(view, path)).find(isLoop)
   const addon = looping && (await forwardingServer(api))
   if (!addon) return []
-  const servers = await Promise.all(candidates.map(serversIn))
+  const servers = await Promise.all(candidates.map((each) => nameserversIn(view, each)))
   const usable = candidates.find((_, at) => servers[at]?.length && !servers[at].some(isLoop))
   const failing = addon.pods.filter((pod) => pod.spec?.nodeName === node && !isReady(pod))
   return [

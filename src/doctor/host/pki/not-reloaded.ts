@@ -3,6 +3,7 @@ import type { Finding } from '../../check.js'
 import { logQuote } from '../../evidence.js'
 import { servedCertificateSubject } from '../../subject.js'
 import { lastLinesOn, startedMsOn } from '../pod-logs.js'
+import { runPatiently } from '../sockets.js'
 import type { Credential, HostPki } from './inventory.js'
 import { apiServerUrl, requiredNames } from './names.js'
 import { coversName, isCurrent, isoTime, parsePem, summaryOf } from './pem-files.js'
@@ -44,9 +45,9 @@ export async function notReloaded(survey: Survey, node: HostPki, credentials: re
 
 async function staleServer(survey: Survey, node: HostPki, credential: Credential): Promise<Stale[]> {
   const { view } = node.host
-  const handshake = 'timeout 2 openssl s_client -connect "$1" </dev/null'
+  const handshake = (seconds: string) => `timeout ${seconds} openssl s_client -connect "$1" </dev/null`
   const address = apiServerUrl(node)?.replace('https://', '') ?? ''
-  const output = view.canRun ? (await view.run(['sh', '-c', handshake, 'sh', address])).stdout : ''
+  const output = view.canRun ? (await runPatiently(view, (seconds) => ['sh', '-c', handshake(seconds), 'sh', address], '2')).stdout : ''
   const [served] = parsePem(address, output).certificates
   // Without a handshake, the times only explain a client that rejects the server.
   if (!served) return (await changeAfterStart(node, credential)).map((line) => ({ credential, evidence: [line], isLatent: true }))

@@ -2,7 +2,7 @@
 import { findCondition } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
-import { componentSubject, machineSubject, processSubject, type Subject } from '../../subject.js'
+import { componentSubject, machineSubject, networkSubject, processSubject, type Subject } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
@@ -20,7 +20,7 @@ import { addressOf } from '../../../client/https/address.js'
 export const kubeletConnection: Check<Hosts> = {
   id: 'kubelet-connection',
   area: 'node',
-  title: 'kubelets that cannot reach the API server because of its address, a firewall or /etc/hosts',
+  title: 'kubelets that cannot reach the API server because of its address, a route or /etc/hosts',
   explanation: {
     reads: "The kubelet's kubeconfig and journal, and the host's network settings.",
     manually: "On the host, check that the server in the kubelet's kubeconfig is the cluster's endpoint and responds.",
@@ -34,7 +34,15 @@ export const kubeletConnection: Check<Hosts> = {
     if (!failure) return rejected(kubelet, all)
     const evidence = [`from ${node} to ${server}: ${failure}`]
     const problem = (await obstacleTo(kubelet, server, all)) ?? (await wrongServer(kubelet, server, all))
-    if (problem) return [{ ...problem, about: [machineSubject(node)], evidence: [...evidence, ...problem.evidence] }]
+    if (problem)
+      return [
+        {
+          ...problem,
+          about: [machineSubject(node)],
+          because: [networkSubject('ApiPath', node)],
+          evidence: [...evidence, ...problem.evidence],
+        },
+      ]
     // Other checks report an API server that is down for every client.
     if (!all.api && !all.lacksKubeconfig) return []
     return [
@@ -55,6 +63,7 @@ function linksOf({ node, role }: Kubelet, { api, hosts }: Hosts): { about: reado
   return {
     about: role === 'control-plane' ? [] : [machineSubject(node)],
     because: [
+      networkSubject('ApiPath', node),
       processSubject('load balancer'),
       processSubject('store'),
       ...servers.flatMap((each) => [componentSubject('kube-apiserver', each), componentSubject('etcd', each)]),

@@ -1,4 +1,4 @@
-/** Finds the setting of a host that keeps it from reaching a server: an entry in /etc/hosts, a firewall rule or a route. */
+/** Finds the setting of a host that keeps it from reaching a server: an entry in /etc/hosts or a route. */
 import { isIP } from 'node:net'
 import { sh } from '../../../base/shell-word.js'
 import type { Hosts } from '../host.js'
@@ -15,18 +15,19 @@ export async function obstacleTo(host: VisibleHost, server: string, all: Hosts):
   const ip = isIP(name) ? name : await resolve(host.view, name)
   const misresolved = isIP(name) ? undefined : await wrongAddress(host, name, ip, all)
   if (misresolved || !ip) return misresolved
-  const obstacle = (await iptablesRule(host.view, ip, port)) ?? (await nftablesRule(host.view, ip, port)) ?? (await route(host.view, ip))
-  return (
-    obstacle && {
-      cause: `${obstacle.kind} on ${host.node} blocks connections to the API server at ${ip}:${port}: ${obstacle.text}`,
-      evidence: [],
-      remedy: 'Delete it, and remove it from any file that restores it at boot.',
-      commands: [host.view.command(obstacle.removal)],
-    }
-  )
+  const { stdout } = await host.view.run(['ip', 'route', 'show', 'match', ip])
+  const [route] = /^(?:blackhole|unreachable|prohibit) \S+/m.exec(stdout) ?? []
+  if (!route) return undefined
+  return {
+    cause: `a route on ${host.node} blocks connections to the API server at ${ip}:${port}: ${route}`,
+    evidence: [],
+    remedy: 'Delete it, and remove it from any file that restores it at boot.',
+    commands: [host.view.command(withNetworkBackup('routes', sh`ip route del ${route.split(' ')}`))],
+  }
 }
 
-async function resolve(view: HostView, name: string): Promise<string | undefined> {
+/** Returns the first address to which the host resolves a name. */
+export async function resolve(view: HostView, name: string): Promise<string | undefined> {
   return /^\S+/.exec((await view.run(['getent', 'ahosts', '--', name])).stdout)?.[0]
 }
 
@@ -57,51 +58,4 @@ async function wrongAddress(
       view.command(`${replaceMatch('/etc/hosts', `(\\s)${sedLiteral(name)}(\\s|$)`, '')} && ${sh`echo ${right} ${name} >> /etc/hosts`}`),
     ],
   }
-}
-
-interface Obstacle {
-  readonly kind: string
-  readonly text: string
-  readonly removal: string
-}
-
-/** A rule applies if it names the address or the port, and names no other address or port. */
-function applies(rule: string, ip: string, port: string): boolean {
-  const address = /(?:-d|daddr) (\S+)/.exec(rule)?.[1]?.replace(/\/(32|128)$/, '')
-  const ports = /dports? (\{[^}]*\}|\S+)/.exec(rule)?.[1]?.split(/[\s,{}]+/)
-  return !/!|\budp\b/.test(rule) && (address ?? ports) !== undefined && (address ?? ip) === ip && (ports ?? [port]).includes(port)
-}
-
-async function iptablesRule(view: HostView, ip: string, port: string): Promise<Obstacle | undefined> {
-  const { stdout } = await view.run(['iptables', '-S'])
-  const text = stdout.split('\n').find((line) => /^-A (?!FORWARD|KUBE-).* -j (DROP|REJECT)/.test(line) && applies(line, ip, port))
-  if (!text) return undefined
-  const words = (text.match(/"[^"]*"|\S+/g) ?? []).slice(1).map((word) => word.replace(/^"|"$/g, ''))
-  // The options are part of the rule, so they must stay options.
-  const rule = words.map((word) => (/^--?[a-z][\w-]*$/.test(word) ? word : sh`${word}`)).join(' ')
-  return { kind: 'an iptables rule', text, removal: withNetworkBackup('iptables', `iptables -D ${rule}`) }
-}
-
-async function nftablesRule(view: HostView, ip: string, port: string): Promise<Obstacle | undefined> {
-  const { stdout } = await view.run(['nft', '--handle', '--numeric', 'list', 'ruleset'])
-  let table: readonly string[] = []
-  let chain = ''
-  for (const line of stdout.split('\n').map((each) => each.trim())) {
-    table = /^table (\S+) (\S+)/.exec(line)?.slice(1) ?? table
-    chain = /^chain (\S+)/.exec(line)?.[1] ?? chain
-    const [, rule, handle] = /^(.*\b(?:drop|reject)\b.*) # handle (\d+)$/.exec(line) ?? []
-    if (rule && applies(rule, ip, port))
-      return {
-        kind: `an nftables rule in table ${table.join(' ')}`,
-        text: rule,
-        removal: withNetworkBackup('nftables', sh`nft delete rule ${table} ${chain} handle ${handle}`),
-      }
-  }
-  return undefined
-}
-
-async function route(view: HostView, ip: string): Promise<Obstacle | undefined> {
-  const { stdout } = await view.run(['ip', 'route', 'show', 'match', ip])
-  const [text] = /^(?:blackhole|unreachable|prohibit) \S+/m.exec(stdout) ?? []
-  return text ? { kind: 'a route', text, removal: withNetworkBackup('routes', sh`ip route del ${text.split(' ')}`) } : undefined
 }

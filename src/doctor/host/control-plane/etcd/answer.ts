@@ -6,6 +6,8 @@ export interface EtcdAnswer {
   /** The host or process that runs the member, if it is known. */
   readonly node?: string
   readonly status?: EtcdStatus
+  /** Set if the member responded only when it was given more time. */
+  readonly isSlow?: boolean | undefined
   /** The reason why there is no status. */
   readonly problem?: string
   /** Set if the request failed for a reason that leaves the member's health open, such as a rejected client certificate. */

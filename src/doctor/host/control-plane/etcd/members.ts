@@ -4,6 +4,8 @@ import { sh } from '../../../../base/shell-word.js'
 import type { Check, Finding } from '../../../check.js'
 import { componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
+import { unlessPartial } from '../../per-host.js'
+import { failedRead } from '../../view.js'
 import { listFlag } from '../instances.js'
 import { etcdCommands } from './advice.js'
 import { memberDown } from './member-down.js'
@@ -39,7 +41,11 @@ export const etcdMembers: Check<Hosts> = {
       seats.map((seat) => (failed.includes(seat) ? memberDown(hosts, seat, seats, hasQuorum) : memberProblem(hosts, seat, hasQuorum))),
     )
     const lost = hasQuorum || voters.length < 2 ? [] : [quorumLost(voters, failed)]
-    return [...findings.flat(), ...lost]
+    const unknown = seats.filter((seat) => seat.answer?.isUnknown && !isKnownToFail(seat))
+    return unlessPartial(
+      [...findings.flat(), ...lost, ...seats.filter(({ answer }) => answer?.isSlow).map(slowMember)],
+      unknown.map(({ name, answer }) => failedRead(`cannot query etcd member ${name}: ${answer?.problem}`)),
+    )
   },
 }
 
@@ -48,6 +54,16 @@ const isKnownToFail = (seat: Seat): boolean => componentOf(seat)?.isServing === 
 const hasLeader = ({ answer, isAstray }: Seat): boolean => !isAstray && (answer?.status?.leaderId ?? '0') !== '0'
 
 const isolationOf = ({ name, host }: Seat): readonly Subject[] => (host?.isolation ? [machineSubject(name)] : [])
+
+function slowMember({ name }: Seat): Finding {
+  return {
+    cause: `etcd member ${name} responds slowly`,
+    about: [etcdMemberSubject(name)],
+    evidence: ['a request for its status timed out, and succeeded with a longer time limit'],
+    remedy: 'Check the load on the disk, the CPUs and the network of its host.',
+    isObservation: true,
+  }
+}
 
 function quorumLost(voters: readonly Seat[], failed: readonly Seat[]): Finding {
   const down = voters.filter((seat) => failed.includes(seat) || seat.isAstray)

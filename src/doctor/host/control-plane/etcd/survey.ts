@@ -5,6 +5,7 @@ import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { clipped } from '../../../text.js'
 import type { Hosts } from '../../host.js'
 import { ifReadable } from '../../per-host.js'
+import { runPatiently } from '../../sockets.js'
 import { isUnreachable } from '../curl.js'
 import { defaultPkiDirectory } from '../expected.js'
 import { allInstances, type Instance, listFlag, pathOnHost } from '../instances.js'
@@ -69,17 +70,31 @@ export async function clientFilesOf(instance: Instance): Promise<readonly Client
 }
 
 /** Returns a curl command for each client certificate. It sends no secret, so it does not verify the member's certificate. Other checks do. */
-async function curlCommands(client: Instance, url: string, body: object): Promise<readonly (readonly string[])[]> {
-  const curl = ['curl', '-sSkg', '--fail-early', '--noproxy', '*', '--max-time', '3', '--write-out', '\\n', '--data', JSON.stringify(body)]
+async function curlCommands(client: Instance, url: string, body: object): Promise<readonly ((seconds: string) => readonly string[])[]> {
+  const curl = (seconds: string) => [
+    'curl',
+    '-sSkg',
+    '--fail-early',
+    '--noproxy',
+    '*',
+    '--max-time',
+    seconds,
+    '--write-out',
+    '\\n',
+    '--data',
+    JSON.stringify(body),
+  ]
   const files = url.startsWith('https:') ? await clientFilesOf(client) : []
-  return files.length > 0 ? files.map(({ cert, key }) => [...curl, '--cert', cert, '--key', key]) : [curl]
+  return files.length > 0
+    ? files.map(({ cert, key }) => (seconds) => [...curl(seconds), '--cert', cert, '--key', key])
+    : [curl]
 }
 
 /** Returns whether the member reports that it has the key. It does not read the value. */
 export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
   const url = ownUrl(etcd)
   for (const curl of await curlCommands(etcd, url, { key: btoa(key), count_only: true })) {
-    const result = await ifReadable(etcd.view.run([...curl, `${url}/v3/kv/range`]))
+    const result = await ifReadable(runPatiently(etcd.view, (seconds) => [...curl(seconds), `${url}/v3/kv/range`]))
     if (parsed(result?.stdout ?? '').some(({ count }) => count === '1')) return true
   }
   return false
@@ -88,9 +103,11 @@ export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   let problem = ''
   for (const curl of await curlCommands(client, url, {})) {
-    const result = await ifReadable(client.view.run([...curl, `${url}/v3/maintenance/status`, `${url}/v3/cluster/member/list`]))
+    const result = await ifReadable(
+      runPatiently(client.view, (seconds) => [...curl(seconds), `${url}/v3/maintenance/status`, `${url}/v3/cluster/member/list`]),
+    )
     const status = statusIn(result?.stdout ?? '')
-    if (status) return { url, status }
+    if (status) return { url, status, isSlow: result?.isSlow }
     problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
     if (result && isUnreachable(result.code)) return { url, problem }
   }

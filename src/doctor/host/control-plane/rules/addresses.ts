@@ -138,6 +138,8 @@ export const wrongAdvertiseAddress: Rule = async (site) => {
   // A public address that is forwarded to the host works too.
   if (!isForeign(advertised, addresses) || !(await cannotReach(site.view, advertised, recorded.port))) return undefined
   if (advertised !== recorded.host) return wrong
+  // Many NAT gateways do not forward a host's connections to its own public address.
+  if (!site.isFailing && site.hosts.api) return undefined
   return {
     ...wrong,
     remedy: `Assign the address ${advertised} to ${site.host.node} again. Its certificates and kubeconfig files also contain that address.`,
