@@ -14,6 +14,7 @@ import { connection, isFromApiServer, notAnApiServer } from './connection.js'
 import { withContext } from './context/context.js'
 import { type Diagnosis, diagnose, type Examination, examine } from './diagnose.js'
 import { hostChecks } from './host/checks.js'
+import { examineWatched } from './host/failed-reads.js'
 import type { Hosts } from './host/host.js'
 import { kubeletService } from './host/worker/kubelet-service.js'
 import type { KubectlTarget } from './kubectl.js'
@@ -70,10 +71,7 @@ function reviewed(examination: Examination, { review }: ExamineOptions): Examina
   return review ? { ...examination, found: review(examination.found) } : examination
 }
 
-async function examineMachines(hosts: Hosts): Promise<Examination> {
-  const examination = await examine(hostChecks, hosts)
-  return { ...examination, isIncomplete: examination.isIncomplete || hosts.hosts.some(({ accessError }) => accessError) }
-}
+const examineMachines = (hosts: Hosts): Promise<Examination> => examineWatched(hostChecks, hosts)
 
 const firstResponseMs = 10_000
 

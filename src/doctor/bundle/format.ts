@@ -47,7 +47,7 @@ export const findingKey = ({ about }: Pick<Finding, 'about'>): string => about.m
 
 export interface Outcome {
   readonly value?: unknown
-  readonly error?: { readonly code: string; readonly message: string }
+  readonly error?: { readonly code: string; readonly message: string; readonly isFailedRead?: boolean }
 }
 
 /** An API response. A JSON body is stored as JSON, so that the user can read the bundle before sharing it. */

@@ -3,7 +3,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { ConnectionError } from '../../client/client.js'
 import type { Diagnosis } from '../diagnose.js'
 import { type ExamineOptions, examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
-import type { HostView } from '../host/view.js'
+import { type HostView, isFailedRead } from '../host/view.js'
 import { type Bundle, bundleKind, bundleVersion, callKey, type Outcome, recordedFunction, sampleScript, type ViewFacts } from './format.js'
 import { redactRun } from './redaction/calls.js'
 import { replayCalls } from './replay.js'
@@ -88,7 +88,7 @@ class Tape {
       return value
     } catch (error) {
       const code = error instanceof ConnectionError ? 'ConnectionError' : error instanceof QuorateError ? error.code : ''
-      this.outcomes.set(key, { error: { code, message: messageOf(error) } })
+      this.outcomes.set(key, { error: { code, message: messageOf(error), ...(isFailedRead(error) ? { isFailedRead: true } : {}) } })
       throw error
     }
   }

@@ -10,7 +10,7 @@ import type { Found } from '../check.js'
 import type { Diagnosis, Examination } from '../diagnose.js'
 import { examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
 import { withSudo } from '../host/scripts.js'
-import { type HostView, unreadable } from '../host/view.js'
+import { failedRead, type HostView, unreadable } from '../host/view.js'
 import { notRecordedStatus } from '../out-of-reach.js'
 import { clipped } from '../text.js'
 import {
@@ -102,6 +102,7 @@ function player(outcomeOf: OutcomeOf): Play {
     if (!outcome) throw unreadable(`the bundle does not contain ${key}`)
     if (!outcome.error) return outcome.value as T
     const { code, message } = outcome.error
+    if (outcome.error.isFailedRead) throw failedRead(message)
     throw code === 'ConnectionError' ? new ConnectionError(message) : new QuorateError(code, message)
   }
 }

@@ -51,7 +51,7 @@ export function redactRun({ server, machines, calls, causes }: LiveRun): Redacte
 }
 
 function treatOutcome(key: string, { value, error }: Outcome, treatment: Treatment): Outcome {
-  if (error) return { error: { code: error.code, message: treatment.text(error.message) } }
+  if (error) return { error: { ...error, message: treatment.text(error.message) } }
   const parts = JSON.parse(key) as readonly string[]
   const [kind, , path = ''] = parts
   // The doctor reads only files that a known flag or field names.

@@ -10,7 +10,7 @@ const kernelFile = /^\/(?:proc\/(?:meminfo|swaps|sys\/net\/.+|\d+\/(?:comm|cgrou
 /** These commands print addresses, sockets, sizes, versions and names. */
 const factsCommand =
   /^(?:(?:stat|ip|date|nproc|uname|getent|ss|crictl images|ctr plugins ls|\w+ --version|grep .* \/proc\/net\/tcp6)(?: |$)|sh -c (?:find \/proc\/|command -v ))/
-const firewallCommand = /^(?:iptables|iptables-save|nft) /
+const firewallCommand = /^(?:ip6?tables(?:-legacy)?(?:-save)?|nft)(?: |$)/
 /** An administrator can write anything in these parts of a firewall rule. */
 const firewallText = /(?<=(?:--comment|--(?:hex-)?string|-prefix|\bcomment|\bprefix) |"(?:comment|prefix)": ?)(?:"(?:[^"\\]|\\.)*"|\S+)/g
 
