@@ -3,7 +3,7 @@ import type { Check, Finding } from '../../../check.js'
 import { subjectText } from '../../../subject.js'
 import { grouped } from '../../../workloads.js'
 import type { Hosts } from '../../host.js'
-import { allFindings, isVisible, readEach, unlessPartial } from '../../per-host.js'
+import { allFindings, isVisible, unlessPartial } from '../../per-host.js'
 import { addressOf } from '../node-context.js'
 import { readObjects } from './objects.js'
 import { packetsOf } from './packets.js'
@@ -29,12 +29,12 @@ export const firewall: Check<Hosts> = {
     const visible = hosts.hosts.filter(isVisible).filter(({ view }) => view.canRun)
     if (visible.length === 0) return []
     const objects = await readObjects(hosts.api)
-    const { values: inspected, errors } = await readEach(visible.map((host) => inspectStation(host, objects.nodes)))
+    const inspected = await Promise.all(visible.map((host) => inspectStation(host, objects.nodes)))
     const others = objects.nodes.filter((node) => !inspected.some(({ object }) => object === node))
     const stations = [...inspected, ...others.map((node) => remoteStation(addressOf(node), node))]
     return allFindings(
       inspected.map((here) => inspect({ ...objects, here, stations, hosts })),
-      [...errors, ...objects.errors],
+      objects.errors,
     )
   },
 }

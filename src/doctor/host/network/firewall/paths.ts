@@ -64,6 +64,6 @@ const sources: readonly PathSource[] = [
 
 /** Returns the paths that start on, end on or pass through the host. */
 export async function pathsThrough(layout: Layout): Promise<readonly Path[]> {
-  const paths = (await Promise.all(sources.map((source) => source(layout)))).flat()
+  const paths = (await Promise.all(sources.map(async (source) => source(layout)))).flat()
   return paths.filter(({ from, to, service }) => [from, to, service].some((end) => end?.node === layout.here.node))
 }

@@ -34,13 +34,14 @@ export const remoteStation = (address: string | undefined, object?: Node): Stati
   routeTo: () => undefined,
 })
 
+/** Returns a host with the facts that can be read. The checks of those facts report the reads that fail. */
 export async function inspectStation(host: VisibleHost, nodes: readonly Node[]): Promise<Station & VisibleHost> {
   const { node: name, view } = host
-  const [kubelet, instances = [], links = [], routeTo] = await Promise.all([
+  const [kubelet, instances = [], links = [], routeTo = () => undefined] = await Promise.all([
     ifReadable(kubeletSetup(view)),
     ifReadable(instancesOn(host)),
     ifReadable(linksOf({ name, view })),
-    routerOf({ name, view }),
+    ifReadable(routerOf({ name, view })),
   ])
   const object = nodes.find(({ metadata }) => metadata.name === name)
   return { ...host, object, address: object && addressOf(object), kubelet, instances, links, routeTo }
