@@ -7,7 +7,8 @@ import { type Instance, listFlag } from '../../control-plane/instances.js'
 import { ifReadable } from '../../per-host.js'
 import { kubeletServer, serverIn } from '../../worker/kubeconfig.js'
 import { podAddressOf } from '../node-context.js'
-import type { Layout, Path, PathSource } from './paths.js'
+import type { Layout, PathSource } from './layout.js'
+import type { Path } from './path.js'
 import { clientAt, connectionTo, holds, remoteStation, type Station } from './stations.js'
 
 const instanceOn = ({ instances }: Station, name: string): Instance | undefined => instances.find(({ component }) => component === name)

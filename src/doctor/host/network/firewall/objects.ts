@@ -15,7 +15,7 @@ import { isOutOfReach } from '../../../out-of-reach.js'
 import { type Subject, subjectOf } from '../../../subject.js'
 import { isActivePod } from '../../../workloads.js'
 import { failedRead, unreadable } from '../../view.js'
-import type { End } from './paths.js'
+import type { End } from './path.js'
 
 /** A ready endpoint of one port of a Service. */
 export interface Backend {

@@ -1,7 +1,7 @@
 /** Turns a path into the packets that the firewall of one host sees. */
 import { ipFamilyOf } from '../../../../api/ip-families.js'
 import { hasIp } from '../interfaces.js'
-import type { End, Path } from './paths.js'
+import type { End, Path } from './path.js'
 import type { Packet, Ports, Socket } from './rules.js'
 import type { Station } from './stations.js'
 

@@ -11,7 +11,8 @@ import { jsonOf, podAddressOf, podCidrOf } from '../node-context.js'
 import { nameserversIn } from '../resolver.js'
 import { apiServers, fromEach, probedPorts, toUrls } from './host-paths.js'
 import type { Backend } from './objects.js'
-import type { End, Layout, Path, PathSource } from './paths.js'
+import type { Layout, PathSource } from './layout.js'
+import type { End, Path } from './path.js'
 import { clientAt, holds, type Station } from './stations.js'
 
 const endOf = ({ spec, status }: Pod): End => ({ node: spec?.nodeName, addresses: [status?.podIP ?? ''], isPod: true })

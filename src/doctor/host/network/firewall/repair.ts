@@ -1,7 +1,8 @@
 /** Suggests the smallest change that opens blocked paths, with the program that manages the rules. It never changes a policy. */
 import { sh } from '../../../../base/shell-word.js'
 import { podCidrOf } from '../node-context.js'
-import type { End, Layout, Path } from './paths.js'
+import type { Layout } from './layout.js'
+import type { End, Path } from './path.js'
 import type { Allowance, Drop } from './rules.js'
 
 export interface Block {

@@ -9,7 +9,7 @@ import { kubeletSetup, type KubeletSetup } from '../../worker/kubelet-setup.js'
 import { resolve } from '../../worker/obstacles.js'
 import { hasIp, type Link, linksOf } from '../interfaces.js'
 import { addressOf, type Route, routerOf } from '../node-context.js'
-import type { End } from './paths.js'
+import type { End } from './path.js'
 
 export interface Station {
   /** Absent for an API server or etcd member that is known only by its address. */
