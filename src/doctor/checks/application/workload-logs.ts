@@ -4,6 +4,7 @@ import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { unresolvedLines } from '../../log-entries.js'
 import { subjectText } from '../../subject.js'
 import { grouped, isActivePod, workloadOf } from '../../workloads.js'
 import { failingLog, isFailing } from './containers.js'
@@ -20,7 +21,6 @@ export interface WorkloadLog {
 
 /** Bounds the log requests for ready pods on a large cluster. */
 const sampleMax = 40
-const tolerated = /\b(?:optional|ignor|skipp|continuing|falling back|disabling)/i
 
 /** Returns every failing or ready workload, with the logs of all that fail and of a sample of the others. */
 export async function workloadLogs(cluster: ClusterView): Promise<readonly WorkloadLog[]> {
@@ -44,6 +44,6 @@ export async function workloadLogs(cluster: ClusterView): Promise<readonly Workl
   return Promise.all([...failing, ...ready])
 }
 
-/** Returns the lines that describe the present. For a ready pod, these are its last `count`, without errors that it says it tolerates. */
+/** Returns the lines that describe the present. For a ready pod, these are its last `count`, without handled errors or rejected clients. */
 export const currentLines = (workload: WorkloadLog, count: number): readonly string[] =>
-  workload.isReady ? workload.logs.flatMap((log) => log.slice(-count)).filter((line) => !tolerated.test(line)) : workload.logs.flat()
+  workload.isReady ? workload.logs.flatMap((log) => unresolvedLines(log, count)) : workload.logs.flat()
