@@ -1,4 +1,5 @@
 /** Selects the line of a log that explains a failure, and the lines to show as evidence. */
+import { stripVTControlCharacters } from 'node:util'
 import { logQuote, type Quote } from './evidence.js'
 import { clipped } from './text.js'
 
@@ -15,7 +16,7 @@ export function errorLine(lines: readonly string[]): string | undefined {
   if (line === undefined) return undefined
   // Some errors have only a location on the first line, and the message on the next.
   const next = line.trimEnd().endsWith(':') ? ` ${lines[at + 1]?.trim() ?? ''}` : ''
-  return clipped(`${textOf(line.replace(head, ''))}${next}`)
+  return clipped(`${messageOfLine(line)}${next}`)
 }
 
 /** Returns the last lines, or the lines from the error onward if a stack trace follows it. */
@@ -29,21 +30,8 @@ export function shownLines(lines: readonly string[]): readonly Quote[] {
 /** Frames of a stack trace, and details of an error, are indented. */
 export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
 
-const levelPattern = (levels: string, klog: string): RegExp =>
-  new RegExp(String.raw`^${klog}\d{4} |\b(?:${levels.toUpperCase()})\b|(?:(?:level|lvl|severity)\W+|[[\t])(?:${levels})\b`)
-const lowLevel = levelPattern('info|inf|debug|dbg|trace|notice', 'I')
-const warningLevel = levelPattern('warning|warn|wrn', 'W')
-/** Matches a count of zero, a setting such as "timeout=30s", and a successful request in an access log. */
-const harmless = /(?:errors?|fail\w*)"?[=:] ?(?:0\b|null|<?nil|false|"")|\b0 (?:error|fail)|timeout"?[=:] ?"?\d+[a-z]*(?![\w.])|" [23]\d\d /
-const serverError = /(?:" |status\W+|code\W+|HTTP\S* )5\d\d\b/
-
-/** A pod that works has no failure to explain, so a line of its log must be more clearly an error. */
-export const isFailureLine = (line: string): boolean => isTroubleLine(line) && !warningLevel.test(line)
-
-/** Also accepts warnings. */
-export function isTroubleLine(line: string): boolean {
-  return serverError.test(line) || (isErrorLine(line) && !lowLevel.test(line) && !harmless.test(line))
-}
+/** Returns a line without its colors, its time and, if it is JSON, its other fields. */
+export const messageOfLine = (line: string): string => textOf(stripVTControlCharacters(line).replace(head, ''))
 
 const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex(isErrorLine)
 

@@ -9,9 +9,11 @@ export function withScriptedLogs(client: Client): DoctorTarget {
     async request(request) {
       const [, namespace, name, container] = /\/namespaces\/([^/]+)\/pods\/([^/]+)\/log\?container=([^&]+)/.exec(request.path) ?? []
       if (!namespace || !name) return client.raw(request)
-      const { annotations = {} } = (await client.resource(resources.pods).get(namespace, name)).metadata
+      const { metadata, status } = await client.resource(resources.pods).get(namespace, name)
+      const { annotations = {} } = metadata
       const log = annotations[`sim.quorate.dev/${container}.logs`] ?? annotations['sim.quorate.dev/logs'] ?? ''
-      return { status: 200, headers: {}, body: new TextEncoder().encode(log) }
+      const text = request.path.includes('timestamps=true') ? log.replace(/^(?=.)/gm, `${status?.startTime} `) : log
+      return { status: 200, headers: {}, body: new TextEncoder().encode(text) }
     },
     stream: () => Promise.reject(new Error('the doctor opens no stream')),
     close: async () => undefined,

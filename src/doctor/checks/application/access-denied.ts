@@ -1,8 +1,10 @@
 import type { Check, Finding } from '../../check.js'
+import { entriesOf } from '../../log-entries.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { type Denial, denialsIn, permissionsSubject } from './access-denial.js'
 import { gapOf, readPolicy } from './access-gap.js'
+import { isWorking } from './log-verdict.js'
 import { currentLines, workloadLogs } from './workload-logs.js'
 
 /** A denial counts as current only if it is within this many lines of the end of the log. */
@@ -19,14 +21,14 @@ export const accessDenied: Check = {
     commands: ['kubectl auth can-i --list -n NAMESPACE --as=system:serviceaccount:NAMESPACE:NAME'],
   },
   async run(cluster) {
-    const logs = (await workloadLogs(cluster)).map((each) => ({
+    const workloads = (await workloadLogs(cluster)).map((each) => ({
       ...each,
       denials: denialsIn(currentLines(each, recentLines), each.pods[0]),
     }))
-    const denied = logs.filter(({ denials }) => denials.length > 0)
+    const denied = workloads.filter(({ denials }) => denials.length > 0)
     if (denied.length === 0) return []
     const policy = await readPolicy(cluster)
-    return denied.flatMap(({ pods, owner, denials, isReady }): Finding[] => {
+    return denied.flatMap(({ pods, owner, denials, isReady, logs }): Finding[] => {
       for (const denial of denials) {
         const gap = gapOf(denial, policy)
         // A ready pod that is denied once, with no similar rule or binding, may only be testing for an optional feature.
@@ -39,6 +41,7 @@ export const accessDenied: Check = {
           remedy: gap.remedy,
           commands: gap.commands,
           ...(isReady ? {} : { isLatent: true }),
+          ...(isReady && gap.hasNoNearMatch && isWorking(entriesOf(logs.flat())) ? { isObservation: true } : {}),
           confidence: isReady ? 'likely' : 'certain',
         }
         return [finding]

@@ -20,32 +20,134 @@ async function changeAMinuteAgo() {
   await patient.clock.advance(60_000)
 }
 
-/** Returns the causes for a pod that has logged the line at each of these times. */
-async function causesOf(secondsAgo, line = 'error: cannot convert the price') {
+/** Runs the check on the logs of the pods of "web", in order. A log is a list of pairs: seconds ago and text. */
+async function findingsOf(...logs) {
   const nowMs = patient.clock.now()
   const view = viewCluster(patient.client, { nowMs })
-  const logging = {
+  const pods = (await view.list(resources.pods)).filter(({ metadata }) => metadata.name.startsWith('web'))
+  const logOf = (pod) => (logs[pods.indexOf(pod)] ?? []).map(([seconds, text]) => ({ ms: nowMs - seconds * 1000, text }))
+  return loggedFailures.run({
     ...view,
-    lastLines: async () => secondsAgo.map(() => line),
-    timedLog: async () => secondsAgo.map((seconds) => ({ ms: nowMs - seconds * 1000, text: line })),
-  }
-  return (await loggedFailures.run(logging)).map(({ cause }) => cause)
+    lastLines: async (pod) =>
+      logOf(pod)
+        .slice(-50)
+        .map(({ text }) => text),
+    timedLog: async (pod, _, { tailLines, sinceTime }) =>
+      tailLines
+        ? logOf(pod).slice(-tailLines)
+        : logOf(pod)
+            .filter(({ ms }) => ms >= Date.parse(sinceTime))
+            .slice(0, 30),
+  })
 }
 
+const failuresOf = async (...logs) => (await findingsOf(...logs)).filter(({ isObservation }) => !isObservation)
+
+/** Returns the causes for a pod that has started, and then logged the line at each of these times. */
+async function causesOf(secondsAgo, line = 'error: cannot convert the price') {
+  return (await failuresOf([[9000, 'listening'], ...secondsAgo.map((seconds) => [seconds, line])])).map(({ cause }) => cause)
+}
+
+/** Returns a log that repeats the lines between two times. */
+const repeated = (lines, from, to = 0, step = 2) =>
+  Array.from({ length: (from - to) / step }, (_, at) => [from - at * step, lines[at % lines.length]])
+
+const served = 'INFO GET /items 200 12ms'
+const failed = 'ERROR POST /pay status=500: dial tcp pg.example.com:5432: connection refused'
+const background = 'ERROR cannot refresh the exchange rates'
 const reported = ['container main of Deployment default/web is ready, but keeps logging errors: error: cannot convert the price']
 const hour = 3600
 
-test('errors count while they are new and continue', async () => {
+test('errors count while they continue, however old they are', async () => {
   expect(await causesOf([50, 30, 10])).toEqual(reported)
-  expect(await causesOf([2 * hour, 50, 30, 10])).toEqual([])
+  expect(await causesOf([2 * hour, 50, 30, 10])).toEqual(reported)
   expect(await causesOf([500, 490, 480])).toEqual([])
   expect(await causesOf([1, 1, 1])).toEqual([])
 })
 
-test('errors that were rare count once a change has made them frequent', async () => {
+test('errors beside successful work count if an earlier window lacks them, and not because of a change', async () => {
   await changeAMinuteAgo()
-  expect(await causesOf([2 * hour, 50, 30, 10])).toEqual(reported)
-  expect(await causesOf([2 * hour, hour, 50, 30, 10])).toEqual([])
+  expect(await failuresOf([...repeated([served], 2 * hour, 50), ...repeated([served, background], 50)])).toHaveLength(1)
+  expect(await findingsOf(repeated([served, background], 2 * hour))).toMatchObject([{ isObservation: true }])
+  expect(await findingsOf(repeated([served, background], 50))).toMatchObject([{ isObservation: true }])
+})
+
+test('failed work is a failure', async () => {
+  const logs = {
+    busy: repeated([failed], 30, 0, 0.01),
+    partly: repeated([served, served, failed], 2 * hour),
+    probed: repeated(['"GET /healthz HTTP/1.1" 200 2', background], 2 * hour),
+    silent: repeated([failed], 2 * hour, hour),
+    fatal: [
+      [8000, served],
+      [7000, 'FATAL the consumer has died'],
+      [7000, 'shutting down'],
+    ],
+    warned: repeated(['WARN Connection to node -1 could not be established'], 100),
+  }
+  for (const [name, log] of Object.entries(logs)) expect(await failuresOf(log), name).toHaveLength(1)
+})
+
+test('noise is an observation, wherever its cycle ends', async () => {
+  const cycles = [
+    ['http: TLS handshake error from 198.51.100.7:4011: EOF'],
+    ['LOG:  checkpoint complete', 'FATAL:  password authentication failed for user "admin"'],
+    ['ERROR failed to export traces: i/o timeout'],
+    ['ERROR request timed out, retrying', 'ERROR request timed out, retrying', 'INFO request succeeded'],
+    ['ERROR upstream returned status 503 (attempt 1 of 3)', served],
+    ['ERROR payment declined: insufficient funds', served],
+    [...Array(12).fill(served), failed],
+  ]
+  for (const lines of cycles)
+    for (const seconds of [200, 202, 204])
+      expect(await findingsOf(repeated(lines, seconds)), lines.at(-1)).toMatchObject([{ isObservation: true }])
+})
+
+test('an outage is over once the work succeeds again', async () => {
+  expect(await failuresOf([...repeated([failed], 100, 6), ...repeated([served], 6, 0, 1)])).toEqual([])
+})
+
+test('one bad replica is found among good ones', async () => {
+  await patient.client.resource(resources.deployments).patch('default', 'web', { type: 'merge', body: { spec: { replicas: 3 } } })
+  await patient.clock.advance(120_000)
+  const [good, bad] = [repeated([served], 100), repeated([served, background], 100)]
+  const [{ about, cause }] = await failuresOf(good, good, bad)
+  expect(about).toHaveLength(1)
+  expect(cause).toContain(`in pod default/${about[0].name}`)
+  expect(await failuresOf(bad, bad, bad)).toEqual([])
+})
+
+test('a dependency that is down is a second sign of harm', async () => {
+  const log = repeated([served, served, 'ERROR dial tcp mail:25: connection refused'], 2 * hour)
+  expect(await failuresOf(log)).toEqual([])
+  const service = { metadata: { namespace: 'default', name: 'mail' }, spec: { selector: { app: 'mail' }, ports: [{ port: 25 }] } }
+  await patient.client.resource(resources.services).create(service)
+  expect(await failuresOf(log)).toMatchObject([{ cause: expect.stringContaining('Service default/mail has no ready pod') }])
+})
+
+test('a probe that fails often is a second sign of harm', async () => {
+  const [pod] = (await patient.client.resource(resources.pods).list({ namespace: 'default' })).items
+  const ago = (seconds) => new Date(patient.clock.now() - seconds * 1000).toISOString()
+  for (const [seconds, failures] of [
+    [2 * hour, 0],
+    [300, 1],
+  ]) {
+    await patient.client.resource(resources.events).create({
+      metadata: { namespace: 'default', name: `probe-${seconds}` },
+      involvedObject: { kind: 'Pod', namespace: 'default', name: pod.metadata.name, fieldPath: 'spec.containers{main}' },
+      reason: 'Unhealthy',
+      count: 9,
+      firstTimestamp: ago(seconds),
+      lastTimestamp: ago(5),
+    })
+    expect(await failuresOf(repeated([served, background], 2 * hour))).toHaveLength(failures)
+  }
+})
+
+test('a headline has no password', async () => {
+  const [cause] = await causesOf([50, 30, 10], 'ERROR cannot open postgres://app:hunter2@pg.example.com/shop')
+  expect(cause).toContain('pg.example.com')
+  expect(cause).not.toContain('hunter2')
 })
 
 test.each([

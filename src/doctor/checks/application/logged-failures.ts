@@ -1,109 +1,131 @@
-import { findCondition, isReady } from '../../../api/conditions.js'
+import { isReady } from '../../../api/conditions.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import { type Symptom, suspectsOf } from '../../changes/suspects.js'
+import { msSince, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
-import type { ClusterView, TimedLine } from '../../cluster-view.js'
-import { missingInApi } from '../../context/error-kinds.js'
+import type { ClusterView } from '../../cluster-view.js'
 import { logQuote } from '../../evidence.js'
-import { errorLine, isFailureLine, isTroubleLine } from '../../log-lines.js'
+import { redact } from '../../host/redact.js'
+import { entriesOf, isError } from '../../log-entries.js'
+import { messageOfLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
-import { podsText, workloadOf } from '../../workloads.js'
-import { servicesWithPods } from '../network/services.js'
+import { isActivePod, podsText, workloadOf } from '../../workloads.js'
+import { logSurroundings, type ReplicaLog, type SurroundingsOf } from './log-surroundings.js'
+import { type LogVerdict, logVerdict, mainError } from './log-verdict.js'
 import { specSubject } from './pod-spec.js'
 import { servicesBlamed } from './services-blamed.js'
-import { currentLines, type WorkloadLog, workloadLogs } from './workload-logs.js'
+import { workloadLogs } from './workload-logs.js'
 
-const recentLines = 10
-const historyLines = 500
-const errorsMin = 3
-/** A client retries for a moment when its server restarts. */
-const lastingMs = 5_000
-/** A controller that lacks a kind can retry this rarely. */
-const retryMs = 15 * 60_000
-/** An application that has logged errors for longer than this seems to live with them. */
-const newMs = 60 * 60_000
-/** Errors that were logged for this long before a change did not come from the change. */
-const chronicMs = 60_000
-/** A server's readiness is recorded in whole seconds, and takes a moment to reach its clients. */
-const spreadMs = 2_000
+/** A few lines show whether a replica differs from the first one. */
+const replicaLines = 10
+const replicaReadsMax = 1_000
 
-/** Many healthy applications log errors, so they count only if they are new and continue, or name something that does not exist. */
+/** Reports the verdict on the log of each ready workload (log-verdict.ts). */
 export const loggedFailures: Check = {
   id: 'logged-failures',
   area: 'application',
-  title: 'ready pods that have begun to log errors, or log errors about a missing kind or object',
+  title: 'ready pods whose logs show that their work fails',
   explanation: {
-    reads: 'Pods, their logs, and the revisions and managedFields of the objects in their namespace.',
-    manually: 'Compare the time of the first error with the times of the latest changes.',
-    commands: ['kubectl logs POD -n NAMESPACE --timestamps', 'kubectl rollout history deployment NAME -n NAMESPACE'],
+    reads: 'Pods, their logs and events, Services, and the revisions and managedFields of the objects in their namespace.',
+    manually: 'Compare the errors with the successes, with an earlier part of the log, and with the logs of the other replicas.',
+    commands: ['kubectl logs POD -n NAMESPACE --timestamps', 'kubectl logs -l SELECTOR -n NAMESPACE --prefix --tail=10'],
   },
   async run(cluster) {
-    // The add-ons log errors whenever a control plane node restarts, and have checks of their own.
-    const ready = (await workloadLogs(cluster)).filter((each) => each.isReady && each.pods[0].metadata.namespace !== 'kube-system')
-    const findings = ready.flatMap((workload) =>
-      workload.logs.map((log, at) => findingsOf(cluster, workload, at, currentLines({ ...workload, logs: [log] }, recentLines))),
-    )
+    const logs = await firstLogs(cluster)
+    const surroundingsOf = await logSurroundings(cluster, logs)
+    const othersMax = replicasToRead(cluster, logs)
+    const findings = logs.map(async (first) => {
+      const { container } = first
+      const others = first.others.slice(0, othersMax).map(async (pod) => {
+        const log = await cluster.timedLog(pod, container.name, { tailLines: replicaLines })
+        return log ? [{ pod, container, entries: entriesOf(log, container) }] : []
+      })
+      return findingsOf(cluster, [first, ...(await Promise.all(others)).flat()], surroundingsOf)
+    })
     return (await Promise.all(findings)).flat()
   },
 }
 
-async function findingsOf(cluster: ClusterView, { pods }: WorkloadLog, index: number, lines: readonly string[]): Promise<Finding[]> {
-  const [pod] = pods
-  const { namespace = '', name } = pod.metadata
-  const container = pod.spec?.containers[index]?.name ?? ''
-  const errors = lines.filter(isTroubleLine)
-  if (errors.length < 2) return []
-  const owner = (await workloadOf(cluster))(pod)
-  const log = (await cluster.timedLog(pod, container, { tailLines: historyLines })) ?? []
-  const isRecent = cluster.nowMs - (log.at(-1)?.ms ?? 0) < retryMs
-  const missing = isRecent ? await missingInApi(cluster, namespace, lines.slice(-1).find(isTroubleLine) ?? '') : undefined
-  const symptom = { namespace, subjects: [owner], pods, text: errors.join('\n') }
-  const isFrequent = errors.length * 3 >= lines.length
-  if (!missing && !(isFrequent && (await haveBegun(cluster, pod, log, symptom)))) return []
-  const error = missing ?? errorLine(errors) ?? clipped(errors.at(-1) ?? '')
+/** The log of a container in the first pod of a workload, with the other pods to read. */
+type FirstLog = ReplicaLog & { readonly others: readonly Pod[] }
+
+async function firstLogs(cluster: ClusterView): Promise<readonly FirstLog[]> {
+  // A pod that has restarted counts as failing for the rest of its life, but no other check reads its present log.
+  const isSteady = ({ status }: Pod): boolean =>
+    (status?.containerStatuses ?? []).every(({ state }) => msSince(cluster.nowMs, state?.running?.startedAt) > startMs)
+  const logs = (await workloadLogs(cluster)).flatMap((workload) => {
+    const [pod, ...rest] = workload.pods.filter((each) => isReady(each) && isActivePod(each) && (workload.isReady || isSteady(each)))
+    // The add-ons log errors whenever a control plane node restarts, and have checks of their own.
+    if (!pod || workload.logs.length === 0 || pod.metadata.namespace === 'kube-system' || isMirrorPod(pod)) return []
+    const isSelected = cluster.namespace === undefined || cluster.namespace === pod.metadata.namespace
+    return (pod.spec?.containers ?? []).map(async (container) => ({
+      pod,
+      container,
+      entries: entriesOf(await cluster.lastLines(pod, container.name), container),
+      others: isSelected ? rest.filter(({ spec }) => spec?.containers.some(({ name }) => name === container.name)) : [],
+    }))
+  })
+  return Promise.all(logs)
+}
+
+/** Returns how many other replicas of each workload fit the limit, and reports the rest as not checked. */
+function replicasToRead(cluster: ClusterView, logs: readonly FirstLog[]): number {
+  const positions = logs.flatMap(({ others }) => [...others.keys()]).sort((a, b) => a - b)
+  const count = positions[replicaReadsMax]
+  if (count === undefined) return positions.length
+  const why = `the logs of at most ${count + 1} of the pods of each workload were read. Select a namespace to read more`
+  cluster.unseen.push({ check: loggedFailures.id, why })
+  return count
+}
+
+/** Evaluates the first replica, and the one whose log ends worst. */
+async function findingsOf(
+  cluster: ClusterView,
+  replicas: readonly [ReplicaLog, ...ReplicaLog[]],
+  surroundingsOf: SurroundingsOf,
+): Promise<Finding[]> {
+  const [first] = replicas
+  const weightOf = ({ entries }: ReplicaLog): number =>
+    entries.at(-1)?.kind === 'fatal' ? replicaLines : entries.slice(-replicaLines).filter(isError).length
+  const worst = replicas.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a))
+  const observations: Finding[] = []
+  for (const log of new Set([worst, first])) {
+    const verdict = await logVerdict(log.entries, surroundingsOf(log, replicas))
+    if (!verdict) continue
+    const alike = replicas.filter((other) => other !== log && weightOf(other) * 3 >= weightOf(log)).map(({ pod }) => pod)
+    const finding = await findingOf(cluster, log, verdict, alike, replicas.length)
+    if (verdict.isFailure) return [finding]
+    observations.push(finding)
+  }
+  return observations.slice(0, 1)
+}
+
+async function findingOf(
+  cluster: ClusterView,
+  { pod, container }: ReplicaLog,
+  { isFailure, errors, why, isDependencyLost }: LogVerdict,
+  alike: readonly Pod[],
+  replicas: number,
+): Promise<Finding> {
+  const owner = subjectText((await workloadOf(cluster))(pod))
+  const pods = [pod, ...alike] as const
+  const error = mainError(errors)
+  const lines = errors.slice(-replicaLines).map(({ text }) => text)
+  const where = pods.length < replicas ? ` in ${podsText(pods)}` : ''
+  const message = `${clipped(redact(messageOfLine(error)))}${isDependencyLost ? ` (${why})` : ''}`
+  const verb = !isFailure ? 'logs errors' : errors.length > 1 ? 'keeps logging errors' : 'its log ends with an error'
   const finding: Finding = {
-    cause: `container ${container} of ${subjectText(owner)} is ready, but keeps logging errors: ${error}`,
+    cause: `container ${container.name} of ${owner} is ready, but ${verb}${where}: ${message}`,
     about: pods.map((each) => subjectOf('Pod', each)),
-    because: [...(await servicesBlamed(cluster, pod, errors)), specSubject(subjectOf('Pod', pod))],
-    evidence: [podsText(pods), ...[...new Set(errors)].slice(-2).map(logQuote)],
-    remedy: missing ? 'Create what is missing, or correct the application.' : 'Find out from the log what has stopped working.',
-    commands: [sh`kubectl logs ${name} -n ${namespace} -c ${container} --timestamps`],
+    // The main error comes last, where the reader of a log expects it.
+    evidence: [`${podsText(pods)}: ${why}`, ...[...lines.filter((line) => line !== error).slice(-1), error].map(logQuote)],
+    remedy: isDependencyLost ? 'Create what is missing, or correct the application.' : 'Find out from the log what has stopped working.',
+    commands: [sh`kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${container.name} --timestamps`],
     confidence: 'likely',
     isLogged: true,
   }
-  return [finding]
-}
-
-/** Returns whether the errors continue, and began with a change or within the last hour. Warnings count only after a change. */
-async function haveBegun(cluster: ClusterView, pod: Pod, log: readonly TimedLine[], symptom: Symptom): Promise<boolean> {
-  const timesOf = (isError: (line: string) => boolean): readonly number[] => log.flatMap(({ ms, text }) => (isError(text) ? [ms] : []))
-  // The errors from before a server became ready say nothing about the present.
-  const servers = (await servicesWithPods(cluster)).flatMap(({ service, pods }) =>
-    service.metadata.namespace === symptom.namespace ? pods : [],
-  )
-  const settledMs = servers.filter(isReady).reduce((latest, server) => Math.max(latest, readyMs(server)), readyMs(pod))
-  const isOngoing = (times: readonly number[]): boolean =>
-    continues(
-      times.filter((ms) => ms > settledMs + spreadMs),
-      cluster.nowMs,
-    )
-  const [troubles, failures] = [timesOf(isTroubleLine), timesOf(isFailureLine)]
-  if (!isOngoing(troubles)) return false
-  // If the log is cut off, it shows that the errors are new only if it starts well before them.
-  const quietUntilMs = Math.max(log.length < historyLines ? 0 : (log[0]?.ms ?? 0) + chronicMs, cluster.nowMs - newMs)
-  if (isOngoing(failures) && (failures.find((ms) => ms >= readyMs(pod)) ?? 0) > quietUntilMs) return true
-  const changedMs = (await suspectsOf(cluster, symptom)).changes[0]?.atMs
-  return changedMs !== undefined && spanOf(troubles.filter((ms) => ms < changedMs)) < chronicMs
-}
-
-const readyMs = (pod: Pod): number => Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '') || 0
-const spanOf = (times: readonly number[]): number => (times.at(-1) ?? 0) - (times[0] ?? 0)
-
-/** Errors have stopped if the next one is long overdue. */
-function continues(times: readonly number[], nowMs: number): boolean {
-  const latest = times.slice(-recentLines)
-  const gapMs = spanOf(latest) / (latest.length - 1)
-  return times.length >= errorsMin && spanOf(times) >= lastingMs && nowMs - (times.at(-1) ?? 0) < Math.min(3 * gapMs + lastingMs, retryMs)
+  if (!isFailure) return { ...finding, remedy: 'If users report a problem, read the log.', isObservation: true }
+  return { ...finding, because: [...(await servicesBlamed(cluster, pod, lines)), specSubject(subjectOf('Pod', pod))] }
 }

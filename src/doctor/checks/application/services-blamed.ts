@@ -27,20 +27,15 @@ const unanswered = /time(?:d |-)?out|no route|unreachable|bad address|waiting fo
  * - The pod's connections, unless the log is about something else.
  */
 export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: readonly string[]): Promise<readonly Subject[]> {
-  const words = new Set(
-    lines
-      .filter((line) => connectionError.test(line) || unresolved.test(line))
-      .flatMap((line) => line.toLowerCase().match(/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g) ?? []),
-  )
+  const failed = lines.filter((line) => connectionError.test(line) || unresolved.test(line))
   const others = [...(denialsIn(lines, pod).length > 0 ? [permissionsSubject(pod)] : []), ...failedPeerLookups(pod, lines)]
-  if (words.size === 0) return lines.length === 0 ? [connectionsSubject(pod)] : others
+  if (failed.length === 0) return lines.length === 0 ? [connectionsSubject(pod)] : others
   const services = await cluster.list(resources.services)
   const isWithoutDns = lines.some((line) => unresolved.test(line))
   const isCutOff = !pod.spec?.hostNetwork && (isWithoutDns || lines.some((line) => unanswered.test(line)))
+  const dns = isWithoutDns ? services.filter((service) => isDnsService(service) && !selectsPod(service, pod)) : []
   return [
-    ...services
-      .filter((service) => ((isWithoutDns && isDnsService(service)) || isNamed(service, pod, words)) && !selectsPod(service, pod))
-      .map((service) => subjectOf('Service', service)),
+    ...[...new Set([...servicesNamed(services, pod, failed), ...dns])].map((service) => subjectOf('Service', service)),
     ...(isWithoutDns ? [lookupsSubject(pod)] : []),
     ...(isCutOff ? [networkSubject('Traffic', pod.spec?.nodeName ?? '')] : []),
     connectionsSubject(pod),
@@ -48,9 +43,11 @@ export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: read
   ]
 }
 
-function isNamed({ metadata: { name = '', namespace = '' }, spec }: Service, pod: Pod, words: ReadonlySet<string>): boolean {
-  const host = `${name}.${namespace}`
-  if (words.has(spec?.clusterIP ?? '')) return true
-  if (namespace === pod.metadata.namespace && words.has(name)) return true
-  return [...words].some((word) => word === host || word.startsWith(`${host}.`))
+/** Returns the Services that the lines mention by name or address, except for the pod's own. */
+export function servicesNamed(services: readonly Service[], pod: Pod, lines: readonly string[]): readonly Service[] {
+  const words = new Set(lines.flatMap((line) => line.toLowerCase().match(/[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g) ?? []))
+  const hosts = new Set([...words].map((word) => `${word}.${pod.metadata.namespace}`.split('.', 2).join('.')))
+  return services
+    .filter(({ metadata: { name, namespace }, spec }) => hosts.has(`${name}.${namespace}`) || words.has(spec?.clusterIP ?? ''))
+    .filter((service) => !selectsPod(service, pod))
 }
