@@ -7,7 +7,6 @@ import type { Container } from '../api/types/core-v1.js'
 import type { TimedLine } from './cluster-view.js'
 import { errorSignature } from './error-signature.js'
 import { asKlogText } from './json-log.js'
-import { isErrorLine } from './log-lines.js'
 
 /**
  * - `failedWork`: a request or another unit of work has failed. An `error` can also come from a background task.
@@ -46,6 +45,9 @@ export function levelOf(line: string): Level | undefined {
   return /^[w4]/.test(name) ? 'warning' : 'info'
 }
 
+/** Matches the words that errors commonly have. */
+export const errorPattern =
+  /error|fatal|panic|exception|fail|invalid|unknown|unrecognized|denied|refused|cannot|can't|could not|unable|unbound|no such|not (?:found|set|defined|exist|permitted|allowed)|required|missing|read-only|out of memory|no space|timed out|timeout|unreachable/i
 const request = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)\b/
 /** The places of an HTTP status: in the formats of nginx and Envoy, of HAProxy and of Gin, in a field, and after a path. */
 const statusPattern =
@@ -127,7 +129,7 @@ function kindOf(line: string, role: Role): EntryKind | undefined {
   const isServerError = [500, 502, 503, 504, 507].includes(status) || grpcFailure.test(line)
   const isInbound = !isServerError && !outbound.test(line.replace(accessRecord, ''))
   if (status >= 400 && isInbound && request.test(line) && !/failed|cannot/.test(line.replace(accessRecord, ''))) return 'client'
-  const hasErrorWord = status >= 400 || isErrorLine(line.replace(harmless, '').trimStart())
+  const hasErrorWord = status >= 400 || errorPattern.test(line.replace(harmless, ''))
   if (!isSevere && !isServerError && (status < 400 || level === 'info' || !hasErrorWord)) {
     if (healthCheck.test(line)) return undefined
     return status < 400 || (success.test(line) && !hasErrorWord) ? 'success' : 'other'

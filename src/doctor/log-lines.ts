@@ -1,11 +1,10 @@
 /** Selects the line of a log that explains a failure, and the lines to show as evidence. */
 import { stripVTControlCharacters } from 'node:util'
 import { logQuote, type Quote } from './evidence.js'
+import { entriesOf, errorPattern, isError, isTrouble } from './log-entries.js'
 import { clipped } from './text.js'
 
 const shownMax = 5
-const errorPattern =
-  /error|fatal|panic|exception|fail|invalid|unknown|unrecognized|denied|refused|cannot|can't|could not|unable|unbound|no such|not (?:found|set|defined|exist|permitted|allowed)|required|missing|read-only|out of memory|no space|timed out|timeout|unreachable/i
 /** Matches the klog header or timestamp at the start of a line. */
 const head = /^(?:[EFIW]\d{4} \S+ +\d+ \S+\] |\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-]\d\d:?\d\d)? +)/
 
@@ -29,6 +28,12 @@ export function shownLines(lines: readonly string[]): readonly Quote[] {
 
 /** Frames of a stack trace, and details of an error, are indented. */
 export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
+
+/** Returns whether a line of a working container is an error of its own, rather than noise. */
+export const isFailureLine = (line: string): boolean => entriesOf([line]).some(isError)
+
+/** Also accepts warnings. */
+export const isTroubleLine = (line: string): boolean => entriesOf([line]).some(isTrouble)
 
 /** Returns a line without its colors, its time and, if it is JSON, its other fields. */
 export const messageOfLine = (line: string): string => textOf(stripVTControlCharacters(line).replace(head, ''))

@@ -8,6 +8,7 @@ import { suspectsOf } from '../../changes/suspects.js'
 import { type ClusterView, logLines, seenAt } from '../../cluster-view.js'
 import { missingInApi } from '../../context/error-kinds.js'
 import { entriesOf, isError, type LogEntry, unreachable } from '../../log-entries.js'
+import { subjectText } from '../../subject.js'
 import { grouped, isActivePod, type PodContainer, workloadOf } from '../../workloads.js'
 import { podsByService, selectsPod, selectsPods } from '../network/services.js'
 import { containerEvents } from './containers.js'
@@ -71,21 +72,19 @@ export async function logSurroundings(cluster: ClusterView, all: readonly Replic
         const sinceTime = new Date(ms).toISOString().replace(/\.\d+/, '')
         return entriesOf((await cluster.timedLog(pod, container.name, { limitBytes: windowBytes, sinceTime })) ?? [], container)
       },
-      replicas: replicas
-        .filter((other) => other.pod !== pod)
-        .map((other) => ({
-          entries: other.entries,
-          isOlderRevision:
-            revisionOf(other.pod) !== revisionOf(pod) &&
-            timeOf(other.pod.metadata.creationTimestamp) < timeOf(pod.metadata.creationTimestamp),
-        })),
+      replicas: replicas.map((other) => ({
+        entries: other.entries,
+        isOlderRevision:
+          revisionOf(other.pod) !== revisionOf(pod) &&
+          timeOf(other.pod.metadata.creationTimestamp) < timeOf(pod.metadata.creationTimestamp),
+      })),
       settledMs(errors) {
         const isOutside = errors.every(({ text }) => outsideHost.test(text) && unreachable.test(text))
         const others = [...(isOutside ? [] : (serversIn.get(namespace) ?? [])), ...named(pod, errors).flatMap(podsOf)]
         // Without a probe, a container's own readiness says nothing about its errors.
         const own = container.readinessProbe && settledMsOf(pod) > (errors[0]?.ms ?? 0) ? settledMsOf(pod) : 0
         return others
-          .filter((other) => !replicas.some((each) => each.pod === other))
+          .filter((other) => subjectText(workload(other)) !== subjectText(workload(pod)))
           .reduce((ms, other) => Math.max(ms, settledMsOf(other)), own)
       },
       async changedMs(errors) {

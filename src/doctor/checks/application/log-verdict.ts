@@ -47,6 +47,8 @@ const retryMs = 17 * 60_000
 const settlingMs = 60_000
 /** Readiness is recorded in whole seconds, and takes a moment to reach the Service. */
 const spreadMs = 2_000
+/** A client that waits for its server pauses between its attempts. */
+const pauseMs = 500
 const earlierMs = 60 * 60_000
 /** The shares of errors that count with a second sign, as failed work, and whatever else the log says. */
 const shares = { notable: 0.1, high: 0.25, dominant: 0.8 }
@@ -178,13 +180,21 @@ async function whyStuck(
   const last = ending.findLast((entry) => isTrouble(entry) || !/retry|wait|sleep|back/i.test(entry.text))
   if (!isEnough || !last || !isTrouble(last) || around.nowMs - firstMs(errors) < lastingMs) return undefined
   if (!isOnlyErrors && lastMs(errors) > around.startedMs + settlingMs) return undefined
-  const mayHaveWaited = spanOf(errors) > 500 || errors.some(({ text }) => unreachable.test(text) || /\b50[234]\b/.test(text))
-  if (settledMs > 0 && mayHaveWaited && settledMs > lastMs(errors) - settlingMs) return undefined
+  if (hasWaited(errors, settledMs)) return undefined
   // The check access-denied knows whether RBAC still denies the request.
   if (denialsIn([last.text]).length > 0) return undefined
   const changedMs = await around.changedMs(errors)
   if (changedMs > firstMs(errors) + spreadMs && Math.abs(changedMs - lastMs(errors)) < 2 * settlingMs) return undefined
   return isOnlyErrors ? 'the log has nothing but errors' : 'the log ends with the errors from the start of the container'
+}
+
+/** Returns whether the errors look like a wait for a server that became ready at `settledMs`. */
+function hasWaited(errors: readonly LogEntry[], settledMs: number): boolean {
+  if (settledMs <= Math.max(0, lastMs(errors) - settlingMs)) return false
+  if (spanOf(errors) > pauseMs) return true
+  const isTransient = errors.some(({ text }) => unreachable.test(text) || /\b50[234]\b/.test(text))
+  const isRepeated = grouped(errors, ({ text }) => errorSignature(text)).some(({ length }) => length >= errorsMin)
+  return isTransient && (!isRepeated || settledMs > lastMs(errors))
 }
 
 /** Returns the latest line of the error that says most. A reason says more than a line of an access log, and a repeated error more than a stray one. */

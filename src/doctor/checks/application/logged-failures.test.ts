@@ -107,11 +107,11 @@ test('an outage is over once the work succeeds again', async () => {
   expect(await failuresOf([...repeated([failed], 100, 6), ...repeated([served], 6, 0, 1)])).toEqual([])
 })
 
-test('one bad replica is found among good ones', async () => {
+test('a replica that works without the error is a second sign of harm', async () => {
   await patient.client.resource(resources.deployments).patch('default', 'web', { type: 'merge', body: { spec: { replicas: 3 } } })
   await patient.clock.advance(120_000)
   const [good, bad] = [repeated([served], 100), repeated([served, background], 100)]
-  const [{ about, cause }] = await failuresOf(good, good, bad)
+  const [{ about, cause }] = await failuresOf(bad, good, good)
   expect(about).toHaveLength(1)
   expect(cause).toContain(`in pod default/${about[0].name}`)
   expect(await failuresOf(bad, bad, bad)).toEqual([])

@@ -1,8 +1,8 @@
 import { isReady } from '../../../api/conditions.js'
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
-import type { Pod } from '../../../api/types/core-v1.js'
+import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import { msSince, startMs } from '../../age.js'
+import { ageMs, msSince, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { logQuote } from '../../evidence.js'
@@ -18,9 +18,8 @@ import { specSubject } from './pod-spec.js'
 import { servicesBlamed } from './services-blamed.js'
 import { workloadLogs } from './workload-logs.js'
 
-/** A few lines show whether a replica differs from the first one. */
-const replicaLines = 10
-const replicaReadsMax = 1_000
+const recentEntries = 10
+const comparedReplicas = 2
 
 /** Reports the verdict on the log of each ready workload (log-verdict.ts). */
 export const loggedFailures: Check = {
@@ -35,20 +34,12 @@ export const loggedFailures: Check = {
   async run(cluster) {
     const logs = await firstLogs(cluster)
     const surroundingsOf = await logSurroundings(cluster, logs)
-    const othersMax = replicasToRead(cluster, logs)
-    const findings = logs.map(async (first) => {
-      const { container } = first
-      const others = first.others.slice(0, othersMax).map(async (pod) => {
-        const log = await cluster.timedLog(pod, container.name, { tailLines: replicaLines })
-        return log ? [{ pod, container, entries: entriesOf(log, container) }] : []
-      })
-      return findingsOf(cluster, [first, ...(await Promise.all(others)).flat()], surroundingsOf)
-    })
+    const findings = logs.map((log) => findingsOf(cluster, log, surroundingsOf))
     return (await Promise.all(findings)).flat()
   },
 }
 
-/** The log of a container in the first pod of a workload, with the other pods to read. */
+/** The log of a container in the first pod of a workload, with its other ready pods. */
 type FirstLog = ReplicaLog & { readonly others: readonly Pod[] }
 
 async function firstLogs(cluster: ClusterView): Promise<readonly FirstLog[]> {
@@ -59,61 +50,42 @@ async function firstLogs(cluster: ClusterView): Promise<readonly FirstLog[]> {
     const [pod, ...rest] = workload.pods.filter((each) => isReady(each) && isActivePod(each) && (workload.isReady || isSteady(each)))
     // The add-ons log errors whenever a control plane node restarts, and have checks of their own.
     if (!pod || workload.logs.length === 0 || pod.metadata.namespace === 'kube-system' || isMirrorPod(pod)) return []
-    const isSelected = cluster.namespace === undefined || cluster.namespace === pod.metadata.namespace
     return (pod.spec?.containers ?? []).map(async (container) => ({
-      pod,
-      container,
-      entries: entriesOf(await cluster.lastLines(pod, container.name), container),
-      others: isSelected ? rest.filter(({ spec }) => spec?.containers.some(({ name }) => name === container.name)) : [],
+      ...(await readLog(cluster, pod, container)),
+      others: rest.filter(({ spec }) => spec?.containers.some(({ name }) => name === container.name)),
     }))
   })
   return Promise.all(logs)
 }
 
-/** Returns how many other replicas of each workload fit the limit, and reports the rest as not checked. */
-function replicasToRead(cluster: ClusterView, logs: readonly FirstLog[]): number {
-  const positions = logs.flatMap(({ others }) => [...others.keys()]).sort((a, b) => a - b)
-  const count = positions[replicaReadsMax]
-  if (count === undefined) return positions.length
-  const why = `the logs of at most ${count + 1} of the pods of each workload were read. Select a namespace to read more`
-  cluster.unseen.push({ check: loggedFailures.id, why })
-  return count
+async function readLog(cluster: ClusterView, pod: Pod, container: Container): Promise<ReplicaLog> {
+  return { pod, container, entries: entriesOf(await cluster.lastLines(pod, container.name), container) }
 }
 
-/** Evaluates the first replica, and the one whose log ends worst. */
-async function findingsOf(
-  cluster: ClusterView,
-  replicas: readonly [ReplicaLog, ...ReplicaLog[]],
-  surroundingsOf: SurroundingsOf,
-): Promise<Finding[]> {
-  const [first] = replicas
-  const weightOf = ({ entries }: ReplicaLog): number =>
-    entries.at(-1)?.kind === 'fatal' ? replicaLines : entries.slice(-replicaLines).filter(isError).length
-  const worst = replicas.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a))
-  const observations: Finding[] = []
-  for (const log of new Set([worst, first])) {
-    const verdict = await logVerdict(log.entries, surroundingsOf(log, replicas))
-    if (!verdict) continue
-    const alike = replicas.filter((other) => other !== log && weightOf(other) * 3 >= weightOf(log)).map(({ pod }) => pod)
-    const finding = await findingOf(cluster, log, verdict, alike, replicas.length)
-    if (verdict.isFailure) return [finding]
-    observations.push(finding)
-  }
-  return observations.slice(0, 1)
+const recentErrors = ({ entries }: ReplicaLog): number => entries.slice(-recentEntries).filter(isError).length
+
+async function findingsOf(cluster: ClusterView, log: FirstLog, surroundingsOf: SurroundingsOf): Promise<readonly Finding[]> {
+  // The oldest pods may still run the previous revision.
+  const oldest = log.others.toSorted((a, b) => ageMs(cluster.nowMs, b) - ageMs(cluster.nowMs, a))
+  const compared = recentErrors(log) > 0 ? oldest.slice(0, comparedReplicas) : []
+  const replicas = await Promise.all(compared.map((pod) => readLog(cluster, pod, log.container)))
+  const verdict = await logVerdict(log.entries, surroundingsOf(log, replicas))
+  if (!verdict) return []
+  const alike = replicas.filter((other) => recentErrors(other) * 3 >= recentErrors(log)).map(({ pod }) => pod)
+  return [await findingOf(cluster, log, verdict, alike.length < replicas.length ? alike : log.others)]
 }
 
 async function findingOf(
   cluster: ClusterView,
-  { pod, container }: ReplicaLog,
+  { pod, container, others }: FirstLog,
   { isFailure, errors, why, isDependencyLost }: LogVerdict,
   alike: readonly Pod[],
-  replicas: number,
 ): Promise<Finding> {
   const owner = subjectText((await workloadOf(cluster))(pod))
   const pods = [pod, ...alike] as const
   const error = mainError(errors)
-  const lines = errors.slice(-replicaLines).map(({ text }) => text)
-  const where = pods.length < replicas ? ` in ${podsText(pods)}` : ''
+  const lines = errors.slice(-recentEntries).map(({ text }) => text)
+  const where = alike.length < others.length ? ` in ${podsText(pods)}` : ''
   const message = `${clipped(redact(messageOfLine(error)))}${isDependencyLost ? ` (${why})` : ''}`
   const verb = !isFailure ? 'logs errors' : errors.length > 1 ? 'keeps logging errors' : 'its log ends with an error'
   const finding: Finding = {

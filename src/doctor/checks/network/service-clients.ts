@@ -8,8 +8,7 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { logQuote } from '../../evidence.js'
 import { jsonPatch } from '../../kubectl.js'
-import { entriesOf, isError } from '../../log-entries.js'
-import { errorLine } from '../../log-lines.js'
+import { errorLine, isFailureLine } from '../../log-lines.js'
 import { lookupsSubject, subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { specSubject } from '../application/pod-spec.js'
@@ -72,7 +71,7 @@ export const serviceClients: Check = {
     }
     // A client is often created shortly before its Service.
     const isSettled = ({ pods: [pod], isReady, logs }: WorkloadLog): boolean =>
-      !isReady || ageMs(cluster.nowMs, pod) > (entriesOf(logs.flat()).filter(isError).length >= repeatedErrors ? retriesMs : startMs)
+      !isReady || ageMs(cluster.nowMs, pod) > (logs.flat().filter(isFailureLine).length >= repeatedErrors ? retriesMs : startMs)
     const settled = workloads.filter((workload) => !isMirrorPod(workload.pods[0]) && isSettled(workload))
     return (await Promise.all(settled.map((workload) => findingsOf(workload, scene)))).flat()
   },
