@@ -18,6 +18,7 @@ const samples = {
     'level=info msg="finished unary call" grpc.code=Unavailable',
     'ERROR Processing failed: Request timed out',
     'GET https://api.example.com/rates returned status 401',
+    'ERROR payment failed after 3 attempts',
     'ERROR order 7 failed trace_id=ab12 span_id=cd34',
   ],
   error: [
@@ -26,6 +27,7 @@ const samples = {
     'psql: error: connection to server at "db" failed: FATAL:  password authentication failed for user "app"',
     '1:S 01 Feb 2026 11:10:00.001 # Error condition on socket for SYNC: Connection refused',
     '{"level":"error","msg":"the pool is exhausted"}',
+    "wget: bad address 'web'",
     'http: panic serving 10.0.0.1:4000: runtime error: index out of range',
   ],
   warning: ['WARN Connection to node -1 could not be established'],
@@ -38,6 +40,7 @@ const samples = {
     '[Warning] Aborted connection 29 to db: (Got an error reading communication packets)',
     '2026-01-01 10:00:00 UTC [71] FATAL:  password authentication failed for user "admin"\nDETAIL:  Role "admin" does not exist.',
     'WARN Unexpected error\norg.apache.kafka.common.network.InvalidReceiveException: Invalid receive',
+    '2026-01-01 10:00:00 UTC [71] FATAL:  connection to client lost',
     'ERROR invalid token from 198.51.100.7',
     '{"level":"error","method":"GET","path":"/x","status":404}',
     'level=error msg="finished unary call" grpc.code=NotFound',

@@ -69,7 +69,7 @@ export const unreachable = anyOf(
 )
 /** Signs that the container is the caller, so that a rejection is its own problem. */
 const outbound =
-  /upstream(?![_"])|\bdial\b|connect(?:ing|ion)? to\b|\bcall|returned|respon(?:ded|se from)|\w "?https?:\/\/|serviceaccount|\/apis\/|\/api\/v1\/(?:namespaces|nodes|pods)/i
+  /upstream(?![_"])|\bdial\b|connect(?:ing|ion)? to\b(?! client)|\bcall|returned|respon(?:ded|se from)|\w "?https?:\/\/|serviceaccount|\/apis\/|\/api\/v1\/(?:namespaces|nodes|pods)/i
 /** The rest of a line of an access log. Its path and referrer are the client's words. */
 const accessRecord = /"[A-Z]+ \/\S* HTTP\/[\d.]+" \d{3}.*/
 const lostClient = anyOf(
@@ -85,7 +85,7 @@ const rejection =
 const namesClient = /\b(?:from|client|remote|ip)(?:_?(?:ip|addr))?\W{1,4}\d+\.\d+\.\d|\bfrom client\b/i
 /** A database logs the mistakes of its clients in the words in which the clients log them. */
 const badStatement =
-  /authentication failed|access denied|WRONGPASS|NOAUTH|pg_hba|does not exist|duplicate key|violates|syntax error|frontend protocol|user name specified|canceling|terminating connection|client lost|not serialize|deadlock|system is starting/i
+  /authentication failed|access denied|WRONGPASS|NOAUTH|pg_hba|does not exist|duplicate key|violates|syntax error|frontend protocol|user name specified|canceling|terminating connection|client lost|permitted to log in|not serialize|deadlock|system is starting/i
 const telemetry = anyOf(
   /\b(?:traces|spans?(?![_.-]?id|"?[=:])|tracing|otlp|otel|jaeger|zipkin|statsd|sentry|datadog)\b|telemetry/,
   /(?:export|push|send|report|flush|upload)\w* (?:\w+ )?(?:metrics|analytics|usage)|metrics (?:export|push)|(?:update|version) check|check for update/,
@@ -95,7 +95,7 @@ const tolerated = anyOf(
   /object has been modified|too old resource version|revision has been compacted/,
 )
 /** Matches an error after which the program tries again. */
-export const retry = /\b(?:retry|retrying|attempt|requeu|reconnecting|try again)/i
+export const retry = /\b(?:retry|retrying|attempt(?!s)|requeu|reconnecting|try again)/i
 const recovery = /\b(?:(?:re)?connected|established|recovered|restored|succeeded)\b|\b(?:after \d+ (?:retr|attempt)|on (?:retry|attempt))/i
 const stackLine =
   /^(?:\s|$|[})\]]+$|goroutine \d|created by |[\w./*()-]+\(.*\)$|During handling|The above exception)|\b(?:DETAIL|HINT|STATEMENT): {2}/
@@ -129,7 +129,8 @@ function kindOf(line: string, role: Role): EntryKind | undefined {
   const isServerError = [500, 502, 503, 504, 507].includes(status) || grpcFailure.test(line)
   const isInbound = !isServerError && !outbound.test(line.replace(accessRecord, ''))
   if (status >= 400 && isInbound && request.test(line) && !/failed|cannot/.test(line.replace(accessRecord, ''))) return 'client'
-  const hasErrorWord = status >= 400 || errorPattern.test(line.replace(harmless, ''))
+  const words = line.replace(harmless, '')
+  const hasErrorWord = status >= 400 || errorPattern.test(words) || unreachable.test(words)
   if (!isSevere && !isServerError && (status < 400 || level === 'info' || !hasErrorWord)) {
     if (healthCheck.test(line)) return undefined
     return status < 400 || (success.test(line) && !hasErrorWord) ? 'success' : 'other'
