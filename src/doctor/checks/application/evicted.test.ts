@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
+import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { evicted } from './evicted.js'
 
 let patient: Patient
@@ -48,4 +48,14 @@ test('a Deployment whose pods all exceed their limit is failing, although they a
   const [finding] = await found()
   expect(finding?.cause).toContain('StatefulSet default/logs was evicted 3 times: ')
   expect(finding?.isRisk).toBeUndefined()
+})
+
+test('an evicted pod with a ready replacement is an observation', async () => {
+  const pods = patient.client.resource(resources.pods)
+  await patient.client.resource(resources.deployments).create(deploymentOf('web', 1))
+  await patient.clock.advance(10_000)
+  const [pod] = (await pods.list({ namespace: 'default', labelSelector: 'app=web' })).items
+  await pods.updateStatus({ ...pod, status: { phase: 'Failed', reason: 'Evicted', message: 'The node was low on resource: memory. ' } })
+  await patient.clock.advance(10_000)
+  expect((await patient.findings(evicted)).filter(({ cause }) => cause.includes('web'))).toMatchObject([{ isObservation: true }])
 })

@@ -1,9 +1,10 @@
+import { isReady } from '../../../api/conditions.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { componentSubject, type Subject, subjectOf, subjectText } from '../../subject.js'
-import { grouped, podsText, workloadOf } from '../../workloads.js'
+import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
 
 const recentMs = 60 * 60_000
@@ -19,7 +20,7 @@ interface Eviction {
   readonly agoMs: number
 }
 
-/** Finds pods that a node evicted or rejected in the last hour. Their controllers replace them, so the finding is usually only a risk. */
+/** Finds pods that a node evicted or rejected in the last hour. Those that have been replaced are only an observation. */
 export const evicted: Check = {
   id: 'evicted',
   area: 'application',
@@ -31,7 +32,13 @@ export const evicted: Check = {
   },
   async run(cluster) {
     const workload = await workloadOf(cluster)
-    const ended = (await cluster.list(resources.pods)).flatMap((pod) => endOf(pod, cluster.nowMs) ?? [])
+    const pods = await cluster.list(resources.pods)
+    const working = new Set(
+      pods
+        .filter((pod) => pod.status?.phase === 'Succeeded' || (isActivePod(pod) && isReady(pod)))
+        .map((pod) => subjectText(workload(pod))),
+    )
+    const ended = pods.flatMap((pod) => endOf(pod, cluster.nowMs) ?? [])
     const groups = grouped(ended, ({ pod, says, isNode }) =>
       isNode ? `${pod.spec?.nodeName} ${pod.status?.reason} ${says}` : `${subjectText(workload(pod))} ${says}`,
     )
@@ -40,6 +47,9 @@ export const evicted: Check = {
       const which = podsText([pod, ...others.map((each) => each.pod)])
       const reason = pod.status?.reason ?? ''
       const node = { kind: 'Node', namespace: '', name: pod.spec?.nodeName ?? '' }
+      // It is a failure if a pod has no controller to replace it, or if its replacements keep exceeding the limit.
+      const isFailure = group.some((each) => workload(each.pod).kind === 'Pod') || (!isNode && group.length >= repeatedMin)
+      const isOver = (isNode || group.length === 1) && group.every((each) => working.has(subjectText(workload(each.pod))))
       return {
         cause: isNode
           ? `${subjectText(node)} ${says} ${which}${admissionFailure.test(reason) ? ` with reason ${reason}` : ''}`
@@ -50,8 +60,7 @@ export const evicted: Check = {
         remedy: isNode
           ? 'Set resource requests that match actual usage so that the scheduler spreads the pods, or add capacity to the node.'
           : 'Raise the limit named in the eviction message, or reduce the amount of data that the pod writes.',
-        // It is a failure if a pod has no controller to replace it, or if its replacements keep exceeding the limit.
-        ...(group.some((each) => workload(each.pod).kind === 'Pod') || (!isNode && group.length >= repeatedMin) ? {} : { isRisk: true }),
+        ...(isFailure ? {} : isOver ? { isObservation: true } : { isRisk: true }),
       }
     })
   },

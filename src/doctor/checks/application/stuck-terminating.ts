@@ -9,6 +9,7 @@ import { finalizerRemoval, kubectlOn, lastResort } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, podsText, workloadOf } from '../../workloads.js'
 import { clipped } from '../../text.js'
+import { quotedEnd } from '../../warnings.js'
 
 /** The time allowed after the grace period for unmounting volumes and running finalizers. */
 const reportAfterMs = 60_000
@@ -93,7 +94,7 @@ async function findingOf(cluster: ClusterView, group: readonly [Stuck, ...Stuck[
   const failures = (await cluster.eventsOf(subject)).filter(({ type }) => type === 'Warning')
   return {
     ...common,
-    cause: `${which} of ${subjectText(owner)} ${others.length > 0 ? 'are' : 'is'} stuck in Terminating, although Node ${pod.spec?.nodeName} is ready`,
+    cause: `${which} of ${subjectText(owner)} ${others.length > 0 ? 'are' : 'is'} stuck in Terminating, although Node ${pod.spec?.nodeName} is ready${quotedEnd(failures.find(({ reason }) => reason === 'FailedKillPod')?.message)}`,
     evidence: [...common.evidence, ...failures.slice(0, 2).map(({ reason, message }) => clipped(`${reason}: ${message}`))],
     remedy:
       'Check the kubelet log on that node for a volume that cannot be unmounted or a hung container runtime. As a last resort, force the deletion.',

@@ -54,15 +54,15 @@ test('a short burst and conflicts are normal', async () => {
   expect(await causes()).toEqual([])
 })
 
-test('the warning of a ready pod is a risk, unless it is from its start', async () => {
+test('the warning of a ready pod is an observation, unless it is from its start', async () => {
   await patient.client.resource(resources.pods).create(podOf('web'))
   await patient.clock.advance(minuteMs)
   const pod = { ...rules, kind: 'Pod', name: 'web' }
   await record(pod, { count: 20, minutes: 1 })
-  expect(await causes()).toEqual([])
+  expect(await patient.findings(unexplained)).toEqual([])
   await patient.clock.advance(5 * minuteMs)
   await record(pod)
-  expect(await causes()).toMatchObject([{ check: 'unexplained', isRisk: true }])
+  expect(await patient.diagnosis(checks)).toMatchObject({ causes: [], observations: [{ check: 'unexplained' }] })
 })
 
 test('a stuck pod is reported only if no other check explains it', async () => {

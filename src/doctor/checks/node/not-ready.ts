@@ -10,6 +10,7 @@ import type { ClusterView } from '../../cluster-view.js'
 import { componentSubject, machineSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { leaseAges } from '../control-plane/leases.js'
+import { nodesInTransit } from './in-transit.js'
 import { type KubeletProblem, kubeletProblems, lacksOnlyNetwork, otherProblem } from './kubelet-problems.js'
 import { nodesText } from './nodes.js'
 import { onNode } from './on-node.js'
@@ -43,15 +44,28 @@ export const nodeNotReady: Check = {
   async run(cluster) {
     const nodes = (await cluster.list(resources.nodes)).filter(({ metadata }) => !metadata.deletionTimestamp)
     const silence = await silences(cluster)
-    const unhealthy = nodes.flatMap((node) => unhealthyOf(cluster, node, silence) ?? [])
+    const inTransit = await nodesInTransit(cluster)
+    const unready = nodes.flatMap((node) => unhealthyOf(cluster, node, silence) ?? [])
+    const expected = unready.filter(({ node }) => inTransit.has(node.metadata.name))
+    const unhealthy = unready.filter((each) => !expected.includes(each))
     // A few nodes are reported separately, because their causes may differ. Many nodes, or several in one zone, probably share a cause.
     const isOneByOne = (node: Node) => !zoneOf(node) && unhealthy.length <= separateMax
     const together = grouped(
       unhealthy,
       ({ node, problem }) => `${problem?.says ?? ''} ${isOneByOne(node) ? node.metadata.name : zoneOf(node)}`,
     )
-    return together.map((group) => findingOf(cluster, group, nodes))
+    return [...together.map((group) => findingOf(cluster, group, nodes)), ...expected.map(observationOf)]
   },
+}
+
+function observationOf({ node, seen }: Unhealthy): Finding {
+  return {
+    cause: `${nodesText([node])} is not ready while it is being added or removed`,
+    about: [subjectOf('Node', node)],
+    evidence: [seen],
+    remedy: 'No application runs on it. If it stays in this state, read the log of the autoscaler or the cloud controller manager.',
+    isObservation: true,
+  }
 }
 
 const zoneOf = ({ metadata }: Node) => metadata.labels?.[zoneLabel] ?? ''

@@ -104,7 +104,7 @@ test('a lost claim and a failed volume are named', async () => {
   await claims().updateStatus({ ...claim, status: { phase: 'Lost' } })
   const causes = (await patient.findings(claimPending)).map(({ cause }) => cause)
   expect(causes).toContain('PersistentVolumeClaim default/lost has lost its volume away')
-  expect(causes).toContain('PersistentVolume broken has failed: its storage could not be reclaimed')
+  expect(causes).toContain('PersistentVolume broken has failed: its storage could not be reclaimed: disk is in use')
 })
 
 test('a volume that differs only in its class is named, with the values that fit it', async () => {

@@ -4,6 +4,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { lastResort } from '../../kubectl.js'
 import { subjectOf, subjectText } from '../../subject.js'
+import { quotedEnd } from '../../warnings.js'
 import { grouped, isActivePod } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { claimProblem, type Problem } from './claim-problem.js'
@@ -60,7 +61,7 @@ function failedVolume(volume: PersistentVolume): Finding {
   const { name } = volume.metadata
   const { reason, message } = volume.status ?? {}
   return {
-    cause: `PersistentVolume ${name} has failed: its storage could not be reclaimed`,
+    cause: `PersistentVolume ${name} has failed: its storage could not be reclaimed${quotedEnd(message)}`,
     about: [subjectOf('PersistentVolume', volume)],
     evidence: [[reason, message].filter(Boolean).join(': ') || 'status.phase is Failed'],
     remedy: 'Delete the underlying disk manually, then delete the PersistentVolume.',

@@ -104,8 +104,8 @@ function problemOf(message: string, { metadata, spec }: Pod): Problem {
   // The error follows the volume's name, and ends with its innermost cause.
   const [, reason] = / for volume "[^"]+" : (.+)$/s.exec(message) ?? []
   return {
-    why: `it cannot be ${/[Aa]ttach(?:Volume|er\.Attach)/.test(message) ? 'attached to' : 'mounted on'} node ${spec?.nodeName}${reason ? `: ${clipped(reason)}` : ''}`,
-    remedy: "Fix the error in the pod's events. Kubernetes retries automatically.",
+    why: `it cannot be ${/[Aa]ttach(?:Volume|er\.Attach)/.test(message) ? 'attached to' : 'mounted on'} node ${spec?.nodeName}: ${clipped(reason ?? message)}`,
+    remedy: 'Fix that error. Kubernetes retries automatically.',
     commands: [sh`kubectl describe pod ${metadata.name} -n ${metadata.namespace}`],
   }
 }

@@ -4,6 +4,7 @@ import { resources } from '../../../client/resources.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { quotedEnd } from '../../warnings.js'
 import { grouped } from '../../workloads.js'
 import { ageMs, msSince, startMs } from '../../age.js'
 
@@ -76,7 +77,7 @@ function problemOf(nowMs: number, autoscaler: HorizontalPodAutoscaler): Problem 
       const why = `its scaleTargetRef to ${subjectText(target)} has the ${field} "${is}"`
       return { autoscaler, message, why, remedy: `Set ${field} to ${value}.`, commands, because: [] }
     }
-    const why = `its target ${subjectText(target)} ${/not found|could not find/.test(message) ? 'does not exist' : 'cannot be read'}`
+    const why = `its target ${subjectText(target)} ${/not found|could not find/.test(message) ? 'does not exist' : `cannot be read${quotedEnd(message)}`}`
     return {
       autoscaler,
       message,
@@ -119,7 +120,7 @@ function whyInactive(message: string, target: Subject): Omit<Problem, 'autoscale
       because: [],
     }
   return {
-    why: `no metrics are available for ${subjectText(target)}`,
+    why: `no metrics are available for ${subjectText(target)}${quotedEnd(message)}`,
     remedy: 'Check that its pods are ready and that the metric exists.',
     because: [target],
   }

@@ -42,6 +42,8 @@ test('only the latest runs of a CronJob count', async () => {
   expect(await patient.findings(jobFailed)).toMatchObject([
     { cause: 'CronJob default/backup has failed 2 times in a row: container main exited with code 1' },
   ])
+  await cronJobs.patch('default', 'backup', { type: 'merge', body: { spec: { suspend: true } } })
+  expect(await patient.findings(jobFailed)).toMatchObject([{ isObservation: true }])
   const repaired = { ...(await cronJobs.get('default', 'backup')), spec: { ...cronJob.spec, ...spec, jobTemplate: { spec: jobSpec() } } }
   await cronJobs.update(repaired)
   await patient.clock.advance(70_000)

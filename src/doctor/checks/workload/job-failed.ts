@@ -6,10 +6,12 @@ import { resources } from '../../../client/resources.js'
 import type { Advice, Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { visible } from '../../visible.js'
 import { grouped } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { shownLines, errorLine } from '../../log-lines.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
+import { seriesOf } from './run-series.js'
 
 const recentMs = dayMs
 const defaultRetries = 6
@@ -33,8 +35,32 @@ export const jobFailed: Check = {
       const [last, ...before] = since < 0 ? ended : ended.slice(0, since)
       return last && msSince(cluster.nowMs, endedAt(last)) < recentMs ? [{ last, count: before.length + 1 }] : []
     })
-    return Promise.all(failed.map(({ last, count }) => findingOf(cluster, last, count)))
+    const findings = failed.map(async ({ last, count }): Promise<Finding> => {
+      const finding = await findingOf(cluster, last, count)
+      const remedy = await whyPast(cluster, last, jobs)
+      return remedy ? { ...finding, remedy, isObservation: true } : finding
+    })
+    return Promise.all(findings)
   },
+}
+
+/** Returns a sentence that says why the failure no longer matters, if that is so. */
+async function whyPast(cluster: ClusterView, failed: Job, jobs: readonly Job[]): Promise<string | undefined> {
+  const cronJob = (await visible(cluster, resources.cronJobs)).find(
+    ({ metadata }) => metadata.uid === failed.metadata.ownerReferences?.[0]?.uid,
+  )
+  if (cronJob?.spec?.suspend) return 'The CronJob is suspended. Fix the error before you resume it.'
+  // A CronJob may keep no successful Jobs.
+  if ((cronJob?.status?.lastSuccessfulTime ?? '') > endedAt(failed)) return 'A later run has succeeded.'
+  // Jobs that run at the same time, or that other CronJobs create, do different work.
+  const repeat = jobs.find(
+    (job) =>
+      endOf(job)?.type === 'Complete' &&
+      (job.status?.startTime ?? '') >= endedAt(failed) &&
+      ownerOf(job).kind !== 'CronJob' &&
+      seriesOf(job) === seriesOf(failed),
+  )
+  return repeat && `Job ${repeat.metadata.name}, which seems to repeat it, has succeeded.`
 }
 
 function ownerOf(job: Job): Subject {
@@ -64,7 +90,7 @@ async function findingOf(cluster: ClusterView, job: Job, count: number): Promise
         ? `container ${exit.container} ${exit.text}${said ? `: ${said}` : ''}`
         : reason === 'BackoffLimitExceeded'
           ? `it exceeded its backoffLimit (${job.spec?.backoffLimit ?? defaultRetries})`
-          : reason
+          : message || reason
   return {
     cause: `${subjectText(owner)} ${count > 1 ? `has failed ${count} times in a row` : 'has failed'}${why ? `: ${why}` : ''}`,
     about: [subjectOf('Job', job), ...(owner.kind === 'Job' ? [] : [owner])],

@@ -2,12 +2,15 @@ import { findCondition, isReady } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
+import { targetNode } from '../../../controllers/daemonset/daemon-pods.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
 import { controllerManagerSubjects, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { changedAt, msSince, startMs } from '../../age.js'
+import { currentWarnings, quotedEnd } from '../../warnings.js'
+import { nodesInTransit } from '../node/in-transit.js'
 import { unreadyReasons } from '../node/lost-nodes.js'
 
 interface Workload {
@@ -21,6 +24,10 @@ interface Workload {
 
 /** The waiting reasons of a container that is starting normally. */
 const starting: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing'])
+
+/** The reasons of the warnings that other checks report. This finding is then their effect, and need not repeat them. */
+const explainedElsewhere =
+  /^(?:BackOff|Unhealthy|NodeNotReady|InspectFailed|Failed(?:Scheduling|Mount|AttachVolume|Create|CreatePodSandBox)?)$/
 
 /** Reports the symptom that users see first. `because` links it to the checks that explain why the pods are not ready. */
 export const unavailable: Check = {
@@ -36,13 +43,16 @@ export const unavailable: Check = {
     const owner = await workloadOf(cluster)
     const pods = (await cluster.list(resources.pods)).filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
     const podsOf = new Map(grouped(pods, (pod) => subjectText(owner(pod))).map((group) => [subjectText(owner(group[0])), group]))
-    const short = (await workloadsOf(cluster)).flatMap((workload) => {
-      const own = podsOf.get(subjectText(workload.subject)) ?? []
+    const inTransit = await nodesInTransit(cluster)
+    const short = (await workloadsOf(cluster)).flatMap((whole) => {
+      const all = podsOf.get(subjectText(whole.subject)) ?? []
+      const own = whole.subject.kind === 'DaemonSet' ? all.filter((pod) => isReady(pod) || !inTransit.has(targetNode(pod))) : all
+      const workload = { ...whole, wanted: whole.wanted - (all.length - own.length) }
       return isShort(cluster.nowMs, workload, own) ? [{ workload, unready: own.filter((pod) => isActivePod(pod) && !isReady(pod)) }] : []
     })
     if (short.length === 0) return []
     const reasonsOf = await unreadyReasons(cluster)
-    return short.map(({ workload, unready }) => findingOf(workload, unready, reasonsOf(unready)))
+    return Promise.all(short.map(({ workload, unready }) => findingOf(cluster, workload, unready, reasonsOf(unready))))
   },
 }
 
@@ -93,15 +103,18 @@ function isLate(nowMs: number, pod: Pod): boolean {
   return msSince(nowMs, findCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp) > startMs
 }
 
-function findingOf({ subject, wanted, ready, stuck }: Workload, unready: readonly Pod[], reasons: readonly Subject[]): Finding {
+async function findingOf(cluster: ClusterView, workload: Workload, unready: readonly Pod[], reasons: readonly Subject[]): Promise<Finding> {
+  const { subject, object, wanted, ready, stuck } = workload
   const { kind } = subject
   const [first, ...others] = unready
+  const warnings = await currentWarnings(cluster, first ? subjectOf('Pod', first) : subject, first ?? object)
+  const said = quotedEnd(warnings.find(({ reason = '' }) => !explainedElsewhere.test(reason))?.message)
   const why = first && (findCondition(first, 'Ready')?.message ?? findCondition(first, 'PodScheduled')?.message)
   return {
     cause:
       ready < wanted
-        ? `${subjectText(subject)} has ${ready} of ${wanted} ${kind === 'DaemonSet' ? 'pods' : 'replicas'} ready`
-        : `the rollout of ${subjectText(subject)} is stuck, and its old pods are still running`,
+        ? `${subjectText(subject)} has ${ready} of ${wanted} ${kind === 'DaemonSet' ? 'pods' : 'replicas'} ready${said}`
+        : `the rollout of ${subjectText(subject)} is stuck, and its old pods are still running${said}`,
     about: [subject],
     because: [subject, ...reasons, ...(first ? [] : controllerManagerSubjects)],
     evidence: [
@@ -109,8 +122,12 @@ function findingOf({ subject, wanted, ready, stuck }: Workload, unready: readonl
       ...(first
         ? [`${podsText([first, ...others])} ${others.length > 0 ? 'are' : 'is'} not ready${why ? `: ${why}` : ''}`]
         : ['some pods have not been created']),
+      ...warnings.slice(0, 1).map(({ reason, message }) => `event ${reason}${quotedEnd(message)}`),
     ],
-    remedy: first ? "Check the pod's status and events." : 'Check its events to see why pods are missing.',
+    remedy:
+      warnings.length > 0
+        ? 'Fix the error in the event.'
+        : `No recent event gives a reason. Read the log of ${first ? 'the pod and of its kubelet' : 'kube-controller-manager'}.`,
     commands: [kubectlOn('describe', first ? subjectOf('Pod', first) : subject)],
   }
 }
