@@ -64,7 +64,7 @@ function findingOf(group: readonly [Waiting, ...Waiting[]]): Finding {
       cause: `Service ${namespace}/${name} has no load balancer: ${warning.message ?? warning.reason}`,
       about,
       evidence: [`event ${warning.reason} from ${warning.source?.component || warning.reportingComponent || 'its provider'}`],
-      remedy: "Check the Service's events.",
+      remedy: 'Fix the error that the provider reports. It retries automatically.',
       commands: [sh`kubectl describe service ${name} -n ${namespace}`],
     }
   const { loadBalancerClass } = service.spec ?? {}

@@ -7,6 +7,7 @@ import { machineSubject, networkSubject, subjectOf, subjectText } from '../../su
 import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { ageMs } from '../../age.js'
 import { specSubject } from '../application/pod-spec.js'
+import { nodesInTransit } from '../node/in-transit.js'
 import { bringsNetwork, servedBy } from './addons/addons.js'
 import { logsCommand } from './addons/repairs.js'
 
@@ -24,7 +25,8 @@ export const nodeNetwork: Check = {
     commands: ['kubectl describe node NODE', 'kubectl get pods -A -o wide'],
   },
   async run(cluster) {
-    const [nodes, pods] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods)])
+    const [all, pods, inTransit] = await Promise.all([cluster.list(resources.nodes), cluster.list(resources.pods), nodesInTransit(cluster)])
+    const nodes = all.filter(({ metadata }) => !inTransit.has(metadata.name))
     const workload = await workloadOf(cluster)
     const unhealthy = pods.filter(
       (pod) => isActivePod(pod) && !isReady(pod) && ageMs(cluster.nowMs, pod) > startMs && workload(pod).kind === 'DaemonSet',

@@ -5,8 +5,9 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped, isActivePod, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
+import { grouped, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
+import { settledPods } from '../node/in-transit.js'
 import { hopelessPods } from './hopeless-pods.js'
 import { type Misfit, misfitOf } from './node-fit.js'
 import { missingCompanion, missingTopology, rolloutDeadlock, takenHostPort } from './placement-rules.js'
@@ -42,7 +43,7 @@ export const unschedulable: Check = {
   },
   async run(cluster) {
     const pods = await cluster.list(resources.pods)
-    const waiting = pods.filter((pod): pod is Waiting => isActivePod(pod) && pod.spec !== undefined && !pod.spec.nodeName)
+    const waiting = (await settledPods(cluster)).filter((pod): pod is Waiting => pod.spec !== undefined && !pod.spec.nodeName)
     const isHopeless = await hopelessPods(cluster, waiting)
     const held = (await Promise.all(waiting.map(async (pod) => isHopeless(pod) || isOverdue(cluster, pod)))).flatMap((is, i) =>
       is ? (waiting[i] ?? []) : [],
