@@ -1,16 +1,50 @@
-/** Finds the controller of a custom kind by its name, if it is not running. */
+/** Finds the controller of a custom kind by its name. */
+import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
+import { isActivePod } from '../../workloads.js'
 import { domainWords, type StoppedOwner, stoppedWorkload } from '../control-plane/finalizer-owner.js'
-import type { CustomKind } from './custom-objects.js'
+import type { CustomKind, CustomObject } from './custom-objects.js'
+
+const controllerName = /controller|operator|manager/
+/** Enough for the leader among the replicas of an operator. */
+const podsMax = 3
+
+const operators = new WeakMap<ClusterView, Promise<readonly Pod[]>>()
+
+/** Returns the pods of all operators. The result is kept, because thousands of objects can ask for it. */
+function operatorPods(cluster: ClusterView): Promise<readonly Pod[]> {
+  const isOperator = (pod: Pod): boolean => controllerName.test(pod.metadata.name ?? '') && isActivePod(pod)
+  const known = operators.get(cluster) ?? visible(cluster, resources.pods).then((pods) => pods.filter(isOperator))
+  operators.set(cluster, known)
+  return known
+}
+
+interface ControllerPods {
+  readonly pods: readonly Pod[]
+  /** True if the pods only share the object's namespace. */
+  readonly isGuess: boolean
+}
+
+/** Returns the operator's pods that are named after the object's group, kind or field manager, or else those in its namespace. */
+export async function controllerPods(cluster: ClusterView, { of, object: { metadata } }: CustomObject): Promise<ControllerPods> {
+  const managers = (metadata.managedFields ?? []).flatMap(({ manager = '', subresource }) =>
+    subresource && manager.includes('-') ? [manager] : [],
+  )
+  const words = [...domainWords(of.group), of.kind.replace(/(?<=.)Cluster$/, '').toLowerCase(), ...managers]
+  const pods = await operatorPods(cluster)
+  const named = pods.filter(({ metadata: { namespace, name } }) => words.some((word) => `-${namespace}-${name}-`.includes(`-${word}-`)))
+  const isGuess = named.length === 0
+  return { isGuess, pods: (isGuess ? pods.filter((pod) => pod.metadata.namespace === metadata.namespace) : named).slice(0, podsMax) }
+}
 
 /** An application can have a word of the API group in its name too, and can be scaled to zero on purpose. */
 export async function stoppedController(cluster: ClusterView, { group, kind }: CustomKind): Promise<StoppedOwner | undefined> {
   const words = [...domainWords(group), `${kind.toLowerCase()}-controller`]
   const isController = (name: string): boolean =>
-    words.some((word) => `-${name}-`.includes(`-${word}-`) && (/controller|operator|manager/.test(name) || word.includes('-')))
+    words.some((word) => `-${name}-`.includes(`-${word}-`) && (controllerName.test(name) || word.includes('-')))
   const workloads = [
     ...(await visible(cluster, resources.deployments)).map((workload) => ({ workload, subject: subjectOf('Deployment', workload) })),
     ...(await visible(cluster, resources.statefulSets)).map((workload) => ({ workload, subject: subjectOf('StatefulSet', workload) })),

@@ -1,16 +1,32 @@
 /** Decides whether a custom resource has a problem, by the conventions that kstatus, Flux and Argo CD share. */
+import { dayMs } from '../../../base/duration.js'
 import { changedAt, msSince, startMs } from '../../age.js'
+import { grouped } from '../../workloads.js'
+import { seriesOf } from '../workload/run-series.js'
 import type { CustomObject } from './custom-objects.js'
 import { fieldsOf, itemsOf } from './fields.js'
-import { type Failure, failureIn, finishTimeIn, progressMs, reportsHold, reportsWorking } from './status.js'
+import { nestedFailureIn } from './nested-status.js'
+import {
+  type Failure,
+  failedState,
+  failureIn,
+  finishTimeIn,
+  progressMs,
+  reportsHold,
+  reportsSuccess,
+  reportsWaiting,
+  reportsWorking,
+} from './status.js'
 
 export interface Problem extends Failure {
-  /** "failing" is the controller's own report. The other two mean that it has not reported on the current spec. */
-  readonly state: 'failing' | 'outdated' | 'unanswered'
+  /** "failing" is the controller's own report. The others mean that it has not finished with the current spec. */
+  readonly state: 'failing' | 'outdated' | 'unanswered' | 'waiting'
 }
 
-/** A failed run, such as a backup, stays as a record. */
+/** A single failed run stays as a record, and counts for this long. The last run of a series counts for a day. */
 const recordMs = 60 * 60_000
+/** The status of a scanner's report is about other objects. */
+const reportKind = /(?:Report|CheckResult|ScanResult)$/
 
 /** The fields of a spec that stop an object, each with the value that does so. */
 export const holdFields = { suspend: true, suspended: true, paused: true, pause: true, running: false, replicas: 0 } as const
@@ -21,7 +37,7 @@ export function problemOf(custom: CustomObject, nowMs: number): Problem | undefi
   if (isExempt(custom, nowMs)) return undefined
   const status = fieldsOf(object.status)
   const unchangedMs = unchangedMsOf(custom, nowMs)
-  const failure = failureIn(status, nowMs)
+  const failure = failureOf(custom, nowMs)
   // A controller that retries resets the time of its conditions, so the age of the spec counts.
   if (failure) return unchangedMs > startMs ? { state: 'failing', ...failure } : undefined
   if (!of.hasStatus || unchangedMs <= progressMs) return undefined
@@ -30,13 +46,20 @@ export function problemOf(custom: CustomObject, nowMs: number): Problem | undefi
   const { observedGeneration = itemsOf(status.conditions).find(({ type }) => type === 'Ready')?.observedGeneration } = status
   if (typeof observedGeneration === 'number' && observedGeneration > 0 && observedGeneration < generation)
     return { state: 'outdated', sign: `generation is ${generation}, but observedGeneration is ${observedGeneration}`, message: '' }
-  return undefined
+  return reportsWaiting(status) && !reportsWorking(status) ? { state: 'waiting', sign: 'it is still in progress', message: '' } : undefined
+}
+
+/** Returns the failure that the object reports for itself or for one of its parts. */
+export function failureOf({ object }: CustomObject, nowMs: number): Failure | undefined {
+  const status = fieldsOf(object.status)
+  const nested = nestedFailureIn(status)
+  return failureIn(status, nowMs) ?? (nested?.isCurrent ? nested : undefined)
 }
 
 /** Returns a failure that is too young to tell. */
 export function youngFailureOf(custom: CustomObject, nowMs: number): Failure | undefined {
   if (unchangedMsOf(custom, nowMs) > startMs || isExempt(custom, nowMs)) return undefined
-  return failureIn(fieldsOf(custom.object.status), nowMs)
+  return failureOf(custom, nowMs)
 }
 
 /** Returns whether no controller has written a status. The CRDs of Flux default it to an observedGeneration of -1. */
@@ -44,22 +67,46 @@ export function isUnanswered(status: unknown): boolean {
   return Object.entries(fieldsOf(status)).every(([field, value]) => field === 'observedGeneration' && Number(value) <= 0)
 }
 
+/** Returns the failed runs, such as backups, that a later run has replaced or that are only a record by now. */
+export function pastRuns(objects: readonly CustomObject[], nowMs: number): readonly CustomObject[] {
+  const series = grouped(objects, ({ of, object }) => `${of.group} ${of.kind} ${seriesOf(object)}`)
+  return series.flatMap((group) => {
+    const runs = group.map((run) => {
+      const status = fieldsOf(run.object.status)
+      const finishTime = finishTimeIn(status)
+      const isOver = finishTime !== undefined || reportsSuccess(status)
+      // A condition alone is the state of a lasting object, which a namesake does not replace.
+      const isRun = isOver || failedState(status) !== undefined
+      return { run, isOver, isRun, agoMs: msSince(nowMs, finishTime ?? run.object.metadata.creationTimestamp) }
+    })
+    const latestMs = runs.reduce((least, { isOver, agoMs }) => (isOver ? Math.min(least, agoMs) : least), Number.POSITIVE_INFINITY)
+    return runs
+      .filter(
+        ({ run, isOver, isRun, agoMs }) =>
+          (runs.length > 1 ? isRun && agoMs > latestMs : isOver && agoMs > recordMs) && failureOf(run, nowMs),
+      )
+      .map(({ run }) => run)
+  })
+}
+
 /** An owner that works has replaced its failed attempt, as a Certificate replaces a CertificateRequest and that request's Order. */
 export function withoutSuperseded(objects: readonly CustomObject[], nowMs: number): readonly CustomObject[] {
-  const settled = new Set(objects.filter((each) => isWorking(each, nowMs) || isOnHold(each)).map(({ object }) => object.metadata.uid))
+  const past = new Set(pastRuns(objects, nowMs))
+  const isSettled = (each: CustomObject): boolean => past.has(each) || isWorking(each, nowMs) || isOnHold(each)
+  const settled = new Set(objects.filter(isSettled).map(({ object }) => object.metadata.uid))
   const byUid = new Map(objects.map((each) => [each.object.metadata.uid, each]))
   return objects.filter((each) => {
     // Iterating over a Set also visits the items added on the way.
     const ancestors = new Set(each.object.metadata.ownerReferences?.map(({ uid }) => uid))
     for (const uid of ancestors) for (const owner of byUid.get(uid)?.object.metadata.ownerReferences ?? []) ancestors.add(owner.uid)
-    return ![...ancestors].some((uid) => settled.has(uid))
+    return !past.has(each) && ![...ancestors].some((uid) => settled.has(uid))
   })
 }
 
 /** Returns whether the object's controller reports that it works. */
 export function isWorking({ object }: CustomObject, nowMs: number): boolean {
   const status = fieldsOf(object.status)
-  return reportsWorking(status) && !failureIn(status, nowMs)
+  return (reportsWorking(status) || reportsSuccess(status)) && !failureIn(status, nowMs)
 }
 
 /** Returns whether the object is suspended, paused or scaled to zero. */
@@ -79,5 +126,10 @@ function unchangedMsOf({ of, object }: CustomObject, nowMs: number): number {
 function isExempt(custom: CustomObject, nowMs: number): boolean {
   const { metadata, status } = custom.object
   const finishTime = finishTimeIn(fieldsOf(status))
-  return metadata.deletionTimestamp !== undefined || isOnHold(custom) || (finishTime !== undefined && msSince(nowMs, finishTime) > recordMs)
+  return (
+    metadata.deletionTimestamp !== undefined ||
+    reportKind.test(custom.of.kind) ||
+    isOnHold(custom) ||
+    (finishTime !== undefined && msSince(nowMs, finishTime) > dayMs)
+  )
 }

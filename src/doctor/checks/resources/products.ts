@@ -2,14 +2,13 @@
 import type { Advice, Finding } from '../../check.js'
 import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import { type Subject, subjectText } from '../../subject.js'
-import { clipped } from '../../text.js'
+import { currentWarnings, quotedEnd } from '../../warnings.js'
 import type { Catalog } from './catalog.js'
 import { stoppedController } from './controller.js'
 import type { CustomObject } from './custom-objects.js'
 import { fieldsOf, itemsOf, textOf } from './fields.js'
-import { holdFields, isOnHold, isUnanswered } from './health.js'
+import { failureOf, holdFields, isOnHold, isUnanswered } from './health.js'
 import { kindNamed } from './references.js'
-import { failureIn } from './status.js'
 
 export interface Product extends Subject {
   readonly group: string
@@ -92,12 +91,15 @@ async function delayOf({ cluster }: Catalog, creator: CustomObject): Promise<Del
     const why = `${subjectText(subject)}, which seems to be its controller, ${state}`
     return { why, because: [subject], remedy: 'Start that controller.', commands }
   }
-  const failure = failureIn(fieldsOf(object.status), cluster.nowMs)
+  const failure = failureOf(creator, cluster.nowMs)
+  const [warning] = await currentWarnings(cluster, creator.subject, object)
   const state = isUnanswered(object.status) ? 'no controller has processed it yet' : 'has not done so'
   return {
-    why: failure ? `is not ready: ${clipped(failure.message) || failure.sign}` : state,
+    why: failure
+      ? `is not ready${quotedEnd(failure.message || warning?.message || failure.sign)}`
+      : `${state}${quotedEnd(warning?.message)}`,
     because: [],
-    remedy: `If the ${of.kind} is new, wait for its controller. Otherwise, read its status and events, and have it reconciled again.`,
+    remedy: `If the ${of.kind} is new, wait for its controller. Otherwise, have it reconciled again.`,
     commands: describe,
   }
 }

@@ -39,6 +39,32 @@ test('a failing dependent explains its owner, but does not count if the owner is
   expect(await causes()).toEqual(['Widget default/part is failing: no disk'])
 })
 
+test('the warnings of dependents explain a failure, and those of an owner do if they name the object', async () => {
+  const { client, clock, create, causes } = await start()
+  const part = await create('part', failing, await create('whole', failing))
+  const ownerReferences = [{ apiVersion: `${group}/v1`, kind: 'Widget', name: 'part', uid: part.metadata.uid }]
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, volumeName: 'away' }
+  await client
+    .resource(resources.persistentVolumeClaims)
+    .create({ metadata: { name: 'data', namespace: 'default', ownerReferences }, spec })
+  await clock.advance(200_000)
+  async function causesAfter(kind: string, name: string, message: string) {
+    const involvedObject = { kind, name, namespace: 'default' }
+    await clock.advance(1_000)
+    await client
+      .resource(resources.events)
+      .create({ metadata: { namespace: 'default', generateName: 'e-' }, involvedObject, type: 'Warning', message })
+    return (await causes()).join()
+  }
+  expect(await causesAfter('Widget', 'whole', 'part-2 is full')).toMatch(/no disk$/)
+  expect(await causesAfter('Widget', 'whole', 'part is full')).toMatch(/no disk: part is full$/)
+  expect(await causesAfter('PersistentVolumeClaim', 'data', 'cannot reach smb://me:hunter2@nas')).toMatch(
+    /no disk: cannot reach smb:..me:redacted/,
+  )
+  await clock.advance(21 * 60_000)
+  expect(await causes()).toEqual(['Widget default/part is failing: no disk'])
+})
+
 test('an object whose controller is behind is reported', async () => {
   const { clock, objects, create, causes } = await start()
   await create('one', { observedGeneration: 1 })

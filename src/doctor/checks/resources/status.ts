@@ -13,7 +13,7 @@ export const progressMs = 10 * 60_000
 
 /** These conditions sum up the others. */
 const summary = /^(?:Ready|Available|Healthy)$/
-const badSummary = /^(?:Stalled|Degraded|Failed)$|^(?!No[A-Z]).*Error$/
+const badSummary = /^(?:Stalled|Degraded|Failed|Failing)$|^(?!No[A-Z]).*Error$/
 const goodDetail = /(?:Ready|Healthy|Succeeded|Success)$|^(?:Accepted|Installed|Reconciled|ResolvedRefs|Valid)$/
 const badDetail = /^(?:NotReady$|Denied$|Invalid|Error)|(?:Degraded|Unhealthy|Failed|Failure|Errors)$/
 const badReason = /Fail(?:ed|ure)|Error|Invalid|DeadlineExceeded|Aborted/
@@ -21,9 +21,13 @@ const negated = /^Not?[A-Z](?!eady$)/
 
 const stateField = /^(?!last|previous|desired).*(?:phase|state|status|health)$/i
 const badState = /(?:fail(?:ed|ure)?|error(?:ed)?|degraded|invalid|rejected|unhealthy)$|^(?:failed|error|invalid)|^red$/i
-const heldState = /^(?:paused|suspended|stopped|hibernated)$/i
-const errorFields = ['error', 'errorMessage', 'failureMessage']
-const finishFields = ['completionTime', 'completionTimestamp', 'completedAt', 'finishedAt', 'endTime', 'failureTime']
+const heldState = /(?:^|\/)(?:paused|suspended|stopped|hibernat(?:ed|ion))$|cancell?ed$/i
+const doneState = /^(?:succeeded|successful|completed?)$/i
+const waitingState = /^(?:pending|creating|provisioning|initializing|reconciling|updating)$/i
+const errorFields = ['error', 'errorMessage', 'failureMessage', 'failureReason', 'validationErrors', 'errors']
+/** These fields explain a failed state, but can also outlast it. */
+const detailFields = ['trace', 'lastError', 'description', 'phaseReason', 'reason']
+const finishFields = ['completionTime', 'completionTimestamp', 'completedAt', 'finishedAt', 'endTime', 'failureTime', 'stoppedAt']
 
 /** Includes the conditions that the policies of Gateway API have for each object that they apply to. */
 export function conditionsIn(status: Fields): readonly Fields[] {
@@ -35,17 +39,25 @@ export function failureIn(status: Fields, nowMs: number): Failure | undefined {
   const conditions = conditionsIn(status)
   const isWorking = reportsWorking(status)
   const isReady = conditions.some((each) => each.type === 'Ready' && each.status === 'True')
+  // An operator that sums up its failures has already weighed the details.
+  const isSound =
+    isReady || (isWorking && conditions.some((each) => /^(?:Degraded|Failing)$/.test(textOf(each.type)) && each.status === 'False'))
   const condition =
     conditions.find((each) => isFailedSummary(each, isReady, nowMs)) ??
-    conditions.find((each) => !isReady && isFailedDetail(each, isWorking))
+    conditions.find((each) => !isSound && isFailedDetail(each, isWorking))
   if (condition) {
     const reason = textOf(condition.reason)
     const sign = `${textOf(condition.type)} is ${textOf(condition.status) || 'set'}${reason ? ` (${reason})` : ''}`
-    return { sign, message: textOf(condition.message) }
+    // A summary often only says that a part has failed.
+    const details = conditions.filter((each) => !isSound && isFailedDetail(each, true))
+    return {
+      sign,
+      message: mostSpecific([condition, ...details].map(({ message }) => textOf(message)).concat(isWorking ? [] : errorIn(status))),
+    }
   }
   const state = failedState(status)
   if (state) return { sign: `its ${state.field} is ${state.word}`, message: state.message }
-  const message = isWorking ? '' : errorIn(status)
+  const message = isWorking || reportsSuccess(status) ? '' : errorIn(status)
   return message ? { sign: 'its status has an error', message } : undefined
 }
 
@@ -54,11 +66,25 @@ export function reportsWorking(status: Fields): boolean {
   return conditionsIn(status).some((each) => summary.test(textOf(each.type)) && each.status === 'True')
 }
 
+/** Returns the longest message, because a summary is shorter than the error behind it. */
+export const mostSpecific = (messages: readonly string[]): string => messages.reduce((a, b) => (b.length > a.length ? b : a), '')
+
+const hasState = (status: Fields, state: RegExp): boolean =>
+  [status.phase, status.state, status.status].some((value) => state.test(textOf(value)))
+
+/** Returns whether the status is that of a run that has succeeded. */
+export function reportsSuccess(status: Fields): boolean {
+  return hasState(status, doneState) || conditionsIn(status).some((each) => each.type === 'Succeeded' && each.status === 'True')
+}
+
+/** Returns whether the controller says that it is still at work. */
+export const reportsWaiting = (status: Fields): boolean => hasState(status, waitingState)
+
 /** Returns whether the status says that the object was stopped on purpose. */
 export function reportsHold(status: Fields): boolean {
   return (
     itemsOf(status.conditions).some((each) =>
-      heldState.test(textOf(each.status === 'True' ? each.type : each.type === 'Ready' && each.reason)),
+      heldState.test(textOf(each.status === 'True' ? each.type : (each.type === 'Ready' || each.type === 'Succeeded') && each.reason)),
     ) || Object.entries(status).some(([field, value]) => stateField.test(field) && heldState.test(textOf(value)))
   )
 }
@@ -67,8 +93,12 @@ export function reportsHold(status: Fields): boolean {
 export const finishTimeIn = (status: Fields): string | undefined => finishFields.map((field) => textOf(status[field])).find(Boolean)
 
 /** Returns the text of a field that exists only for errors. */
-export function errorIn(status: Fields): string {
-  return errorFields.map((field) => textOf(status[field]) || textOf(fieldsOf(status[field]).message)).find(Boolean) ?? ''
+export const errorIn = (status: Fields): string => firstMessage(status, errorFields)
+
+/** A field holds a string, an object with a message, or a list of either. The frames of a stack trace are left out. */
+function firstMessage(status: Fields, fields: readonly string[]): string {
+  const messages = fields.flatMap((field) => status[field]).map((value) => textOf(value) || textOf(fieldsOf(value).message))
+  return messages.find(Boolean)?.replace(/\n\t.*/g, '') ?? ''
 }
 
 interface State {
@@ -87,7 +117,7 @@ export function failedState(status: Fields): State | undefined {
     const text = textOf(value) || inner
     const [word = ''] = /^\w{1,64}/.exec(text) ?? []
     const around = inner ? nested : status
-    const message = textOf(around.message) || errorIn(around) || textOf(around.reason) || (text === word ? '' : text)
+    const message = firstMessage(around, ['message', ...errorFields, ...detailFields]) || (text === word ? '' : text)
     return [{ field, word, message }]
   })
   return states.find(({ word }) => badState.test(word) && !negated.test(word))
