@@ -2,9 +2,18 @@
 import { isCustomGroup } from '../../checks/resources/custom-objects.js'
 import { type Fields, fieldsOf, itemsOf } from '../../checks/resources/fields.js'
 import { holdFields, isUnanswered } from '../../checks/resources/health.js'
+import { nestedFailureIn } from '../../checks/resources/nested-status.js'
 import { inventoryOf } from '../../checks/resources/products.js'
 import { type Link, labelsOf, linksIn } from '../../checks/resources/references.js'
-import { conditionsIn, errorIn, failedState, finishTimeIn, reportsHold } from '../../checks/resources/status.js'
+import {
+  conditionsIn,
+  errorIn,
+  failedState,
+  finishTimeIn,
+  reportsHold,
+  reportsSuccess,
+  reportsWaiting,
+} from '../../checks/resources/status.js'
 
 export function isCustomList(path: string): boolean {
   const [, group] = /^\/apis\/([^/]+)\/[^/]+\/[^/]/.exec(path) ?? []
@@ -38,12 +47,14 @@ function reduced({ metadata, spec, status }: Fields): Fields {
 /** Moves each report to the most common field for it, because the redactor hides the strings in fields that it does not know. */
 function reducedStatus(status: Fields): Fields {
   const state = failedState(status)
+  const nested = nestedFailureIn(status)
   const report = state && { status: state.word, message: state.message }
   return {
     ...only(status, ['observedGeneration']),
     conditions: conditionsIn(status).map((each) => only(each, ['type', 'status', 'reason', 'message', 'lastTransitionTime'])),
     [state?.field === 'health' ? 'health' : 'state']: report,
-    phase: reportsHold(status) ? 'Suspended' : undefined,
+    phase: reportsHold(status) ? 'Suspended' : reportsSuccess(status) ? 'Succeeded' : reportsWaiting(status) ? 'Pending' : undefined,
+    [nested?.isCurrent ? 'part' : 'lastPart']: nested && { phase: 'Failed', message: nested.message },
     error: errorIn(status) ? { message: errorIn(status) } : undefined,
     completionTime: finishTimeIn(status),
     resources: inventoryOf(status),

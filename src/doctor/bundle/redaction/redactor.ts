@@ -13,7 +13,7 @@ const javaHeap = /(-Xmx\d{1,6}[mMgG]\b)/
 const encryptionKey = /((?<=\bsecret"?: *["']?)redacted-\d+-[\da-f]{12}(?:-\d+bytes)?)/
 const wellKnownLabel =
   /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
-const helmStatus = /^(?:deployed|pending-(?:install|upgrade|rollback))$/
+const helmStatus = /^(?:deployed|failed|superseded|unknown|uninstall(?:ed|ing)|pending-(?:install|upgrade|rollback))$/
 
 export class Redactor implements Treatment {
   readonly #names: Names
