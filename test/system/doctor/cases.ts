@@ -53,13 +53,21 @@ export async function buildCases(client: Client, cases: readonly Case[], wait: (
   for (const { namespace } of cases)
     while (!(await ignoreNotFound(client.resource(resources.serviceAccounts).get(namespace, 'default')))) await wait(1000)
   const rounds = Math.max(...cases.map(({ steps = [] }) => steps.length))
+  const { metadata } = await client.resource(resources.namespaces).get('', cases[0]?.namespace ?? 'default')
+  const runMs = Date.parse(metadata.creationTimestamp ?? '') + rounds * stepMs + settleMs
   for (let round = 0; round <= rounds; round++) {
     await wait(round === 0 ? 1000 : stepMs)
     for (const { name, namespace, objects, steps = [] } of cases)
-      await applyObjects(client, namespace, [objects, ...steps][round] ?? {}).catch((cause) => {
+      await applyObjects(client, namespace, withTimes([objects, ...steps][round] ?? {}, runMs)).catch((cause) => {
         throw new Error(`cannot build the case ${name}`, { cause })
       })
   }
+}
+
+/** Returns the objects with each "$AGO(N)" replaced by the time N minutes before the doctor runs. */
+function withTimes(objects: Objects, runMs: number): Objects {
+  const timeOf = (_: string, minutes: string): string => new Date(runMs - Number(minutes) * 60_000).toISOString()
+  return JSON.parse(JSON.stringify(objects).replace(/\$AGO\((\d+)\)/g, timeOf)) as Objects
 }
 
 export function expectCause(each: Case, causes: readonly Cause[] | undefined): void {
