@@ -5,6 +5,7 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf, subjectText } from '../../subject.js'
+import { quotedEnd } from '../../warnings.js'
 import { grouped, podsText, type WorkloadOf, workloadOf } from '../../workloads.js'
 import { msSince, startMs } from '../../age.js'
 import { settledPods } from '../node/in-transit.js'
@@ -137,8 +138,8 @@ function conclusionOf(
     ruleOf(pod) ??
     saidByScheduler(message) ??
     boundLater ?? {
-      why: 'the scheduler rejects every node',
-      remedy: "Read the scheduler's message in the pod's events.",
+      why: `the scheduler rejects every node${quotedEnd(message)}`,
+      remedy: 'Change the pod or the nodes so that one node meets these requirements.',
       commands: [sh`kubectl describe pod ${name} -n ${namespace}`],
     }
   )
