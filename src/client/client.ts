@@ -192,3 +192,6 @@ export class ConnectionError extends Error {
 
 /** The request did not reach a handler, so it is safe to send again, even if it is a write. */
 export class NotSent extends ConnectionError {}
+
+/** The response did not arrive in time, although the connection was not lost. The server may still respond to other requests. */
+export class TimedOut extends ConnectionError {}

@@ -6,7 +6,7 @@ import { silentLogger } from '../../base/logger.js'
 import { realRandom } from '../../base/random.js'
 import type { Client, Transport } from '../../client/client.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { commandTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { type ContextAccess, isNodeOf, readKubeconfig, readUserKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { retryingTransport } from '../../client/retrying-transport.js'
 import { restClient } from '../../client/rest-client.js'
@@ -20,7 +20,7 @@ import type { LocalContext } from '../../local/context.js'
 import { listClusterNames, reservedPorts, contextName } from '../../local/home/cluster-state.js'
 import { thisMachine } from './real-hosts.js'
 
-/** The request timeout. It allows for one page of a list over a slow connection. */
+/** The time for which a request may make no progress. */
 const requestTimeoutMs = 15_000
 
 export interface TargetFlags {
@@ -85,7 +85,7 @@ export function connectionDeps({ clock }: LocalContext): HostedDeps {
 }
 
 export function clientOf(context: LocalContext, access: ContextAccess, component: string): Client {
-  const transport = retryingTransport(accessTransport(access, connectionDeps(context)), {
+  const transport = retryingTransport(commandTransport(access, connectionDeps(context)), {
     clock: context.clock,
     waitMsMax: requestTimeoutMs,
   })

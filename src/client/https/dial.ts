@@ -28,6 +28,8 @@ export interface Route {
   readonly proxy?: URL
   readonly tls: TlsOptions
   readonly clock: Clock
+  /** Whether the link may have little bandwidth and long delays. */
+  readonly mayBeSlow?: boolean
   /** Ends a TLS handshake that is in progress. */
   readonly signal?: AbortSignal
 }

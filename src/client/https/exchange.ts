@@ -2,7 +2,7 @@
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2'
 import type { Clock } from '../../base/clock.js'
 import { scaled } from '../../base/timeout-scale.js'
-import { ConnectionError, NotSent, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
+import { ConnectionError, NotSent, TimedOut, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
 import { plainHeaders, responseTimeoutMs } from './session.js'
 
 interface Connection {
@@ -81,7 +81,7 @@ function once(
   const cancelTimer = clock.timer(timeoutMs, () =>
     done(() => {
       stream.close(constants.NGHTTP2_CANCEL)
-      reject(new ConnectionError(`no response within ${timeoutMs} ms`))
+      reject(new TimedOut(`no response within ${timeoutMs} ms`))
     }),
   )
   if (signal?.aborted) onAbort()

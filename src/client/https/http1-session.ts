@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { messageOf } from '../../base/errors.js'
 import { scaled } from '../../base/timeout-scale.js'
-import { ConnectionError, NotSent, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
+import { ConnectionError, NotSent, TimedOut, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
 import { type Dial, forwardingProxy, type Route } from './dial.js'
 import { pathPrefix, plainHeaders, responseTimeoutMs, type Session } from './session.js'
 import { proxyHeaders } from './tunnel.js'
@@ -94,7 +94,7 @@ export class Http1Session implements Session {
     const outgoing = this.#open(request, headers)
     let fail: (error: unknown) => void = () => undefined
     const onAbort = () => fail(signal?.reason)
-    const cancelTimer = this.#route.clock.timer(timeoutMs, () => fail(new ConnectionError(`no response within ${timeoutMs} ms`)))
+    const cancelTimer = this.#route.clock.timer(timeoutMs, () => fail(new TimedOut(`no response within ${timeoutMs} ms`)))
     signal?.addEventListener('abort', onAbort, { once: true })
     try {
       return await new Promise<{ status: number; headers: Record<string, string>; body: Body }>((resolve, reject) => {

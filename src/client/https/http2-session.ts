@@ -10,13 +10,18 @@ import type { Route } from './dial.js'
 import { readBody, readHead } from './exchange.js'
 import { pathPrefix, type Session } from './session.js'
 
-const pings = { pingEveryMs: 2_000, pingTimeoutMs: 3_000 }
 /** The flow control windows are large, so that a long list does not wait for a window update every 64 KiB. */
 const streamWindowBytes = 2 ** 20
-const sessionWindowBytes = 16 * 2 ** 20
+const fastLink = { pings: { pingEveryMs: 2_000, pingTimeoutMs: 3_000 }, sessionWindowBytes: 16 * 2 ** 20 }
+/**
+ * The session's window bounds the data that can queue up in front of a slow link, where it delays other connections too. This one is a
+ * second at 8 Mbit/s, and allows up to 80 Mbit/s at a round trip of 100 ms.
+ */
+const slowLink = { pings: { pingEveryMs: 2_000, pingTimeoutMs: 10_000, acceptsAnyData: true }, sessionWindowBytes: 2 ** 20 }
 
 /** `socket` has negotiated HTTP/2. `onEnd` is called once no new request may be sent. Rejects with a ConnectionError. */
-export function openHttp2Session(socket: Socket, { url, clock }: Route, onEnd: () => void): Promise<Session> {
+export function openHttp2Session(socket: Socket, { url, clock, mayBeSlow }: Route, onEnd: () => void): Promise<Session> {
+  const { pings, sessionWindowBytes } = mayBeSlow ? slowLink : fastLink
   const http2 = connect(url.origin, {
     createConnection: () => socket,
     settings: { initialWindowSize: streamWindowBytes, enablePush: false },

@@ -19,6 +19,9 @@ export interface Session {
 /** Exceeds the API server's own request timeout of 60 s, so it fires only if the server does not respond at all. */
 export const responseTimeoutMs = 70_000
 
+/** A larger response could not be parsed, because V8 has no longer strings. */
+export const responseBytesMax = 512 * 2 ** 20
+
 /** Returns the response headers without pseudo-headers, and with repeated ones joined. */
 export function plainHeaders(headers: NodeJS.Dict<string | string[]>): Record<string, string> {
   const all: Record<string, string> = {}

@@ -9,10 +9,19 @@ import { setMaxListeners } from 'node:events'
 import type { OutgoingHttpHeaders } from 'node:http'
 import type { TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
-import { ConnectionError, NotSent, type Transport, type TransportRequest, type TransportResponse, type TransportStream } from '../client.js'
+import {
+  ConnectionError,
+  NotSent,
+  TimedOut,
+  type Transport,
+  type TransportRequest,
+  type TransportResponse,
+  type TransportStream,
+} from '../client.js'
 import { dialer, type Route, type TlsOptions } from './dial.js'
 import { Http1Session } from './http1-session.js'
 import { openHttp2Session } from './http2-session.js'
+import { withProgressTimeouts } from './progress-timeouts.js'
 import type { Session } from './session.js'
 
 export type { TlsOptions } from './dial.js'
@@ -31,6 +40,8 @@ export interface HttpsTransportOptions {
   /** Headers for every request, such as impersonation headers. An array is sent as repeated headers. */
   readonly headers?: Readonly<Record<string, string | readonly string[]>>
   readonly clock: Clock
+  /** If true, timeouts measure a lack of progress, and a request that times out is not retried. Never set it for leader election. */
+  readonly mayBeSlow?: boolean
 }
 
 /** One object, because a different one would start a new session for each request. */
@@ -82,6 +93,7 @@ class HttpsTransport implements Transport {
     try {
       return await send(session)
     } catch (error) {
+      if (error instanceof TimedOut && this.#options.mayBeSlow) throw error
       const harmless = error instanceof NotSent || (error instanceof ConnectionError && request.method === 'GET')
       if (!harmless || this.#closing.signal.aborted || request.signal?.aborted) throw error
       if (!session.recover()) this.#abandon(session)
@@ -111,7 +123,7 @@ class HttpsTransport implements Transport {
   }
 
   #connect(): Promise<Session> {
-    const { dialHost, proxy, clock } = this.#options
+    const { dialHost, proxy, clock, mayBeSlow } = this.#options
     const forget = () => {
       if (this.#session === opening) this.#session = undefined
       opening.then(
@@ -119,7 +131,7 @@ class HttpsTransport implements Transport {
         () => undefined,
       )
     }
-    const route = { url: this.#url, dialHost, proxy, tls: this.#tls ?? defaultTls, clock, signal: this.#closing.signal }
+    const route = { url: this.#url, dialHost, proxy, tls: this.#tls ?? defaultTls, clock, mayBeSlow, signal: this.#closing.signal }
     const opening = openSession(route, forget).catch((error: Error) => {
       forget()
       throw new NotSent(`${this.#url.origin}: ${error.message}`)
@@ -161,5 +173,7 @@ class HttpsTransport implements Transport {
 async function openSession(route: Route, onEnd: () => void): Promise<Session> {
   const dial = dialer(route)
   const socket = await dial(['h2', 'http/1.1'])
-  return (socket as TLSSocket).alpnProtocol === 'h2' ? openHttp2Session(socket, route, onEnd) : new Http1Session(socket, route, dial)
+  const isHttp2 = (socket as TLSSocket).alpnProtocol === 'h2'
+  const session = isHttp2 ? await openHttp2Session(socket, route, onEnd) : new Http1Session(socket, route, dial)
+  return route.mayBeSlow ? withProgressTimeouts(session, route.clock) : session
 }

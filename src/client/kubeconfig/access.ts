@@ -11,6 +11,7 @@ export interface ClusterAccess {
   /** An https or http URL without credentials, perhaps with a path in front of the API's. */
   readonly server: string
   readonly proxy?: URL
+  readonly disableCompression?: boolean
   readonly namespace?: string
   readonly ca?: string
   readonly cert?: string
@@ -78,6 +79,7 @@ export function accessOf(config: Config, { context: chosen, resolvePath }: Acces
     name,
     server: serverText(url),
     proxy: proxyOf(cluster.value, clusterReader),
+    disableCompression: cluster.value['disable-compression'],
     namespace: context.value.namespace,
     ...tls,
     ...identity,

@@ -6,7 +6,8 @@ import { decodeText } from '../../base/decode-text.js'
 import { messageOf } from '../../base/errors.js'
 import { withoutBrackets } from '../../base/host-port.js'
 import { type Client, ConnectionError, type Transport, type TransportRequest, type TransportStream } from '../client.js'
-import { httpsTransport, type TlsOptions } from '../https/transport.js'
+import { gzipTransport } from '../https/gzip-transport.js'
+import { type HttpsTransportOptions, httpsTransport, type TlsOptions } from '../https/transport.js'
 import { type ReadWebSocket, readWebSocket } from '../https/web-socket.js'
 import { type Credentials, refreshingTransport } from './credentials.js'
 import { retryingTransport } from '../retrying-transport.js'
@@ -78,9 +79,26 @@ export function bareTransport({ server, proxy, ca, serverName, insecureSkipVerif
 }
 
 export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewedPair?: string): Transport {
-  const { hostname, port, host } = new URL(access.server)
-  const bare = withoutBrackets(hostname)
-  const wire = httpsTransport({
+  const { port, host } = new URL(access.server)
+  const wire = httpsTransport(httpsOptions(access, deps, renewedPair))
+  if (access.credentials) return refreshingTransport(wire, access.credentials, deps.clock)
+  const { hostedApiServers } = deps
+  const hasHeaders = Object.keys(access.headers).length > 0
+  if (!hostedApiServers || hasHeaders || access.token || access.tokenFile) return wire
+  const address = port === '' ? `${host}:443` : host
+  return new HostedTransport(() => hostedApiServers.find(address), access.cert, wire)
+}
+
+/** Returns the transport for a command, whose cluster may be far away. It requests gzip, and its timeouts measure a lack of progress. */
+export function commandTransport(access: ClusterAccess, deps: HostedDeps): Transport {
+  const https = httpsTransport({ ...httpsOptions(access, deps), mayBeSlow: true })
+  const wire = access.disableCompression ? https : gzipTransport(https)
+  return access.credentials ? refreshingTransport(wire, access.credentials, deps.clock) : wire
+}
+
+function httpsOptions(access: ClusterAccess, deps: HostedDeps, renewedPair?: string): HttpsTransportOptions {
+  const bare = withoutBrackets(new URL(access.server).hostname)
+  return {
     url: access.server,
     proxy: access.proxy,
     tls: tlsOf(access, deps, renewedPair),
@@ -88,13 +106,7 @@ export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewed
     clock: deps.clock,
     dialHost: deps.route?.(bare) ?? bare,
     token: tokenOf(access, deps),
-  })
-  if (access.credentials) return refreshingTransport(wire, access.credentials, deps.clock)
-  const { hostedApiServers } = deps
-  const hasHeaders = Object.keys(access.headers).length > 0
-  if (!hostedApiServers || hasHeaders || access.token || access.tokenFile) return wire
-  const address = port === '' ? `${host}:443` : host
-  return new HostedTransport(() => hostedApiServers.find(address), access.cert, wire)
+  }
 }
 
 /** Returns a function that reads WebSockets of the API server, with the same route and credentials as `accessTransport`. */
