@@ -75,7 +75,7 @@ export class LiveCluster {
 
   #connect(access: ApiAccess): Connection {
     const { clock, local } = this.source
-    const cache = new ApiCache(access.connect(), clock)
+    const cache = new ApiCache(access.connect(), clock, { isRemote: !local })
     // The probe has its own connection, so that a long list does not delay it.
     const probe = new ApiProbe({
       client: access.connect(),

@@ -1,7 +1,7 @@
 /** Selects the cluster that the dashboard shows, and connects the dashboard with the doctor and the local cluster's hosts. */
 import { QuorateError } from '../../base/errors.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
-import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
+import { accessTransport, commandTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { type ContextAccess, readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { restClient } from '../../client/rest-client.js'
 import type { ApiAccess, DashboardSource, LocalSource } from '../../dashboard/source.js'
@@ -28,7 +28,7 @@ export async function openSource(context: LocalContext, flags: TargetFlags): Pro
   // A context of another cluster can have the same name, and the controls must never act on the wrong cluster.
   const own = name === undefined ? undefined : await accessOf(context, { cluster: name })
   if (name !== undefined && own?.server === access.server && own.ca === access.ca) return localSource(context, name, own)
-  const fixed = apiAccess(context, access)
+  const fixed = apiAccess(context, access, commandTransport)
   // The context is named, so that the doctor stays on this cluster if the user switches to another one.
   const target = [`--context=${access.name}`, ...(flags.kubeconfig === undefined ? [] : [`--kubeconfig=${flags.kubeconfig}`])]
   return {
@@ -40,10 +40,11 @@ export async function openSource(context: LocalContext, flags: TargetFlags): Pro
   }
 }
 
-function apiAccess(context: LocalContext, access: ContextAccess): ApiAccess {
+/** The default transport is for a local cluster: it leaves a paused API server as quickly as the cluster's components do. */
+function apiAccess(context: LocalContext, access: ContextAccess, transportOf: typeof commandTransport = accessTransport): ApiAccess {
   return {
     server: new URL(access.server).origin,
-    connect: () => restClient(accessTransport(access, connectionDeps(context)), { userAgent: userAgentOf('quorate-dashboard') }),
+    connect: () => restClient(transportOf(access, connectionDeps(context)), { userAgent: userAgentOf('quorate-dashboard') }),
   }
 }
 

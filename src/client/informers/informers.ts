@@ -20,6 +20,8 @@ export interface InformerFactoryOptions {
   readonly random?: Random
   /** Trims an object in place before it is cached. */
   readonly transform?: (object: KubeObject) => void
+  /** Loads the initial state with a paged list, which every API server can compress, instead of a streaming list. */
+  readonly listsInPages?: boolean
   /** Receives each error of a list or watch. The informer then retries with a back-off. */
   readonly onError?: (error: unknown) => void
   /** Called when an informer finds that the store has gone back in time. */
@@ -51,6 +53,7 @@ export function informerFactory({
   signal,
   random = realRandom(),
   transform,
+  listsInPages,
   onError,
   onRestore,
 }: InformerFactoryOptions): InformerFactory {
@@ -71,7 +74,7 @@ export function informerFactory({
     const resource = client.resource<KubeObject>(of)
     const own = new AbortController()
     if (ending.signal.aborted) own.abort(ending.signal.reason)
-    const reflector = new Reflector({ resource, selection, informer, clock, random, logger, signal: own.signal, onError })
+    const reflector = new Reflector({ resource, selection, informer, clock, random, logger, signal: own.signal, listsInPages, onError })
     const entry = { informer, reflector, ending: own }
     if (started) void entry.reflector.run()
     return entry

@@ -31,6 +31,7 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly signal: AbortSignal
   /** Is set for a resource from discovery, for which 404 is expected until the owner next runs discovery and stops the reflector. */
   readonly isDiscovered?: boolean
+  readonly listsInPages?: boolean
   readonly onError?: ((error: unknown) => void) | undefined
 }
 
@@ -38,6 +39,8 @@ export interface ReflectorOptions<T extends KubeObject> {
 const watchSecondsMin = 300
 /** A plain list would fail with these codes too, so falling back to one would not help. */
 const noFallbackCodes: ReadonlySet<number> = new Set([401, 403, 429])
+/** Ends the trial watch if a server or proxy ignores its timeoutSeconds. */
+const trialWatchMsMax = 3_000
 const initialEventsEnd = 'k8s.io/initial-events-end'
 
 export class Reflector<T extends KubeObject> {
@@ -45,7 +48,7 @@ export class Reflector<T extends KubeObject> {
   readonly #backoff: ReflectorBackoff
   /** Whether a watch can resume from the cache's resource version. */
   #current = false
-  #watchList = true
+  #watchList: boolean
   /** Whether the current attempt has received data. */
   #worked = false
   /** True if a connection was lost and no data has arrived since. */
@@ -55,6 +58,7 @@ export class Reflector<T extends KubeObject> {
 
   constructor(options: ReflectorOptions<T>) {
     this.#options = options
+    this.#watchList = !options.listsInPages
     this.#backoff = new ReflectorBackoff(options.random)
   }
 
@@ -95,6 +99,7 @@ export class Reflector<T extends KubeObject> {
 
   async #listAndWatch(): Promise<void> {
     if (this.#current) return this.#handleWatch(this.#watch({ resourceVersion: this.#options.informer.resourceVersion }))
+    if (this.#options.listsInPages) await this.#assertWatchable()
     if (!this.#watchList) return this.#list()
     try {
       await this.#handleWatch(this.#watch({ sendInitialEvents: true, resourceVersionMatch: 'NotOlderThan' }), [])
@@ -103,6 +108,21 @@ export class Reflector<T extends KubeObject> {
       // These codes mean that the server lacks streaming lists. Other failures, such as an etcd older than 3.4.25, can be temporary.
       if ([400, 415, 422].includes(error.code)) this.#watchList = false
       return this.#list()
+    }
+  }
+
+  /** Briefly watches a name that is not in use. A user who may only list would otherwise get a stale cache, and relist without end. */
+  async #assertWatchable(): Promise<void> {
+    const { resource, selection, clock } = this.#options
+    const late = new AbortController()
+    const cancel = clock.timer(trialWatchMsMax, () => late.abort())
+    const signal = AbortSignal.any([this.#options.signal, late.signal])
+    try {
+      for await (const _ of resource.watchBatches({ ...selection, fieldSelector: 'metadata.name=-', timeoutSeconds: 1, signal })) return
+    } catch (error) {
+      if (!late.signal.aborted) throw error
+    } finally {
+      cancel()
     }
   }
 

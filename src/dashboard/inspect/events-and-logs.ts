@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Event } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
-import { resources } from '../../client/resources.js'
+import { parseResponse } from '../../client/rest-client.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import type { EventView, Subject } from '../model.js'
 import { responseError } from '../observe/response-error.js'
@@ -20,13 +20,11 @@ export async function eventsOf(subject: Subject, picture: Picture): Promise<Even
   const mirror = subject.kind === 'Component' ? podOf(subject, picture)?.metadata : undefined
   const { kind, namespace, name } = mirror ? { kind: 'Pod', namespace: 'kube-system', name: mirror.name ?? '' } : subject
   const escaped = (value: string): string => value.replace(/[\\,=]/g, '\\$&')
-  const { items } = await picture.cache.client.resource<Event>(resources.events).list({
-    // The events of a cluster-scoped object are in the default namespace.
-    namespace: namespace || 'default',
-    fieldSelector: `involvedObject.kind=${escaped(kind)},involvedObject.name=${escaped(name)}`,
-    signal: AbortSignal.timeout(timeoutMs),
-  })
-  return items
+  const query = new URLSearchParams({ fieldSelector: `involvedObject.kind=${escaped(kind)},involvedObject.name=${escaped(name)}` })
+  // The events of a cluster-scoped object are in the default namespace.
+  const path = `/api/v1/namespaces/${encodeURIComponent(namespace || 'default')}/events?${query}`
+  const { items } = parseResponse<{ items: Event[] | null }>(await picture.cache.client.raw({ method: 'GET', path, timeoutMs }))
+  return (items ?? [])
     .map(eventView)
     .toSorted((a, b) => b.atMs - a.atMs)
     .slice(0, eventsMax)

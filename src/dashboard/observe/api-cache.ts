@@ -30,12 +30,14 @@ export class ApiCache {
   readonly slices: Lister<EndpointSlice>
   readonly budgets: Lister<PodDisruptionBudget>
   readonly #clock: Clock
+  readonly #isRemote: boolean
   readonly #watched: Watched[] = []
   readonly #renewedAtMs = new Map<string, number>()
 
-  constructor(client: Client, clock: Clock) {
+  constructor(client: Client, clock: Clock, { isRemote = false }: { readonly isRemote?: boolean } = {}) {
     this.client = client
     this.#clock = clock
+    this.#isRemote = isRemote
     const pods = this.#watch<Pod>(resources.pods, 'pods', trimPod)
     pods.addIndex('node', (pod) => (pod.spec?.nodeName && !isPodFinished(pod) ? [pod.spec.nodeName] : []))
     pods.addIndex('owner', (pod) => [controllerOf(pod)?.uid ?? ''])
@@ -98,6 +100,7 @@ export class ApiCache {
       client: this.client,
       clock: this.#clock,
       logger: silentLogger,
+      listsInPages: this.#isRemote,
       transform(object) {
         delete object.metadata.managedFields
         trim?.(object as T)
