@@ -43,6 +43,18 @@ async function kill(processes: readonly Started[]): Promise<void> {
 const loopbackUrls = (scheme: string, count: number): Promise<string[]> =>
   Promise.all(Array.from({ length: count }, async () => `${scheme}://127.0.0.1:${await freePort()}`))
 
+/** Returns the text of the administrator's kubeconfig for an API server. */
+export function adminKubeconfig(server: string): string {
+  return JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'admin',
+    contexts: [{ name: 'admin', context: { cluster: 'local', user: 'admin' } }],
+    clusters: [{ name: 'local', cluster: { server, 'insecure-skip-tls-verify': true } }],
+    users: [{ name: 'admin', user: { token: adminToken } }],
+  })
+}
+
 export class ControlPlane {
   /** The URLs of the API servers. Their certificates are self-signed. */
   urls: readonly string[] = []
@@ -123,15 +135,7 @@ export class ControlPlane {
   startControllers(kwokSource: string): void {
     const unlimited = ['--kube-api-qps=5000', '--kube-api-burst=10000', '--secure-port=0']
     for (const [index, server] of this.urls.entries()) {
-      const kubeconfig = {
-        apiVersion: 'v1',
-        kind: 'Config',
-        'current-context': 'admin',
-        contexts: [{ name: 'admin', context: { cluster: 'local', user: 'admin' } }],
-        clusters: [{ name: 'local', cluster: { server, 'insecure-skip-tls-verify': true } }],
-        users: [{ name: 'admin', user: { token: adminToken } }],
-      }
-      this.#write(`kubeconfig-${index}`, JSON.stringify(kubeconfig))
+      this.#write(`kubeconfig-${index}`, adminKubeconfig(server))
       const flags = [`--kubeconfig=kubeconfig-${index}`, ...unlimited]
       this.#start('kube-controller-manager', [...flags, '--service-account-private-key-file=sa.key'])
       this.#start('kube-scheduler', flags)
