@@ -111,7 +111,7 @@ export class Reflector<T extends KubeObject> {
     }
   }
 
-  /** Briefly watches a name that is not in use. A user who may only list would otherwise get a stale cache, and relist without end. */
+  /** Briefly watches a name that is not in use. Without permission to watch, the reflector would otherwise relist without end. */
   async #assertWatchable(): Promise<void> {
     const { resource, selection, clock } = this.#options
     const late = new AbortController()
