@@ -51,7 +51,8 @@ function retryAfterMs({ status, headers }: TransportResponse): number | undefine
   return seconds >= 0 ? seconds * 1000 : undefined
 }
 
-class RequestSlots {
+/** Admits a fixed number of requests at a time, in the order of their arrival. */
+export class RequestSlots {
   #free: number
   #queue: (() => void)[] = []
   #head = 0

@@ -23,7 +23,7 @@ export interface Discovery {
   readonly failures: ReadonlyMap<string, string>
 }
 
-interface AggregatedList {
+export interface AggregatedList {
   readonly kind: 'APIGroupDiscoveryList'
   readonly items?: readonly {
     readonly metadata: { readonly name?: string }
@@ -33,6 +33,7 @@ interface AggregatedList {
       readonly resources?: readonly {
         readonly resource: string
         readonly responseKind?: { readonly kind: string }
+        readonly subresources?: readonly { readonly subresource: string }[]
         readonly scope: string
         readonly verbs: readonly string[]
       }[]
@@ -40,11 +41,12 @@ interface AggregatedList {
   }[]
 }
 
-const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json'
+export const aggregatedAccept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json'
 
 export async function discover(client: Client): Promise<Discovery> {
   const failures = new Map<string, string>()
-  const getDocument = async <T>(path: string) => parseResponse<T>(await client.raw({ method: 'GET', path, headers: { accept } }))
+  const getDocument = async <T>(path: string) =>
+    parseResponse<T>(await client.raw({ method: 'GET', path, headers: { accept: aggregatedAccept } }))
   const [core, groups] = await Promise.all([
     getDocument<AggregatedList | { kind: 'APIVersions' }>('/api'),
     getDocument<AggregatedList | (APIGroupList & { kind: 'APIGroupList' })>('/apis'),
