@@ -1,10 +1,10 @@
 /** Finds out whether the API serves the objects that most checks need. A diagnosis without them proves nothing. */
 import { StatusError } from '../api/status.js'
-import { ConnectionError } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import type { Check, Finding } from './check.js'
 import { apiHealth, failedReadinessChecks, isEtcdCheck } from './checks/control-plane/api-health.js'
 import type { ClusterView } from './cluster-view.js'
+import { throttlingRemedy } from './reads/failed-reads.js'
 import type { Subject } from './subject.js'
 import { clipped } from './text.js'
 
@@ -33,7 +33,7 @@ async function failureOf(resource: string, list: Promise<unknown>): Promise<List
     await list
     return undefined
   } catch (error) {
-    if (error instanceof StatusError || error instanceof ConnectionError) return { resource, error }
+    if (error instanceof StatusError) return { resource, error }
     if (error instanceof SyntaxError) return { resource, error: new Error('the response is not JSON') }
     throw error
   }
@@ -59,8 +59,12 @@ export const nothingReadable: Check<FailingServer> = {
     const about = [{ kind: 'APIServer', namespace: '', name: server }]
     const evidence = failures.map(failureText)
     if (failures.every(isForbidden)) return [{ ...denied(host), about, evidence }]
+    const isThrottled = failures.every(({ error }) => error instanceof StatusError && error.code === 429)
     const failed = failedReadinessChecks(await cluster.text('/readyz?verbose'))
-    const problem = failed.some(isEtcdCheck) || evidence.some((line) => line.includes('etcdserver:')) ? withoutEtcd(host) : failing(host)
+    const problem =
+      failed.some(isEtcdCheck) || evidence.some((line) => line.includes('etcdserver:'))
+        ? withoutEtcd(host)
+        : (isThrottled ? throttling : failing)(host)
     return [{ ...problem, about, because: behind, evidence: [...evidence, ...failed.map(({ line }) => line)] }]
   },
 }
@@ -81,6 +85,11 @@ const withoutEtcd = (host: string): Problem => ({
   cause: `the API server at ${host} cannot read from etcd, which is down, unreachable or without quorum`,
   remedy:
     'Check that a majority of the etcd members are running and can reach each other, and that --etcd-servers of kube-apiserver points to them.',
+})
+
+const throttling = (host: string): Problem => ({
+  cause: `the API server at ${host} rejects every list request with 429 Too Many Requests`,
+  remedy: throttlingRemedy,
 })
 
 const failing = (host: string): Problem => ({

@@ -1,18 +1,19 @@
 /** The checks' read-only view of a cluster. Each kind is listed once and cached. By default, only the metadata of Secrets is read. */
 import { keyOf, type KubeObject, type TypedResource } from '../api/object.js'
 import { builtinResource } from '../api/registry.js'
-import { ignoreNotFound, StatusError } from '../api/status.js'
+import { ignoreNotFound, StatusError, timeout } from '../api/status.js'
 import type { Event, Pod } from '../api/types/core-v1.js'
-import { type Client, ConnectionError } from '../client/client.js'
+import type { Client, ListOptions, TransportResponse } from '../client/client.js'
 import { listAll } from '../client/list-all.js'
 import { resources } from '../client/resources.js'
 import type { Subject } from './subject.js'
 import { asKlogText } from './json-log.js'
+import { orIfNotRecorded } from './out-of-reach.js'
+import type { FailedRead } from './reads/failed-reads.js'
+import { Logs } from './reads/logs.js'
+import { type OnProgress, Reader } from './reads/reader.js'
 
-/** Enough for the exception above a stack trace. */
-export const logLines = 50
-/** A request that the API server forwards to a kubelet hangs if a firewall drops its packets. */
-export const kubeletTimeoutMs = 3_000
+export { logLines } from './reads/logs.js'
 
 export interface ClusterView {
   readonly nowMs: number
@@ -20,17 +21,21 @@ export interface ClusterView {
   readonly namespace?: string | undefined
   /**
    * Lists a kind in all namespaces, or in the selected one if the user may read no more. Returns an empty list if the kind is not served.
-   * Throws StatusError Forbidden.
+   * Throws StatusError, with code 504 if there is no response. `namespace` limits the list to one namespace.
    */
-  list<T extends KubeObject>(of: TypedResource<T>): Promise<readonly T[]>
+  list<T extends KubeObject>(of: TypedResource<T>, namespace?: string): Promise<readonly T[]>
+  /** Returns the first page of such a list. It is not cached. */
+  page<T extends KubeObject>(of: TypedResource<T>, options: Pick<ListOptions, 'limit' | 'fieldSelector'>): Promise<Page<T>>
   /** Returns the "namespace/name" of each object, without reading its contents. */
   names(of: TypedResource<KubeObject>): Promise<ReadonlySet<string>>
   /** Lists the metadata of a kind's objects. */
-  metadata(of: TypedResource<KubeObject>): Promise<readonly KubeObject[]>
+  metadata(of: TypedResource<KubeObject>, namespace?: string): Promise<readonly KubeObject[]>
   /** The names of a Secret's keys, as far as its managedFields show them. No value is read. */
   secretKeys(namespace: string, name: string): Promise<readonly string[]>
   /** Present only with --read-secrets. */
   readonly secretData?: SecretData | undefined
+  /** True with --complete, which lifts the limits on reads. */
+  readonly isComplete?: boolean | undefined
   /** True with --show-values. */
   readonly showsValues?: boolean | undefined
   /** The objects of a kind that are being deleted, with only their names, finalizers and deletion times. */
@@ -42,18 +47,30 @@ export interface ClusterView {
   /** Returns a part of a container's log with the time of each line, or undefined if it is unavailable. */
   timedLog(pod: Pod, container: string, window: LogWindow): Promise<readonly TimedLine[] | undefined>
   /** Sends a GET request to a path such as /readyz?verbose. */
-  text(path: string): Promise<TextResponse>
+  text(path: string, accept?: string): Promise<TextResponse>
   /** Sends a GET that the API server forwards, as to a kubelet. Returns undefined if no response arrives in time. */
   forwarded(path: string): Promise<TextResponse | undefined>
   readonly local?: LocalAccess | undefined
-  /** The samples, limits and failed reads that may hide a failure. Checks add to it, and each entry makes the diagnosis incomplete. */
+  /** The samples and limits that may hide a failure. Checks add to it, and each entry makes the diagnosis incomplete. */
   readonly unseen: NotChecked[]
+  /** The limits that only cost detail or a second look. The report lists them, but they do not affect the verdict. */
+  readonly skipped: NotChecked[]
+  /** The view records these itself, so a check may go on without the data. */
+  readonly failedReads: readonly FailedRead[]
+}
+
+export interface Page<T> {
+  readonly items: readonly T[]
+  /** Absent on the last page. */
+  readonly continue?: string
 }
 
 /** A check that could not run, or could not read everything. */
 export interface NotChecked {
   readonly check: string
   readonly why: string
+  /** The next step toward a conclusive result, as full sentences. */
+  readonly remedy?: string
 }
 
 /** The last lines of a log, or its first bytes from a time onward. The time defaults to the start of the log. */
@@ -88,41 +105,51 @@ export interface ClusterViewOptions {
   readonly local?: LocalAccess
   readonly readsSecrets?: boolean
   readonly showsValues?: boolean
+  readonly isComplete?: boolean
+  readonly onProgress?: OnProgress
 }
 
-export function viewCluster(client: Client, { nowMs, namespace, local, readsSecrets, showsValues }: ClusterViewOptions): ClusterView {
-  const lists = new Map<string, Promise<readonly KubeObject[]>>()
-  const once = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean): Promise<readonly T[]> => {
-    const name = `${of.group}/${of.resource}/${metadataOnly}`
-    const known = lists.get(name) ?? listWidely(client, of, metadataOnly, namespace)
-    lists.set(name, known)
-    return known as Promise<readonly T[]>
+/** Every run lists these kinds in full, so their metadata needs no request of its own. */
+const listedInFull: ReadonlySet<string> = new Set(
+  `pods services nodes namespaces persistentvolumeclaims deployments replicasets statefulsets daemonsets jobs cronjobs ingresses
+  networkpolicies horizontalpodautoscalers poddisruptionbudgets apiservices certificatesigningrequests mutatingwebhookconfigurations
+  validatingwebhookconfigurations`.split(/\s+/),
+)
+
+export function viewCluster(server: Client, options: ClusterViewOptions): ClusterView {
+  const { nowMs, namespace, local, readsSecrets, showsValues, isComplete, onProgress } = options
+  const reader = new Reader(server, onProgress)
+  const { client } = reader
+  const results = new Map<string, Promise<unknown>>()
+  const once = <T>(parts: readonly unknown[], read: () => Promise<T>): Promise<T> => {
+    const key = JSON.stringify(parts)
+    const result = results.get(key) ?? read()
+    results.set(key, result)
+    return result as Promise<T>
   }
-  const responses = new Map<string, Promise<TextResponse | undefined>>()
-  const forwarded: ClusterView['forwarded'] = (path) => {
-    const known = responses.get(path) ?? readForwarded(client, path)
-    responses.set(path, known)
-    return known
-  }
-  const logs = new Map<string, Promise<readonly string[]>>()
-  const secrets = new Map<string, ReturnType<SecretData>>()
-  const secretData: SecretData = (inNamespace, name) => {
-    const key = `${inNamespace}/${name}`
-    const known = secrets.get(key) ?? readSecret(client, inNamespace, name)
-    secrets.set(key, known)
-    return known
-  }
-  let events: Promise<ReadonlyMap<string, readonly Event[]>> | undefined
+  const listOnce = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean, only?: string): Promise<readonly T[]> =>
+    once(['list', of.group, of.resource, metadataOnly, only], async () => {
+      const read: ReadList<T> = (scope) => listAll(client.resource(of, { metadataOnly }), { namespace: only, ...scope })
+      return (await listWidely(of, only === undefined ? namespace : undefined, read)).items
+    })
+  const metadata: ClusterView['metadata'] = (of, only) =>
+    listedInFull.has(of.resource) && builtinResource(of)
+      ? orIfNotRecorded(listOnce(of, false, only), () => listOnce(of, true, only))
+      : listOnce(of, true, only)
+  const logs = new Logs(reader, { namespace, nodes: () => listOnce(resources.nodes, false).catch(() => []) })
+  const secretData: SecretData = (...key) => once(['secret', ...key], () => readSecret(client, ...key))
   return {
     nowMs,
     namespace,
     local,
     showsValues,
-    list: (of) => once(of, false),
-    names: async (of) => new Set((await once(of, true)).map(keyOf)),
-    metadata: (of) => once(of, true),
+    isComplete,
+    list: (of, only) => listOnce(of, false, only),
+    page: (of, selection) => listWidely(of, namespace, (scope) => client.resource(of).list({ ...selection, ...scope })),
+    names: async (of) => new Set((await metadata(of)).map(keyOf)),
+    metadata,
     secretKeys: async (namespace, name) => {
-      const secret = (await once(resources.secrets, true)).find((each) => keyOf(each) === `${namespace}/${name}`)
+      const secret = (await metadata(resources.secrets)).find((each) => keyOf(each) === `${namespace}/${name}`)
       const fields = (secret?.metadata.managedFields ?? []).flatMap(({ fieldsV1 }) => {
         const owned = (fieldsV1 ?? {}) as Readonly<Record<string, object | undefined>>
         return Object.keys({ ...owned['f:data'], ...owned['f:stringData'] })
@@ -131,43 +158,31 @@ export function viewCluster(client: Client, { nowMs, namespace, local, readsSecr
     },
     secretData: readsSecrets ? secretData : undefined,
     terminating: async (of) =>
-      (await once(of, true)).flatMap(({ metadata: { namespace = '', name = '', finalizers = [], deletionTimestamp } }) =>
+      (await metadata(of)).flatMap(({ metadata: { namespace = '', name = '', finalizers = [], deletionTimestamp } }) =>
         deletionTimestamp ? [{ metadata: { namespace, name, finalizers, deletionTimestamp } }] : [],
       ),
     eventsOf: async (subject) => {
-      events ??= once(resources.events, false).then(bySubject)
-      return (await events).get(subjectKey(subject)) ?? []
+      const events = await once(['events'], () => listOnce(resources.events, false).then(bySubject))
+      return events.get(subjectKey(subject)) ?? []
     },
-    lastLines: ({ metadata }, container, { previous = false } = {}) => {
-      const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`
-      const query = `container=${encodeURIComponent(container)}&tailLines=${logLines}${previous ? '&previous=true' : ''}`
-      const url = `${path}?${query}`
-      const known = logs.get(url) ?? readLog(client, url)
-      logs.set(url, known)
-      return known
+    lastLines: (pod, container, { previous = false } = {}) =>
+      once(['tail', keyOf(pod), container, previous], async () => linesOf(await logs.tail(pod, container, previous)).map(asKlogText)),
+    timedLog: async (pod, container, window) => {
+      const log = await once(['log', keyOf(pod), container, window], () => logs.read(pod, { container, ...window, timestamps: true }))
+      return log === undefined ? undefined : timedLinesOf(log)
     },
-    text: async (path) => {
-      const { status, body } = await client.raw({ method: 'GET', path })
-      return { status, body: new TextDecoder().decode(body) }
-    },
-    forwarded,
-    timedLog: async ({ metadata }, container, window) => {
-      const query = Object.entries({ container, ...window, timestamps: true }).map(([key, value]) => `${key}=${encodeURIComponent(value)}`)
-      const response = await forwarded(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log?${query.join('&')}`)
-      return response?.status === 200 ? timedLinesOf(response.body) : undefined
-    },
+    text: (path, accept) =>
+      once(['text', path, accept], async () => asText(await client.raw({ method: 'GET', path, headers: accept ? { accept } : {} }))),
+    forwarded: (path) => once(['forwarded', path], () => readForwarded(reader, path)),
     unseen: [],
+    skipped: [],
+    failedReads: reader.failures,
   }
 }
 
 async function readSecret(client: Client, namespace: string, name: string): ReturnType<SecretData> {
   const secret = await ignoreNotFound(client.resource(resources.secrets).get(namespace, name))
   return new Map(Object.entries(secret?.data ?? {}).map(([key, value]) => [key, Buffer.from(value, 'base64')]))
-}
-
-async function readLog(client: Client, path: string): Promise<readonly string[]> {
-  const answer = await client.raw({ method: 'GET', path, timeoutMs: kubeletTimeoutMs }).catch(() => undefined)
-  return answer?.status === 200 ? linesOf(answer.body).map(asKlogText) : []
 }
 
 function timedLinesOf(log: string): readonly TimedLine[] {
@@ -178,43 +193,33 @@ function timedLinesOf(log: string): readonly TimedLine[] {
   })
 }
 
-async function readForwarded(client: Client, path: string): Promise<TextResponse | undefined> {
-  try {
-    const { status, body } = await client.raw({ method: 'GET', path, timeoutMs: kubeletTimeoutMs })
-    return { status, body: new TextDecoder().decode(body) }
-  } catch (error) {
-    if (error instanceof ConnectionError) return undefined
-    throw error
-  }
+const asText = ({ status, body }: TransportResponse): TextResponse => ({ status, body: new TextDecoder().decode(body) })
+
+/** The caller judges the target by the result, unless the API server itself is the obstacle. */
+async function readForwarded(reader: Reader, path: string): Promise<TextResponse | undefined> {
+  const response = await reader.forward(path)
+  if (!response && reader.isLost) throw timeout('the API server stopped responding')
+  if (response?.status === 429) reader.recordFailure(path, response)
+  return response && asText(response)
 }
+
+type ReadList<T> = (scope: Pick<ListOptions, 'namespace'>) => Promise<Page<T>>
 
 /** A bundle of an earlier release has only the lists of the selected namespace, and responds to the others with 501. */
 async function listWidely<T extends KubeObject>(
-  client: Client,
   of: TypedResource<T> & { readonly namespaced?: boolean },
-  metadataOnly: boolean,
   namespace: string | undefined,
-): Promise<readonly T[]> {
+  read: ReadList<T>,
+): Promise<Page<T>> {
   try {
-    return await listIfServed(client, of, { metadataOnly })
+    return await read({})
   } catch (error) {
-    const isOutOfReach = error instanceof StatusError && (error.code === 403 || error.code === 501)
-    if (!isOutOfReach || namespace === undefined || !(builtinResource(of) ?? of).namespaced) throw error
-    return listIfServed(client, of, { metadataOnly, namespace })
-  }
-}
-
-async function listIfServed<T extends KubeObject>(
-  client: Client,
-  of: TypedResource<T>,
-  { metadataOnly, ...scope }: { readonly metadataOnly: boolean; readonly namespace?: string },
-): Promise<readonly T[]> {
-  try {
-    return (await listAll(client.resource(of, { metadataOnly }), scope)).items
-  } catch (error) {
+    if (!(error instanceof StatusError)) throw error
     // Older clusters, and those without an add-on, do not know every kind. Every cluster serves the core group.
-    if (error instanceof StatusError && error.code === 404 && of.group !== '') return []
-    throw error
+    if (error.code === 404 && of.group !== '') return { items: [] }
+    const isOutOfReach = error.code === 403 || error.code === 501
+    if (!isOutOfReach || namespace === undefined || !(builtinResource(of) ?? of).namespaced) throw error
+    return listWidely(of, undefined, () => read({ namespace }))
   }
 }
 
@@ -236,8 +241,4 @@ function bySubject(events: readonly Event[]): ReadonlyMap<string, readonly Event
 export const seenAt = ({ series, lastTimestamp, eventTime, metadata }: Event): string =>
   series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''
 
-const linesOf = (body: Uint8Array) =>
-  new TextDecoder()
-    .decode(body)
-    .split('\n')
-    .filter((line) => line.trim() !== '')
+const linesOf = (log = ''): readonly string[] => log.split('\n').filter((line) => line.trim() !== '')

@@ -68,7 +68,7 @@ export interface Examination {
 
 /**
  * Runs the checks concurrently and collects their findings in the order of the checks. A check that fails is listed in `notChecked`, even
- * if it has a bug. Throws ConnectionError if the connection to the API server is lost.
+ * if it has a bug.
  */
 export async function examine<C>(checks: readonly Check<C>[], context: C): Promise<Examination> {
   const results = await Promise.all(checks.map((check) => examineOne(check, context)))
@@ -85,7 +85,6 @@ async function examineOne<C>({ id, area, run }: Check<C>, context: C): Promise<E
   try {
     return { found: labeled(await run(context)), notChecked: [], checked: 1, isIncomplete: false }
   } catch (error) {
-    if (error instanceof ConnectionError) throw error
     const { why, isIncomplete } = failureOf(error)
     const found = error instanceof PartlyChecked ? labeled(error.findings) : []
     return { found, notChecked: [{ check: id, why: clipped(why) }], checked: 0, isIncomplete }
@@ -95,6 +94,7 @@ async function examineOne<C>({ id, area, run }: Check<C>, context: C): Promise<E
 /** A missing permission is normal for a restricted user, as is a missing read in an older bundle. Any other error or bug may hide a failure. */
 function failureOf(error: unknown): { readonly why: string; readonly isIncomplete: boolean } {
   if (error instanceof StatusError) return { why: whyNot(error), isIncomplete: !isOutOfReach(error) }
+  if (error instanceof ConnectionError) return { why: error.message, isIncomplete: true }
   if (error instanceof QuorateError && (error.code === 'EtcdUnreachable' || error.code === 'HostUnreadable'))
     return { why: error.message, isIncomplete: error instanceof PartlyChecked && error.isIncomplete }
   return { why: `the check failed unexpectedly: ${messageOf(error)}`, isIncomplete: true }

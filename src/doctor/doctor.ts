@@ -3,7 +3,7 @@
  * connection instead of the objects.
  */
 import { QuorateError } from '../base/errors.js'
-import { type Client, ConnectionError } from '../client/client.js'
+import { type Client, ConnectionError, NotSent, type TransportResponse } from '../client/client.js'
 import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
 import type { TestAccess } from '../test-pods/scratch.js'
 import { isForbidden, listEssentials, nothingReadable } from './api-access.js'
@@ -19,6 +19,8 @@ import type { Hosts } from './host/host.js'
 import { kubeletService } from './host/worker/kubelet-service.js'
 import type { KubectlTarget } from './kubectl.js'
 import { probeCluster, withoutGuesses } from './probe/probe.js'
+import { describeFailures } from './reads/failed-reads.js'
+import { attempt, type OnProgress, responds } from './reads/reader.js'
 import { adminCredentialsSubject, componentSubject, machineSubject, processSubject, type Subject } from './subject.js'
 import { youngObjects } from './too-young.js'
 
@@ -41,6 +43,9 @@ export interface ExamineOptions {
   readonly readsSecrets?: boolean
   /** Shows all old and new values of changed objects other than Secrets, although they can be credentials. */
   readonly showsValues?: boolean
+  /** Lifts the limits on the number of logs and objects that are read. */
+  readonly isComplete?: boolean
+  readonly onProgress?: OnProgress
   readonly target?: KubectlTarget
   /** Changes or removes findings before root causes are separated from effects. */
   readonly review?: (found: readonly Found[]) => readonly Found[]
@@ -54,26 +59,42 @@ export async function examineCluster(patient: DoctorTarget, options: ExamineOpti
   if (api && options.probe) {
     // The probe runs last, so that no other check sees its pods.
     const probed = await probeCluster(options.probe, api)
-    return diagnose([withoutGuesses(cluster, probed), machines, probed], options.namespace, options.target)
+    return diagnose([withoutGuesses(cluster, probed), machines, probed, unread(api)], options.namespace, options.target)
   }
+  const examinations = [reviewed(cluster, options), reviewed(machines, options)]
   // Without the API, the namespace filter is dropped, because the cluster's problems affect every namespace.
-  return diagnose([reviewed(cluster, options), reviewed(machines, options)], api ? options.namespace : undefined, options.target)
+  if (!api) return diagnose(examinations, undefined, options.target)
+  return diagnose([...examinations, unread(api)], options.namespace, options.target)
+}
+
+/** Returns the limits and failed reads of a run. Call it last, because the checks of hosts also use the API. */
+function unread({ unseen, skipped, failedReads }: ClusterView): Examination {
+  const limits = new Map([...unseen, ...skipped].map((each) => [`${each.check} ${each.why}`, each]))
+  return {
+    found: [],
+    notChecked: [...describeFailures(failedReads), ...[...limits.values()].sort((a, b) => a.why.localeCompare(b.why))],
+    checked: 0,
+    isIncomplete: unseen.length > 0 || failedReads.some(({ isExcused }) => !isExcused),
+  }
 }
 
 /** Inspects hosts without a kubeconfig. The result is inconclusive unless the doctor could read the kubelet of each host. */
 export async function examineHosts(machines: DoctorTarget['machines'], options: ExamineOptions): Promise<Diagnosis> {
   const examination = reviewed(await examineMachines({ ...machines, nowMs: options.nowMs, lacksKubeconfig: true }), options)
-  const isIncomplete = examination.isIncomplete || examination.notChecked.some(({ check }) => check === kubeletService.id)
-  return diagnose([{ ...unexamined('no kubeconfig was found, so only hosts were inspected'), isIncomplete }, examination])
+  return diagnose([{ ...unexamined('no kubeconfig was found, so only hosts were inspected'), isIncomplete: false }, examination])
 }
 
 function reviewed(examination: Examination, { review }: ExamineOptions): Examination {
   return review ? { ...examination, found: review(examination.found) } : examination
 }
 
-const examineMachines = (hosts: Hosts): Promise<Examination> => examineWatched(hostChecks, hosts)
-
-const firstResponseMs = 10_000
+async function examineMachines(hosts: Hosts): Promise<Examination> {
+  const examination = await examineWatched(hostChecks, hosts)
+  const lacksKubelet = hosts.lacksKubeconfig && examination.notChecked.some(({ check }) => check === kubeletService.id)
+  if (!lacksKubelet && !hosts.hosts.some(({ accessError }) => accessError)) return examination
+  const remedy = 'To read the files of a node, the doctor needs root, or sudo without a password over SSH.'
+  return { ...examination, notChecked: examination.notChecked.map((each) => ({ ...each, remedy })), isIncomplete: true }
+}
 
 async function examineByApi(
   { access, client, examineAccess = (run) => run() }: DoctorTarget,
@@ -90,29 +111,37 @@ async function examineByApi(
       .filter(({ role }) => role !== 'worker')
       .flatMap(({ node }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
   ]
-  try {
-    const response = await client.raw({ method: 'GET', path: '/api', timeoutMs: firstResponseMs })
-    const { status } = response
-    if (status === 401) return await examineAccess(() => examine([rejectedCredentials], { ...access, behind }))
-    if (!isFromApiServer(response)) return await examine([notAnApiServer], { server: access.server, response })
-    const cluster = viewCluster(client, { ...options, local: localAccess(hosts) })
-    const { failures, isAnyReadable } = await listEssentials(cluster)
-    // A server that allows discovery but forbids the lists is working: the user only lacks a role.
-    const lacksRole = status === 200 && failures.every(isForbidden)
-    if (!isAnyReadable && !lacksRole) {
-      const etcd = hosts.hosts.map(({ node }) => componentSubject('etcd', node))
-      const failing = { server: access.server, cluster, failures, behind: [...behind, ...etcd] }
-      return await examine([nothingReadable], failing)
-    }
-    if (options.namespace !== undefined) await assertNamespace(client, options.namespace)
-    const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
-    const result = await withContext(cluster, { ...examination, young })
-    const isIncomplete = result.isIncomplete || failures.length > 0 || cluster.unseen.length > 0
-    return { ...result, notChecked: [...result.notChecked, ...cluster.unseen], isIncomplete, api: cluster }
-  } catch (error) {
-    if (!(error instanceof ConnectionError)) throw error
-    return await examineAccess(() => examine([connection], { ...access, nowMs: options.nowMs, behind, local: hosts }))
+  const unreachable = () => examineAccess(() => examine([connection], { ...access, nowMs: options.nowMs, behind, local: hosts }))
+  const response = await firstResponse(client)
+  if (response instanceof ConnectionError) return unreachable()
+  if (response.status === 401) return examineAccess(() => examine([rejectedCredentials], { ...access, behind }))
+  if (!isFromApiServer(response)) return examine([notAnApiServer], { server: access.server, response })
+  const cluster = viewCluster(client, { ...options, local: localAccess(hosts) })
+  const isLost = async () => cluster.failedReads.some(({ code }) => code === 504) && !(await responds(client))
+  const { failures, isAnyReadable } = await listEssentials(cluster)
+  // A server that allows discovery but forbids the lists is working: the user only lacks a role.
+  const lacksRole = response.status === 200 && failures.every(isForbidden)
+  if (!isAnyReadable && !lacksRole) {
+    if (await isLost()) return unreachable()
+    const etcd = hosts.hosts.map(({ node }) => componentSubject('etcd', node))
+    return examine([nothingReadable], { server: access.server, cluster, failures, behind: [...behind, ...etcd] })
   }
+  for (const { resource } of failures.filter(isForbidden))
+    cluster.unseen.push({ check: 'api', why: `no permission to read ${resource}`, remedy: roleRemedy })
+  if (options.namespace !== undefined) await assertNamespace(cluster, options.namespace)
+  const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
+  const result = await withContext(cluster, { ...examination, young })
+  const loss = (await isLost()) ? (await unreachable()).found.map((finding): Found => ({ ...finding, isClusterWide: true })) : []
+  return { ...result, found: [...loss, ...result.found], isIncomplete: result.isIncomplete || failures.length > 0, api: cluster }
+}
+
+const roleRemedy = 'Ask for the view role, or pass --namespace with a namespace that you can read.'
+
+/** A congested link can delay one handshake, so a second attempt decides. */
+async function firstResponse(client: Client): Promise<TransportResponse | ConnectionError> {
+  const request = { method: 'GET', path: '/api' } as const
+  const first = await attempt(client, request)
+  return first instanceof NotSent ? attempt(client, request) : first
 }
 
 function localAccess({ hosts, cluster }: Hosts): LocalAccess {
@@ -121,8 +150,8 @@ function localAccess({ hosts, cluster }: Hosts): LocalAccess {
 }
 
 /** Without this check, a mistyped namespace would be reported as healthy. */
-async function assertNamespace(client: Client, name: string): Promise<void> {
-  const { status } = await client.raw({ method: 'GET', path: `/api/v1/namespaces/${encodeURIComponent(name)}`, timeoutMs: firstResponseMs })
+async function assertNamespace(cluster: ClusterView, name: string): Promise<void> {
+  const { status } = await cluster.text(`/api/v1/namespaces/${encodeURIComponent(name)}`)
   if (status === 404)
     throw new QuorateError('TargetUnknown', `namespace ${name} does not exist`, {
       remedy: 'Run `kubectl get namespaces` to list the namespaces.',

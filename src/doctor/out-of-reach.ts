@@ -8,3 +8,13 @@ export const notRecordedStatus = { kind: 'Status', code: 501, message: 'the bund
 export function isOutOfReach(error: unknown): boolean {
   return error instanceof StatusError && (error.code === 403 || error.message === notRecordedStatus.message)
 }
+
+/** Returns the result of `read`, or that of `other` if a bundle recorded the same data with another request. */
+export async function orIfNotRecorded<T>(read: Promise<T>, other: () => Promise<NoInfer<T>>): Promise<T> {
+  try {
+    return await read
+  } catch (error) {
+    if (error instanceof StatusError && error.message === notRecordedStatus.message) return other()
+    throw error
+  }
+}

@@ -26,6 +26,7 @@ export function addDoctor(program: Command): void {
       'Hosts to inspect over SSH, as [USER@]HOST (comma-separated or repeated)',
       (value: string, earlier: string[] | undefined) => [...(earlier ?? []), value],
     )
+    .option('--complete', 'Read the logs of all pods and all custom resources in full, however large the cluster is')
     .option('--probe', 'Also test DNS, Services and the pod network with traffic from temporary pods')
     .addOption(imageOption())
     .addOption(
@@ -50,6 +51,7 @@ export function addDoctor(program: Command): void {
         'ssh',
         'bundle',
         'probe',
+        'complete',
       ]),
     )
     .option('--list', 'List the available checks and exit')

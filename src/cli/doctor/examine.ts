@@ -13,6 +13,7 @@ import { destinationsOf } from '../../doctor/host/ssh.js'
 import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
 import type { TestAccess } from '../../test-pods/scratch.js'
+import { withProgress } from './progress.js'
 import { isThisMachineANode, mergeHosts, thisMachine, withSshHosts } from './real-hosts.js'
 import { accessOf, kubectlTargetOf, patientOf, type TargetFlags } from './target.js'
 import { withTestAccess } from './test-access.js'
@@ -21,6 +22,7 @@ import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 export interface ExamineFlags extends TargetFlags {
   readonly namespace?: string
   readonly ssh?: readonly string[]
+  readonly complete?: true
   readonly probe?: true
   readonly readSecrets?: true
   readonly showValues?: true
@@ -42,7 +44,7 @@ export async function examineTarget(context: LocalContext, given: ExamineFlags):
       return {
         name,
         diagnosis: await (flags.bundle !== undefined
-          ? collect(flags.bundle, name, { machines }, options())
+          ? collect(context, flags.bundle, name, { machines }, options())
           : examineHosts(machines, options())),
       }
     }
@@ -50,9 +52,17 @@ export async function examineTarget(context: LocalContext, given: ExamineFlags):
     try {
       const { name } = access
       const examined = { ...patient, machines: withHosts(patient.machines, remote) }
-      const aimed = { ...options(), showsValues: flags.showValues, target: await kubectlTargetOf(context, flags, access) }
-      if (flags.bundle !== undefined) return { name, diagnosis: await collect(flags.bundle, name, examined, aimed) }
-      const examine = (probe?: TestAccess) => examineCluster(examined, { ...aimed, probe, readsSecrets: flags.readSecrets })
+      const aimed = {
+        ...options(),
+        showsValues: flags.showValues,
+        isComplete: flags.complete,
+        target: await kubectlTargetOf(context, flags, access),
+      }
+      if (flags.bundle !== undefined) return { name, diagnosis: await collect(context, flags.bundle, name, examined, aimed) }
+      const examine = (probe?: TestAccess) =>
+        withProgress(context.clock, process.stderr, (onProgress) =>
+          examineCluster(examined, { ...aimed, probe, readsSecrets: flags.readSecrets, onProgress }),
+        )
       return { name, diagnosis: await (flags.probe ? withTestAccess(context, access, flags.image, examine) : examine()) }
     } finally {
       await patient.client.close()
@@ -83,8 +93,14 @@ const contentsNote = `Variables, arguments, ConfigMap values, logs and host file
 It still contains names, addresses, certificates, common words and short numbers, so a password that equals one of these can remain.
 Review the file before you share it. The report below is not redacted.`
 
-async function collect(path: string, ...run: Parameters<typeof collectBundle>): Promise<Diagnosis> {
-  const { diagnosis, bundle } = await collectBundle(...run)
+async function collect(
+  { clock }: LocalContext,
+  path: string,
+  ...[name, target, options]: Parameters<typeof collectBundle>
+): Promise<Diagnosis> {
+  const { diagnosis, bundle } = await withProgress(clock, process.stderr, (onProgress) =>
+    collectBundle(name, target, { ...options, onProgress }),
+  )
   writeBundle(path, bundle)
   console.error(`Wrote ${escapeLine(path)}. ${contentsNote}`)
   const checks = [...new Set(bundle.gaps?.map(({ check }) => check))]

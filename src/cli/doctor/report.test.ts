@@ -71,6 +71,15 @@ test('an inconclusive result is not an all-clear', () => {
   expect(text).toMatch(/^prod: inconclusive \(2 checks\)\n\nEssential checks could not run.*crash-loop: no permission to read pods$/s)
 })
 
+test('an inconclusive result has only the advice of its own reasons', () => {
+  const notChecked = ['api', 'logs'].map((check) => ({ check, why: 'throttled', remedy: 'Try again later.' }))
+  const text = reportText(
+    { verdict: 'inconclusive', causes: [], observations: [], tooYoung: [], recentChanges: [], notChecked, checked: 2 },
+    'prod',
+  )
+  expect(text).toContain('not shown.\nTry again later.\n\nNot checked:')
+})
+
 test('young objects are counted below an unchanged first line', () => {
   const tooYoung = Array.from({ length: 7 }, (_, index) => ({ kind: 'Pod', namespace: 'shop', name: `web-${index}`, state: 'not ready' }))
   const lines = reportText(

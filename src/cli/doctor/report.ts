@@ -26,7 +26,7 @@ export function reportText(
     ...failures.map((cause, at) => causeText(cause, `${at + 1}. `)),
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
     ...(observations.length > 0 ? [observationsText(observations)] : []),
-    ...(verdict === 'inconclusive' ? [inconclusiveText] : []),
+    ...(verdict === 'inconclusive' ? [inconclusiveText(notChecked)] : []),
     ...(tooYoung.length > 0 ? [tooYoungText(tooYoung)] : []),
     ...(recentChanges.length > 0 ? [['Changed in the last hour:', ...recentChanges.map(indented)].map(escapeLine).join('\n')] : []),
     ...(hidesValues ? [hiddenValuesText] : []),
@@ -54,11 +54,10 @@ function causeText({ cause, confidence, evidence, leadsTo, changes, advice, comm
   return [`${mark}${cause}${confidence === 'likely' ? ' (likely)' : ''}`, ...lines].map(escapeLine).join('\n')
 }
 
-const inconclusiveText = [
-  'Essential checks could not run, so the cluster may have failures that are not shown.',
-  'If you lack permissions, ask for the view role, or pass --namespace with a namespace that you can read.',
-  'To read the files of a node, the doctor needs root, or sudo without a password over SSH.',
-].join('\n')
+function inconclusiveText(notChecked: Diagnosis['notChecked']): string {
+  const remedies = new Set(notChecked.flatMap(({ remedy }) => remedy ?? []))
+  return ['Essential checks could not run, so the cluster may have failures that are not shown.', ...remedies].map(escapeLine).join('\n')
+}
 
 const hiddenValuesText =
   'Changed values that could be credentials are hidden. To print them, run the doctor on the cluster with --show-values.'

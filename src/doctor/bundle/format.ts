@@ -24,6 +24,8 @@ export interface Bundle {
   readonly namespace?: string | undefined
   /** True if a flag selected the cluster, so that kubectl commands need one too. */
   readonly isSelected: boolean
+  /** True if the run had --complete. */
+  readonly isComplete?: boolean | undefined
   /** The data of `Patient.machines`. Each function is replaced with `recordedFunction`, and each view with a `ViewFacts`. */
   readonly machines: Readonly<Record<string, unknown>>
   /** The outcome of every read, by `callKey`. */
@@ -121,6 +123,7 @@ const fields: Record<Exclude<keyof Bundle, 'kind'>, (value: unknown) => boolean>
   server: (value) => value === undefined || (isString(value) && URL.canParse(value)),
   namespace: (value) => value === undefined || isString(value),
   isSelected: (value) => typeof value === 'boolean',
+  isComplete: (value) => value === undefined || typeof value === 'boolean',
   machines: (value) => isRecord(value) && isListOf(value['hosts'], 'node') && isListOf(value['shared'], 'name'),
   calls: (value) => isRecord(value) && Object.values(value).every(isRecord),
   verdict: (value) => value === undefined || isString(value),

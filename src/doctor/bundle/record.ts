@@ -4,6 +4,7 @@ import { ConnectionError } from '../../client/client.js'
 import type { Diagnosis } from '../diagnose.js'
 import { type ExamineOptions, examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
 import { type HostView, isFailedRead } from '../host/view.js'
+import { pingPath } from '../reads/reader.js'
 import { type Bundle, bundleKind, bundleVersion, callKey, type Outcome, recordedFunction, sampleScript, type ViewFacts } from './format.js'
 import { redactRun } from './redaction/calls.js'
 import { replayCalls } from './replay.js'
@@ -27,9 +28,9 @@ export async function collectBundle(
     calls: tape.outcomes,
     causes: diagnosis.causes,
   })
-  const { nowMs, namespace, target } = options
+  const { nowMs, namespace, target, isComplete } = options
   const isSelected = Boolean(target?.kubeconfig ?? target?.context)
-  const run = { nowMs, name, server: redacted.server, namespace, isSelected, machines: redacted.machines }
+  const run = { nowMs, name, server: redacted.server, namespace, isSelected, isComplete, machines: redacted.machines }
   // The path of a request can contain the value of a variable. The bundle therefore has only the reads of a replay.
   const calls: Record<string, Outcome> = {}
   const outcomeOf = (key: string) => {
@@ -44,7 +45,11 @@ export async function collectBundle(
 function recordedApi({ access, client }: DoctorTarget, tape: Tape): Omit<DoctorTarget, 'machines'> {
   return {
     access,
-    client: clientOver((request) => tape.record(requestKey(request), async () => replyOf(request, await client.raw(request)))),
+    client: clientOver((request) => {
+      const read = async () => replyOf(request, await client.raw(request))
+      // A ping asks about the present, so an earlier response must not stand in for it.
+      return request.path === pingPath ? read() : tape.record(requestKey(request), read)
+    }),
     examineAccess: (examine) => tape.record(callKey('access'), examine),
   }
 }
@@ -70,7 +75,7 @@ function machineFacts({ hosts, ...shared }: DoctorTarget['machines']): Bundle['m
 type Read = (...args: readonly unknown[]) => Promise<unknown>
 const isRead = (part: unknown): part is Read => typeof part === 'function'
 
-/** Performs each read once, and keeps its outcome. */
+/** Performs each read once, and keeps its outcome. A read that got no response can be repeated. */
 class Tape {
   readonly outcomes = new Map<string, Outcome>()
   readonly #reads = new Map<string, Promise<unknown>>()
@@ -89,6 +94,7 @@ class Tape {
     } catch (error) {
       const code = error instanceof ConnectionError ? 'ConnectionError' : error instanceof QuorateError ? error.code : ''
       this.outcomes.set(key, { error: { code, message: messageOf(error), ...(isFailedRead(error) ? { isFailedRead: true } : {}) } })
+      if (error instanceof ConnectionError) this.#reads.delete(key)
       throw error
     }
   }

@@ -55,11 +55,11 @@ type OutcomeOf = (key: string) => Outcome | undefined
 
 /** Runs the checks on recorded reads. It leaves out the findings that `gaps` withholds. */
 export function replayCalls(run: Run, outcomeOf: OutcomeOf): Promise<Diagnosis> {
-  const { nowMs, namespace, name, isSelected, server, gaps = [] } = run
+  const { nowMs, namespace, name, isSelected, isComplete, server, gaps = [] } = run
   // A kubeconfig can run programs, so a bundle may choose a context but never a file.
   const target = isSelected ? { context: name } : {}
   const review = (found: readonly Found[]) => found.filter((finding) => !isWithheld(finding, gaps)).map(withoutRedactedCommands)
-  const options = { nowMs, target, review, ...(namespace === undefined ? {} : { namespace }) }
+  const options = { nowMs, target, review, isComplete, ...(namespace === undefined ? {} : { namespace }) }
   const machines = machinesOf(run, player(outcomeOf))
   return server === undefined ? examineHosts(machines, options) : examineCluster({ ...apiOf(server, outcomeOf), machines }, options)
 }

@@ -5,9 +5,13 @@ import { restClient } from '../../client/rest-client.js'
 import { callKey, type Reply } from './format.js'
 import { jsonIn } from '../json-text.js'
 
-/** A list of metadata and a list of whole objects have the same path. */
+/** A list of metadata and a list of whole objects have the same path. Earlier releases read the tail of a log without limitBytes. */
 export function requestKey({ method, path, headers }: TransportRequest): string {
-  return callKey(method, path, ...(headers?.['accept']?.includes('PartialObjectMetadata') ? ['metadata'] : []))
+  return callKey(
+    method,
+    path.replace(/(&tailLines=.*)&limitBytes=\d+$/, '$1'),
+    ...(headers?.['accept']?.includes('PartialObjectMetadata') ? ['metadata'] : []),
+  )
 }
 
 /** A log is text even if it consists of one line of JSON. */

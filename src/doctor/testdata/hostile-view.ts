@@ -37,6 +37,8 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
     nowMs: view.nowMs,
     namespace: view.namespace && mark(view.namespace),
     list: async (of) => marked(await view.list(of), mark),
+    page: async (of, options) => marked(await view.page(of, plainCopy(options)), mark),
+    skipped: [],
     secretKeys: async (namespace, name) => (await view.secretKeys(plain(namespace), plain(name))).map(mark),
     names: async (of) => new Set([...(await view.names(of))].map(markKey)),
     metadata: async (of) => marked(await view.metadata(of), mark),

@@ -1,5 +1,6 @@
 /** Chooses the treatment of each string in an API response. A string in a field that this file does not list is replaced whole. */
 import { isRecord } from '../../../base/record.js'
+import { ownsConversionWebhook } from '../../checks/control-plane/notable-definitions.js'
 import { type Fields, itemsOf } from '../../checks/resources/fields.js'
 import type { Reply } from '../format.js'
 import { isCustomList, isReferencePart, reducedList } from './custom-resources.js'
@@ -12,7 +13,7 @@ const nameFields = fieldSet(`accessModes acquireTime action add address addressT
   appProtocol architecture attacher averageValue cidr claimName className clusterName clusterDNS clusterDomain clusterIP clusterIPs completedIndexes completionMode
   completionTime completionTimestamp component concurrencyPolicy conditionType container containerID containerName containerRuntimeVersion controller
   controllerName creationTimestamp currentRevision deletionTimestamp devicePath dnsPolicy driver drop effect eventTime except externalIPs
-  externalName externalTrafficPolicy failedIndexes failurePolicy fieldPath finalizers finishedAt firstTimestamp from fsType gatewayClassName
+  externalName externalTrafficPolicy failedIndexes failurePolicy fieldPath finalizers finishedAt firstTimestamp freshness from fsType gatewayClassName
   generateName gitVersion group groupVersion holderIdentity host hostIP hostname hostnames hosts imagePullPolicy ingressClassName
   internalTrafficPolicy ip ipFamilies ipFamilyPolicy kernelVersion key kind kubeletVersion lastHeartbeatTime lastObservedTime lastProbeTime
   lastScaleTime lastScheduleTime lastSuccessfulTime lastTimestamp lastTransitionTime lastUpdateTime loadBalancerClass loadBalancerIP
@@ -157,8 +158,9 @@ function treatInContext(object: Record<string, unknown>, key: string, treatment:
   return isComponent ? words.map((word) => treatment.configuration(word)) : treatment.command(words, { isInit: field === 'initContainers' })
 }
 
-/** Returns the part of a Secret's managed fields that names its keys. The rest can repeat values. */
+/** Returns the part of a Secret's managed fields that names its keys, or of a CRD's that shows a webhook. The rest can repeat values. */
 function ownedKeys(fields: Record<string, unknown>, treatment: Treatment): unknown {
+  if (ownsConversionWebhook(fields)) return { 'f:spec': { 'f:conversion': { 'f:webhook': {} } } }
   const owned = Object.entries(fields).filter(([key]) => key === 'f:data' || key === 'f:stringData')
   return Object.fromEntries(owned.map(([key, keys]) => [key, isRecord(keys) ? mapEntries(keys, (each) => [treatment.name(each), {}]) : {}]))
 }

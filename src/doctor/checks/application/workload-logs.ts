@@ -5,11 +5,14 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { unresolvedLines } from '../../log-entries.js'
+import { isTroubleLine } from '../../log-lines.js'
+import { perRun } from '../../reads/per-run.js'
 import { subjectText } from '../../subject.js'
 import { grouped, isActivePod, workloadOf } from '../../workloads.js'
 import { failingLog, isFailing } from './containers.js'
+import { sampleOf } from './log-sample.js'
 
-/** The pods of one workload that fail, or all its pods if none does. */
+/** The pods of one workload that fail, or its ready pods if none does. The ready pod that logs the most errors comes first. */
 export interface WorkloadLog {
   readonly pods: readonly [Pod, ...Pod[]]
   /** The workload, as "Deployment shop/web". */
@@ -19,29 +22,33 @@ export interface WorkloadLog {
   readonly logs: readonly (readonly string[])[]
 }
 
-/** Bounds the log requests for ready pods on a large cluster. */
-const sampleMax = 40
-
 /** Returns every failing or ready workload, with the logs of all that fail and of a sample of the others. */
-export async function workloadLogs(cluster: ClusterView): Promise<readonly WorkloadLog[]> {
+export const workloadLogs = perRun(readLogs)
+
+async function readLogs(cluster: ClusterView): Promise<readonly WorkloadLog[]> {
   const workload = await workloadOf(cluster)
   const ownerOf = (pod: Pod) => subjectText(workload(pod))
   const all = grouped(await cluster.list(resources.pods), ownerOf)
+  const candidates = all.filter((pods) => !pods.some(isFailing)).flat()
+  const healthy = grouped(
+    candidates.filter((pod) => isReady(pod) && isActivePod(pod) && !isMirrorPod(pod)),
+    ownerOf,
+  )
+  const sample = await sampleOf(cluster, healthy)
   const failing = grouped(all.flat().filter(isFailing), ownerOf).map(async (pods) => {
     return { pods, owner: ownerOf(pods[0]), isReady: false, logs: [await failingLog(cluster, pods[0])] }
   })
-  // The selected namespace comes first. Pods with a ServiceAccount of their own are the most likely to use the API.
-  const rank = ([{ metadata, spec }]: WorkloadLog['pods']) =>
-    (metadata.namespace === cluster.namespace ? 0 : 2) + Number(spec?.serviceAccountName === 'default')
-  const ready = all
-    .filter((pods) => !pods.some(isFailing) && isReady(pods[0]) && isActivePod(pods[0]) && !isMirrorPod(pods[0]))
-    .sort((a, b) => rank(a) - rank(b))
-    .map(async (pods, index) => {
-      const containers = index < sampleMax ? (pods[0].spec?.containers ?? []) : []
-      const logs = await Promise.all(containers.map(({ name }) => cluster.lastLines(pods[0], name)))
-      return { pods, owner: ownerOf(pods[0]), isReady: true, logs }
-    })
+  const ready = healthy.map(async (pods): Promise<WorkloadLog> => {
+    const read = await Promise.all(pods.filter((pod) => sample.has(pod)).map((pod) => readPod(cluster, pod)))
+    const { pod = pods[0], logs = [] } = read.sort((a, b) => b.errors - a.errors)[0] ?? {}
+    return { pods: [pod, ...pods.filter((each) => each !== pod)], owner: ownerOf(pod), isReady: true, logs }
+  })
   return Promise.all([...failing, ...ready])
+}
+
+async function readPod(cluster: ClusterView, pod: Pod): Promise<{ pod: Pod; logs: WorkloadLog['logs']; errors: number }> {
+  const logs = await Promise.all((pod.spec?.containers ?? []).map(({ name }) => cluster.lastLines(pod, name)))
+  return { pod, logs, errors: logs.flatMap((log) => unresolvedLines(log, log.length)).filter(isTroubleLine).length }
 }
 
 /** Returns the lines that describe the present. For a ready pod, these are its last `count`, without handled errors or rejected clients. */

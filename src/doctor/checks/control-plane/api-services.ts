@@ -7,6 +7,8 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { lastResort } from '../../kubectl.js'
 import { subjectOf } from '../../subject.js'
+import { clipped } from '../../text.js'
+import { discoveredObjects } from '../resources/custom-objects.js'
 import { backendOf } from './backend.js'
 
 /** A server that was just installed is still starting. */
@@ -25,20 +27,23 @@ export const unavailableApis: Check = {
   },
   async run(cluster) {
     const services = await cluster.list(resources.apiServices)
-    const unhealthy = services.filter(
-      ({ metadata, status }) =>
-        status?.conditions?.some(({ type, status: is }) => type === 'Available' && is === 'False') &&
-        cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs,
-    )
-    return Promise.all(unhealthy.map((service) => findingOf(cluster, service)))
+    const { gaps } = await discoveredObjects(cluster)
+    const settled = services.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs)
+    const findings = settled.map(async (api): Promise<readonly Finding[]> => {
+      const { status, reason = '', message = '' } = findCondition(api, 'Available') ?? {}
+      if (status === 'False') return [await findingOf(cluster, api, `${reason}: ${message}`)]
+      // The condition covers only discovery, so a server can be available and still fail its lists.
+      const gap = gaps.find(({ of, error }) => `${of.version}.${of.group}` === api.metadata.name && [502, 503, 504].includes(error.code))
+      return gap && api.spec?.service ? [{ ...(await findingOf(cluster, api, clipped(gap.why))), confidence: 'likely' }] : []
+    })
+    return (await Promise.all(findings)).flat()
   },
 }
 
-async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding> {
+async function findingOf(cluster: ClusterView, api: APIService, message: string): Promise<Finding> {
   const { group = '', version = '', service } = api.spec ?? {}
   const { namespace = '', name = '', port = defaultPort } = service ?? {}
   const backend = service && (await backendOf(cluster, { namespace, name, port }))
-  const { reason = '', message = '' } = findCondition(api, 'Available') ?? {}
   const uses = group.endsWith('metrics.k8s.io')
     ? `${group === 'metrics.k8s.io' ? 'kubectl top and autoscalers' : 'the autoscalers that use it'} have no metrics`
     : 'its objects cannot be read'
@@ -48,7 +53,7 @@ async function findingOf(cluster: ClusterView, api: APIService): Promise<Finding
     cause: `API ${group}/${version} is unavailable, so ${uses}: ${backend?.problem ?? why}`,
     about: [subjectOf('APIService', api)],
     because: backend?.because ?? [],
-    evidence: [`${reason}: ${message}`, 'namespaces cannot be deleted while this API is unavailable'],
+    evidence: [message, 'namespaces cannot be deleted while this API is unavailable'],
     ...(backend?.problem?.endsWith('does not exist')
       ? { remedy: 'If the add-on was uninstalled, delete its APIService.', commands: lastResort(subjectOf('APIService', api)) }
       : {

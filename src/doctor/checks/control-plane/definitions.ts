@@ -1,10 +1,13 @@
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
 import { sh } from '../../../base/shell-word.js'
-import { resources } from '../../../client/resources.js'
+import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { subjectOf } from '../../subject.js'
+import { clipped } from '../../text.js'
+import { discoveredObjects } from '../resources/custom-objects.js'
 import { backendOf } from './backend.js'
+import { notableDefinitions } from './notable-definitions.js'
 import { isSkippedBackend, simulationProblem } from './simulated-backend.js'
 
 const youngMs = 120_000
@@ -21,9 +24,11 @@ export const definitions: Check = {
     commands: ['kubectl describe crd NAME'],
   },
   async run(cluster) {
-    const all = await cluster.list(resources.customResourceDefinitions)
-    const settled = all.filter(({ metadata }) => cluster.nowMs - Date.parse(metadata.creationTimestamp ?? '') > youngMs)
-    const findings = settled.map(async (definition) => notServed(definition) ?? (await notConverted(cluster, definition)) ?? [])
+    const findings = (await notableDefinitions(cluster)).map(async (definition) => {
+      const isSettled = ageMs(cluster.nowMs, definition) > youngMs
+      const finding = isSettled ? (notServed(definition) ?? (await notConverted(cluster, definition))) : undefined
+      return finding ?? (await notListed(cluster, definition)) ?? []
+    })
     return (await Promise.all(findings)).flat()
   },
 }
@@ -67,5 +72,26 @@ async function notConverted(cluster: ClusterView, definition: CustomResourceDefi
       simulated?.remedy ??
       "Restore the webhook's Service. Until then, listing these objects and deleting namespaces will fail. Check its pods.",
     commands: [sh`kubectl get pods -n ${namespace}`],
+  }
+}
+
+/** Returns a finding if the doctor's own list failed in the conversion. This covers webhooks that look healthy or have only a URL. */
+async function notListed(cluster: ClusterView, definition: CustomResourceDefinition): Promise<Finding | undefined> {
+  const { group, names, conversion, versions } = definition.spec
+  const { gaps } = await discoveredObjects(cluster)
+  const { error } = gaps.find(({ of }) => of.group === group && of.resource === names.plural) ?? {}
+  if (!error || conversion?.strategy !== 'Webhook' || versions.length < 2) return undefined
+  const isCertain = error.message.includes('conversion webhook')
+  if (!isCertain && error.code !== 504) return undefined
+  const { service, url = '' } = conversion.webhook?.clientConfig ?? {}
+  const address = service ? `Service ${service.namespace}/${service.name}` : URL.parse(url)?.host
+  return {
+    cause: `objects of ${definition.metadata.name} cannot be listed: the conversion webhook at ${address} ${isCertain ? 'fails' : 'does not respond'}`,
+    about: [subjectOf('CustomResourceDefinition', definition)],
+    because: service ? (await backendOf(cluster, { port: defaultPort, ...service })).because : [],
+    evidence: [clipped(error.message)],
+    remedy: "Check the webhook's log and its caBundle, and that no NetworkPolicy or firewall blocks the API servers from reaching it.",
+    commands: [sh`kubectl get ${definition.metadata.name} --all-namespaces`],
+    confidence: isCertain ? 'certain' : 'likely',
   }
 }

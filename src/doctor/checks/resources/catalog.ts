@@ -38,7 +38,8 @@ export class Catalog {
   }
 
   async #list(of: Kind): Promise<readonly Entry[] | undefined> {
-    if (this.custom.kinds.some((each) => each === of)) return this.custom.objects.filter((each) => each.of === of)
+    const isIn = (kinds: readonly Kind[] = []): boolean => kinds.includes(of)
+    if (isIn(this.custom.kinds) && !isIn(this.custom.partial)) return this.custom.objects.filter((each) => each.of === of)
     const objects = await unlessForbidden(this.cluster.metadata(of))
     return objects?.map((object) => ({ object, subject: subjectOf(of.kind, object) }))
   }

@@ -1,20 +1,18 @@
 /** Lists the objects of every kind that an add-on serves. It uses discovery, because the `view` role cannot list CRDs. */
-import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
+import type { KubeObject } from '../../../api/object.js'
 import { builtinResources } from '../../../api/registry.js'
 import { StatusError } from '../../../api/status.js'
-import type { APIGroupList, APIResourceList } from '../../../api/types/meta-v1.js'
+import { counted } from '../../../base/counted.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { isOutOfReach } from '../../out-of-reach.js'
-import { readObject } from '../../read-object.js'
+import { perRun } from '../../reads/per-run.js'
 import { type Subject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { gatewayGroup } from '../network/gateway-api.js'
+import { type CustomKind, discoverApis } from './discovery.js'
+import { type Listed, listKind } from './list-kind.js'
 
-export interface CustomKind extends GroupVersionResource {
-  readonly kind: string
-  readonly namespaced: boolean
-  readonly hasStatus: boolean
-}
+export type { CustomKind }
 
 export interface CustomObject {
   readonly of: CustomKind
@@ -26,12 +24,16 @@ export interface CustomObject {
 export interface CustomObjects {
   /** The kinds that could be listed. A user with a role in one namespace gets only the objects there. */
   readonly kinds: readonly CustomKind[]
+  /** The kinds whose objects were listed only in the selected namespace, because they are numerous. */
+  readonly partial?: readonly CustomKind[]
   readonly objects: readonly CustomObject[]
   readonly gaps: readonly Gap[]
 }
 
 /** An API or a kind that could not be read. */
 interface Gap {
+  readonly of: Pick<CustomKind, 'group' | 'version'> & Partial<CustomKind>
+  readonly error: StatusError
   readonly why: string
   /** Whether it makes the diagnosis inconclusive. */
   readonly isFailure: boolean
@@ -44,73 +46,54 @@ export function isCustomGroup(group: string): boolean {
 
 export const qualifiedName = ({ resource, group }: CustomKind): string => `${resource}.${group}`
 
-const found = new WeakMap<ClusterView, Promise<CustomObjects>>()
-
 /** Returns the same result to every check of a run. Throws StatusError if the API groups cannot be listed. */
-export function customObjects(cluster: ClusterView): Promise<CustomObjects> {
-  const known = found.get(cluster) ?? listCustomObjects(cluster)
-  found.set(cluster, known)
-  return known
+export const customObjects = perRun(listCustomObjects)
+
+/** Returns no objects if the API groups cannot be listed, which the resource-status check reports. */
+export function discoveredObjects(cluster: ClusterView): Promise<CustomObjects> {
+  return customObjects(cluster).catch((error: unknown) => {
+    if (error instanceof StatusError) return { kinds: [], objects: [], gaps: [] }
+    throw error
+  })
 }
 
 async function listCustomObjects(cluster: ClusterView): Promise<CustomObjects> {
-  const apis = await customApis(cluster)
+  // The metrics APIs store no objects, so their outage hides none.
+  const apis = await discoverApis(cluster, (group) => isCustomGroup(group) && !group.endsWith('metrics.k8s.io'))
   // A group's preferred version comes first, and can lack some of its kinds.
   const all = grouped(
-    apis.flatMap(({ kinds = [] }) => kinds),
+    apis.flatMap(({ kinds }) => kinds),
     qualifiedName,
   )
   const lists = await Promise.all(
-    all.map(async ([of]) => {
+    all.map(async ([of]): Promise<Listed & { readonly of: CustomKind; readonly error?: StatusError }> => {
       try {
-        return { of, items: await cluster.list<KubeObject>(of) }
+        return { of, ...(await listKind(cluster, of)) }
       } catch (error) {
         if (error instanceof StatusError) return { of, items: [], error }
         throw error
       }
     }),
   )
+  const partial = lists.flatMap(({ of, isPartial }) => (isPartial ? [of] : []))
+  if (partial.length > 0) {
+    const why = `only --complete reads ${counted(partial.length, 'kind')} with many objects in the other namespaces`
+    cluster.skipped.push({ check: 'resource-status', why })
+  }
   return {
+    partial,
     kinds: lists.flatMap(({ of, error }) => (error ? [] : [of])),
     objects: lists.flatMap(({ of, items }) =>
       items.map((object) => ({ of, object, subject: { ...subjectOf(of.kind, object), group: of.group } })),
     ),
     gaps: [
-      ...lists.flatMap(({ of, error }) => (error ? [gapOf(of, error)] : [])),
-      // Another check reports an aggregated API that is unavailable.
-      ...apis.flatMap(({ name, kinds }) => (kinds ? [] : [{ why: `cannot discover the kinds of ${name}`, isFailure: false }])),
+      ...lists.flatMap(({ of, error }) => (error ? [gapOf(of, qualifiedName(of), error)] : [])),
+      ...apis.flatMap(({ group, version, error }) => (error ? [gapOf({ group, version }, `the kinds of ${group}/${version}`, error)] : [])),
     ],
   }
 }
 
-function gapOf(of: CustomKind, error: StatusError): Gap {
-  const name = qualifiedName(of)
-  return error.code === 403
-    ? { why: `no permission to read ${name}`, isFailure: false }
-    : { why: `cannot list ${name}: ${error.message}`, isFailure: !isOutOfReach(error) }
-}
-
-async function customApis(cluster: ClusterView): Promise<readonly { readonly name: string; readonly kinds?: readonly CustomKind[] }[]> {
-  const { groups = [] } = (await readObject<APIGroupList>(cluster, '/apis')) ?? {}
-  const apis = groups
-    .filter(({ name }) => isCustomGroup(name))
-    .flatMap(({ name, versions }) => versions.map(({ version }) => ({ group: name, version })))
-  return Promise.all(
-    apis.map(async ({ group, version }) => ({ name: `${group}/${version}`, kinds: await kindsIn(cluster, group, version) })),
-  )
-}
-
-async function kindsIn(cluster: ClusterView, group: string, version: string): Promise<readonly CustomKind[] | undefined> {
-  // The request is forwarded if the API is aggregated, and can then hang.
-  const response = await cluster.forwarded(`/apis/${encodeURIComponent(group)}/${encodeURIComponent(version)}`)
-  if (response?.status !== 200) return undefined
-  // An aggregated server can send null for an empty list.
-  const resources = (JSON.parse(response.body) as Partial<APIResourceList>).resources ?? []
-  // A kind without watch, such as PodMetrics, is computed on request and has no controller.
-  return resources
-    .filter(({ name, verbs }) => !name.includes('/') && verbs.includes('list') && verbs.includes('watch'))
-    .map(({ name, kind, namespaced }) => {
-      const hasStatus = resources.some((each) => each.name === `${name}/status`)
-      return { group, version, resource: name, kind, namespaced, hasStatus }
-    })
+function gapOf(of: Gap['of'], name: string, error: StatusError): Gap {
+  const why = error.code === 403 ? `no permission to read ${name}` : `cannot list ${name}: ${error.message}`
+  return { of, error, why, isFailure: !isOutOfReach(error) }
 }

@@ -112,11 +112,7 @@ test('a run discovers and lists each kind once', async () => {
     return replyOf(request, await client.raw(request))
   })
   await examineCluster(withScriptedLogs(counting), { nowMs: clock.now() })
-  expect(paths.filter((path) => path === '/apis' || path.includes(group))).toEqual([
-    '/apis',
-    `/apis/${group}/v1`,
-    `/apis/${group}/v1/widgets`,
-  ])
+  expect(paths.filter((path) => path === '/apis' || path.includes(group))).toEqual(['/apis', `/apis/${group}/v1/widgets`])
 })
 
 test('a bundle without discovery, as earlier releases wrote it, lists the gap and still shows a held custom resource', async () => {
