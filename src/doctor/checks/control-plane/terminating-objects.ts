@@ -11,10 +11,10 @@ import { isOutOfReach } from '../../out-of-reach.js'
 import { finalizerRemoval, lastResort } from '../../kubectl.js'
 import { PartlyChecked } from '../../partly-checked.js'
 import { customGroupOf, type Subject, subjectOf, subjectText } from '../../subject.js'
-import { visible } from '../../visible.js'
 import { grouped } from '../../workloads.js'
-import { type CustomObjects, customObjects } from '../resources/custom-objects.js'
+import { discoveredObjects } from '../resources/custom-objects.js'
 import { stoppedOwner } from './finalizer-owner.js'
+import { notableDefinitions } from './notable-definitions.js'
 
 /** Controllers that delete cloud resources need a few minutes. */
 const usualMs = 180_000
@@ -70,21 +70,13 @@ export const terminatingObjects: Check = {
 /** Returns the deleted objects that a finalizer has held for longer than usual, except pods and namespaces. */
 export async function heldObjects(cluster: ClusterView): Promise<readonly Held[]> {
   const listed = await Promise.all((await kindsOf(cluster)).map((kind) => terminatingOf(cluster, kind)))
-  return [...listed.flat(), ...(await discovered(cluster)).objects].flatMap(({ of, object }) => {
+  return [...listed.flat(), ...(await discoveredObjects(cluster)).objects].flatMap(({ of, object }) => {
     const { finalizers: all = [], deletionTimestamp } = object.metadata
     // Foreground deletion waits for a dependent, which is reported itself.
     const finalizers = all.filter((each) => each !== 'foregroundDeletion')
     const waitedMs = deletionTimestamp ? msSince(cluster.nowMs, deletionTimestamp) : 0
     const subject = { ...subjectOf(of.kind, object), ...customGroupOf(`${of.group}/${of.version}`) }
     return finalizers.length > 0 && waitedMs > usualMs ? [{ of, subject, object, finalizers, waitedMs }] : []
-  })
-}
-
-/** The resource-status check reports a discovery that fails. */
-async function discovered(cluster: ClusterView): Promise<CustomObjects> {
-  return customObjects(cluster).catch((error: unknown) => {
-    if (error instanceof StatusError) return { kinds: [], objects: [], gaps: [] }
-    throw error
   })
 }
 
@@ -97,7 +89,7 @@ interface Unlisted {
 async function unlistedKinds(cluster: ClusterView): Promise<readonly Unlisted[]> {
   const kinds = await kindsOf(cluster)
   const lists = [
-    { name: 'customresourcedefinitions', list: cluster.list(resources.customResourceDefinitions) },
+    { name: 'customresourcedefinitions', list: notableDefinitions(cluster) },
     ...kinds.map((kind) => ({ name: resourceName(kind), list: cluster.terminating(kind) })),
   ]
   const results = await Promise.all(
@@ -123,13 +115,18 @@ async function kindsOf(cluster: ClusterView): Promise<readonly Kind[]> {
   const builtin = builtinResources().filter(
     ({ kind, version, verbs }) => /^v\d+$/.test(version) && verbs.includes('list') && !skipped.has(kind),
   )
+  // `unlistedKinds` reports the failure.
+  const definitions = await notableDefinitions(cluster).catch(() => [])
   // The storage version can be listed without a conversion webhook.
-  const custom = (await visible(cluster, resources.customResourceDefinitions)).flatMap(({ spec: { group, names, versions } }) =>
+  const custom = definitions.flatMap(({ spec: { group, names, versions } }) =>
     versions
       .filter(({ served, storage }) => served && storage)
       .map(({ name }) => ({ group, version: name, resource: names.plural, kind: names.kind })),
   )
-  const known = new Set((await discovered(cluster)).kinds.map(resourceName))
+  const { kinds, gaps } = await discoveredObjects(cluster)
+  // A second list would double the wait for a kind that has timed out.
+  const silent = gaps.filter(({ error }) => error.code === 504).map(({ of }) => `${of.resource}.${of.group}`)
+  const known = new Set([...kinds.map(resourceName), ...silent])
   return grouped<Kind>([...builtin, ...custom], resourceName).flatMap(([first]) => (known.has(resourceName(first)) ? [] : [first]))
 }
 
