@@ -9,7 +9,7 @@ import { containerEvents, failingLog } from '../../application/containers.js'
 import { type Addon, affectedBy } from './addons.js'
 
 const failingPodsMax = 5
-const readyPodsMax = 2
+const readyPodsMax = 50
 /** The add-ons retry at least every 30 seconds, so an older error is no longer current. */
 const recentSeconds = 60
 
@@ -20,11 +20,13 @@ export interface PodLog {
   readonly lines: readonly string[]
 }
 
-/** Returns the logs of a few failing pods, with the errors of their runtime and probes, and the recent lines of a few ready pods. */
+/** Returns the logs of a few failing pods, with the errors of their runtime and probes, and the recent lines of ready pods. */
 export function addonLogs(cluster: ClusterView, addon: Addon): Promise<readonly PodLog[]> {
   const running = addon.pods.filter(({ spec }) => spec?.nodeName)
   const failing = running.filter((pod) => !isReady(pod))
-  const ready = running.filter(isReady).slice(0, readyPodsMax)
+  const ready = running.filter(isReady).slice(0, cluster.isComplete ? undefined : readyPodsMax)
+  if (failing.length + ready.length < running.length)
+    cluster.skipped.push({ check: 'logs', why: `only --complete checks more than ${readyPodsMax} ready pods of ${addon.container.name}` })
   return Promise.all([
     ...failing.slice(0, failingPodsMax).map(async (pod, at) => ({
       pod,

@@ -165,9 +165,9 @@ test.each<Scenario>([
   expect(JSON.stringify(causes)).not.toContain('hunter2')
 })
 
-test('a large cluster is sampled, and the report says so', async () => {
-  const { causes, notChecked } = await diagnosis({ nodes: 1_000 })
-  expect(causes).toEqual([])
+test('the kubelets of a large cluster are sampled only if they time out, and the report says so', async () => {
+  expect(await diagnosis({ nodes: 1_000 })).toMatchObject({ causes: [], notChecked: [] })
+  const { notChecked } = await diagnosis({ nodes: 1_000, kubelet: null })
   expect(notChecked).toEqual([{ check: 'kubelet-reachability', why: 'only a sample of 30 of 1000 kubelets was queried' }])
 })
 

@@ -1,4 +1,4 @@
-/** Queries a bounded sample of kubelets through the API server, over the same path as `kubectl logs` and `kubectl exec`. */
+/** Queries the kubelets through the API server, over the same path as `kubectl logs` and `kubectl exec`. */
 import { findCondition } from '../../../../api/conditions.js'
 import { StatusError } from '../../../../api/status.js'
 import type { Node } from '../../../../api/types/core-v1.js'
@@ -33,7 +33,10 @@ export async function sampleKubelets(cluster: ClusterView): Promise<KubeletSampl
   )
   // Nodes of one pool have similar names, so equal steps through the sorted list reach every large pool.
   const step = Math.ceil(nodes.length / sampleSize)
-  const answers = await Promise.all(nodes.filter((_, at) => at % step === 0).map((node) => answerOf(cluster, node)))
+  const query = (some: readonly Node[]) => Promise.all(some.map((node) => answerOf(cluster, node)))
+  const sample = await query(nodes.filter((_, at) => at % step === 0))
+  // Timeouts are slow, and the sample then already shows the failure.
+  const answers = sample.some(({ error }) => error === timedOut) && !cluster.isComplete ? sample : await query(nodes)
   return { answers, total: nodes.length }
 }
 
