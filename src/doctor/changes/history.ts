@@ -46,15 +46,17 @@ const listedKinds: Readonly<Record<string, TypedResource<KubeObject>>> = {
 /** An object of these kinds breaks a workload by its mere creation. */
 const restrictingKinds: ReadonlySet<string> = new Set(['NetworkPolicy', 'ResourceQuota', 'LimitRange'])
 /** Bounds the requests on a cluster in which everything fails. */
-const namespacesMax = 20
+const namespacesMax = 500
 
 const histories = new WeakMap<ClusterView, Map<string, Promise<History>>>()
 
 export function historyOf(cluster: ClusterView, namespace: string): Promise<History> {
   const known = histories.get(cluster) ?? new Map<string, Promise<History>>()
   histories.set(cluster, known)
-  if (!known.has(namespace) && (known.size < namespacesMax || namespace === cluster.namespace))
+  if (!known.has(namespace) && (cluster.isComplete || known.size < namespacesMax || namespace === cluster.namespace))
     known.set(namespace, readHistory(cluster, namespace))
+  if (!known.has(namespace))
+    cluster.unseen.push({ check: 'changes', why: `only --complete reads the changes in more than ${namespacesMax} namespaces` })
   return (
     known.get(namespace) ??
     Promise.resolve({ objects: new Map(), configMaps: [], changes: [], dependencies: new Map(), disclosureOf: safeDisclosures([]) })

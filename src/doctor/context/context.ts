@@ -50,6 +50,8 @@ export async function withContext(cluster: ClusterView, examination: Examination
 async function extendAll(cluster: ClusterView, found: readonly Found[], young: readonly Subject[]): Promise<readonly Found[]> {
   const failures = found.filter(({ isRisk, isObservation, about }) => !isRisk && !isObservation && about.some(({ namespace }) => namespace))
   if (failures.length === 0) return found
+  if (failures.length > findingsMax)
+    cluster.skipped.push({ check: 'changes', why: `only ${findingsMax} of ${failures.length} findings were compared with recent changes` })
   const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
   const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
   const symptomOf = await symptoms(cluster)
