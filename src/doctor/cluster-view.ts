@@ -113,7 +113,7 @@ export interface ClusterViewOptions {
 const listedInFull: ReadonlySet<string> = new Set(
   `pods services nodes namespaces persistentvolumeclaims deployments replicasets statefulsets daemonsets jobs cronjobs ingresses
   networkpolicies horizontalpodautoscalers poddisruptionbudgets apiservices certificatesigningrequests mutatingwebhookconfigurations
-  validatingwebhookconfigurations`.split(/\s+/),
+  validatingwebhookconfigurations persistentvolumes ingressclasses replicationcontrollers`.split(/\s+/),
 )
 
 export function viewCluster(server: Client, options: ClusterViewOptions): ClusterView {

@@ -35,7 +35,7 @@ async function read(pods: Pod[], respond: (request: TransportRequest) => Reply |
   }
   const load = { logs: 0, inFlight: 0, peak: 0 }
   const client = clientOver(async (request) => {
-    const [, resource] = /(\w+)\?limit=/.exec(request.path) ?? []
+    const [, resource] = /(\w+s)(?:\?limit=|$)/.exec(request.path) ?? []
     if (resource) return { status: 200, json: { metadata: {}, items: lists[resource] ?? [] } }
     if (request.path !== pingPath) load.logs++
     load.peak = Math.max(load.peak, ++load.inFlight)
