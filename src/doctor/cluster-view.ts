@@ -9,9 +9,8 @@ import { resources } from '../client/resources.js'
 import type { Subject } from './subject.js'
 import { asKlogText } from './json-log.js'
 import { orIfNotRecorded } from './out-of-reach.js'
-import type { FailedRead } from './reads/failed-reads.js'
 import { Logs } from './reads/logs.js'
-import { type OnProgress, Reader } from './reads/reader.js'
+import { type FailedRead, type OnProgress, Reader } from './reads/reader.js'
 
 export { logLines } from './reads/logs.js'
 
@@ -55,7 +54,7 @@ export interface ClusterView {
   readonly unseen: NotChecked[]
   /** The limits that only cost detail or a second look. The report lists them, but they do not affect the verdict. */
   readonly skipped: NotChecked[]
-  /** The view records these itself, so a check may go on without the data. */
+  /** The view records these itself, so a check may continue without the data. */
   readonly failedReads: readonly FailedRead[]
 }
 
@@ -195,7 +194,7 @@ function timedLinesOf(log: string): readonly TimedLine[] {
 
 const asText = ({ status, body }: TransportResponse): TextResponse => ({ status, body: new TextDecoder().decode(body) })
 
-/** The caller judges the target by the result, unless the API server itself is the obstacle. */
+/** The caller evaluates the target by the result, unless the API server itself is the obstacle. */
 async function readForwarded(reader: Reader, path: string): Promise<TextResponse | undefined> {
   const response = await reader.forward(path)
   if (!response && reader.isLost) throw timeout('the API server stopped responding')

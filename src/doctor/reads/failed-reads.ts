@@ -1,17 +1,8 @@
-/** Describes the reads that failed, so that the report shows them even if every check went on without the data. */
+/** Describes the reads that failed, so that the report shows them even if every check continued without the data. */
 import type { NotChecked } from '../cluster-view.js'
 import { clipped } from '../text.js'
 import { grouped } from '../workloads.js'
-
-export interface FailedRead {
-  readonly source: 'api' | 'logs'
-  /** The path of the request, or the pod of the log. */
-  readonly target: string
-  readonly code: number
-  readonly message: string
-  /** True if the failure leaves the verdict as it is. */
-  readonly isExcused?: boolean
-}
+import type { FailedRead } from './reader.js'
 
 const targetsMax = 3
 

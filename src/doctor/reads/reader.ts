@@ -7,7 +7,6 @@ import { type Client, ConnectionError, type TransportRequest, type TransportResp
 import { restClient, statusErrorOf } from '../../client/rest-client.js'
 import { RequestSlots } from '../../client/retrying-transport.js'
 import { isOutOfReach } from '../out-of-reach.js'
-import type { FailedRead } from './failed-reads.js'
 
 /** The limit applies separately to forwarded requests, so that kubelets that hang do not delay the lists. */
 export const inFlightMax = 16
@@ -19,6 +18,16 @@ const forwardedTimeoutMs = 5_000
 const promptMs = 1_000
 /** The API server serves this path without etcd. Any status shows that it is reachable. */
 export const pingPath = '/livez/ping'
+
+export interface FailedRead {
+  readonly source: 'api' | 'logs'
+  /** The path of the request, or the pod of the log. */
+  readonly target: string
+  readonly code: number
+  readonly message: string
+  /** True if the failure leaves the verdict as it is. */
+  readonly isExcused?: boolean
+}
 
 export type OnProgress = (finished: number, started: number) => void
 
