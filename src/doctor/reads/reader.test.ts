@@ -20,10 +20,10 @@ function define(kind: string, names: readonly string[], more: Partial<CustomReso
   return patient.client.resource(resources.customResourceDefinitions).create({ metadata: { name: `${plural}.${group}` }, spec })
 }
 
-const reports = () => patient.client.resource({ group, version: 'v1', resource: 'reports' })
+const reports = () => patient.client.resource({ group, version: 'v1', resource: 'digests' })
 const reportOf = (name: string, fields: object) => ({
   apiVersion: `${group}/v1`,
-  kind: 'Report',
+  kind: 'Digest',
   metadata: { name, namespace: 'default' },
   ...fields,
 })
@@ -32,7 +32,7 @@ beforeAll(async () => {
   patient = await startPatient()
   const webhook = { conversionReviewVersions: ['v1'], clientConfig: { url: 'https://127.0.0.1:1/convert' } }
   await define('Widget', ['v1', 'v2'], { conversion: { strategy: 'Webhook', webhook } })
-  await define('Report', ['v1'])
+  await define('Digest', ['v1'])
   await patient.clock.advance(10_000)
   for (let at = 0; at < 12; at++) await reports().create(reportOf(`image-${at}`, { report: 'x'.repeat(5_000) }))
   await patient.client.resource(resources.deployments).create(deploymentOf('web', 1))
@@ -61,7 +61,7 @@ async function run(fault?: Fault, options: Partial<ExamineOptions> = {}) {
 
 const silence = new ConnectionError('no response')
 
-test.each([/^\/apis$/, /^\/version/, /^\/readyz/, /\/log\?/, /\/reports\?/])(
+test.each([/^\/apis$/, /^\/version/, /^\/readyz/, /\/log\?/, /\/digests\?/])(
   'a throttled or silent read of %s is no all-clear',
   async (pattern) => {
     const throttled = await run((path) => pattern.test(path) && { status: 429, text: '' })
@@ -101,17 +101,17 @@ test('a run reads no built-in kind twice, and neither schemas nor reports that i
   const { verdict, requests } = await run()
   expect(verdict).toBe('healthy')
   expect(requests.filter((each) => requests.includes(each.replace(/]$/, ',"metadata"]')))).toEqual([])
-  expect(requests.flatMap((each) => /(?:reports|definitions)\?.*/.exec(each) ?? []).sort()).toEqual([
+  expect(requests.flatMap((each) => /(?:digests|definitions)\?.*/.exec(each) ?? []).sort()).toEqual([
     'definitions?fieldSelector=metadata.name%3Dwidgets.shop.test"]',
     'definitions?limit=500","metadata"]',
-    'reports?limit=10"]',
-    'reports?limit=500","metadata"]',
+    'digests?limit=10"]',
+    'digests?limit=500","metadata"]',
   ])
 })
 
 test('with a namespace, a numerous kind is listed only there, and the report says so', async () => {
   const { requests, notChecked } = await run(undefined, { namespace: 'kube-public' })
-  expect(requests.filter((each) => each.includes('reports?limit=500'))).toEqual([expect.stringContaining('/namespaces/kube-public/')])
+  expect(requests.filter((each) => each.includes('digests?limit=500'))).toEqual([expect.stringContaining('/namespaces/kube-public/')])
   expect(notChecked).toMatchObject([{ check: 'resource-status', why: expect.stringContaining('--complete') }])
 })
 
@@ -122,6 +122,6 @@ test.each([{}, { namespace: 'default' }, { isComplete: true }])('a bundle replay
 
 test('a status beyond the first page of a kind is still read', async () => {
   await reports().create(reportOf('last', { status: { conditions: [{ type: 'Ready', status: 'False' }] } }))
-  expect((await run()).tooYoung).toMatchObject([{ kind: 'Report', name: 'last' }])
+  expect((await run()).tooYoung).toMatchObject([{ kind: 'Digest', name: 'last' }])
   await reports().delete('default', 'last')
 })
