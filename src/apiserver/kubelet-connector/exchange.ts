@@ -43,7 +43,10 @@ function send(
     const request = dialer.request(endpoint, { method, path, headers: { ...headers, ...length } })
     request.once('response', resolve)
     request.once('error', (error) => reject(unreachable(dialer, endpoint, error)))
-    signal.addEventListener('abort', () => request.destroy(), { once: true })
+    // The in-process client uses one signal for many requests.
+    const abort = (): void => void request.destroy()
+    signal.addEventListener('abort', abort, { once: true })
+    request.once('close', () => signal.removeEventListener('abort', abort))
     request.end(body)
   })
 }
