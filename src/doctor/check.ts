@@ -2,6 +2,7 @@
  * The contract for the doctor's checks. A check detects one way in which clusters fail. It is read-only and independent of other checks:
  * it names the objects that could explain a finding in `because`, and diagnose.ts uses those links to find the root causes.
  */
+import type { Suspect } from './changes/suspects.js'
 import type { ClusterView } from './cluster-view.js'
 import type { Evidence } from './evidence.js'
 import type { Subject } from './subject.js'
@@ -30,6 +31,9 @@ export interface Explanation {
   readonly commands: readonly string[]
 }
 
+/** A finding is "likely" if its evidence could have another explanation. */
+export type Confidence = 'certain' | 'likely'
+
 /** One problem that a check has detected. */
 export interface Finding {
   /** One sentence with names and values, and no final period: "Deployment shop/web has 0 of 2 replicas ready". */
@@ -47,11 +51,15 @@ export interface Finding {
   /** The commands that make Kubernetes try again at once after the fix, instead of waiting for its back-off (retries.ts). */
   readonly retry?: readonly string[]
   /** The changes that came shortly before the failure, most likely cause first (context/context.ts). */
-  readonly changes?: readonly string[]
+  readonly changes?: readonly Suspect[]
+  /** The first of those changes, if the evidence singles it out. */
+  readonly culprit?: Suspect | undefined
+  /** The other workloads that fail with the same error. */
+  readonly sharedWith?: readonly Subject[]
   /** The commands that undo the first of those changes. */
   readonly rollback?: readonly string[]
-  /** Set to "likely" if the evidence could have another explanation. Defaults to "certain". */
-  readonly confidence?: 'certain' | 'likely'
+  /** Defaults to "certain". */
+  readonly confidence?: Confidence
   /** Marks a finding that is reported only if it explains another one, such as a Service without pods that a client fails to reach. */
   readonly isLatent?: true
   /** Marks a bare symptom, which is reported only if no other finding mentions one of its objects. */

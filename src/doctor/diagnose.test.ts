@@ -85,6 +85,11 @@ test('infrastructure comes before an application, even with fewer effects', asyn
   expect(causes.map(({ cause }) => cause)).toEqual(['the DNS crashes', 'shop crashes'])
 })
 
+test('a guess that nothing confirms comes after a certain failure, even in the infrastructure', async () => {
+  const { causes } = await diagnosisOf(check('all', finding('a guess', [node], [], { confidence: 'likely' }), finding('crash', [pod])))
+  expect(causes.map(({ cause }) => cause)).toEqual(['crash', 'a guess'])
+})
+
 test('a check without permission is listed as not checked, and the others still run', async () => {
   const refused: Check<undefined> = {
     ...check('refused'),

@@ -5,10 +5,12 @@
 import { StatusError } from '../api/status.js'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { ConnectionError } from '../client/client.js'
+import { changeText, hidesValues, type ReportedChange } from './changes/change.js'
 import type { Area, Check, Finding, Found } from './check.js'
 import type { NotChecked } from './cluster-view.js'
 import { evidenceText } from './evidence.js'
-import { joinCauses } from './joint-causes.js'
+import { headline } from './headline.js'
+import { joinCauses, type Rooted } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 import { isOutOfReach } from './out-of-reach.js'
 import { PartlyChecked } from './partly-checked.js'
@@ -22,7 +24,7 @@ import type { YoungObject } from './too-young.js'
 export interface Diagnosis {
   /** "inconclusive" means that no failure was found, but essential checks could not run. Risks do not affect the verdict. */
   readonly verdict: 'healthy' | 'unhealthy' | 'inconclusive'
-  /** The root causes. Failures precede risks. In each group, cluster infrastructure comes first, then the causes with the most effects. */
+  /** The root causes. Failures precede risks. In each group, cluster infrastructure comes first, and confidence and harm rank the rest. */
   readonly causes: readonly Cause[]
   /** Errors and warnings with no second sign of harm. They do not affect the verdict. */
   readonly observations: readonly Cause[]
@@ -31,6 +33,8 @@ export interface Diagnosis {
   readonly tooYoung: readonly YoungObject[]
   /** The changes of the last hour in the selected namespace, if it has no failure. */
   readonly recentChanges: readonly string[]
+  /** Set if a change omits values that --show-values would print. */
+  readonly hidesValues?: true
   /** The number of checks that ran to completion. */
   readonly checked: number
   /** True if `--probe` has sent traffic between pods. Otherwise, the verdict says nothing about whether traffic flows. */
@@ -38,7 +42,7 @@ export interface Diagnosis {
 }
 
 /** A finding that no other finding explains. */
-export interface Cause extends Omit<Finding, 'evidence'> {
+export interface Cause extends Omit<Finding, 'evidence' | 'changes' | 'culprit' | 'sharedWith'> {
   /** The ID of the check that reported the finding. */
   readonly check: string
   readonly area: Area
@@ -50,6 +54,8 @@ export interface Cause extends Omit<Finding, 'evidence'> {
   readonly retry: readonly string[]
   readonly changes: readonly string[]
   readonly rollback: readonly string[]
+  /** Set if the rollback undoes a whole Helm release. */
+  readonly rollbackScope?: 'release'
   /** The `cause` text of every finding that follows from this one, in causal order. */
   readonly leadsTo: readonly string[]
 }
@@ -62,7 +68,7 @@ export interface Examination {
   /** True if essential checks could not run, so that a lack of findings proves nothing. */
   readonly isIncomplete: boolean
   readonly young?: readonly YoungObject[]
-  readonly changes?: readonly string[]
+  readonly changes?: readonly ReportedChange[]
   readonly isTrafficTried?: boolean
 }
 
@@ -108,9 +114,11 @@ function whyNot({ message, reason, status }: StatusError): string {
 export function diagnose(examinations: readonly Examination[], namespace?: string, target: KubectlTarget = {}): Diagnosis {
   const all = examinations.flatMap((each) => each.found)
   const found = withoutNeedlessFallbacks(all.filter(({ isObservation }) => !isObservation))
-  const causes = causesOf(found, namespace, target)
+  const roots = rankedRoots(found, namespace)
+  const causes = roots.map(([finding, effects]) => causeOf(finding, effects, target))
   const covered = mentionedIn(found)
   const verdict = verdictOf(causes, examinations)
+  const recent = verdict === 'unhealthy' ? [] : examinations.flatMap(({ changes = [] }) => changes)
   return {
     verdict,
     causes,
@@ -118,7 +126,8 @@ export function diagnose(examinations: readonly Examination[], namespace?: strin
     tooYoung: examinations
       .flatMap(({ young = [] }) => young)
       .filter((object) => (namespace === undefined || object.namespace === namespace) && !covered.has(subjectText(object))),
-    recentChanges: verdict === 'unhealthy' ? [] : examinations.flatMap(({ changes = [] }) => changes),
+    recentChanges: recent.map(changeText),
+    ...([...recent, ...roots.flatMap(([{ changes = [] }]) => changes)].some(hidesValues) ? { hidesValues: true } : {}),
     notChecked: examinations.flatMap(({ notChecked }) => notChecked),
     checked: examinations.reduce((sum, { checked }) => sum + checked, 0),
     trafficTried: examinations.some(({ isTrafficTried }) => isTrafficTried),
@@ -144,7 +153,7 @@ function isIn(namespace: string | undefined, { isClusterWide, about }: Found): b
   return namespace === undefined || isClusterWide || about.some((subject) => subject.namespace === namespace)
 }
 
-function causesOf(found: readonly Found[], namespace: string | undefined, target: KubectlTarget): readonly Cause[] {
+function rankedRoots(found: readonly Found[], namespace: string | undefined): readonly Rooted[] {
   const roots = joinCauses([...rootCauses(found)])
   const explained = new Set(roots.flatMap(([finding, effects]) => (finding.isLatent || finding.confidence === 'likely' ? [] : effects)))
   // A guess adds nothing if a certain cause explains the same effects.
@@ -152,24 +161,37 @@ function causesOf(found: readonly Found[], namespace: string | undefined, target
   return roots
     .filter(([finding, effects]) => !finding.isLatent || effects.some((effect) => isNeeded(finding, effect)))
     .filter(([finding, effects]) => [finding, ...effects].some((each) => isIn(namespace, each)))
-    .map(([finding, effects]) => causeOf(finding, effects, target))
-    .sort((a, b) => rankOf(a) - rankOf(b) || b.leadsTo.length - a.leadsTo.length || compare(a.cause, b.cause))
+    .map(([finding, effects]): Rooted => [withChangesOfEffects(finding, effects), effects])
+    .sort(byRank)
+}
+
+/** A cause that does not fail itself, such as a Service, gets the changes that came before its effects, if they weigh more than its own. */
+function withChangesOfEffects(root: Found, effects: readonly Found[]): Found {
+  const failsItself = root.about.some((subject) => isInfrastructure(subject) || subject.kind === 'Pod') && !root.isLatent
+  if (failsItself) return root
+  const weightOf = ({ changes: [first] = [] }: Found): number => (first?.isRelated ? first.weight : Number.NEGATIVE_INFINITY)
+  const { changes, rollback, culprit } = effects.reduce((best, each) => (weightOf(each) > weightOf(best) ? each : best), root)
+  // A certain cause needs no other explanation, and the rollout of a client may only have revealed it.
+  const isGuess = root.isLatent || root.confidence === 'likely'
+  return isGuess || !root.changes?.length ? { ...root, changes, rollback, culprit: isGuess ? culprit : undefined } : root
 }
 
 const retriesMax = 3
 
-function causeOf({ because: _, isLogged: _isLogged, remedy, ...finding }: Found, effects: readonly Found[], target: KubectlTarget): Cause {
+function causeOf(found: Found, effects: readonly Found[], target: KubectlTarget): Cause {
+  const { because: _, isLogged: _isLogged, culprit, sharedWith, changes = [], rollback = [], remedy, ...finding } = found
   const aimed = (commands: readonly string[] = []) => commands.map((command) => aimedAt(target, command))
   const commands = aimed(finding.commands)
   const retries = new Set([finding, ...effects].flatMap(({ retry = [] }) => retry))
-  // A cause that does not fail itself, such as a Service, gets the changes that came before its effects.
-  const { changes = [], rollback = [] } = [finding, ...effects].find((each) => each.changes?.length) ?? {}
+  const rollbackScope = rollback.length > 0 ? changes[0]?.rollbackScope : undefined
   return {
     ...finding,
+    cause: headline({ cause: finding.cause, culprit, sharedWith }),
     evidence: [...new Set(finding.evidence.map(evidenceText))],
     remedy: remedyLine({ remedy, changes, rollback, commands: finding.commands }, target),
-    changes,
+    changes: changes.map(changeText),
     rollback: aimed(rollback),
+    ...(rollbackScope ? { rollbackScope } : {}),
     advice: remedy,
     commands,
     retry: aimed([...retries].slice(0, retriesMax)).filter((command) => !commands.includes(command)),
@@ -177,7 +199,20 @@ function causeOf({ because: _, isLogged: _isLogged, remedy, ...finding }: Found,
   }
 }
 
-/** Infrastructure problems come first, because their effects may not be visible yet. */
-const rankOf = ({ isRisk, about }: Pick<Cause, 'isRisk' | 'about'>) => (isRisk ? 2 : 0) + (about.some(isInfrastructure) ? 0 : 1)
+/** Returns the criteria by which causes are ranked, most important first. A higher number ranks first. */
+function rankOf([root, effects]: Rooted): readonly number[] {
+  const isCertain = ({ confidence }: Found): boolean => confidence !== 'likely'
+  // The effects of an infrastructure problem may not be visible yet.
+  const isFoundation = root.about.some(isInfrastructure) && !root.isLogged
+  const isProven = [root, ...effects].some(isCertain)
+  const isCorroborated = isProven || effects.length > 0 || root.culprit !== undefined
+  const failures = [root, ...effects].filter(({ isLogged, isRisk }) => !isLogged && !isRisk)
+  return [!root.isRisk, isFoundation && isCorroborated, isProven, isCorroborated, isFoundation, failures.length, effects.length, root.culprit?.weight ?? 0, isCertain(root)].map(Number)
+}
+
+function byRank(a: Rooted, b: Rooted): number {
+  const [first, second] = [rankOf(a), rankOf(b)]
+  return second.map((value, at) => value - (first[at] ?? 0)).find(Boolean) ?? compare(a[0].cause, b[0].cause)
+}
 
 const compare = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0)

@@ -1,4 +1,5 @@
 /** Builds the `remedy` of `-o json`, which has all the advice for a cause in one line. */
+import { changeText } from './changes/change.js'
 import type { Finding } from './check.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 
@@ -25,7 +26,7 @@ export function remedyLine(
   const [run, lastResort] = splitAtLastResort(commands).map(chained)
   return [
     remedy,
-    changes[0] && `Before the failure, ${changes[0]}.`,
+    changes[0] && `Before the failure, ${changeText(changes[0])}.`,
     undo && `To undo that, run \`${undo}\`.`,
     lastUndo && `Check its output, and only then run \`${lastUndo}\`.`,
     lastResort && `The last resort is \`${lastResort}\`, but inspect first.`,

@@ -1,7 +1,6 @@
 /** Formats a diagnosis as text. */
 import { counted } from '../../base/counted.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import { hiddenText } from '../../doctor/changes/difference-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
 import { subjectText } from '../../doctor/subject.js'
 import { grouped } from '../../doctor/workloads.js'
@@ -10,12 +9,11 @@ const effectsMax = 8
 
 /** `name` is the display name of the cluster. */
 export function reportText(
-  { verdict, causes, observations, tooYoung, recentChanges, notChecked, checked, trafficTried }: Diagnosis,
+  { verdict, causes, observations, tooYoung, recentChanges, hidesValues, notChecked, checked, trafficTried }: Diagnosis,
   name: string,
 ): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
-  const hidesValues = [...recentChanges, ...causes.flatMap(({ changes }) => changes)].some((change) => change.includes(hiddenText))
   const summary = {
     healthy: 'no failures found',
     unhealthy: `${counted(failures.length, 'root cause')} found`,
@@ -36,18 +34,18 @@ export function reportText(
 }
 
 const retryText = 'After the fix, Kubernetes can take minutes to try again. To skip the wait, run:'
-const rollbackText = (commands: readonly string[]): string =>
-  `If the first change caused the failure, you can undo it instead${commands.some((command) => /^helm [^|]*\brollback [^|]*$/.test(command)) ? ', with the rest of its release' : ''}:`
+const rollbackText = (scope: Cause['rollbackScope']): string =>
+  `If the first change caused the failure, you can undo it instead${scope === 'release' ? ', with the rest of its release' : ''}:`
 const indented = (command: string) => `  ${command}`
 
-function causeText({ cause, confidence, evidence, leadsTo, changes, advice, commands, rollback, retry }: Cause, mark: string): string {
+function causeText({ cause, confidence, evidence, leadsTo, changes, advice, commands, rollback, rollbackScope, retry }: Cause, mark: string): string {
   const more = leadsTo.length - effectsMax
   const rows = [
     ['Evidence:', evidence],
     ['Effects:', more > 1 ? [...leadsTo.slice(0, effectsMax), `and ${more} more`] : leadsTo],
     ['Changed:', changes],
     ['Next step:', [advice, ...commands.map(indented)]],
-    ['Rollback:', rollback.length > 0 ? [rollbackText(rollback), ...rollback.map(indented)] : []],
+    ['Rollback:', rollback.length > 0 ? [rollbackText(rollbackScope), ...rollback.map(indented)] : []],
     ['Retry:', retry.length > 0 ? [retryText, ...retry.map(indented)] : []],
   ] as const
   const lines = rows.flatMap(([label, texts]) => texts.map((text, at) => `   ${(at === 0 ? label : '').padEnd(11)}${text}`))

@@ -1,5 +1,6 @@
 /** Compares the diagnosis of redacted data with that of the cluster, so that a bundle neither invents a cause nor loses one silently. */
 import type { Cause, Diagnosis } from '../diagnose.js'
+import { clauseSeparator } from '../headline.js'
 import { redact } from '../host/redact.js'
 import { subjectText } from '../subject.js'
 import { type Bundle, findingKey, type Gap } from './format.js'
@@ -36,10 +37,13 @@ export async function gapsOf(
   }
 }
 
-/** Causes often quote a log after a colon, and the quote may differ. The advice shows whether the same rule has matched. */
+/**
+ * Causes often quote a log after a colon, and the quote may differ, as may the changes.
+ * The advice shows whether the same rule has matched.
+ */
 function isSameCause(live: Cause, replayed: Cause, restore: (text: string) => string): boolean {
   const subjects = ({ about }: Cause) => about.map(subjectText).join()
-  const [headline = ''] = replayed.cause.split(': ', 1)
+  const [headline = ''] = replayed.cause.split(new RegExp(`: |${clauseSeparator}`), 1)
   return (
     live.check === replayed.check &&
     live.isRisk === replayed.isRisk &&

@@ -1,6 +1,7 @@
+import { sameJson } from '../../api/same-json.js'
 import { humanDuration } from '../../api/tables/human-duration.js'
 import { type Subject, subjectText } from '../subject.js'
-import { type Disclosure, differenceText } from './difference-text.js'
+import { type Disclosure, differenceText, fullDisclosure } from './difference-text.js'
 import type { Difference } from './differences.js'
 
 /** The latest change of one object. */
@@ -17,17 +18,30 @@ export interface Change {
   readonly differences: readonly Difference[]
   /** The commands that undo the change. */
   readonly rollback: readonly string[]
+  /** Set if those commands undo a whole Helm release. */
+  readonly rollbackScope?: 'release'
 }
+
+/** A change with all that a report needs to describe it. */
+export interface ReportedChange extends Change {
+  readonly ageMs: number | undefined
+  readonly disclosure: Disclosure
+}
+
+export const isSameChange = (a: Change, b: Change): boolean => sameJson(a.subject, b.subject) && a.atMs === b.atMs
+
+/** Returns whether --show-values would print more of the change. */
+export const hidesValues = (change: ReportedChange): boolean => changeText(change) !== changeText({ ...change, disclosure: fullDisclosure })
 
 const differencesMax = 4
 
-export function changeText({ subject, verb, atMs, manager, revision, differences }: Change, nowMs: number, disclosure: Disclosure): string {
+export function changeText({ subject, verb, ageMs, manager, revision, differences, disclosure }: ReportedChange): string {
   const more = differences.length - differencesMax
   const described = differences.slice(0, differencesMax).map((difference) => differenceText(difference, disclosure))
   const fields = [...described, ...(more > 0 ? [`and ${more} more`] : [])]
   return [
     `${subjectText(subject)} was ${verb}`,
-    atMs === undefined ? '' : ` ${humanDuration(Math.max(0, nowMs - atMs))} ago`,
+    ageMs === undefined ? '' : ` ${humanDuration(ageMs)} ago`,
     manager ? ` by ${manager}` : '',
     revision ? ` (${revision})` : '',
     fields.length > 0 ? `: ${fields.join('; ')}` : '',

@@ -23,7 +23,9 @@ export type Dependencies = ReadonlyMap<string, ReadonlySet<string>>
 /** Returns the words of a text or of an object's values. A host name such as "db.shop.svc" also counts as "db". */
 export function wordsOf(value: unknown): readonly string[] {
   if (typeof value === 'string') return value.split(/[^\w.-]+/).flatMap((word) => [word, word.split('.')[0] ?? ''])
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(wordsOf) : []
+  if (typeof value !== 'object' || value === null) return []
+  // Neighbors share labels and images without depending on each other.
+  return Object.entries(value).flatMap(([key, inner]) => (key === 'labels' || key === 'image' ? [] : wordsOf(inner)))
 }
 
 export function dependenciesOf(members: readonly Member[]): Dependencies {
@@ -40,10 +42,10 @@ export function dependenciesOf(members: readonly Member[]): Dependencies {
       continue
     }
     for (const word of new Set(wordsOf(contentOf(object)))) {
-      if (!links.has(word)) continue
-      links.get(name)?.add(word)
+      // A word with a dot can be the address of a Service in another namespace.
+      if (links.has(word) || word.includes('.')) links.get(name)?.add(word)
       // A binding serves its ServiceAccount, and a custom resource can create the object that it names.
-      if (isCustom || kind === 'RoleBinding') links.get(word)?.add(name)
+      if (isCustom || kind.endsWith('RoleBinding')) links.get(word)?.add(name)
     }
     if (kind !== 'Service') continue
     const service = object as Service
@@ -54,8 +56,8 @@ export function dependenciesOf(members: readonly Member[]): Dependencies {
 }
 
 /** Returns the number of steps from the words to each name that they lead to. Iterating over a Map also visits the added entries. */
-export function distancesFrom(words: readonly string[], dependencies: Dependencies): ReadonlyMap<string, number> {
-  const distances = new Map(words.map((word) => [word, 0]))
+export function distancesFrom(words: ReadonlyMap<string, number>, dependencies: Dependencies): ReadonlyMap<string, number> {
+  const distances = new Map(words)
   for (const [name, distance] of distances)
     for (const next of dependencies.get(name) ?? []) if (!distances.has(next)) distances.set(next, distance + 1)
   return distances

@@ -10,14 +10,22 @@ export interface Disclosure {
   showsItem(item: string): boolean
 }
 
+/** The disclosure for --show-values. A change never has the values of a Secret. */
+export const fullDisclosure: Disclosure = { showsValue: () => true, showsItem: () => true }
+
 /** Stands for a value that could be a credential. */
-export const hiddenText = '(hidden)'
+const hiddenText = '(hidden)'
 
 const valueMax = 120
 
+/** Returns the path of a field, without the names of items that could be credentials. */
+export function fieldText(path: readonly Step[], disclosure: Disclosure): string {
+  return pathText(path.map((step) => (typeof step === 'string' || disclosure.showsItem(step.item) ? step : { item: hiddenText })))
+}
+
 /** Returns a clause such as `spec.replicas went from 2 to 0`. */
 export function differenceText({ path, before, after }: Difference, disclosure: Disclosure): string {
-  const field = pathText(path.map((step) => (typeof step === 'string' || disclosure.showsItem(step.item) ? step : { item: hiddenText })))
+  const field = fieldText(path, disclosure)
   const shown = (value: unknown): string => {
     const text = valueText(path, value, disclosure)
     return text.length > valueMax ? `${text.slice(0, valueMax)} ...` : text

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { differenceText } from './difference-text.js'
+import { differenceText, fullDisclosure } from './difference-text.js'
 import { differences, drift } from './differences.js'
-import { fullDisclosure, safeDisclosures } from './disclosure.js'
+import { safeDisclosures } from './disclosure.js'
 
 const texts = (before, after, disclosure = fullDisclosure) => differences(before, after).map((each) => differenceText(each, disclosure))
 

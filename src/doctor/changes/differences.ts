@@ -24,6 +24,18 @@ export function differences(before: unknown, after: unknown, path: readonly Step
   return isSameValue(before, after, path) ? [] : [{ path, before, after }]
 }
 
+/** Splits a block that was added or removed into its single values. */
+export function leavesOf(difference: Difference): readonly Difference[] {
+  const { path, before, after } = difference
+  const block = after === undefined ? before : after
+  if (typeof block !== 'object' || block === null) return [difference]
+  const leaves = Object.entries(block).flatMap(([key, value], at) => {
+    const below = [...path, Array.isArray(block) ? itemStep(value, at) : key]
+    return leavesOf(block === after ? { path: below, before, after: value } : { path: below, before: value, after })
+  })
+  return leaves.length > 0 ? leaves : [difference]
+}
+
 /** Leaves out the added fields, because the API server and controllers add many to a manifest. */
 export function drift(manifest: unknown, live: unknown, path: readonly Step[] = []): readonly Difference[] {
   return differences(manifest, live, path).filter(({ before }) => !isEmpty(before))

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { differenceText } from './difference-text.js'
+import { differenceText, fullDisclosure } from './difference-text.js'
 import { differences } from './differences.js'
-import { fullDisclosure, safeDisclosures } from './disclosure.js'
+import { safeDisclosures } from './disclosure.js'
 
 const subject = (kind, name = 'web') => ({ kind, namespace: 'shop', name })
 const member = (kind, name, isCustom = false) => ({ subject: subject(kind, name), object: { metadata: { name } }, isCustom })

@@ -16,9 +16,6 @@ import type { Member } from './dependencies.js'
 import type { Disclosure } from './difference-text.js'
 import type { Step } from './differences.js'
 
-/** The disclosure for --show-values. A change never has the values of a Secret. */
-export const fullDisclosure: Disclosure = { showsValue: () => true, showsItem: () => true }
-
 /** Returns the default disclosure of each object in a namespace, which has these members. */
 export function safeDisclosures(members: readonly Member[]): (subject: Subject) => Disclosure {
   const names = new Names()

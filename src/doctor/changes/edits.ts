@@ -7,10 +7,11 @@ import { isRecord } from '../../base/record.js'
 import { jsonPatch, withBackup } from '../kubectl.js'
 import type { Subject } from '../subject.js'
 import type { Change } from './change.js'
-import { type Difference, drift, pathText, type Step, unknown } from './differences.js'
+import { type Difference, drift, type Step, unknown } from './differences.js'
 import { jsonIn } from '../json-text.js'
 import { keyOfManifest, manifestKey } from './helm-records.js'
 import { lastAppliedRestore, type Restore } from './restore.js'
+import { isScaling } from './routine.js'
 
 /** The desired state of an object, and the command that restores it. */
 export interface Manifest {
@@ -60,14 +61,12 @@ export function editOf(subject: Subject, object: KubeObject, manifest: Manifest 
   if (!isEdited) return undefined
   const edit = { ...change, atMs: Date.parse(latest.time ?? ''), manager: latest.manager }
   if (drifted.length > 0) return { ...edit, differences: drifted }
-  if (!isByHand) return { ...edit, differences: [], rollback: [] }
+  // A change of the metadata alone leaves the generation as it is.
+  if (!isByHand) return object.metadata.generation === 1 ? undefined : { ...edit, differences: [], rollback: [] }
   const differences = ownedFields(contentOf(latest.fieldsV1, 'f:'), subject.kind === 'Secret' ? unknown : object, [])
   // Applying a manifest again does not remove the fields that it never had.
   return { ...edit, differences, rollback: subject.kind === 'Secret' ? change.rollback : [] }
 }
-
-/** An autoscaler changes the replicas all the time, so that is neither reported nor undone. */
-const isScaling = ({ path, after }: Difference): boolean => pathText(path) === 'spec.replicas' && typeof after === 'number' && after > 0
 
 /** Returns the command that undoes an edit. It starts with a backup, because nothing else records the edited values. */
 function restoreOf(subject: Subject, { content, restore }: Manifest, drifted: readonly Difference[]): readonly string[] {

@@ -28,6 +28,7 @@ export async function releaseOf(cluster: ClusterView, [latest, ...earlier]: Helm
     manager: 'helm',
     revision: `revision ${latest.number} of release ${release}`,
     rollback,
+    rollbackScope: 'release' as const,
   }
   const keys = now && before ? [...new Set([...now.keys(), ...before.keys()])] : []
   const upgraded = keys.flatMap((key): readonly Change[] => {

@@ -3,29 +3,31 @@ import type { KubeObject, TypedResource } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { ControllerRevision } from '../../api/types/apps-v1.js'
+import type { RoleBinding } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
 import { customObjects } from '../checks/resources/custom-objects.js'
 import type { ClusterView } from '../cluster-view.js'
 import { readObject } from '../read-object.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
-import type { Change } from './change.js'
+import type { Change, ReportedChange } from './change.js'
 import { type Dependencies, dependenciesOf, type Member } from './dependencies.js'
-import type { Disclosure } from './difference-text.js'
-import { fullDisclosure, safeDisclosures } from './disclosure.js'
+import { fullDisclosure } from './difference-text.js'
+import type { Difference } from './differences.js'
+import { safeDisclosures } from './disclosure.js'
 import { editOf, editorsOf, lastApplied } from './edits.js'
 import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
 import { helmHistories, isHelmRecord, manifestKey, releaseAnnotation, releaseNamespaceAnnotation } from './helm-records.js'
 import { hasRollouts, type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
+import { routineTest } from './routine.js'
 import { configMapsIn } from '../config-maps.js'
 
 export interface History {
   /** The objects by their `subjectText`. */
   readonly objects: ReadonlyMap<string, KubeObject>
   readonly configMaps: readonly ConfigMap[]
-  readonly changes: readonly Change[]
+  readonly changes: readonly ReportedChange[]
   readonly dependencies: Dependencies
-  /** Returns the parts of an object's changes that the report may show. */
-  readonly disclosureOf: (subject: Subject) => Disclosure
+  readonly isRoutine: (difference: Difference) => boolean
 }
 
 const listedKinds: Readonly<Record<string, TypedResource<KubeObject>>> = {
@@ -59,7 +61,7 @@ export function historyOf(cluster: ClusterView, namespace: string): Promise<Hist
     cluster.unseen.push({ check: 'changes', why: `only --complete reads the changes in more than ${namespacesMax} namespaces` })
   return (
     known.get(namespace) ??
-    Promise.resolve({ objects: new Map(), configMaps: [], changes: [], dependencies: new Map(), disclosureOf: safeDisclosures([]) })
+    Promise.resolve({ objects: new Map(), configMaps: [], changes: [], dependencies: new Map(), isRoutine: () => false })
   )
 }
 
@@ -80,10 +82,12 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
     ['Secret', await ifReadable(cluster.metadata(resources.secrets))],
   ])
   for (const [kind, of] of Object.entries(listedKinds)) lists.set(kind, await ifReadable(cluster.list(of)))
-  const all: readonly Member[] = [
+  const local: readonly Member[] = [
     ...[...lists].flatMap(([kind, list = []]) => list.map((object) => ({ subject: subjectOf(kind, object), object }))),
     ...((await ifReadable(customObjects(cluster)))?.objects ?? []).map((each) => ({ ...each, isCustom: true })),
   ].filter(({ subject }) => subject.namespace === namespace && !isHelmRecord(subject.name))
+  const all = [...local, ...((await ifReadable(clusterGrantsOf(cluster, namespace))) ?? [])]
+  const isRoutine = routineTest(all)
   const objects = new Map<string, KubeObject>(all.map(({ subject, object }) => [subjectText(subject), object]))
 
   const hasRecords = all.some(({ subject }) => subject.kind === 'StatefulSet' || subject.kind === 'DaemonSet')
@@ -96,13 +100,34 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
   const isGone = (subject: Subject): boolean =>
     !subject.group && lists.get(subject.kind) !== undefined && !objects.has(subjectText(subject))
   const changes = [
-    ...all.flatMap(({ subject, object }) => changesOf(subject, object, revisions, releases)),
+    ...all.flatMap(({ subject, object }) => changesOf(subject, object, rolloutsOf(subject, object, revisions, isRoutine), releases)),
     ...releases.flatMap((release) => deletionsOf(release, namespace, isGone)),
   ]
   // Other objects can still refer to one that was deleted.
   const deleted = changes.flatMap(({ verb, subject }) => (verb === 'deleted' ? [{ subject, object: { metadata: {} } }] : []))
   const disclosureOf = cluster.showsValues ? () => fullDisclosure : safeDisclosures(all)
-  return { objects, configMaps: configMaps ?? [], changes, dependencies: dependenciesOf([...all, ...deleted]), disclosureOf }
+  const reported = changes.map((change) => ({
+    ...change,
+    ageMs: change.atMs === undefined ? undefined : Math.max(0, cluster.nowMs - change.atMs),
+    disclosure: disclosureOf(change.subject),
+  }))
+  return { objects, configMaps: configMaps ?? [], changes: reported, dependencies: dependenciesOf([...all, ...deleted]), isRoutine }
+}
+
+/** Returns the ClusterRoleBindings and ClusterRoles of the namespace's ServiceAccounts. */
+async function clusterGrantsOf(cluster: ClusterView, namespace: string): Promise<readonly Member[]> {
+  const isHere = ({ metadata, subjects = [] }: RoleBinding): boolean => [metadata, ...subjects].some((each) => each.namespace === namespace)
+  const bindings = (await cluster.list(resources.clusterRoleBindings)).filter(isHere)
+  const references = [...bindings, ...(await cluster.list(resources.roleBindings)).filter(isHere)].map(({ roleRef }) => roleRef)
+  const names = new Set(references.flatMap(({ kind, name }) => (kind === 'ClusterRole' ? [name] : [])))
+  // The rules of an aggregated role change whenever an add-on is installed.
+  const roles = (names.size > 0 ? await cluster.list(resources.clusterRoles) : []).filter(
+    ({ metadata, aggregationRule }) => names.has(metadata.name ?? '') && !aggregationRule,
+  )
+  return [
+    ...bindings.map((object) => ({ subject: subjectOf('ClusterRoleBinding', object), object })),
+    ...roles.map((object) => ({ subject: subjectOf('ClusterRole', object), object })),
+  ]
 }
 
 /** They are too large to list in all namespaces. */
@@ -111,22 +136,28 @@ async function controllerRevisionsIn(cluster: ClusterView, namespace: string): P
   return (await readObject<{ readonly items?: readonly ControllerRevision[] }>(cluster, path))?.items ?? []
 }
 
-function changesOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], releases: readonly Release[]): readonly Change[] {
+/** Returns the latest rollout. A routine one must not hide the one before it. */
+function rolloutsOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], isRoutine: History['isRoutine']): readonly Change[] {
+  if (!hasRollouts(subject)) return []
+  const [latest, material] = [() => true, (each: Difference) => !isRoutine(each)].map((counts) => templateChangeOf(subject, object, revisions, counts))
+  return [latest?.differences.every(isRoutine) ? latest : undefined, material].filter((each) => each !== undefined)
+}
+
+function changesOf(subject: Subject, object: KubeObject, rollouts: readonly Change[], releases: readonly Release[]): readonly Change[] {
   const { [releaseAnnotation]: releaseName, [releaseNamespaceAnnotation]: home = subject.namespace } = object.metadata.annotations ?? {}
   const release = releases.find(({ name }) => name === releaseName && home === subject.namespace)
   const manifest = release?.manifests.get(manifestKey(subject)) ?? lastApplied(subject, object)
   const upgrade = release?.upgraded.find((each) => manifestKey(each.subject) === manifestKey(subject))
-  const rollout = hasRollouts(subject) ? templateChangeOf(subject, object, revisions) : undefined
   const edit = editOf(subject, object, manifest)
   // A revision describes a pod template better than the managed fields do.
   const isOutsideTemplate = edit?.differences.some(({ path }) => path[1] !== 'template')
-  const changes = [rollout, !rollout || isOutsideTemplate ? edit : undefined].filter((each) => each !== undefined)
+  const changes = edit && (rollouts.length === 0 || isOutsideTemplate) ? [...rollouts, edit] : rollouts
   if (upgrade) return [upgrade, ...changes.filter(({ manager }) => manager !== 'helm')]
   if (changes.length === 0 && restrictingKinds.has(subject.kind)) return [creationOf(subject, object)]
   return changes.map((change) => {
     if (!release || change.manager !== 'helm') return change
     // A rollback of the latest revision would keep the change of an earlier one, and undo others.
-    return { ...change, rollback: (change.atMs ?? 0) >= release.upgradedAtMs ? release.rollback : [] }
+    return { ...change, rollback: (change.atMs ?? 0) >= release.upgradedAtMs ? release.rollback : [], rollbackScope: 'release' }
   })
 }
 

@@ -24,7 +24,7 @@ export function lastAppliedRestore(subject: Subject): Restore {
     [
       kubectlOn('apply view-last-applied', subject),
       ...(kept ? [`${localPatch(kept)} -o json`] : []),
-      sh`kubectl apply -n ${subject.namespace} -f -`,
+      subject.namespace ? sh`kubectl apply -n ${subject.namespace} -f -` : 'kubectl apply -f -',
     ].join(' | ')
 }
 

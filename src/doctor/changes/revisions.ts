@@ -31,16 +31,17 @@ export function revisionOfRecord(record: ControllerRevision): Revision {
   return { record, number: Number(record.revision), template: spec?.template, isServing: false }
 }
 
-export function templateChangeOf(subject: Subject, workload: KubeObject, revisions: readonly Revision[]): Change | undefined {
+/** Returns the latest rollout that has a difference that `counts`. */
+export function templateChangeOf(subject: Subject, workload: KubeObject, revisions: readonly Revision[], counts: (difference: Difference) => boolean): Change | undefined {
   const [current, ...earlier] = revisions
     .filter(({ record, number }) => number > 0 && record.metadata.ownerReferences?.some(({ uid }) => uid === workload.metadata.uid))
     .sort((a, b) => b.number - a.number)
   if (!current) return undefined
-  const different = earlier.filter((each) => between(each, current).length > 0)
+  const different = earlier.filter((each) => between(each, current).some(counts))
   const [previous] = different
   if (!previous) return undefined
   const base = different.find(({ isServing }) => isServing) ?? previous
-  // The revisions after the first one with this template are restarts.
+  // The revisions after the first one with this template are restarts, or do not count.
   const first = earlier.findLast(({ number }) => number > previous.number) ?? current
   const [editor] = editorsOf(workload)
   // A rollback uses an old record again.
@@ -51,7 +52,7 @@ export function templateChangeOf(subject: Subject, workload: KubeObject, revisio
     atMs: time ? Date.parse(time) : undefined,
     manager: first === current ? editor?.manager : undefined,
     revision: `revision ${first.number}`,
-    differences: between(base, current),
+    differences: between(base, first),
     rollback: [`${kubectlOn('rollout undo', subject)} ${sh`--to-revision=${String(base.number)}`}`],
   }
 }

@@ -118,6 +118,7 @@ test('no part of a cause has the old or new password of a rollout, unless the us
   await wait(2)
   const cause = await firstCause()
   expect(JSON.stringify(cause)).not.toContain('hunter')
+  expect(await examineCluster(withScriptedLogs(patient.client), { nowMs: patient.clock.now() })).toHaveProperty('hidesValues', true)
   expect(cause.changes[0]).toContain('env[LOGIN].value went from (hidden) to (hidden)')
   expect((await firstCause({ showsValues: true })).changes[0]).toContain('env[LOGIN].value went from "hunter2" to "hunter3"')
 })
@@ -144,6 +145,7 @@ test('a Helm upgrade is rolled back with Helm, and its records have the fields',
   expect(await firstCause()).toMatchObject({
     changes: ['ConfigMap default/settings was changed 2m ago by helm'],
     rollback: ['helm rollback shop 1 -n default', 'kubectl rollout restart deployment.apps web -n default'],
+    rollbackScope: 'release',
     advice: expect.stringContaining('The Helm release shop manages ConfigMap default/settings and would undo an edit'),
   })
   expect((await firstCause({ readsSecrets: true, showsValues: true })).changes).toEqual([
@@ -296,4 +298,57 @@ test('the ports of a Service are replaced before its manifest is applied again',
     `kubectl patch service api -n default --type=json -p '[{"op":"add","path":"/spec/ports","value":[{"port":80}]}]'`,
     'kubectl apply view-last-applied service api -n default | kubectl apply -n default -f -',
   ])
+})
+
+const variable = (name, value) => ({ spec: { template: { spec: { containers: [{ name: 'main', env: [{ name, value }] }] } } } })
+
+/** Makes the running pods of an application crash, without a change to their workload. */
+async function crash(app, log) {
+  const { items } = await patient.client.resource(resources.pods).list({ namespace: 'default', labelSelector: `app=${app}` })
+  for (const { metadata } of items) await patch(resources.pods, metadata.name, { metadata: { annotations: crashing(log) } })
+}
+
+test.each([
+  ['fatal: the disk is full', { changes: [], rollback: [], cause: expect.stringMatching(/is full$/) }],
+  ['fatal: unknown level loud', { cause: expect.stringMatching(/LOG_LEVEL/), rollback: [expect.stringContaining('rollout undo')] }],
+])('blame: a log level counts only if the error mentions it, and a neighbor never does (%s)', async (log, expected) => {
+  await create(resources.deployments, web())
+  await create(resources.deployments, deploymentOf('blog', 1))
+  await wait(1)
+  await patch(resources.deployments, 'web', variable('LOG_LEVEL', 'loud'))
+  await patch(resources.deployments, 'blog', newImage('blog:2'))
+  await wait(1)
+  await crash('web', log)
+  await wait(2)
+  expect(await firstCause()).toMatchObject(expected)
+})
+
+test('blame: a routine rollout does not hide the one before it', async () => {
+  await create(resources.deployments, web())
+  for (const name of ['POOL_SIZE', 'LOG_LEVEL']) {
+    await wait(1)
+    await patch(resources.deployments, 'web', variable(name, '0'))
+  }
+  await wait(1)
+  await crash('web', 'fatal: no luck')
+  await wait(2)
+  expect(await firstCause()).toMatchObject({
+    cause: expect.stringMatching(/; this follows a change to containers\[main\]\.env\[POOL_SIZE\] of Deployment default\/web$/),
+    rollback: [expect.stringContaining('--to-revision=1')],
+  })
+})
+
+test('blame: a change is found behind a Service in another namespace, and the error points to its field', async () => {
+  await patient.client.resource(resources.namespaces).create({ metadata: { name: 'data' } })
+  await wait(1)
+  const metadata = { name: 'api', namespace: 'data' }
+  await create(resources.configMaps, { ...settings, metadata: { name: 'settings', namespace: 'data' } })
+  await create(resources.deployments, { ...deploymentOf('api', 1, { spec: { containers: [{ name: 'main', image: 'api:1', ...reader }] } }), metadata })
+  await create(resources.services, { metadata, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } })
+  await wait(1)
+  const edit = { type: 'merge', body: { data: { MODE: 'fats' } } }
+  await patient.client.resource(resources.configMaps).patch('data', 'settings', edit, { fieldManager: 'kubectl-client-side-apply' })
+  await create(resources.deployments, web({ env: [{ name: 'API', value: 'http://api.data.svc' }] }, crashing('fatal: the server cannot do fats')))
+  await wait(2)
+  expect((await firstCause({ namespace: 'default' })).cause).toMatch(/a change to ConfigMap data\/settings, probably in data\.MODE$/)
 })

@@ -2,34 +2,33 @@
  * Adds to each failure of an application what no single check knows: the source of the names in its errors, the changes that came just
  * before it, and the tool that would undo a fix. The advice is only ever extended, so that a bundle without the values still agrees with it.
  */
-import { keyOf } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { changeText } from '../changes/change.js'
+import type { ReportedChange } from '../changes/change.js'
 import { historyOf } from '../changes/history.js'
 import { rollbackOf } from '../changes/rollback.js'
-import { type Symptom, suspectsOf } from '../changes/suspects.js'
+import { culpritOf, type Suspect, type Symptom, suspectsOf } from '../changes/suspects.js'
 import type { Finding, Found } from '../check.js'
 import type { ClusterView } from '../cluster-view.js'
 import type { Examination } from '../diagnose.js'
-import { evidenceText, quotedFrom } from '../evidence.js'
+import { quotedFrom } from '../evidence.js'
 import { isErrorLine } from '../log-lines.js'
-import { type Subject, subjectText } from '../subject.js'
+import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { clipped } from '../text.js'
 import { workloadOf } from '../workloads.js'
 import { missingInApi } from './error-kinds.js'
 import { settingIn } from './error-settings.js'
-import { linked, type Ranked } from './incidents.js'
+import { linked, withoutAlibis } from './incidents.js'
 import { managerAdvice } from './managers.js'
+import { errorKeyOf } from './shared-errors.js'
+import { symptoms } from './symptoms.js'
 
-/** These kinds of subjects stand for a pod, or for an aspect of it. */
-const podKinds: ReadonlySet<string> = new Set(['Pod', 'PodSpec', 'Connections', 'Permissions', 'Lookups'])
 /** A cluster in which everything fails has thousands of findings, and only the first ones are read. */
 const findingsMax = 100
-const podsMax = 10
+const changesMax = 3
 const recentMs = 60 * 60_000
 const recentMax = 5
 
@@ -53,56 +52,52 @@ async function extendAll(cluster: ClusterView, found: readonly Found[], young: r
   if (failures.length > findingsMax)
     cluster.skipped.push({ check: 'changes', why: `only ${findingsMax} of ${failures.length} findings were compared with recent changes` })
   const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
-  const chosen = new Set(failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax))
+  const chosen = failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax)
   const symptomOf = await symptoms(cluster)
-  const ranked = found.map(async (finding) =>
-    chosen.has(finding) ? extended(cluster, finding, symptomOf(finding)) : { finding, distance: 0, reach: 0 },
+  const examined = await Promise.all(
+    chosen.map(async (finding) => {
+      const symptom = await symptomOf(finding)
+      const { changes, reach } = await suspectsOf(cluster, symptom)
+      return { finding, symptom, subjects: symptom.subjects, suspects: changes, reach, errorKey: errorKeyOf(finding, symptom.pods[0]) }
+    }),
   )
-  return linked(await Promise.all(ranked), young)
+  const incidents = examined.map(async (each) => {
+    const suspects = withoutAlibis(each, examined)
+    return { ...each, suspects, finding: await extended(cluster, each.finding, each.symptom, suspects) }
+  })
+  const others = found.filter((finding) => !chosen.includes(finding) && !finding.isObservation)
+  const results = linked(await Promise.all(incidents), others, await withWorkloads(cluster, young))
+  return found.map((finding) => results[chosen.indexOf(finding)] ?? finding)
+}
+
+async function withWorkloads(cluster: ClusterView, subjects: readonly Subject[]): Promise<readonly Subject[]> {
+  const names = new Set(subjects.map(subjectText))
+  const pods = (await cluster.list(resources.pods)).filter((pod) => names.has(subjectText(subjectOf('Pod', pod))))
+  return [...subjects, ...pods.map(await workloadOf(cluster))]
 }
 
 /** A failure that only clients outside the cluster see leaves no other trace, so a healthy namespace is reported with its changes. */
-async function recentChanges(cluster: ClusterView): Promise<readonly string[]> {
+async function recentChanges(cluster: ClusterView): Promise<readonly ReportedChange[]> {
   if (cluster.namespace === undefined) return []
-  const { changes, disclosureOf } = await historyOf(cluster, cluster.namespace)
+  const { changes } = await historyOf(cluster, cluster.namespace)
   return changes
     .filter(({ verb, atMs = 0 }) => verb !== 'created' && cluster.nowMs - atMs < recentMs)
     .sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0))
     .slice(0, recentMax)
-    .map((change) => changeText(change, cluster.nowMs, disclosureOf(change.subject)))
 }
 
-async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Symptom> {
-  const workload = await workloadOf(cluster)
-  const pods = new Map((await cluster.list(resources.pods)).map((pod) => [keyOf(pod), pod]))
-  return ({ about, because = [], cause, evidence }) => {
-    const namespace = about.find((each) => each.namespace)?.namespace ?? ''
-    const here = [...about, ...because].filter((each) => each.namespace === namespace)
-    const own = new Set(here.flatMap(({ kind, name }) => (podKinds.has(kind) && pods.get(`${namespace}/${name}`)) || []))
-    const failing = [...own].slice(0, podsMax)
-    const objects = about.filter(({ kind }) => !podKinds.has(kind))
-    return {
-      namespace,
-      pods: failing,
-      subjects: [...objects, ...failing.map(workload)],
-      text: [cause, ...evidence.map(evidenceText)].join('\n'),
-    }
-  }
-}
-
-async function extended(cluster: ClusterView, finding: Found, symptom: Symptom): Promise<Ranked> {
-  const { changes, distance, reach } = await suspectsOf(cluster, symptom)
-  const { disclosureOf } = await historyOf(cluster, symptom.namespace)
-  const [suspect] = Number.isFinite(distance) ? changes : []
+async function extended(cluster: ClusterView, finding: Found, symptom: Symptom, suspects: readonly Suspect[]): Promise<Found> {
+  const suspect = suspects.find(({ isRelated }) => isRelated)
   const [pod] = symptom.pods
   const origin = pod && (await originOf(cluster, pod, finding))
   const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
   const context = {
     remedy: [finding.remedy, origin, manager].filter(Boolean).join(' '),
-    changes: changes.map((change) => changeText(change, cluster.nowMs, disclosureOf(change.subject))),
+    changes: suspects.slice(0, changesMax),
+    culprit: culpritOf(suspects),
     rollback: suspect ? await rollbackOf(cluster, suspect) : [],
   }
-  return { finding: { ...finding, ...context }, distance, reach }
+  return { ...finding, ...context }
 }
 
 /** Says where a name in the logged errors comes from, starting with the last error. */
@@ -123,10 +118,10 @@ async function originOf(cluster: ClusterView, pod: Pod, { evidence }: Finding): 
 }
 
 async function managerOf(cluster: ClusterView, namespace: string, subjects: readonly Subject[]): Promise<string | undefined> {
-  const { objects } = await historyOf(cluster, namespace)
-  const advice = subjects.map((subject) => {
-    const object = objects.get(subjectText(subject))
-    return object && managerAdvice(subject, object)
-  })
-  return advice.find(Boolean)
+  for (const subject of subjects) {
+    const object = (await historyOf(cluster, subject.namespace || namespace)).objects.get(subjectText(subject))
+    const advice = object && managerAdvice(subject, object)
+    if (advice) return advice
+  }
+  return undefined
 }

@@ -1,38 +1,84 @@
 import { expect, test } from 'vitest'
+import { fullDisclosure } from '../changes/difference-text.js'
 import { diagnose } from '../diagnose.js'
-import { linked } from './incidents.js'
+import { logQuote } from '../evidence.js'
+import { linked, withoutAlibis } from './incidents.js'
+import { errorKeyOf } from './shared-errors.js'
 
-function ranked(name, { check = 'logged-failures', changes = [], rollback = [], distance = Number.POSITIVE_INFINITY, reach = 0 }) {
+const workload = (name) => ({ kind: 'Deployment', namespace: 'shop', name })
+const change = (name, more = {}) => ({ subject: workload(name), verb: 'changed', differences: [], disclosure: fullDisclosure, isRelated: true, weight: 5, ...more })
+
+function incident(name, { needs = [], culprit, errorKey, ...flags } = {}) {
+  const suspects = culprit ? [culprit] : []
   const about = [{ kind: 'Pod', namespace: 'shop', name }]
-  const flags = check === 'logged-failures' ? { isLogged: true } : {}
   return {
-    finding: { check, area: 'application', cause: name, about, evidence: [], remedy: '', changes, rollback, ...flags },
-    distance,
-    reach,
+    finding: { check: name, area: 'application', cause: name, about, evidence: [], remedy: '', changes: suspects, culprit, ...flags },
+    subjects: [workload(name)],
+    suspects,
+    reach: new Map([['shop', new Map([name, ...needs].map((each) => [each, 0]))]]),
+    errorKey,
   }
 }
+const logging = (name, more) => incident(name, { isLogged: true, confidence: 'likely', ...more })
 
-function causes(all, young = []) {
-  const examination = { found: linked(all, young), notChecked: [], checked: 1, isIncomplete: false }
-  return diagnose([examination]).causes.map(({ cause, leadsTo }) => [cause, ...leadsTo])
-}
+const diagnosisOf = (all, young = []) => diagnose([{ found: linked(all, [], young), notChecked: [], checked: 1, isIncomplete: false }])
+const causes = (...all) => diagnosisOf(all).causes.map(({ check, leadsTo }) => [check, ...leadsTo])
 
-test('logged errors follow from a failure, from the pod closest to the change, or from the deepest pod', () => {
-  const changes = ['a change']
-  expect(causes([ranked('client', {}), ranked('server', { check: 'crash-loop' })])).toEqual([['server', 'client']])
-  expect(causes([ranked('client', { changes, distance: 3 }), ranked('server', { changes, distance: 1 })])).toEqual([['server', 'client']])
-  expect(causes([ranked('client', { reach: 9 }), ranked('server', { reach: 4 })])).toEqual([['server', 'client']])
-  expect(causes([ranked('client', { changes }), ranked('server', { check: 'crash-loop' })])).toEqual([['client'], ['server']])
+test('logged errors follow from a server that fails, or from the pod closest to their change', () => {
+  expect(causes(logging('client', { needs: ['server'] }), incident('server'))).toEqual([['server', 'client']])
+  expect(causes(logging('client', { needs: ['server'] }), logging('server'))).toEqual([['server', 'client']])
+  expect(causes(logging('client', { culprit: change('server') }), logging('server', { culprit: change('server', { weight: 8 }) }))).toEqual([['server', 'client']])
 })
 
-test('errors without a rollback are no failure while their namespace is starting', () => {
-  const young = [{ kind: 'Pod', namespace: 'shop', name: 'server' }]
-  expect(causes([ranked('client', {})], young)).toEqual([])
-  expect(causes([ranked('client', { changes: ['a change'], rollback: ['undo'] })], young)).toEqual([['client']])
+test('failures that share only a namespace are separate, and logged errors rank last', () => {
+  expect(causes(logging('audit'), incident('server'))).toEqual([['server'], ['audit']])
 })
 
-test('the output does not have the flag of logged errors', () => {
-  const [cause] = diagnose([{ found: [ranked('client', {}).finding], notChecked: [], checked: 1, isIncomplete: false }]).causes
-  expect(cause).toHaveProperty('cause', 'client')
-  expect(cause).not.toHaveProperty('isLogged')
+test('a client that its own change broke is a cause even while its server fails', () => {
+  const client = logging('client', { needs: ['server'], culprit: change('client', { isOwn: true }) })
+  expect(causes(client, incident('server'))).toEqual([['server'], ['client']])
+})
+
+test('logged errors are never the effect of their own effect', () => {
+  const controller = logging('controller', { needs: ['held'] })
+  expect(causes(controller, incident('held', { because: controller.finding.about }))).toEqual([['controller', 'held']])
+})
+
+test('errors without a rollback are no failure while their server is starting', () => {
+  const young = [workload('server')]
+  expect(diagnosisOf([logging('client', { needs: ['server'] })], young)).toMatchObject({ causes: [], observations: [{ cause: 'client' }] })
+  expect(diagnosisOf([logging('client', { needs: ['server'], rollback: ['undo'] })], young).verdict).toBe('unhealthy')
+  expect(diagnosisOf([logging('neighbor')], young).verdict).toBe('unhealthy')
+})
+
+test('the same error is one cause, unless each workload has a change of its own', () => {
+  const errorKey = 'db'
+  expect(diagnosisOf([incident('a', { errorKey }), incident('b', { errorKey })]).causes).toMatchObject([{ cause: 'a; Deployment shop/b has the same error' }])
+  expect(causes(...['a', 'b'].map((name) => incident(name, { errorKey, culprit: change(name) })))).toEqual([['a'], ['b']])
+})
+
+test.each([
+  ['is unchanged', { errorKey: 'db' }, 0],
+  ['has another error', { errorKey: 'cache' }, 1],
+  ['depends on the change', { errorKey: 'db', culprit: change('a') }, 1],
+  ['was changed too', { errorKey: 'db', culprit: change('b', { isOwn: true }) }, 1],
+])('only an unchanged workload with the same error clears a change: the other one %s', (_, other, remaining) => {
+  const changed = incident('a', { errorKey: 'db', culprit: change('a', { isOwn: true }) })
+  expect(withoutAlibis(changed, [changed, incident('b', other)])).toHaveLength(remaining)
+})
+
+test('errors are the same across namespaces only if they name the same server', () => {
+  const keyOf = (namespace, line, exitCode = 1) =>
+    errorKeyOf({ evidence: [logQuote(line)] }, { metadata: { namespace }, status: { containerStatuses: [{ lastState: { terminated: { exitCode } } }] } })
+  const refused = (address) => `dial tcp ${address}: connection refused`
+  expect([keyOf('a', refused('pg.example.com:5432')), keyOf('b', 'Error: connect ECONNREFUSED pg.example.com:5432')]).toEqual(['pg.example.com:5432', 'pg.example.com:5432'])
+  for (const address of ['db:5432', 'db-0.db:5432', '127.0.0.1:5432']) expect(keyOf('a', refused(address))).not.toBe(keyOf('b', refused(address)))
+  expect(keyOf('a', 'startup failed')).toBeUndefined()
+  expect(keyOf('a', refused('pg.example.com:5432'), 137)).toBeUndefined()
+})
+
+test('the output has no internal fields', () => {
+  const [cause] = diagnosisOf([logging('client', { culprit: change('client') })]).causes
+  expect(cause.changes).toEqual(['Deployment shop/client was changed'])
+  for (const key of ['isLogged', 'culprit', 'sharedWith', 'because']) expect(cause).not.toHaveProperty(key)
 })

@@ -1,25 +1,90 @@
-/** One failure makes every client above it log errors. This file keeps those errors from hiding the failure. */
-import type { Suspects } from '../changes/suspects.js'
+/** Links the findings that have one cause although no check can tell: by their error, their change, or a dependency between them. */
+import { groupBy } from '../../api/lists.js'
+import { isSameChange } from '../changes/change.js'
+import { isReached, type Reach } from '../changes/reach.js'
+import type { Suspect } from '../changes/suspects.js'
 import type { Found } from '../check.js'
-import type { Subject } from '../subject.js'
+import { rootCauses } from '../root-causes.js'
+import { type Subject, subjectText } from '../subject.js'
 
-export type Ranked = Pick<Suspects, 'distance' | 'reach'> & { readonly finding: Found }
+/** A finding with the facts that can connect it to others. */
+export interface Incident {
+  readonly finding: Found
+  /** The objects that fail, with the workloads of its pods last. */
+  readonly subjects: readonly Subject[]
+  readonly suspects: readonly Suspect[]
+  readonly reach: Reach
+  readonly errorKey?: string | undefined
+}
 
-const isLogged = (finding: Found): boolean => finding.isLogged === true
-const namespaceOf = ({ about }: Found): string | undefined => about[0]?.namespace
+const related = ({ suspects }: Incident): readonly Suspect[] => suspects.filter(({ isRelated }) => isRelated)
+const workloadText = ({ subjects }: Incident): string => subjects.slice(-1).map(subjectText).join()
 
-/** Makes logged errors the effects of the finding that is closest to their change, or else deepest in the application. */
-export function linked(all: readonly Ranked[], young: readonly Subject[]): readonly Found[] {
-  const leaders = all
-    .filter(({ finding }) => !finding.isRisk && !finding.isObservation && !finding.isLatent)
-    .sort((a, b) => Number(isLogged(a.finding)) - Number(isLogged(b.finding)) || a.distance - b.distance || a.reach - b.reach)
-    .map(({ finding }) => finding)
-  const starting = new Set(young.map(({ namespace }) => namespace))
-  return all.flatMap(({ finding }) => {
-    if (!isLogged(finding)) return [finding]
-    const leader = leaders.find((each) => namespaceOf(each) === namespaceOf(finding) && each.changes?.[0] === finding.changes?.[0])
-    // Clients are expected to fail while a server starts. Its own check will say more, unless a change can be undone now.
-    if (leader && isLogged(leader) && !finding.rollback?.length && starting.has(namespaceOf(finding) ?? '')) return []
-    return [leader && leader !== finding ? { ...finding, because: [...(finding.because ?? []), ...leader.about] } : finding]
+/** Returns the suspects that remain. A change is innocent if a workload has the same error without it, and without a change of its own. */
+export function withoutAlibis(incident: Incident, all: readonly Incident[]): readonly Suspect[] {
+  const witnesses = all
+    .filter((each) => each.errorKey && each.errorKey === incident.errorKey && workloadText(each) !== workloadText(incident))
+    .filter((each) => !related(each).some(({ isOwn }) => isOwn))
+  return incident.suspects.filter((suspect) => witnesses.every((each) => related(each).some((other) => isSameChange(other, suspect))))
+}
+
+/** Returns the incidents' findings, linked. `starting` has the objects that are not healthy yet, and the workloads of such pods. */
+export function linked(incidents: readonly Incident[], others: readonly Found[], starting: readonly Subject[]): readonly Found[] {
+  const roots = rootCauses([...incidents.map(({ finding }) => finding), ...others])
+  // A server depends on fewer of the failures than its clients do.
+  const serversOf = (client: Incident): number => incidents.filter(({ subjects }) => isClientOf(client, subjects)).length
+  const ordered = incidents.filter(({ finding }) => !finding.isLatent).sort((a, b) => byCloseness(a, b) || serversOf(a) - serversOf(b))
+  const leaders = new Map<Incident, Incident>()
+  for (const [at, incident] of ordered.entries()) {
+    const effects = roots.get(incident.finding)
+    const candidates = ordered.slice(0, at).filter(({ finding }) => !effects?.includes(finding))
+    const leader =
+      (effects && candidates.find((each) => roots.has(each.finding) && hasSameError(incident, each))) ??
+      candidates.find((each) => incident.finding.isLogged && followsFrom(incident, each))
+    if (leader) leaders.set(incident, leader)
+  }
+  const followers = groupBy([...leaders.keys()], (each) => leaders.get(each))
+  const isWaiting = (incident: Incident): boolean => {
+    const leader = leaders.get(incident)
+    return leader ? isWaiting(leader) : roots.has(incident.finding) && waitsForStart(incident, starting)
+  }
+  return incidents.map((incident): Found => {
+    const { finding } = incident
+    if (isWaiting(incident)) return { ...finding, isObservation: true, changes: [], rollback: [], culprit: undefined }
+    const peers = (followers.get(incident) ?? []).filter((each) => hasSameError(incident, each))
+    const because = [...(finding.because ?? []), ...(leaders.get(incident)?.finding.about ?? [])]
+    return { ...finding, because, sharedWith: peers.flatMap(({ subjects }) => subjects.slice(-1)) }
   })
+}
+
+/** Failures precede logged errors. Then come those closest to their change. */
+function byCloseness(a: Incident, b: Incident): number {
+  const isLogged = ({ finding }: Incident): number => Number(finding.isLogged ?? false)
+  const weight = ({ finding }: Incident): number => finding.culprit?.weight ?? 0
+  return isLogged(a) - isLogged(b) || weight(b) - weight(a)
+}
+
+const isClientOf = ({ reach }: Incident, servers: readonly Subject[]): boolean => servers.some((subject) => isReached(reach, subject))
+
+/** Workloads that different changes broke need different rollbacks. */
+function hasOtherCulprit({ finding: { culprit } }: Incident, leader: Incident): boolean {
+  return culprit !== undefined && !related(leader).some((each) => isSameChange(each, culprit))
+}
+
+function hasSameError(incident: Incident, other: Incident): boolean {
+  const isSame = incident.errorKey !== undefined && incident.errorKey === other.errorKey
+  return isSame && workloadText(incident) !== workloadText(other) && !hasOtherCulprit(incident, other)
+}
+
+function followsFrom(logged: Incident, leader: Incident): boolean {
+  const [[change], [other]] = [related(logged), related(leader)]
+  if (change && other && isSameChange(change, other)) return true
+  return isClientOf(logged, leader.subjects) && !(logged.finding.culprit?.isOwn && hasOtherCulprit(logged, leader))
+}
+
+/** Clients are expected to fail while their server starts. Its own check will say more, unless a change is to blame. */
+function waitsForStart(incident: Incident, starting: readonly Subject[]): boolean {
+  const { isLogged, culprit, rollback } = incident.finding
+  const servers = starting.filter((subject) => subjectText(subject) !== workloadText(incident))
+  return isLogged === true && !culprit && !rollback?.length && isClientOf(incident, servers)
 }

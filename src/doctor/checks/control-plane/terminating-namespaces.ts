@@ -2,10 +2,10 @@ import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Advice, Check, Finding } from '../../check.js'
+import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
-import { heldObjects, obstacleOfObject } from './terminating-objects.js'
+import { heldObjects, type Obstacle, obstacleOfObject } from './terminating-objects.js'
 
 /** The default grace period is 30 seconds, and some applications need longer. */
 const usualMs = 180_000
@@ -30,7 +30,7 @@ export const terminatingNamespaces: Check = {
 async function findingOf(cluster: ClusterView, namespace: Namespace): Promise<Finding> {
   const name = namespace.metadata.name ?? ''
   const reported = (namespace.status?.conditions ?? []).filter(({ status }) => status === 'True')
-  const { why, because, ...advice } = await obstacleOf(
+  const { why, because, about = [], ...advice } = await obstacleOf(
     cluster,
     namespace,
     (type) => reported.find((condition) => condition.type === type)?.message,
@@ -38,16 +38,11 @@ async function findingOf(cluster: ClusterView, namespace: Namespace): Promise<Fi
   const age = humanDuration(cluster.nowMs - Date.parse(namespace.metadata.deletionTimestamp ?? ''))
   return {
     cause: `namespace ${name} has been terminating for ${age}: ${why}`,
-    about: [subjectOf('Namespace', namespace)],
+    about: [subjectOf('Namespace', namespace), ...about],
     because,
     evidence: reported.map(({ type, message = '' }) => `${type}: ${message}`),
     ...advice,
   }
-}
-
-interface Obstacle extends Advice {
-  readonly why: string
-  readonly because: readonly Subject[]
 }
 
 /** Obstacles that the user can act on come first, because restoring an API does not remove a finalizer. */

@@ -3,6 +3,7 @@ import { podReferences } from '../../../api/pods/references.js'
 import { builtinResources } from '../../../api/registry.js'
 import { StatusError } from '../../../api/status.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
+import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { msSince } from '../../age.js'
 import type { Advice, Check, Finding } from '../../check.js'
@@ -12,8 +13,9 @@ import { finalizerRemoval, lastResort } from '../../kubectl.js'
 import { PartlyChecked } from '../../partly-checked.js'
 import { customGroupOf, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { grouped } from '../../workloads.js'
+import { permissionsSubject } from '../application/access-denial.js'
 import { discoveredObjects } from '../resources/custom-objects.js'
-import { stoppedOwner } from './finalizer-owner.js'
+import { deniedOwner, stoppedOwner } from './finalizer-owner.js'
 import { notableDefinitions } from './notable-definitions.js'
 
 /** Controllers that delete cloud resources need a few minutes. */
@@ -145,10 +147,10 @@ async function terminatingOf(cluster: ClusterView, of: Kind): Promise<readonly {
 async function findingOf(cluster: ClusterView, group: readonly [Held, ...Held[]]): Promise<Finding> {
   const [held] = group
   const { of, subject, finalizers, waitedMs } = held
-  const { why, because, ...advice } = await obstacleOfObject(cluster, held)
+  const { why, because, about = [], ...advice } = await obstacleOfObject(cluster, held)
   return {
     cause: `${subjectText(subject)}${group.length > 1 ? ` and ${group.length - 1} more` : ''} cannot be deleted: ${why}`,
-    about: group.map((each) => each.subject),
+    about: [...group.map((each) => each.subject), ...about],
     because: [
       ...because,
       { kind: 'Namespace', namespace: '', name: subject.namespace },
@@ -159,7 +161,10 @@ async function findingOf(cluster: ClusterView, group: readonly [Held, ...Held[]]
   }
 }
 
-interface Obstacle extends Advice {
+/** The reason why a deletion does not finish. */
+export interface Obstacle extends Advice {
+  /** The controller whose errors have the same reason. */
+  readonly about?: readonly Subject[]
   readonly why: string
   readonly because: readonly Subject[]
 }
@@ -170,13 +175,28 @@ export async function obstacleOfObject(cluster: ClusterView, held: Held): Promis
   if (user) return user
   const obstacle = abandoned(held)
   const owner = await stoppedOwner(cluster, held.finalizers)
-  if (!owner) return obstacle
+  if (!owner) return (await denied(cluster, held)) ?? obstacle
   const { subject, state, commands } = owner
   return {
     why: `${obstacle.why}, and ${subjectText(subject)}, which seems to own it, ${state}`,
     remedy: 'Start that controller, so that it can finish its cleanup.',
     commands,
     because: [subject],
+  }
+}
+
+async function denied(cluster: ClusterView, { of, subject, finalizers }: Held): Promise<Obstacle | undefined> {
+  const owner = await deniedOwner(cluster, of, subject, finalizers)
+  if (!owner) return undefined
+  const { gap, pods } = owner
+  const controller = `${subjectText(owner.subject)}, which seems to own the finalizer ${finalizers.join(', ')},`
+  const links = { about: [owner.subject], because: pods.map(permissionsSubject) }
+  if (gap) return { ...links, why: `${controller} has no permission to remove it: ${gap.why}`, remedy: gap.remedy, commands: gap.commands }
+  return {
+    ...links,
+    why: `${controller} logs that its requests are forbidden`,
+    remedy: 'Find the forbidden request in its log, and grant the permission, so that it can finish its cleanup.',
+    commands: pods.slice(0, 1).map(({ metadata }) => sh`kubectl logs ${metadata.name} -n ${metadata.namespace} --all-containers`),
   }
 }
 

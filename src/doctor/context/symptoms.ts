@@ -1,0 +1,52 @@
+/** Collects what the cluster and its applications report about a finding. It never uses the finding's own sentences. */
+import { keyOf } from '../../api/object.js'
+import { resources } from '../../client/resources.js'
+import { leavesOf } from '../changes/differences.js'
+import { historyOf } from '../changes/history.js'
+import type { Symptom } from '../changes/suspects.js'
+import type { Finding } from '../check.js'
+import type { ClusterView } from '../cluster-view.js'
+import { quotedFrom } from '../evidence.js'
+import { isErrorLine } from '../log-lines.js'
+import { subjectOf, subjectText } from '../subject.js'
+import { workloadOf } from '../workloads.js'
+
+/** These kinds of subjects stand for a pod, or for an aspect of it. */
+const podKinds: ReadonlySet<string> = new Set(['Pod', 'PodSpec', 'Connections', 'Permissions', 'Lookups'])
+const podsMax = 10
+
+/** Returns a function that finds the symptom of a finding. */
+export async function symptoms(cluster: ClusterView): Promise<(finding: Finding) => Promise<Symptom>> {
+  const workload = await workloadOf(cluster)
+  const all = new Map((await cluster.list(resources.pods)).map((pod) => [keyOf(pod), pod]))
+  return async ({ about, because = [], evidence }) => {
+    const namespace = about.find((each) => each.namespace)?.namespace ?? ''
+    const here = [...about, ...because].filter((each) => each.namespace === namespace)
+    const pods = [...new Set(here.flatMap(({ kind, name }) => (podKinds.has(kind) && all.get(`${namespace}/${name}`)) || []))]
+    const failing = pods.slice(0, podsMax)
+    const objects = about.filter(({ kind }) => !podKinds.has(kind))
+    const history = await historyOf(cluster, namespace)
+    const [first] = pods
+    const reporters = first ? [first] : objects.flatMap((subject) => history.objects.get(subjectText(subject)) ?? [])
+    const events = await Promise.all((first ? [subjectOf('Pod', first)] : objects).map((subject) => cluster.eventsOf(subject)))
+    const warnings = events.flat().filter(({ type, reason }) => type === 'Warning' && reason !== 'BackOff')
+    const logged = quotedFrom('log', evidence)
+    return {
+      namespace,
+      pods: failing,
+      subjects: [...objects, ...failing.map(workload)],
+      needs: because.filter(({ kind }) => !podKinds.has(kind)),
+      text: [
+        // The lines before the error often list all settings.
+        ...logged.slice(Math.max(0, logged.findIndex(isErrorLine))),
+        ...warnings.map(({ message }) => message),
+        ...reporters.flatMap(statusMessages),
+      ].join('\n'),
+    }
+  }
+}
+
+function statusMessages(object: object): readonly unknown[] {
+  const fields = leavesOf({ path: [], before: undefined, after: 'status' in object ? object.status : undefined })
+  return fields.flatMap(({ path, after }) => (path.at(-1) === 'message' ? [after] : []))
+}
