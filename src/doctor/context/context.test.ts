@@ -302,36 +302,29 @@ test('the ports of a Service are replaced before its manifest is applied again',
 
 const variable = (name, value) => ({ spec: { template: { spec: { containers: [{ name: 'main', env: [{ name, value }] }] } } } })
 
-/** Makes the running pods of an application crash, without a change to their workload. */
-async function crash(app, log) {
-  const { items } = await patient.client.resource(resources.pods).list({ namespace: 'default', labelSelector: `app=${app}` })
-  for (const { metadata } of items) await patch(resources.pods, metadata.name, { metadata: { annotations: crashing(log) } })
-}
+/** The pods work for long enough to complete a rollout. */
+const crashingLater = (log) => web({}, { ...crashing(log), 'sim.quorate.dev/exit-after': '70s' })
 
 test.each([
   ['fatal: the disk is full', { changes: [], rollback: [], cause: expect.stringMatching(/is full$/) }],
   ['fatal: unknown level loud', { cause: expect.stringMatching(/LOG_LEVEL/), rollback: [expect.stringContaining('rollout undo')] }],
 ])('blame: a log level counts only if the error mentions it, and a neighbor never does (%s)', async (log, expected) => {
-  await create(resources.deployments, web())
+  await create(resources.deployments, crashingLater(log))
   await create(resources.deployments, deploymentOf('blog', 1))
   await wait(1)
   await patch(resources.deployments, 'web', variable('LOG_LEVEL', 'loud'))
   await patch(resources.deployments, 'blog', newImage('blog:2'))
-  await wait(1)
-  await crash('web', log)
-  await wait(2)
+  await wait(6)
   expect(await firstCause()).toMatchObject(expected)
 })
 
 test('blame: a routine rollout does not hide the one before it', async () => {
-  await create(resources.deployments, web())
+  await create(resources.deployments, crashingLater('fatal: no luck'))
   for (const name of ['POOL_SIZE', 'LOG_LEVEL']) {
     await wait(1)
     await patch(resources.deployments, 'web', variable(name, '0'))
   }
-  await wait(1)
-  await crash('web', 'fatal: no luck')
-  await wait(2)
+  await wait(6)
   expect(await firstCause()).toMatchObject({
     cause: expect.stringMatching(/; this follows a change to containers\[main\]\.env\[POOL_SIZE\] of Deployment default\/web$/),
     rollback: [expect.stringContaining('--to-revision=1')],

@@ -21,7 +21,7 @@ import { clipped } from '../text.js'
 import { workloadOf } from '../workloads.js'
 import { missingInApi } from './error-kinds.js'
 import { settingIn } from './error-settings.js'
-import { linked, withoutAlibis } from './incidents.js'
+import { type Incident, linked, withoutAlibis } from './incidents.js'
 import { managerAdvice } from './managers.js'
 import { errorKeyOf } from './shared-errors.js'
 import { symptoms } from './symptoms.js'
@@ -54,15 +54,18 @@ async function extendAll(cluster: ClusterView, found: readonly Found[], young: r
   const isSelected = ({ about }: Found): boolean => about.some(({ namespace }) => namespace === cluster.namespace)
   const chosen = failures.toSorted((a, b) => Number(isSelected(b)) - Number(isSelected(a))).slice(0, findingsMax)
   const symptomOf = await symptoms(cluster)
-  const examined = await Promise.all(
-    chosen.map(async (finding) => {
-      const symptom = await symptomOf(finding)
-      const { changes, reach } = await suspectsOf(cluster, symptom)
-      return { finding, symptom, subjects: symptom.subjects, suspects: changes, reach, errorKey: errorKeyOf(finding, symptom.pods[0]) }
-    }),
-  )
+  const incidentOf = async (finding: Found): Promise<Incident & { readonly symptom: Symptom }> => {
+    const symptom = await symptomOf(finding)
+    const { changes, reach } = await suspectsOf(cluster, symptom)
+    return { finding, symptom, subjects: symptom.subjects, suspects: changes, reach, errorKey: errorKeyOf(finding, symptom.pods[0]) }
+  }
+  const examined = await Promise.all(chosen.map(incidentOf))
+  // A workload that survives an error still shows that a change did not cause it.
+  const errors = new Set(examined.map(({ errorKey }) => errorKey).filter(Boolean))
+  const survivors = found.filter((finding) => finding.isObservation && errors.has(errorKeyOf(finding))).slice(0, findingsMax)
+  const witnesses = [...examined, ...(await Promise.all(survivors.map(incidentOf)))]
   const incidents = examined.map(async (each) => {
-    const suspects = withoutAlibis(each, examined)
+    const suspects = withoutAlibis(each, witnesses)
     return { ...each, suspects, finding: await extended(cluster, each.finding, each.symptom, suspects) }
   })
   const others = found.filter((finding) => !chosen.includes(finding) && !finding.isObservation)

@@ -69,7 +69,7 @@ test.each([
 
 test('errors are the same across namespaces only if they name the same server', () => {
   const keyOf = (namespace, line, exitCode = 1) =>
-    errorKeyOf({ evidence: [logQuote(line)] }, { metadata: { namespace }, status: { containerStatuses: [{ lastState: { terminated: { exitCode } } }] } })
+    errorKeyOf({ about: [{ namespace }], evidence: [logQuote(line)] }, { status: { containerStatuses: [{ lastState: { terminated: { exitCode } } }] } })
   const refused = (address) => `dial tcp ${address}: connection refused`
   expect([keyOf('a', refused('pg.example.com:5432')), keyOf('b', 'Error: connect ECONNREFUSED pg.example.com:5432')]).toEqual(['pg.example.com:5432', 'pg.example.com:5432'])
   for (const address of ['db:5432', 'db-0.db:5432', '127.0.0.1:5432']) expect(keyOf('a', refused(address))).not.toBe(keyOf('b', refused(address)))

@@ -15,12 +15,12 @@ const unreachable = /refused|timed? ?out|unreachable|no route/i
 const stopCodes: ReadonlySet<number> = new Set([0, 137, 143])
 
 /** Returns a key that is equal for findings that fail with the same error, or undefined if the log does not say why the pod fails. */
-export function errorKeyOf({ evidence, isLogged, isLatent }: Finding, pod: Pod | undefined): string | undefined {
+export function errorKeyOf({ about, evidence, isLogged, isLatent }: Finding, pod?: Pod): string | undefined {
   const lines = quotedFrom('log', evidence)
   const line = errorLine(lines)
-  if (!pod || !line || isLatent || !(isLogged || failsByItself(pod, lines))) return undefined
+  if (!line || isLatent || !(isLogged || (pod && failsByItself(pod, lines)))) return undefined
   const words = errorSignature(line).split(' ')
-  const scope = words.some((word) => globalAddress.test(word)) ? '' : pod.metadata.namespace
+  const scope = words.some((word) => globalAddress.test(word)) ? '' : about[0]?.namespace
   const servers = words.filter((word) => address.test(word) && globalAddress.test(word))
   // Each client library has its own words for a server that does not respond.
   if (servers.length > 0 && unreachable.test(line)) return servers.join()
