@@ -165,15 +165,13 @@ function rankedRoots(found: readonly Found[], namespace: string | undefined): re
     .sort(byRank)
 }
 
-/** A cause that does not fail itself, such as a Service, gets the changes that came before its effects, if they weigh more than its own. */
+/** A cause that does not fail itself, such as a Service, gets the changes that came before its effects. */
 function withChangesOfEffects(root: Found, effects: readonly Found[]): Found {
   const failsItself = root.about.some((subject) => isInfrastructure(subject) || subject.kind === 'Pod') && !root.isLatent
-  if (failsItself) return root
-  const weightOf = ({ changes: [first] = [] }: Found): number => (first?.isRelated ? first.weight : Number.NEGATIVE_INFINITY)
-  const { changes, rollback, culprit } = effects.reduce((best, each) => (weightOf(each) > weightOf(best) ? each : best), root)
+  const source = failsItself ? root : ([root, ...effects].find(({ changes }) => changes?.[0]?.isRelated) ?? root)
+  if (source === root) return root
   // A certain cause needs no other explanation, and the rollout of a client may only have revealed it.
-  const isGuess = root.isLatent || root.confidence === 'likely'
-  return isGuess || !root.changes?.length ? { ...root, changes, rollback, culprit: isGuess ? culprit : undefined } : root
+  return { ...root, changes: source.changes, rollback: source.rollback, culprit: root.confidence === 'likely' ? source.culprit : undefined }
 }
 
 const retriesMax = 3
@@ -207,7 +205,17 @@ function rankOf([root, effects]: Rooted): readonly number[] {
   const isProven = [root, ...effects].some(isCertain)
   const isCorroborated = isProven || effects.length > 0 || root.culprit !== undefined
   const failures = [root, ...effects].filter(({ isLogged, isRisk }) => !isLogged && !isRisk)
-  return [!root.isRisk, isFoundation && isCorroborated, isProven, isCorroborated, isFoundation, failures.length, effects.length, root.culprit?.weight ?? 0, isCertain(root)].map(Number)
+  return [
+    !root.isRisk,
+    isFoundation && isCorroborated,
+    isProven,
+    isCorroborated,
+    isFoundation,
+    failures.length,
+    effects.length,
+    root.culprit?.weight ?? 0,
+    isCertain(root),
+  ].map(Number)
 }
 
 function byRank(a: Rooted, b: Rooted): number {

@@ -15,16 +15,18 @@ export function headline({ cause, sharedWith = [], culprit }: Pick<Finding, 'cau
   const clauses = [
     peer && `${peer} ${more.length > 0 ? `and ${more.length} more have` : 'has'} the same error`,
     culprit && changeClause(cause, culprit),
-  ]
-  return [cause, ...clauses].filter(Boolean).join(clauseSeparator)
+  ].filter(Boolean)
+  return clauses.length > 0 ? [cause.replace(/(?<=\w)\.$/, ''), ...clauses].join(clauseSeparator) : cause
 }
 
-function changeClause(cause: string, { subject, verb, differences, suspectField, disclosure }: Suspect): string | undefined {
+function changeClause(cause: string, { subject, verb, differences, suspectField, isOwn, disclosure }: Suspect): string | undefined {
   const object = subjectText(subject)
   const paths = suspectField ? [suspectField] : differences.map((each) => (subject.group ? each.path : narrowed(each)))
   const words = new Set(cause.split(/[^\w./-]+/))
   const isStated = (step: Step = ''): boolean => words.has(typeof step === 'string' ? step : step.item)
   const isObjectStated = cause.includes(object) && words.has(object.slice(subject.kind.length + 1))
+  // A sentence that has traced the error to another object knows its field better than a guess does.
+  if (isObjectStated && suspectField && !isOwn) return undefined
   if (isObjectStated && paths.every((path) => isStated(path.findLast(isDistinctive)))) return undefined
   const fields = paths.map((path) => fieldText(path, disclosure).replace(/^spec\.(?:jobTemplate\.spec\.)?template\.(?:spec\.)?/, ''))
   if (suspectField) return `this follows a change to ${object}, probably in ${fields[0]}`

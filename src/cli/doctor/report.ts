@@ -38,7 +38,10 @@ const rollbackText = (scope: Cause['rollbackScope']): string =>
   `If the first change caused the failure, you can undo it instead${scope === 'release' ? ', with the rest of its release' : ''}:`
 const indented = (command: string) => `  ${command}`
 
-function causeText({ cause, confidence, evidence, leadsTo, changes, advice, commands, rollback, rollbackScope, retry }: Cause, mark: string): string {
+function causeText(
+  { cause, confidence, evidence, leadsTo, changes, advice, commands, rollback, rollbackScope, retry }: Cause,
+  mark: string,
+): string {
   const more = leadsTo.length - effectsMax
   const rows = [
     ['Evidence:', evidence],

@@ -14,7 +14,7 @@ import { type Dependencies, dependenciesOf, type Member } from './dependencies.j
 import { fullDisclosure } from './difference-text.js'
 import type { Difference } from './differences.js'
 import { safeDisclosures } from './disclosure.js'
-import { editOf, editorsOf, lastApplied } from './edits.js'
+import { editOf, editorsOf, lastApplied, previousEditOf } from './edits.js'
 import { type Release, releaseOf, subjectOfKey } from './helm-changes.js'
 import { helmHistories, isHelmRecord, manifestKey, releaseAnnotation, releaseNamespaceAnnotation } from './helm-records.js'
 import { hasRollouts, type Revision, revisionOfRecord, revisionOfSet, templateChangeOf } from './revisions.js'
@@ -100,7 +100,7 @@ async function readHistory(cluster: ClusterView, namespace: string): Promise<His
   const isGone = (subject: Subject): boolean =>
     !subject.group && lists.get(subject.kind) !== undefined && !objects.has(subjectText(subject))
   const changes = [
-    ...all.flatMap(({ subject, object }) => changesOf(subject, object, rolloutsOf(subject, object, revisions, isRoutine), releases)),
+    ...all.flatMap(({ subject, object }) => changesOf(subject, object, revisions, releases, isRoutine)),
     ...releases.flatMap((release) => deletionsOf(release, namespace, isGone)),
   ]
   // Other objects can still refer to one that was deleted.
@@ -137,21 +137,37 @@ async function controllerRevisionsIn(cluster: ClusterView, namespace: string): P
 }
 
 /** Returns the latest rollout. A routine one must not hide the one before it. */
-function rolloutsOf(subject: Subject, object: KubeObject, revisions: readonly Revision[], isRoutine: History['isRoutine']): readonly Change[] {
+function rolloutsOf(
+  subject: Subject,
+  object: KubeObject,
+  revisions: readonly Revision[],
+  isRoutine: History['isRoutine'],
+): readonly Change[] {
   if (!hasRollouts(subject)) return []
-  const [latest, material] = [() => true, (each: Difference) => !isRoutine(each)].map((counts) => templateChangeOf(subject, object, revisions, counts))
+  const [latest, material] = [() => true, (each: Difference) => !isRoutine(each)].map((counts) =>
+    templateChangeOf(subject, object, revisions, counts),
+  )
   return [latest?.differences.every(isRoutine) ? latest : undefined, material].filter((each) => each !== undefined)
 }
 
-function changesOf(subject: Subject, object: KubeObject, rollouts: readonly Change[], releases: readonly Release[]): readonly Change[] {
+function changesOf(
+  subject: Subject,
+  object: KubeObject,
+  revisions: readonly Revision[],
+  releases: readonly Release[],
+  isRoutine: History['isRoutine'],
+): readonly Change[] {
   const { [releaseAnnotation]: releaseName, [releaseNamespaceAnnotation]: home = subject.namespace } = object.metadata.annotations ?? {}
   const release = releases.find(({ name }) => name === releaseName && home === subject.namespace)
   const manifest = release?.manifests.get(manifestKey(subject)) ?? lastApplied(subject, object)
   const upgrade = release?.upgraded.find((each) => manifestKey(each.subject) === manifestKey(subject))
+  const rollouts = rolloutsOf(subject, object, revisions, isRoutine)
   const edit = editOf(subject, object, manifest)
+  const isMasking = edit && !hasRollouts(subject) && edit.differences.length > 0 && edit.differences.every(isRoutine)
   // A revision describes a pod template better than the managed fields do.
   const isOutsideTemplate = edit?.differences.some(({ path }) => path[1] !== 'template')
-  const changes = edit && (rollouts.length === 0 || isOutsideTemplate) ? [...rollouts, edit] : rollouts
+  const edits = [rollouts.length === 0 || isOutsideTemplate ? edit : undefined, isMasking ? previousEditOf(subject, object) : undefined]
+  const changes = [...rollouts, ...edits].filter((each) => each !== undefined)
   if (upgrade) return [upgrade, ...changes.filter(({ manager }) => manager !== 'helm')]
   if (changes.length === 0 && restrictingKinds.has(subject.kind)) return [creationOf(subject, object)]
   return changes.map((change) => {

@@ -2,6 +2,7 @@
 import type { KubeObject } from '../../api/object.js'
 import type { Change } from './change.js'
 import type { Dependencies } from './dependencies.js'
+import { isFile } from './difference-text.js'
 import { type Difference, leavesOf, type Step, unknown } from './differences.js'
 import { contentOf, editorsOf } from './edits.js'
 
@@ -14,7 +15,8 @@ export function termsOf(text: string): ReadonlySet<string> {
   return new Set((text.toLowerCase().match(/\w(?:[\w.-]*\w)?/g) ?? []).filter((word) => !common.test(word)))
 }
 
-const valueTerms = (value: unknown): ReadonlySet<string> => termsOf(typeof value === 'string' || typeof value === 'number' ? `${value}` : '')
+const valueTerms = (value: unknown): ReadonlySet<string> =>
+  termsOf(typeof value === 'string' || typeof value === 'number' ? `${value}` : '')
 
 /** Returns the key of a field, or the name of its variable. */
 function nameOf(path: readonly Step[]): string {
@@ -44,11 +46,14 @@ export function fieldInError(
   const fields = subject.kind === 'Secret' ? secretFields(object) : leavesOf({ path: [], before: undefined, after: contentOf(object) })
   // In "db:5433", the name of a Service that exists is less suspect than the port.
   const weightOf = (word: string): number => (!terms.has(word) ? 0 : existing.has(word.split('.')[0] ?? '') ? 1 : word.length)
+  const valueWeight = (value: unknown): number => {
+    const all = [...valueTerms(value)].map(weightOf)
+    const found = all.filter(Boolean)
+    // One word of a long path matches by chance, but an error quotes only one word of a file.
+    return isFile(value) || found.length * 2 >= all.length ? Math.max(0, ...found) : 0
+  }
   const [best, next] = fields
-    .map(({ path, after }) => ({
-      path,
-      weight: [...valueTerms(after)].reduce((most, word) => Math.max(most, weightOf(word)), 2 * weightOf(nameOf(path))),
-    }))
+    .map(({ path, after }) => ({ path, weight: Math.max(valueWeight(after), 2 * weightOf(nameOf(path))) }))
     .sort((a, b) => b.weight - a.weight)
   return best && best.weight !== next?.weight ? best.path : undefined
 }

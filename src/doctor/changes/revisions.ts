@@ -32,7 +32,12 @@ export function revisionOfRecord(record: ControllerRevision): Revision {
 }
 
 /** Returns the latest rollout that has a difference that `counts`. */
-export function templateChangeOf(subject: Subject, workload: KubeObject, revisions: readonly Revision[], counts: (difference: Difference) => boolean): Change | undefined {
+export function templateChangeOf(
+  subject: Subject,
+  workload: KubeObject,
+  revisions: readonly Revision[],
+  counts: (difference: Difference) => boolean,
+): Change | undefined {
   const [current, ...earlier] = revisions
     .filter(({ record, number }) => number > 0 && record.metadata.ownerReferences?.some(({ uid }) => uid === workload.metadata.uid))
     .sort((a, b) => b.number - a.number)

@@ -8,7 +8,7 @@ import { isActivePod, workloadOf } from '../workloads.js'
 import type { Change } from './change.js'
 import { hasRollouts } from './revisions.js'
 import { isReadAtStart } from './suspects.js'
-import { objectsUsedBy } from './used-objects.js'
+import { objectsUsedBy, startedMs } from './used-objects.js'
 
 /** Returns the commands that undo a change, followed by those that replace the pods that would keep it. */
 export async function rollbackOf(cluster: ClusterView, { subject, atMs = 0, rollback }: Change): Promise<readonly string[]> {
@@ -29,8 +29,4 @@ export async function rollbackOf(cluster: ClusterView, { subject, atMs = 0, roll
     return hasRollouts(owner) ? [kubectlOn('rollout restart', owner)] : []
   })
   return [...rollback, ...new Set(restarts)]
-}
-
-function startedMs({ status }: Pod): number {
-  return Math.max(...(status?.containerStatuses ?? []).map(({ state }) => Date.parse(state?.running?.startedAt ?? '') || 0))
 }

@@ -3,6 +3,7 @@ import { findCondition } from '../../api/conditions.js'
 import type { Deployment } from '../../api/types/apps-v1.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { dayMs } from '../../base/duration.js'
+import { resources } from '../../client/resources.js'
 import type { ClusterView } from '../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import type { Change, ReportedChange } from './change.js'
@@ -12,7 +13,7 @@ import { type History, historyOf } from './history.js'
 import { fieldInError, isMentioned, termsOf } from './mentions.js'
 import { type Reach, reachOf } from './reach.js'
 import { hasRollouts } from './revisions.js'
-import { objectsUsedBy } from './used-objects.js'
+import { isUnreadSince, objectsUsedBy } from './used-objects.js'
 
 export interface Symptom {
   readonly namespace: string
@@ -58,6 +59,8 @@ const weights = {
   byOperator: -1,
   /** The failure seems to have begun before the change. */
   late: -3,
+  /** No pod has read the object since the change. */
+  unread: -4,
 }
 /** The least weight for which a change is named as the cause. */
 const culpritWeight = 3
@@ -89,7 +92,7 @@ export async function suspectsOf(cluster: ClusterView, symptom: Symptom): Promis
     atMs !== undefined && atMs > onsetMs - ms && atMs < onsetMs + slackMs && (verb !== 'created' || atMs > installedMs)
   const names = [...subjects, ...needs].map((each) => (each.namespace === namespace ? each.name : `${each.name}.${each.namespace}`))
   const reach = await reachOf(cluster, namespace, [...names, ...wordsOf([text, pods[0]?.spec])])
-  const failure = { ...symptom, onsetMs, terms: termsOf(text), words: new Set(wordsOf(text)) }
+  const failure = { ...symptom, onsetMs, allPods: await cluster.list(resources.pods), terms: termsOf(text), words: new Set(wordsOf(text)) }
   const weighed = [...reach].map(async ([each, distances]) => {
     const history = await historyOf(cluster, each)
     return history.changes.flatMap((change) => suspectOf(change, history, distances.get(change.subject.name), failure) ?? [])
@@ -98,12 +101,14 @@ export async function suspectsOf(cluster: ClusterView, symptom: Symptom): Promis
   const related = ranked.filter(
     (each) => each.isRelated && (each.atMs === undefined || isWithin(each, isReadAtStart(each.subject) ? dayMs : relatedMs)),
   )
-  const isNearby = (each: Suspect): boolean => each.subject.namespace === namespace && !hasRollouts(each.subject) && isWithin(each, unrelatedMs)
+  const isNearby = (each: Suspect): boolean =>
+    each.subject.namespace === namespace && !hasRollouts(each.subject) && isWithin(each, unrelatedMs)
   return { changes: related.length > 0 ? related : ranked.filter(isNearby), reach }
 }
 
 interface Failure extends Symptom {
   readonly onsetMs: number
+  readonly allPods: readonly Pod[]
   readonly terms: ReadonlySet<string>
   readonly words: ReadonlySet<string>
 }
@@ -123,9 +128,13 @@ function suspectOf(change: ReportedChange, history: History, distance: number | 
   const isAmong = (some: readonly Subject[]): boolean => some.map(subjectText).includes(subjectText(subject))
   const isOwn = isAmong(subjects)
   const isInError = isAmong(needs) || (failure.words.has(subject.name) && !subjects.some(({ name }) => name === subject.name))
-  // Neither a server nor the value of a setting can keep a container from starting.
   const isUsed = isAmong(pods.flatMap(objectsUsedBy))
-  if (pods.length > 0 && !pods.some(hasRun) && !isOwn && !isInError && !(isUsed && failure.words.has(subject.name))) return undefined
+  const isIndirect = pods.length > 0 && !isOwn && !isInError
+  // Neither a server nor the value of a setting can keep a container from starting.
+  if (isIndirect && !pods.some(hasRun) && !(isUsed && failure.words.has(subject.name))) return undefined
+  // A pod does not depend on the Service or Ingress in front of it, although they often have its name.
+  const isInFront = (subject.kind === 'Service' || subject.kind === 'Ingress') && subjects.some(({ name }) => name === subject.name)
+  if (isIndirect && isInFront && !failure.words.has(subject.name)) return undefined
   const isMaterial = differences.length > 0 || verb !== 'changed'
   const suspectField = object && !isMaterial ? fieldInError(change, object, terms, history.dependencies) : undefined
   const isLate = atMs !== undefined && atMs > onsetMs + installMs
@@ -138,6 +147,7 @@ function suspectOf(change: ReportedChange, history: History, distance: number | 
     suspectField: suspectField !== undefined,
     byOperator: isByOperator(change),
     late: isLate,
+    unread: isReadAtStart(subject) && isUnreadSince(subject, atMs ?? 0, failure.allPods),
   }
   const weight = Object.entries(weights).reduce((sum, [key, each]) => sum + (evidence[key as keyof typeof weights] ? each : 0), 0)
   return { ...change, differences, suspectField, isOwn, isRelated: distance !== undefined, weight }

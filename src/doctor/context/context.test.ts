@@ -336,12 +336,26 @@ test('blame: a change is found behind a Service in another namespace, and the er
   await wait(1)
   const metadata = { name: 'api', namespace: 'data' }
   await create(resources.configMaps, { ...settings, metadata: { name: 'settings', namespace: 'data' } })
-  await create(resources.deployments, { ...deploymentOf('api', 1, { spec: { containers: [{ name: 'main', image: 'api:1', ...reader }] } }), metadata })
+  await create(resources.deployments, {
+    ...deploymentOf('api', 1, { spec: { containers: [{ name: 'main', image: 'api:1', ...reader }] } }),
+    metadata,
+  })
   await create(resources.services, { metadata, spec: { selector: { app: 'api' }, ports: [{ port: 80 }] } })
   await wait(1)
   const edit = { type: 'merge', body: { data: { MODE: 'fats' } } }
   await patient.client.resource(resources.configMaps).patch('data', 'settings', edit, { fieldManager: 'kubectl-client-side-apply' })
-  await create(resources.deployments, web({ env: [{ name: 'API', value: 'http://api.data.svc' }] }, crashing('fatal: the server cannot do fats')))
+  await create(
+    resources.deployments,
+    web({ env: [{ name: 'API', value: 'http://api.data.svc' }] }, crashing('fatal: the server cannot do fats')),
+  )
   await wait(2)
+  // The server still runs with its old variables.
+  expect((await firstCause({ namespace: 'default' })).cause).not.toContain('ConfigMap')
+  const restart = { type: 'strategic', body: variable('LOG_LEVEL', 'warn') }
+  await patient.client.resource(resources.deployments).patch('data', 'api', restart)
+  // A routine edit does not hide the one before it.
+  const routine = { type: 'merge', body: { data: { LOG_LEVEL: 'warn' } } }
+  await patient.client.resource(resources.configMaps).patch('data', 'settings', routine, { fieldManager: 'kubectl-patch' })
+  await wait(1)
   expect((await firstCause({ namespace: 'default' })).cause).toMatch(/a change to ConfigMap data\/settings, probably in data\.MODE$/)
 })

@@ -6,7 +6,15 @@ import { linked, withoutAlibis } from './incidents.js'
 import { errorKeyOf } from './shared-errors.js'
 
 const workload = (name) => ({ kind: 'Deployment', namespace: 'shop', name })
-const change = (name, more = {}) => ({ subject: workload(name), verb: 'changed', differences: [], disclosure: fullDisclosure, isRelated: true, weight: 5, ...more })
+const change = (name, more = {}) => ({
+  subject: workload(name),
+  verb: 'changed',
+  differences: [],
+  disclosure: fullDisclosure,
+  isRelated: true,
+  weight: 5,
+  ...more,
+})
 
 function incident(name, { needs = [], culprit, errorKey, ...flags } = {}) {
   const suspects = culprit ? [culprit] : []
@@ -27,7 +35,9 @@ const causes = (...all) => diagnosisOf(all).causes.map(({ check, leadsTo }) => [
 test('logged errors follow from a server that fails, or from the pod closest to their change', () => {
   expect(causes(logging('client', { needs: ['server'] }), incident('server'))).toEqual([['server', 'client']])
   expect(causes(logging('client', { needs: ['server'] }), logging('server'))).toEqual([['server', 'client']])
-  expect(causes(logging('client', { culprit: change('server') }), logging('server', { culprit: change('server', { weight: 8 }) }))).toEqual([['server', 'client']])
+  expect(causes(logging('client', { culprit: change('server') }), logging('server', { culprit: change('server', { weight: 8 }) }))).toEqual(
+    [['server', 'client']],
+  )
 })
 
 test('failures that share only a namespace are separate, and logged errors rank last', () => {
@@ -53,7 +63,9 @@ test('errors without a rollback are no failure while their server is starting', 
 
 test('the same error is one cause, unless each workload has a change of its own', () => {
   const errorKey = 'db'
-  expect(diagnosisOf([incident('a', { errorKey }), incident('b', { errorKey })]).causes).toMatchObject([{ cause: 'a; Deployment shop/b has the same error' }])
+  expect(diagnosisOf([incident('a', { errorKey }), incident('b', { errorKey })]).causes).toMatchObject([
+    { cause: 'a; Deployment shop/b has the same error' },
+  ])
   expect(causes(...['a', 'b'].map((name) => incident(name, { errorKey, culprit: change(name) })))).toEqual([['a'], ['b']])
 })
 
@@ -69,10 +81,17 @@ test.each([
 
 test('errors are the same across namespaces only if they name the same server', () => {
   const keyOf = (namespace, line, exitCode = 1) =>
-    errorKeyOf({ about: [{ namespace }], evidence: [logQuote(line)] }, { status: { containerStatuses: [{ lastState: { terminated: { exitCode } } }] } })
+    errorKeyOf(
+      { about: [{ namespace }], evidence: [logQuote(line)] },
+      { status: { containerStatuses: [{ lastState: { terminated: { exitCode } } }] } },
+    )
   const refused = (address) => `dial tcp ${address}: connection refused`
-  expect([keyOf('a', refused('pg.example.com:5432')), keyOf('b', 'Error: connect ECONNREFUSED pg.example.com:5432')]).toEqual(['pg.example.com:5432', 'pg.example.com:5432'])
-  for (const address of ['db:5432', 'db-0.db:5432', '127.0.0.1:5432']) expect(keyOf('a', refused(address))).not.toBe(keyOf('b', refused(address)))
+  expect([keyOf('a', refused('pg.example.com:5432')), keyOf('b', 'Error: connect ECONNREFUSED pg.example.com:5432')]).toEqual([
+    'pg.example.com:5432',
+    'pg.example.com:5432',
+  ])
+  for (const address of ['db:5432', 'db-0.db:5432', '127.0.0.1:5432'])
+    expect(keyOf('a', refused(address))).not.toBe(keyOf('b', refused(address)))
   expect(keyOf('a', 'startup failed')).toBeUndefined()
   expect(keyOf('a', refused('pg.example.com:5432'), 137)).toBeUndefined()
 })

@@ -51,7 +51,9 @@ export async function deniedOwner(
     finalizers.some((each) => line.includes(each)) || (/delet|finaliz|clean/i.test(line) && line.split(/[^\w.-]+/).includes(held.name))
   const candidates = (await workloadLogs(cluster)).filter(({ pods: [pod], logs }) => {
     const lines = logs.flat()
-    return lines.some((line) => /\b403\b|forbidden/i.test(line)) && (lines.some(isAboutHeld) || isNamedAfter(workload(pod).name, finalizers))
+    return (
+      lines.some((line) => /\b403\b|forbidden/i.test(line)) && (lines.some(isAboutHeld) || isNamedAfter(workload(pod).name, finalizers))
+    )
   })
   const { pods } = candidates.find((each) => each.pods[0].metadata.namespace === held.namespace) ?? candidates[0] ?? {}
   if (!pods) return undefined

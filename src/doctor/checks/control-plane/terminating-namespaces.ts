@@ -30,11 +30,12 @@ export const terminatingNamespaces: Check = {
 async function findingOf(cluster: ClusterView, namespace: Namespace): Promise<Finding> {
   const name = namespace.metadata.name ?? ''
   const reported = (namespace.status?.conditions ?? []).filter(({ status }) => status === 'True')
-  const { why, because, about = [], ...advice } = await obstacleOf(
-    cluster,
-    namespace,
-    (type) => reported.find((condition) => condition.type === type)?.message,
-  )
+  const {
+    why,
+    because,
+    about = [],
+    ...advice
+  } = await obstacleOf(cluster, namespace, (type) => reported.find((condition) => condition.type === type)?.message)
   const age = humanDuration(cluster.nowMs - Date.parse(namespace.metadata.deletionTimestamp ?? ''))
   return {
     cause: `namespace ${name} has been terminating for ${age}: ${why}`,
