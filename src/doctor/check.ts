@@ -2,7 +2,7 @@
  * The contract for the doctor's checks. A check detects one way in which clusters fail. It is read-only and independent of other checks:
  * it names the objects that could explain a finding in `because`, and diagnose.ts uses those links to find the root causes.
  */
-import type { Suspect } from './changes/suspects.js'
+import type { Suspect } from './changes/change.js'
 import type { ClusterView } from './cluster-view.js'
 import type { Evidence } from './evidence.js'
 import type { Subject } from './subject.js'

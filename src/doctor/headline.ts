@@ -1,7 +1,7 @@
 /** Renders the sentence that states a root cause. It names fields but no values, so it cannot disclose a credential. */
 import { fieldText } from './changes/difference-text.js'
 import { type Difference, leavesOf, type Step } from './changes/differences.js'
-import type { Suspect } from './changes/suspects.js'
+import type { Suspect } from './changes/change.js'
 import type { Finding } from './check.js'
 import { subjectText } from './subject.js'
 

@@ -2,7 +2,7 @@ import { sameJson } from '../../api/same-json.js'
 import { humanDuration } from '../../api/tables/human-duration.js'
 import { type Subject, subjectText } from '../subject.js'
 import { type Disclosure, differenceText, fullDisclosure } from './difference-text.js'
-import type { Difference } from './differences.js'
+import type { Difference, Step } from './differences.js'
 
 /** The latest change of one object. */
 export interface Change {
@@ -26,6 +26,18 @@ export interface Change {
 export interface ReportedChange extends Change {
   readonly ageMs: number | undefined
   readonly disclosure: Disclosure
+}
+
+/** A change that may have caused a failure. Its differences omit routine ones, and start with those that the error mentions. */
+export interface Suspect extends ReportedChange {
+  /** False if only their time and namespace connect the change and the failure. */
+  readonly isRelated: boolean
+  /** Whether the changed object is the one that fails. */
+  readonly isOwn: boolean
+  /** The weight of the evidence against the change (suspects.ts). */
+  readonly weight: number
+  /** The field that the error points to, if nothing records the differences. */
+  readonly suspectField?: readonly Step[] | undefined
 }
 
 export const isSameChange = (a: Change, b: Change): boolean => sameJson(a.subject, b.subject) && a.atMs === b.atMs

@@ -1,6 +1,5 @@
 /** Recognizes the changes that happen all the time and do not alter what an application does: labels, notes, log levels and scaling. */
 import { isRecord } from '../../base/record.js'
-import type { Member } from './dependencies.js'
 import { type Difference, leavesOf, pathText } from './differences.js'
 
 const rolloutSetting = /^spec\.(?:revisionHistoryLimit|progressDeadlineSeconds|\w+JobsHistoryLimit)$/
@@ -14,7 +13,7 @@ export function isScaling({ path, after }: Difference): boolean {
 }
 
 /** Returns the test for a routine difference in a namespace that has these members. A label matters if a selector uses its key. */
-export function routineTest(members: readonly Member[]): (difference: Difference) => boolean {
+export function routineTest(members: readonly { readonly object: object }[]): (difference: Difference) => boolean {
   const selected = new Set(members.flatMap(({ object }) => selectorKeys('spec' in object ? object.spec : undefined)))
   const isRoutine = (leaf: Difference): boolean => {
     const names = leaf.path.map((step) => (typeof step === 'string' ? step : step.item))

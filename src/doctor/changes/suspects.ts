@@ -6,9 +6,9 @@ import { dayMs } from '../../base/duration.js'
 import { resources } from '../../client/resources.js'
 import type { ClusterView } from '../cluster-view.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
-import type { Change, ReportedChange } from './change.js'
+import type { Change, ReportedChange, Suspect } from './change.js'
 import { wordsOf } from './dependencies.js'
-import type { Difference, Step } from './differences.js'
+import type { Difference } from './differences.js'
 import { type History, historyOf } from './history.js'
 import { fieldInError, isMentioned, termsOf } from './mentions.js'
 import { type Reach, reachOf } from './reach.js'
@@ -24,18 +24,6 @@ export interface Symptom {
   readonly needs?: readonly Subject[]
   /** The errors in its logs, events and statuses. */
   readonly text: string
-}
-
-/** A change that may have caused a failure. Its differences omit routine ones, and start with those that the error mentions. */
-export interface Suspect extends ReportedChange {
-  /** False if only their time and namespace connect the change and the failure. */
-  readonly isRelated: boolean
-  /** Whether the changed object is the one that fails. */
-  readonly isOwn: boolean
-  /** The sum of the `weights` of the evidence against the change. */
-  readonly weight: number
-  /** The field that the error points to, if nothing records the differences. */
-  readonly suspectField?: readonly Step[] | undefined
 }
 
 export interface Suspects {

@@ -1,8 +1,7 @@
 /** Links the findings that have one cause although no check can tell: by their error, their change, or a dependency between them. */
 import { groupBy } from '../../api/lists.js'
-import { isSameChange } from '../changes/change.js'
+import { isSameChange, type Suspect } from '../changes/change.js'
 import { isReached, type Reach } from '../changes/reach.js'
-import type { Suspect } from '../changes/suspects.js'
 import type { Found } from '../check.js'
 import { rootCauses } from '../root-causes.js'
 import { type Subject, subjectText } from '../subject.js'
