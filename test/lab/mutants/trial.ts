@@ -7,6 +7,7 @@ import { diagnosisOf, type Repair, repair } from './doctor.js'
 import { type Grade, gradeOf } from './grade.js'
 import type { Delivery, Installation } from './installation.js'
 import { clock } from './lab.js'
+import { saveSnapshot } from './snapshots/snapshot.js'
 import { isOtherContent, lastingSymptom, symptomOf } from './symptoms.js'
 
 export interface Mutant {
@@ -67,6 +68,7 @@ export async function tryMutant(installation: Installation, { delivery, ...mutan
   const diagnosis = isEarly ? early : await lateDiagnosisOf(installation)
   // An application that was only slow on a busy machine has recovered by now.
   if (!(await symptomOf(installation)) && !(await lastingSymptom(installation, { steadyMs }))) return 'harmless'
+  await saveSnapshot(installation, { ...mutant, mutation, delivery })
   const [first] = diagnosis.causes
   return {
     description: describeMutation(mutation),
