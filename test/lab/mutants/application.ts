@@ -30,6 +30,8 @@ const appsDirectory = join(import.meta.dirname, 'apps')
 
 export const applicationNames = (): string[] => readdirSync(appsDirectory).sort()
 
+export const hasChart = (name: string): boolean => existsSync(join(appsDirectory, name, 'chart'))
+
 /** The name gives nothing away. */
 export const namespaceOf = (number: number): string => `team-${String(number).padStart(4, '0')}`
 
@@ -43,7 +45,7 @@ export async function readApplication(name: string, helm: string): Promise<Appli
   const read = (file: string): string => readFileSync(join(directory, file), 'utf8')
   const definition: Pick<Application, 'operators' | 'images' | 'requests'> = parse(read('app.yaml'))
   if (!definition.images || !definition.requests?.length) throw new Error(`${directory}/app.yaml must have "images" and "requests"`)
-  const chart = existsSync(join(directory, 'chart')) ? join(directory, 'chart') : undefined
+  const chart = hasChart(name) ? join(directory, 'chart') : undefined
   const text = chart
     ? await must(helm, ['template', name, chart, '--no-hooks', '--namespace', namespaceOf(0)])
     : read('manifests.yaml').replaceAll('$NS', namespaceOf(0))

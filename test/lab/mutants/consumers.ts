@@ -20,7 +20,7 @@ function versionOf(resource: string, { resourceVersion, deletionTimestamp = 'exi
 }
 
 /** Returns a function that deletes the consumers of everything that has changed since its last call. An operator can cause that too. */
-export async function watchConsumed({ lab: { client }, namespace }: Installation): Promise<() => Promise<void>> {
+export async function watchConsumed({ lab: { client }, application, namespace }: Installation): Promise<() => Promise<void>> {
   const pods = client.resource(resources.pods)
   const versions = (): Promise<Map<unknown, string | undefined>[]> =>
     Promise.all(
@@ -30,7 +30,11 @@ export async function watchConsumed({ lab: { client }, namespace }: Installation
       }),
     )
   let known = await versions()
+  let isDone = false
   return async () => {
+    if (isDone) return
+    // Without an operator, nothing changes after the mutation itself.
+    isDone = !application.operators
     const [before, now] = [known, await versions()]
     known = now
     const changed = before.map((each, at) => [...each.keys()].filter((name) => each.get(name) !== now[at]?.get(name)))

@@ -4,6 +4,7 @@ import type { Cause, Diagnosis } from '../../../src/doctor/diagnose.js'
 import { command } from '../../support/cluster.js'
 import { type Run, run } from '../../support/programs.js'
 import type { Installation } from './installation.js'
+import type { Lab } from './lab.js'
 import { lastingSymptom } from './symptoms.js'
 
 export interface Repair {
@@ -16,11 +17,19 @@ export interface Repair {
 const reading =
   /^(kubectl( --\S+)* (get|edit|describe|logs|events|top|explain|auth can-i|rollout (history|status))|helm( --\S+)* (get|history|status|list)|quorate doctor)\b(?!.*[|&] *kubectl)/s
 
-export async function diagnosisOf({ lab, namespace }: Installation, when: 'now' | 'later'): Promise<Diagnosis> {
+/** The part of a lab that the doctor examines. Without a namespace, that is all of it. */
+export interface Scope {
+  readonly lab: Lab
+  readonly namespace?: string
+}
+
+export const firstFailure = ({ causes }: Diagnosis): Cause | undefined => causes.find(({ isRisk }) => !isRisk)
+
+export async function diagnosisOf({ lab, namespace }: Scope, when: 'now' | 'later'): Promise<Diagnosis> {
   const preload = when === 'later' ? ['--require', join(import.meta.dirname, 'later-clock.cjs')] : []
-  const args = [...preload, command, 'doctor', '-n', namespace, '-o', 'json', '--read-secrets']
+  const args = [...preload, command, 'doctor', ...(namespace ? ['-n', namespace] : []), '-o', 'json', '--read-secrets']
   const { stdout, stderr } = await run(process.execPath, args, { env: lab.env, timeoutMs: 180_000 })
-  if (!stdout.startsWith('{')) throw new Error(`the doctor printed no diagnosis for ${namespace}: ${stderr}`)
+  if (!stdout.startsWith('{')) throw new Error(`the doctor printed no diagnosis for ${namespace ?? 'the lab'}: ${stderr}`)
   return JSON.parse(stdout)
 }
 

@@ -19,8 +19,8 @@ test.each([
   ['Deployment shop/api-gateway sets DB_HOST', '', false, false],
   ['Deployment shop/web cannot reach Service shop/api in DB_HOST', '', false, false],
   ['Service shop/api does not match DB_HOST', '', false, false],
-])('grades "%s" with the evidence "%s"', (cause, line, isRight, isRightWithoutEvidence) => {
-  expect(gradeOf(mutation, { cause, evidence: [line], changes: [], remedy: '' })).toMatchObject({ isRight, isRightWithoutEvidence })
+])('grades "%s" with the evidence "%s"', (cause, line, isRight, isStrictlyRight) => {
+  expect(gradeOf(mutation, { cause, evidence: [line], changes: [], remedy: '' })).toMatchObject({ isRight, isStrictlyRight })
 })
 
 test("the name of a mount does not identify the mount's path", () => {
@@ -28,6 +28,11 @@ test("the name of a mount does not identify the mount's path", () => {
   expect(gradeOf(mount, { cause: 'Deployment shop/api cannot open /config/app.conf', evidence: [], changes: [], remedy: '' }).isRight).toBe(
     false,
   )
+})
+
+test('the remedy and the changes count only by the lenient rule', () => {
+  const cause = { cause: 'Deployment shop/api fails', evidence: [], changes: ['DB_HOST changed'], remedy: 'Correct DB_HOST.' }
+  expect(gradeOf(mutation, cause)).toMatchObject({ isRight: true, isStrictlyRight: false })
 })
 
 test('a deleted object needs no field, but a cause', () => {

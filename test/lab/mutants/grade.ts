@@ -3,10 +3,10 @@ import type { Cause } from '../../../src/doctor/diagnose.js'
 import type { Mutation } from '../../../src/drills/random/mutation.js'
 
 export interface Grade {
-  /** The cause, its evidence, its changes or its advice names the object and the field. */
+  /** The lenient rule: the cause, its evidence, its changes or its advice names the object and the field. */
   readonly isRight: boolean
-  /** The same for the cause and its `remedy` alone, so that a quoted log line or event is not enough. */
-  readonly isRightWithoutEvidence: boolean
+  /** The strict rule: the `cause` sentence alone names both. */
+  readonly isStrictlyRight: boolean
   readonly namesObject: boolean
   /** The words that count as naming the field. */
   readonly fieldWords: readonly string[]
@@ -17,12 +17,12 @@ const commonKeys = ['name', 'key', 'value', 'kind', 'type', 'spec', 'data', 'fro
 
 export function gradeOf(mutation: Mutation, first: Pick<Cause, 'cause' | 'evidence' | 'changes' | 'remedy'> | undefined): Grade {
   const fieldWords = fieldWordsOf(mutation)
-  const own = first ? `${first.cause}\n${first.remedy}` : ''
-  const all = [own, ...(first?.evidence ?? []), ...(first?.changes ?? [])].join('\n')
+  const headline = first?.cause ?? ''
+  const all = first ? [headline, first.remedy, ...first.evidence, ...first.changes].join('\n') : ''
   const namesObject = (text: string): boolean => hasObject(text, mutation)
   const isRight = (text: string): boolean =>
     namesObject(text) && (mutation.type === 'delete' || fieldWords.some((word) => hasWord(text, word)))
-  return { isRight: isRight(all), isRightWithoutEvidence: isRight(own), namesObject: namesObject(all), fieldWords }
+  return { isRight: isRight(all), isStrictlyRight: isRight(headline), namesObject: namesObject(all), fieldWords }
 }
 
 /** Returns the field's key, the name of its variable or entry, and the wrong value. */

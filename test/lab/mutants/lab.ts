@@ -28,14 +28,17 @@ export const clock = realClock()
 const buildTimeoutMs = 1_200_000
 const certManager = join(import.meta.dirname, 'cert-manager')
 
-/** Returns the path of the binary. Go caches its work, so only the first build takes minutes. */
-export async function buildHelm(directory: string): Promise<string> {
-  const [helm, cwd] = [join(directory, 'helm'), join(import.meta.dirname, '../../system/interop/helm')]
+/** Go caches its work, so only the first build takes minutes. */
+export async function buildHelm(helm: string): Promise<void> {
+  const cwd = join(import.meta.dirname, '../../system/interop/helm')
   await must('go', ['build', '-o', helm, 'helm.sh/helm/v3/cmd/helm'], { cwd, timeoutMs: buildTimeoutMs })
-  return helm
 }
 
-export async function prepareLab(cluster: TestCluster, applications: readonly Application[], helm: string): Promise<Lab> {
+export async function prepareLab(
+  cluster: TestCluster,
+  applications: readonly Pick<Application, 'images' | 'directory' | 'operators'>[],
+  helm: string,
+): Promise<Lab> {
   const { home, kubeconfig } = cluster
   const images = applications.flatMap(({ images, directory }) => Object.entries(images).map((image) => [...image, directory] as const))
   for (const image of new Map(images.map((each) => [each[0], each])).values()) await load(cluster, buildImage(...image))

@@ -1,70 +1,101 @@
-/** Tries the mutants of a seed in order, several at a time, until enough of them have failed. */
+/** Tries the mutants of a seed amid a healthy background, several at a time, until enough of them have failed. */
 import { messageOf } from '../../../src/base/errors.js'
 import { seededRandom } from '../../../src/base/random.js'
 import { mutationsOf } from '../../../src/drills/random/mutations.js'
-import { pick } from '../../../src/drills/random/wrong-values.js'
 import { type Application, movedTo, namespaceOf } from './application.js'
-import { diagnosisOf } from './doctor.js'
-import { Installation } from './installation.js'
+import { installBulk, installNoise } from './background/background.js'
+import { oneOf } from './background/draw.js'
+import { addNeighbors } from './background/neighbors.js'
+import { changeAll, controlOf } from './controls.js'
+import { canDeliver, Installation } from './installation.js'
 import { clock, type Lab } from './lab.js'
-import { idOf, Report } from './report.js'
+import { idOf, type Report } from './report.js'
+import { Schedule } from './schedule.js'
 import type { Settings } from './settings.js'
-import { installHealthy, type Mutant, type Outcome, tryMutant } from './trial.js'
+import { lastingMs, lastingSymptom } from './symptoms.js'
+import { installHealthy, type Mutant, type Outcome, type TrialOptions, tryMutant } from './trial.js'
 
-/** Returns whether the doctor met its target. */
-export async function measure(lab: Lab, applications: readonly Application[], settings: Settings, signal: AbortSignal): Promise<boolean> {
-  const report = new Report(settings)
+const mutantsPerControl = 20
+
+export async function measure(lab: Lab, applications: readonly Application[], report: Report): Promise<void> {
+  const { seed, count, parallel, repairs } = report.settings
+  const schedule = new Schedule(mutantsOf(applications, report.settings), count)
+  const bulk = await installBulk(lab, seed)
+  const noise = await installNoise(lab, seed)
   let installed = 0
   const newInstallation = (application: Application) => new Installation(lab, application, namespaceOf(++installed))
 
   // These installations stay healthy. Dry runs against them find the mutations that the API server rejects.
   const references = new Map(applications.map((application) => [application, newInstallation(application)]))
-  await Promise.all([...references.values()].map(installHealthy))
-  for (const [{ name }, reference] of references)
-    for (const when of ['now', 'later'] as const) report.healthy(name, when, await diagnosisOf(reference, when))
+  await Promise.all([...references.values()].map((each) => each.createNamespace().then(() => installHealthy(each))))
 
-  async function outcomeOf(mutant: Mutant): Promise<Outcome> {
-    const reference = references.get(mutant.application)
-    if (!(await reference?.wouldChange(movedTo(reference.namespace, mutant.mutation)))) return 'rejected'
-    const installation = newInstallation(mutant.application)
+  async function inNewNamespace<T>(
+    application: Application,
+    number: number,
+    use: (installation: Installation, options: TrialOptions) => Promise<T>,
+  ): Promise<T> {
+    const installation = newInstallation(application)
+    await installation.createNamespace()
     try {
-      if (mutant.delivery !== 'install') await installHealthy(installation)
-      return await tryMutant(installation, mutant)
+      return await use(installation, { repairs, amidChanges: await addNeighbors(installation, bulk, seededRandom(seed + number)) })
     } finally {
       await installation.remove()
     }
   }
 
-  const queue = mutantsOf(applications, settings)
-  let running = 0
-  async function work(): Promise<void> {
-    while (report.kept.length < settings.count && !signal.aborted) {
-      // No more mutants start than could still count, so the result does not favor those that fail quickly.
-      if (report.kept.length + running >= settings.count) {
-        await clock.sleep(500)
+  async function outcomeOf(mutant: Mutant): Promise<Outcome> {
+    const reference = references.get(mutant.application)
+    if (!(await reference?.wouldChange(movedTo(reference.namespace, mutant.mutation), mutant.delivery))) return 'rejected'
+    return inNewNamespace(mutant.application, mutant.number, async (installation, options) => {
+      if (mutant.delivery !== 'install') await installHealthy(installation)
+      return tryMutant(installation, mutant, options)
+    })
+  }
+
+  async function tryMutants(): Promise<void> {
+    for (let mutant = schedule.take(); mutant !== 'done' && !report.isFinished; mutant = schedule.take()) {
+      if (mutant === 'wait') {
+        await clock.sleep(1_000)
         continue
       }
-      const mutant = queue.shift()
-      if (!mutant) return
-      running++
       try {
-        report.add(mutant, await outcomeOf(mutant))
+        const outcome = await outcomeOf(mutant)
+        report.add(mutant, outcome)
+        schedule.settle(mutant, typeof outcome === 'string' ? outcome : 'kept')
       } catch (error) {
-        if (!signal.aborted) report.error(mutant, messageOf(error))
+        report.error(`${idOf(mutant)} ${mutant.delivery}`, messageOf(error))
+        schedule.settle(mutant, 'error')
       }
-      running--
     }
   }
-  await Promise.all(Array.from({ length: settings.parallel }, work))
-  return report.finish()
+
+  async function runControls(round: number): Promise<void> {
+    const random = seededRandom(seed - round)
+    await changeAll(noise, random)
+    await inNewNamespace(oneOf(random, applications), -round, async (installation, { amidChanges }) => {
+      await installHealthy(installation)
+      await amidChanges(async () => undefined)
+      await lastingSymptom(installation, { steadyMs: lastingMs })
+      report.control('application', installation.application.name, await controlOf(installation, [installation]))
+    })
+    for (const tenant of noise) report.control('noisy namespace', tenant.namespace, await controlOf(tenant, [tenant]))
+  }
+
+  const trials = Promise.all(Array.from({ length: parallel }, tryMutants))
+  let rounds = 0
+  do {
+    if (report.kept.length >= rounds * mutantsPerControl)
+      await runControls(++rounds).catch((error: unknown) => report.error('A control', messageOf(error)))
+  } while (!(await Promise.race([trials, clock.sleep(1_000)])))
+  for (const tenant of bulk) await tenant.verify()
 }
 
-/** The applications take turns. A mutant's number and delivery do not depend on the other applications. */
+/** The applications and the deliveries take turns. A mutant's number does not depend on the other applications. */
 function mutantsOf(applications: readonly Application[], { seed, deliveries, only }: Settings): Mutant[] {
   const all = applications.flatMap((application) => {
-    const random = seededRandom(~seed)
-    return mutationsOf(application.objects, seed).map(
-      (mutation, at): Mutant => ({ number: at + 1, application, mutation, delivery: pick(random, deliveries) ?? 'patch' }),
+    const possible = deliveries.filter((delivery) => canDeliver(delivery, application.name))
+    return mutationsOf(application.objects, seed).flatMap((mutation, at) =>
+      possible.map((delivery): Mutant => ({ number: at + 1, application, mutation, delivery })),
     )
   })
   const unknown = only.find((id) => !all.some((mutant) => idOf(mutant) === id))

@@ -22,20 +22,22 @@ interface Status {
 const pollMs = 2_000
 const requestTimeoutMs = 5_000
 /** A failure lasts if no pod has appeared or started for this long. It exceeds the first back-off of a crashed container. */
-const lastingMs = 15_000
+export const lastingMs = 15_000
 /** A pod can be slow to start on a busy machine, so the wait is longer if no warning explains the delay. */
 const startingMs = 60_000
 const observationMs = 180_000
 
+export type Subject = Pick<Installation, 'lab' | 'namespace' | 'objects' | 'requests'>
+
 /** Returns the first sign that the application does not work. It always sends the requests, so that the programs have traffic to log. */
-export async function symptomOf(installation: Installation): Promise<string | undefined> {
-  const { lab, objects, application, namespace } = installation
+export async function symptomOf(subject: Subject): Promise<string | undefined> {
+  const { lab, objects, requests, namespace } = subject
   const states = objects.filter(hasReadiness).map(async (object) => {
     const [client, scope] = lab.locate(object, namespace)
     const live = await ignoreNotFound(client.get(scope, object.metadata.name ?? ''))
     return live && !isReady(live) ? `${object.kind} ${object.metadata.name} is not ready` : undefined
   })
-  const responses = application.requests.map((request) => failureOf(installation, request))
+  const responses = requests.map((request) => failureOf(subject, request))
   const symptoms = (await Promise.all([...states, ...responses])).filter((each) => each !== undefined)
   return symptoms.find((each) => !isOtherContent(each)) ?? symptoms[0]
 }
@@ -61,7 +63,7 @@ function isReady({ apiVersion, kind, metadata: { generation }, spec, status }: U
   return its.observedGeneration === generation && counts.every((count = 0) => count === wanted)
 }
 
-async function failureOf({ lab, namespace }: Installation, { service, path, expect }: Request): Promise<string | undefined> {
+async function failureOf({ lab, namespace }: Subject, { service, path, expect }: Request): Promise<string | undefined> {
   const proxied = `/api/v1/namespaces/${namespace}/services/${service}/proxy${path}`
   try {
     const { status, body } = await lab.client.raw({ method: 'GET', path: proxied, timeoutMs: requestTimeoutMs })

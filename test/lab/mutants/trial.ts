@@ -3,7 +3,7 @@ import type { Diagnosis } from '../../../src/doctor/diagnose.js'
 import { describeMutation, type Mutation } from '../../../src/drills/random/mutation.js'
 import { type Application, movedTo } from './application.js'
 import { watchConsumed } from './consumers.js'
-import { diagnosisOf, type Repair, repair } from './doctor.js'
+import { diagnosisOf, firstFailure, type Repair, repair } from './doctor.js'
 import { type Grade, gradeOf } from './grade.js'
 import type { Delivery, Installation } from './installation.js'
 import { clock } from './lab.js'
@@ -24,10 +24,8 @@ export interface Kept {
   readonly symptom: string
   /** The doctor found no failure at the first attempt. */
   readonly isLate: boolean
-  /** The doctor reported "no failures found" at every attempt. */
-  readonly isAllClear: boolean
   readonly grade: Grade
-  readonly repair: Repair
+  readonly repair: Repair | undefined
   readonly diagnosis: Diagnosis
 }
 
@@ -54,11 +52,24 @@ async function lateDiagnosisOf(installation: Installation): Promise<Diagnosis> {
   return diagnosisOf(installation, 'now')
 }
 
+export interface TrialOptions {
+  readonly repairs: boolean
+  /** Runs the delivery of the mutation together with innocent changes. */
+  readonly amidChanges: <T>(deliver: () => Promise<T>) => Promise<T>
+}
+
 /** The installation must be healthy, or not installed yet if the delivery is "install". */
-export async function tryMutant(installation: Installation, { delivery, ...mutant }: Mutant): Promise<Outcome> {
+export async function tryMutant(
+  installation: Installation,
+  { delivery, ...mutant }: Mutant,
+  { repairs, amidChanges }: TrialOptions,
+): Promise<Outcome> {
   const mutation = movedTo(installation.namespace, mutant.mutation)
   const prepare = delivery === 'install' ? async () => undefined : await watchConsumed(installation)
-  const { code } = await (delivery === 'install' ? installation.install(mutation) : installation.change(mutation, delivery))
+  const { code } = await amidChanges(() =>
+    delivery === 'install' ? installation.install(mutation) : installation.change(mutation, delivery),
+  )
+  if (code === null) throw new Error('the delivery timed out or was interrupted')
   if (code !== 0) return 'rejected'
   const symptom = await lastingSymptom(installation, { steadyMs, prepare })
   if (!symptom) return 'harmless'
@@ -69,14 +80,13 @@ export async function tryMutant(installation: Installation, { delivery, ...mutan
   // An application that was only slow on a busy machine has recovered by now.
   if (!(await symptomOf(installation)) && !(await lastingSymptom(installation, { steadyMs }))) return 'harmless'
   await saveSnapshot(installation, { ...mutant, mutation, delivery })
-  const [first] = diagnosis.causes
+  const first = firstFailure(diagnosis)
   return {
     description: describeMutation(mutation),
     symptom,
     isLate: !isEarly && diagnosis.verdict === 'unhealthy',
-    isAllClear: diagnosis.verdict === 'healthy',
     grade: gradeOf(mutation, first),
-    repair: await repair(installation, first),
+    repair: repairs ? await repair(installation, first) : undefined,
     diagnosis,
   }
 }
