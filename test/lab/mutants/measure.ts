@@ -1,5 +1,6 @@
 /** Tries the mutants of a seed amid a healthy background, several at a time, until enough of them have failed. */
 import { messageOf } from '../../../src/base/errors.js'
+import { retry } from '../../../src/base/poll.js'
 import { seededRandom } from '../../../src/base/random.js'
 import { mutationsOf } from '../../../src/drills/random/mutations.js'
 import { type Application, movedTo, namespaceOf } from './application.js'
@@ -12,10 +13,12 @@ import { clock, type Lab } from './lab.js'
 import { idOf, type Report } from './report.js'
 import { Schedule } from './schedule.js'
 import type { Settings } from './settings.js'
-import { lastingMs, lastingSymptom } from './symptoms.js'
+import { lastingMs, lastingSymptom, symptomOf } from './symptoms.js'
 import { installHealthy, type Mutant, type Outcome, type TrialOptions, tryMutant } from './trial.js'
 
 const mutantsPerControl = 20
+/** An overloaded lab can lose its API for some seconds. A second attempt keeps the mutant in the sample. */
+const twice = { clock, timeoutMs: 0, intervalMs: 10_000, callsMin: 2 }
 
 export async function measure(lab: Lab, applications: readonly Application[], report: Report): Promise<void> {
   const { seed, count, parallel, repairs } = report.settings
@@ -39,16 +42,19 @@ export async function measure(lab: Lab, applications: readonly Application[], re
     try {
       return await use(installation, { repairs, amidChanges: await addNeighbors(installation, bulk, seededRandom(seed + number)) })
     } finally {
-      await installation.remove()
+      await retry({ clock, timeoutMs: 60_000, intervalMs: 2_000 }, () => installation.remove())
     }
   }
 
   async function outcomeOf(mutant: Mutant): Promise<Outcome> {
     const reference = references.get(mutant.application)
-    if (!(await reference?.wouldChange(movedTo(reference.namespace, mutant.mutation), mutant.delivery))) return 'rejected'
+    if (!reference || !(await reference.wouldChange(movedTo(reference.namespace, mutant.mutation), mutant.delivery))) return 'rejected'
     return inNewNamespace(mutant.application, mutant.number, async (installation, options) => {
       if (mutant.delivery !== 'install') await installHealthy(installation)
-      return tryMutant(installation, mutant, options)
+      const outcome = await tryMutant(installation, mutant, options)
+      if (typeof outcome !== 'string' && (await symptomOf(reference)))
+        throw new Error('the application also fails without a mutation. If the machine is overloaded, lower PARALLEL.')
+      return outcome
     })
   }
 
@@ -59,7 +65,7 @@ export async function measure(lab: Lab, applications: readonly Application[], re
         continue
       }
       try {
-        const outcome = await outcomeOf(mutant)
+        const outcome = await retry(twice, () => outcomeOf(mutant))
         report.add(mutant, outcome)
         schedule.settle(mutant, typeof outcome === 'string' ? outcome : 'kept')
       } catch (error) {

@@ -95,7 +95,7 @@ function planOf(random: Random): string {
 function server(name: string, command: string[], files: Record<string, string>, port?: number): UnknownObject[] {
   // The hook keeps a replaced pod serving until it has left its Service.
   const serving = port
-    ? { readinessProbe: { tcpSocket: { port }, periodSeconds: 1 }, lifecycle: { preStop: { sleep: { seconds: 1 } } } }
+    ? { readinessProbe: { tcpSocket: { port }, periodSeconds: 1, timeoutSeconds: 5 }, lifecycle: { preStop: { sleep: { seconds: 1 } } } }
     : {}
   const spec = {
     terminationGracePeriodSeconds: port ? 1 : 0,

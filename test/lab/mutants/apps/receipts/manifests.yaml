@@ -227,7 +227,7 @@ spec:
         - name: nginx
           image: registry.example.com/mirror/nginx-unprivileged:1.22.1
           ports: [{ name: web, containerPort: 8080 }]
-          readinessProbe: { httpGet: { path: /v2/ping, port: web }, periodSeconds: 3 }
+          readinessProbe: { httpGet: { path: /v2/ping, port: web }, periodSeconds: 3, timeoutSeconds: 5 }
           volumeMounts: [{ name: conf, mountPath: /etc/nginx }]
       volumes: [{ name: conf, configMap: { name: frontdesk-nginx } }]
 ---
