@@ -13,7 +13,7 @@ import { clock, type Lab } from './lab.js'
 import { idOf, type Report } from './report.js'
 import { Schedule } from './schedule.js'
 import type { Settings } from './settings.js'
-import { lastingMs, lastingSymptom, symptomOf } from './symptoms.js'
+import { lastingMs, lastingSymptom } from './symptoms.js'
 import { installHealthy, type Mutant, type Outcome, type TrialOptions, tryMutant } from './trial.js'
 
 const mutantsPerControl = 20
@@ -35,12 +35,12 @@ export async function measure(lab: Lab, applications: readonly Application[], re
   async function inNewNamespace<T>(
     application: Application,
     number: number,
-    use: (installation: Installation, options: TrialOptions) => Promise<T>,
+    use: (installation: Installation, amidChanges: TrialOptions['amidChanges']) => Promise<T>,
   ): Promise<T> {
     const installation = newInstallation(application)
     await installation.createNamespace()
     try {
-      return await use(installation, { repairs, amidChanges: await addNeighbors(installation, bulk, seededRandom(seed + number)) })
+      return await use(installation, await addNeighbors(installation, bulk, seededRandom(seed + number)))
     } finally {
       await retry({ clock, timeoutMs: 60_000, intervalMs: 2_000 }, () => installation.remove())
     }
@@ -49,12 +49,9 @@ export async function measure(lab: Lab, applications: readonly Application[], re
   async function outcomeOf(mutant: Mutant): Promise<Outcome> {
     const reference = references.get(mutant.application)
     if (!reference || !(await reference.wouldChange(movedTo(reference.namespace, mutant.mutation), mutant.delivery))) return 'rejected'
-    return inNewNamespace(mutant.application, mutant.number, async (installation, options) => {
+    return inNewNamespace(mutant.application, mutant.number, async (installation, amidChanges) => {
       if (mutant.delivery !== 'install') await installHealthy(installation)
-      const outcome = await tryMutant(installation, mutant, options)
-      if (typeof outcome !== 'string' && (await symptomOf(reference)))
-        throw new Error('the application also fails without a mutation. If the machine is overloaded, lower PARALLEL.')
-      return outcome
+      return tryMutant(installation, mutant, { repairs, reference, amidChanges })
     })
   }
 
@@ -78,7 +75,7 @@ export async function measure(lab: Lab, applications: readonly Application[], re
   async function runControls(round: number): Promise<void> {
     const random = seededRandom(seed - round)
     await changeAll(noise, random)
-    await inNewNamespace(oneOf(random, applications), -round, async (installation, { amidChanges }) => {
+    await inNewNamespace(oneOf(random, applications), -round, async (installation, amidChanges) => {
       await installHealthy(installation)
       await amidChanges(async () => undefined)
       await lastingSymptom(installation, { steadyMs: lastingMs })

@@ -54,6 +54,8 @@ async function lateDiagnosisOf(installation: Installation): Promise<Diagnosis> {
 
 export interface TrialOptions {
   readonly repairs: boolean
+  /** An installation without a mutation. If it fails too, the mutation may not be the cause. */
+  readonly reference: Installation
   /** Runs the delivery of the mutation together with innocent changes. */
   readonly amidChanges: <T>(deliver: () => Promise<T>) => Promise<T>
 }
@@ -62,7 +64,7 @@ export interface TrialOptions {
 export async function tryMutant(
   installation: Installation,
   { delivery, ...mutant }: Mutant,
-  { repairs, amidChanges }: TrialOptions,
+  { repairs, reference, amidChanges }: TrialOptions,
 ): Promise<Outcome> {
   const mutation = movedTo(installation.namespace, mutant.mutation)
   const prepare = delivery === 'install' ? async () => undefined : await watchConsumed(installation)
@@ -79,6 +81,7 @@ export async function tryMutant(
   const diagnosis = isEarly ? early : await lateDiagnosisOf(installation)
   // An application that was only slow on a busy machine has recovered by now.
   if (!(await symptomOf(installation)) && !(await lastingSymptom(installation, { steadyMs }))) return 'harmless'
+  if (await symptomOf(reference)) throw new Error('the application also fails without a mutation. On a busy machine, lower PARALLEL.')
   await saveSnapshot(installation, { ...mutant, mutation, delivery })
   const first = firstFailure(diagnosis)
   return {
