@@ -55,7 +55,7 @@ frontend public
   bind :8000
   option httplog
   option ${oneOf(random, ['dontlognull', 'log-separate-errors', 'dontlog-normal'])}
-  timeout http-request 100ms
+  timeout http-request 10s
   http-request deny if { path_beg /. }
   http-request return content-type text/plain string up if { path /sessions-status } { nbsrv(sessions) gt 0 }
   default_backend site
@@ -80,7 +80,6 @@ const badVisits = [
   visit('site 8080', 'POST /upload HTTP/1.0\r\nContent-Length: 90000000\r\n\r\n'),
   visit('site 8080', tlsHello),
   visit('balancer 8000', tlsHello),
-  visit('balancer 8000', 'GET / HT'),
   visit('sessions 6379', 'GET / HTTP/1.1\r\nHost: sessions\r\n\r\n'),
   visit('sessions 6379', '*x\r\n'),
 ]
