@@ -54,6 +54,8 @@ export interface Finding {
   readonly changes?: readonly Suspect[]
   /** The first of those changes, if the evidence singles it out. */
   readonly culprit?: Suspect | undefined
+  /** A clause that names the setting behind the failure (context/error-origin.ts). */
+  readonly origin?: string | undefined
   /** The other workloads that fail with the same error. */
   readonly sharedWith?: readonly Subject[]
   /** The commands that undo the first of those changes. */

@@ -9,12 +9,18 @@ import { subjectText } from './subject.js'
 export const clauseSeparator = '; '
 const fieldsMax = 2
 
-/** Returns the finding's sentence with the workloads that share its error, and with the change that caused it. */
-export function headline({ cause, sharedWith = [], culprit }: Pick<Finding, 'cause' | 'sharedWith' | 'culprit'>): string {
+/** Returns the finding's sentence with the setting behind it, the workloads that share its error, and the change that caused it. */
+export function headline({
+  cause,
+  origin,
+  sharedWith = [],
+  culprit,
+}: Pick<Finding, 'cause' | 'origin' | 'sharedWith' | 'culprit'>): string {
   const [peer, ...more] = new Set(sharedWith.map(subjectText))
   const clauses = [
+    origin,
     peer && `${peer} ${more.length > 0 ? `and ${more.length} more have` : 'has'} the same error`,
-    culprit && changeClause(cause, culprit),
+    culprit && changeClause([cause, origin].join(clauseSeparator), culprit),
   ].filter(Boolean)
   return clauses.length > 0 ? [cause.replace(/(?<=\w)\.$/, ''), ...clauses].join(clauseSeparator) : cause
 }

@@ -20,6 +20,9 @@ export function editDistance(a: string, b: string, { swapCost = 1 }: { readonly 
   return last[b.length] ?? 0
 }
 
+/** Returns whether two words differ by exactly one slip of the hand. */
+export const isSlip = (a: string, b: string): boolean => Math.abs(a.length - b.length) <= 1 && editDistance(a, b) === 1
+
 /** Returns the most similar candidate, or undefined if each differs in more than three characters or in more than a third of them. */
 export function nearestWord(word: string, candidates: readonly string[]): string | undefined {
   const distanceMax = Math.min(3, word.length / 3)

@@ -78,13 +78,13 @@ test('an edited ConfigMap is the suspect when a restart reveals it hours later',
   await wait(90)
   await create(resources.deployments, web(reader, crashing('fatal: unknown mode fats')))
   await wait(2)
-  const { changes, rollback, advice } = await firstCause({ showsValues: true })
+  const { changes, rollback, cause } = await firstCause({ showsValues: true })
   expect(changes).toEqual(['ConfigMap default/settings was changed 92m ago by kubectl-edit: data.MODE went from "fast" to "fats"'])
   expect(rollback).toEqual([
     expect.stringMatching(/ && kubectl apply view-last-applied configmap settings -n default \| kubectl apply -n default -f -$/),
     'kubectl rollout restart deployment.apps web -n default',
   ])
-  expect(advice).toBe('Read the full log. The value fats in the error comes from key MODE of ConfigMap default/settings.')
+  expect(cause).toContain('the error quotes key MODE of ConfigMap default/settings')
 })
 
 test('without a manifest, the managed fields name the field, but never the value of a Secret', async () => {

@@ -3,7 +3,6 @@
  * before it, and the tool that would undo a fix. The advice is only ever extended, so that a bundle without the values still agrees with it.
  */
 import { StatusError } from '../../api/status.js'
-import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -11,16 +10,13 @@ import type { ReportedChange, Suspect } from '../changes/change.js'
 import { historyOf } from '../changes/history.js'
 import { rollbackOf } from '../changes/rollback.js'
 import { culpritOf, type Symptom, suspectsOf } from '../changes/suspects.js'
-import type { Finding, Found } from '../check.js'
+import type { Found } from '../check.js'
 import type { ClusterView } from '../cluster-view.js'
 import type { Examination } from '../diagnose.js'
-import { quotedFrom } from '../evidence.js'
-import { isErrorLine } from '../log-lines.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { clipped } from '../text.js'
 import { workloadOf } from '../workloads.js'
-import { missingInApi } from './error-kinds.js'
-import { settingIn } from './error-settings.js'
+import { originOf } from './error-origin.js'
 import { type Incident, linked, withoutAlibis } from './incidents.js'
 import { managerAdvice } from './managers.js'
 import { errorKeyOf } from './shared-errors.js'
@@ -94,30 +90,19 @@ async function extended(cluster: ClusterView, finding: Found, symptom: Symptom, 
   const [pod] = symptom.pods
   const origin = pod && (await originOf(cluster, pod, finding))
   const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
+  const culprit = culpritOf(suspects)
+  // A recorded difference is stronger evidence than a traced word, and a headline names only one cause.
+  const isRecorded = Boolean(culprit?.differences.length)
   const context = {
-    remedy: [finding.remedy, origin, manager].filter(Boolean).join(' '),
+    origin: isRecorded ? undefined : origin?.clause,
+    evidence: [...finding.evidence, ...(isRecorded && origin?.clause ? [origin.clause] : [])],
+    because: [...(finding.because ?? []), ...(origin?.because ?? [])],
+    remedy: [finding.remedy, manager].filter(Boolean).join(' '),
     changes: suspects.slice(0, changesMax),
-    culprit: culpritOf(suspects),
+    culprit,
     rollback: suspect ? await rollbackOf(cluster, suspect) : [],
   }
   return { ...finding, ...context }
-}
-
-/** Says where a name in the logged errors comes from, starting with the last error. */
-async function originOf(cluster: ClusterView, pod: Pod, { evidence }: Finding): Promise<string | undefined> {
-  const { namespace = '' } = pod.metadata
-  const { configMaps } = await historyOf(cluster, namespace)
-  const logged = quotedFrom('log', evidence)
-  // Some programs print the location of an error on the lines before it.
-  for (const line of logged.some(isErrorLine) ? [...logged.filter(isErrorLine).reverse(), ...logged] : []) {
-    const missing = await missingInApi(cluster, namespace, line)
-    if (missing) return `The error is about the Kubernetes API, where ${missing}.`
-    for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])]) {
-      const setting = settingIn({ pod, container, configMaps }, line)
-      if (setting) return setting
-    }
-  }
-  return undefined
 }
 
 async function managerOf(cluster: ClusterView, namespace: string, subjects: readonly Subject[]): Promise<string | undefined> {

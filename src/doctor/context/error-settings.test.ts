@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
+import { settingsOf } from './container-settings.js'
+import { probeMismatch } from './error-ports.js'
 import { settingIn } from './error-settings.js'
+import { brokenSetting, missingSetting } from './odd-settings.js'
 
 const container = {
   name: 'main',
@@ -17,31 +20,81 @@ const container = {
   ],
 }
 const volumes = [{ name: 'config', configMap: { name: 'files' } }, { name: 'data' }]
-const configMaps = [
-  { metadata: { namespace: 'shop', name: 'files' }, data: { 'app.conf': 'workers 4\nupstream api:8081\n' } },
-  { metadata: { namespace: 'shop', name: 'unused' }, data: { PAGE_SIZE: '10' } },
+const store = (kind, name, data, isUsed = true) => ({ kind, namespace: 'shop', name, data, isUsed })
+const stores = [
+  store('ConfigMap', 'files', { 'app.conf': 'workers 4\nupstream api:8081\nlisten 8088\nlocation /helthz\nzone $TIME_ZONE' }),
+  store('ConfigMap', 'unused', { PAGE_SIZE: '10' }, false),
+  store('ConfigMap', 'blank', {}),
+  store('Secret', 'login', { token: undefined }),
 ]
-const scene = { pod: { metadata: {}, spec: { containers: [container], volumes } }, container, configMaps }
+const settingsWith = (fields, own = volumes) => {
+  const main = { name: 'main', ...fields }
+  return settingsOf({ metadata: {}, spec: { containers: [main], volumes: own } }, main, stores)
+}
+const settings = settingsWith(container)
 
 test.each([
-  ['bad directive in /etc/app/app.conf:2', 'The file /etc/app/app.conf in the error is key app.conf of ConfigMap shop/files.'],
-  ['Datei /etc/app/main.conf fehlt', 'is in volume config, which has key app.conf of ConfigMap shop/files.'],
-  ['cannot open /var/lib/shop/db', 'No volume provides /var/lib/shop/db, but volume data has the mountPath /var/lib/shpo.'],
-  ['cannot open /opt/settings/app.conf', 'but volume config has the mountPath /etc/app.'],
-  ['API_TOKEN is too short', 'The variable API_TOKEN in the error comes from key token of Secret login.'],
-  ['please set QUEUE_NAME', 'The pod sets no variable QUEUE_NAME, but it sets QUEUE_NAEM in env[QUEUE_NAEM] of container main.'],
-  ['fatal: DB_USER is not set', 'but it sets db-user'],
-  ['please set PAGE_SIZE', 'does not use key PAGE_SIZE of ConfigMap shop/unused.'],
-  ['no answer from cache:6380', 'The value cache:6380 in the error comes from env[CACHE_URL] of container main.'],
-  ['no such region: eu-wst', 'The value eu-wst in the error comes from the args of container main.'],
-  ['connect to api:8081 failed', 'The value api:8081 in the error is on line 2 in key app.conf of ConfigMap shop/files.'],
+  ['bad directive in /etc/app/app.conf:2', 'the error is about line 2 in key app.conf of ConfigMap shop/files'],
+  ['parsing [/etc/app/app.conf:5] failed', 'cannot be expanded: it has no variable TIME_ZONE in its env'],
+  ['Datei /etc/app/main.conf fehlt', 'ConfigMap shop/files in volume config has no key main.conf'],
+  ['cannot open /etc/app/ap.conf', 'ConfigMap shop/files has the key app.conf instead of ap.conf'],
+  ['cannot open /var/lib/shop/db', 'it needs /var/lib/shop/db, but volume data has the mountPath /var/lib/shpo'],
+  ['cannot open /opt/settings/app.conf', 'but volume config has the mountPath /etc/app'],
+  ['API_TOKEN is too short', 'the error is about env[API_TOKEN] from key token of Secret shop/login'],
+  ['401 Unauthorized', 'it logs in with env[API_TOKEN] from key token of Secret shop/login'],
+  ['please set QUEUE_NAME', 'it has no variable QUEUE_NAME, only the similar env[QUEUE_NAEM]'],
+  ['fatal: DB_USER is not set', 'only the similar env[db-user]'],
+  ['please set PAGE_SIZE', 'no env or envFrom uses key PAGE_SIZE of ConfigMap shop/unused'],
+  ['no answer from cache:6380', 'the error quotes env[CACHE_URL]'],
+  ['no such region: eu-wst', 'the error quotes the args of container main'],
+  ['Usage: server [OPTIONS]', 'the program rejects the args of container main'],
+  ['connect to api:8081 failed', 'the error quotes line 2 in key app.conf of ConfigMap shop/files'],
+  ["KeyError: 'worker'", 'line 1 in key app.conf of ConfigMap shop/files spells a word of the error differently'],
 ])('%s', (line, expected) => {
-  expect(settingIn(scene, line)).toContain(expected)
+  expect(settingIn(settings, [line])).toContain(expected)
 })
 
 test.each(['error: out of luck', 'cannot open /usr/share/zoneinfo', 'failed to load preorders'])(
   'no setting is blamed for "%s"',
   (line) => {
-    expect(settingIn(scene, line)).toBeUndefined()
+    expect(settingIn(settings, [line])).toBeUndefined()
   },
 )
+
+test('a value that the error quotes is not repeated', () => {
+  expect(settingIn(settings, ['cannot use redis://:hunter2@cache:6380/0'])).toBe('the error quotes env[CACHE_URL]')
+})
+
+test.each([
+  [{ name: 'config', emptyDir: {} }, 'volume config is an emptyDir, and does not refer to ConfigMap shop/files'],
+  [{ name: 'config', configMap: { name: 'blank' } }, 'ConfigMap shop/blank has no data'],
+  [{ name: 'config', configMap: { name: 'files', items: [{ key: 'app.conf', path: 'app.cnof' }] } }, 'have the path app.cnof'],
+  [{ name: 'other', configMap: { name: 'files' } }, 'volume other is not in the volumeMounts of container main'],
+])('a missing file is traced to the volume %j', (volume, expected) => {
+  expect(settingIn(settingsWith(container, [volume]), ['/etc/app/app.conf: No such file'])).toContain(expected)
+})
+
+test.each([
+  [{ port: 8080 }, 'connection refused', 'line 3 in key app.conf of ConfigMap shop/files sets port 8088 instead of 8080'],
+  [{ port: 8088 }, 'connection refused', undefined],
+  [{ port: 'web' }, '', 'none of its ports has the name web'],
+  [{ port: 8088 }, 'statuscode: 400', 'the probe has the scheme HTTP'],
+  [
+    { port: 8088, path: '/healthz' },
+    'statuscode: 404',
+    'line 4 in key app.conf of ConfigMap shop/files spells the path of the probe differently',
+  ],
+])('the probe %j that fails with "%s"', (httpGet, result, expected) => {
+  expect(probeMismatch(settings, { httpGet }, result)).toBe(expected)
+})
+
+test.each([
+  [{ DB_PORT: 'Welcome' }, 'env[DB_PORT] is not a number'],
+  [{ DB_HOST: '5432' }, 'env[DB_HOST] is not a host name'],
+  [{ DB_PROT: '5432' }, 'the name in env[DB_PROT] looks misspelled'],
+  [{ DB_NAME: '' }, 'env[DB_NAME] is empty'],
+  [{ DB_PORT: '5432', ALLOWED_HOSTS: '*', POST_LIMIT: '3', CACHE_TTL: '5m' }, undefined],
+])('the variables %j', (variables, expected) => {
+  const odd = settingsWith({ env: Object.entries(variables).map(([name, value]) => ({ name, value })) }, [])
+  expect(brokenSetting(odd) ?? missingSetting(odd)).toBe(expected)
+})

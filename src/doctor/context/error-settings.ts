@@ -1,151 +1,126 @@
-/** Finds the setting of a pod that an error mentions. It compares words, so the wording of the error does not matter. */
-import { initAndRegularContainers } from '../../api/pods/containers.js'
-import { posix } from 'node:path'
-import type { ConfigMap, Container, Pod, Volume } from '../../api/types/core-v1.js'
-import { subjectOf, subjectText } from '../subject.js'
-import { editDistance, nearestWord } from '../typos.js'
+/**
+ * Finds the setting of a container that its errors mention. It compares words, so the wording of an error hardly matters. A clause names
+ * where a value is set, but never the value, which can be a credential.
+ */
+import { subjectText } from '../subject.js'
+import { isSlip } from '../typos.js'
+import { hasWord, keyText, type Setting, type Settings } from './container-settings.js'
+import { faultyFile, missingPath } from './error-paths.js'
 
-/** A container, with the ConfigMaps of its namespace. */
-export interface Scene {
-  readonly pod: Pod
-  readonly container: Container
-  readonly configMaps: readonly ConfigMap[]
-}
+type Rule = (settings: Settings, line: string) => string | undefined
 
-interface Setting {
-  /** The name of a variable, or '' for an argument. */
-  readonly name: string
-  readonly value: string | undefined
-  /** Where it is set, such as "key DB_PORT of ConfigMap shop/settings". */
-  readonly source: string
-}
+const commonValue = /^(?:true|false|yes|none|null|info|debug|warn|error|default|http|https|tcp|server|0\.0\.0\.0|\d{1,2})$/i
+const rejectedLogin = /NOAUTH|WRONGPASS|\bAUTH\b|unauthori[sz]ed|authenticat|access denied for|password|credentials|\b401\b/i
+const credentialName = /PASS|PWD|AUTH|TOKEN|SECRET|API_?KEY/i
 
-/** A file that a ConfigMap or Secret provides. The text of a Secret's file is not read. */
-interface MountedFile {
-  readonly path: string
-  readonly source: string
-  readonly text: string
-}
+/** The rules in the order of their strength. */
+const rules: readonly Rule[] = [unsetVariable, missingPath, faultyFile, namedVariable, credential, quotedValue, quotedWord, rejectedInput]
 
-const commonValue = /^(?:true|false|yes|none|null|info|debug|warn|error|default|http|https|tcp|server|\d{1,2})$/i
-
-/** Returns a sentence that says where a path, variable or value in the error comes from. */
-export function settingIn(scene: Scene, line: string): string | undefined {
-  return faultyFile(scene, line) ?? variableIn(scene, line) ?? pathIn(scene, line) ?? valueIn(scene, line) ?? fileWordIn(scene, line)
-}
-
-const mapNamed = ({ configMaps }: Scene, name: string | undefined): ConfigMap | undefined =>
-  configMaps.find(({ metadata }) => metadata.name === name)
-const keyText = (key: string, map: ConfigMap): string => `key ${key} of ${subjectText(subjectOf('ConfigMap', map))}`
-const volumeOf = ({ pod }: Scene, name: string): Volume | undefined => pod.spec?.volumes?.find((each) => each.name === name)
-const pathsIn = (line: string): readonly string[] => line.match(/(?<![\w:/.])\/[\w./-]*\w/g) ?? []
-
-/** Returns whether the line has the text, other than as a part of a longer word. */
-function mentions(line: string, text: string): boolean {
-  const parts = line.split(text)
-  return parts.slice(1).some((after, at) => !/[\w-]$/.test(parts[at] ?? '') && !/^[\w-]/.test(after))
-}
-
-function settingsOf(scene: Scene): readonly Setting[] {
-  const { name: own, env = [], envFrom = [], command = [], args = [] } = scene.container
-  const variables = env.map(({ name, value, valueFrom: { configMapKeyRef, secretKeyRef } = {} }): Setting => {
-    const map = mapNamed(scene, configMapKeyRef?.name)
-    if (map && configMapKeyRef) return { name, value: map.data?.[configMapKeyRef.key], source: keyText(configMapKeyRef.key, map) }
-    return {
-      name,
-      value,
-      source: secretKeyRef ? `key ${secretKeyRef.key} of Secret ${secretKeyRef.name}` : `env[${name}] of container ${own}`,
+/** Returns a clause that says where a path, variable or value in the errors comes from. `lines` has the latest error first. */
+export function settingIn(settings: Settings, lines: readonly string[]): string | undefined {
+  // A summary such as "errors found in FILE" follows the error that has the line number.
+  const located = lines.filter((line) => settings.files.some(({ path }) => line.includes(`${path}:`))).slice(-1)
+  for (const rule of rules)
+    for (const line of [...located, ...lines]) {
+      const clause = rule(settings, line)
+      if (clause) return clause
     }
-  })
-  const imported = envFrom.flatMap(({ configMapRef, prefix = '' }) => {
-    const map = mapNamed(scene, configMapRef?.name)
-    return map ? Object.entries(map.data ?? {}).map(([key, value]) => ({ name: prefix + key, value, source: keyText(key, map) })) : []
-  })
-  // The program's own name starts many of its errors.
-  const words = Object.entries({ command: command.slice(1), args }).flatMap(([field, list]) =>
-    list.flatMap((word) => word.split('=')).map((value) => ({ name: '', value, source: `the ${field} of container ${own}` })),
-  )
-  return [...variables, ...imported, ...words]
+  return undefined
 }
 
-function filesOf(scene: Scene): readonly MountedFile[] {
-  return (scene.container.volumeMounts ?? []).flatMap(({ name, mountPath, subPath }) => {
-    const { configMap } = volumeOf(scene, name) ?? {}
-    const map = mapNamed(scene, configMap?.name)
-    if (!map) return []
-    const items = configMap?.items ?? Object.keys(map.data ?? {}).map((key) => ({ key, path: key }))
-    return items
-      .filter(({ path }) => !subPath || path === subPath)
-      .map(({ key, path }) => ({
-        path: subPath ? mountPath : posix.join(mountPath, path),
-        source: keyText(key, map),
-        text: map.data?.[key] ?? '',
-      }))
+const variablesIn = (line: string): readonly string[] =>
+  line.match(
+    /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=variable |['"$])[A-Z]{4,}\b(?! \/)|\b[A-Z]{4,}(?=: (?:parameter|unbound)| is | must )/g,
+  ) ?? []
+
+/** Returns a clause about a variable that the container lacks, if a near miss exists or if it is certainly needed. */
+function lackOf({ variables, stores, imports, container }: Settings, name: string, isNeeded = false): string | undefined {
+  if (variables.some((each) => each.name === name)) return undefined
+  const similar = variables.find((each) => isSlip(each.name, name) || each.name.toUpperCase().replace(/[.-]/g, '_') === name)
+  if (similar) return `it has no variable ${name}, only the similar ${similar.source}`
+  const holder = stores.find(({ data }) => Object.hasOwn(data, name))
+  const imported = imports.map(subjectText).join(' and ')
+  if (holder)
+    return `it has no variable ${name}, because ${imported ? `its envFrom has ${imported} and not` : 'no env or envFrom uses'} ${keyText(name, holder)}`
+  if (!isNeeded || imports.length < (container.envFrom?.length ?? 0)) return undefined
+  return `it has no variable ${name} in its env${imported && ` or in the data of ${imported}`}`
+}
+
+/** An error names the variable itself, or the line of a file that refers to it. */
+function unsetVariable(settings: Settings, line: string): string | undefined {
+  const isNeeded = /not (?:set|defined)|unset|undefined|unbound|required|missing|must be set|KeyError/i.test(line)
+  const located = settings.files.flatMap(({ path, lines }) => lines[Number.parseInt(line.split(`${path}:`)[1] ?? '', 10) - 1] ?? [])
+  const clauses = [
+    ...variablesIn(line).map((name) => lackOf(settings, name, isNeeded && !name.startsWith('ERR'))),
+    ...located.map((setting) => unsetReference(settings, setting, true)),
+  ]
+  return clauses.find(Boolean)
+}
+
+/** Returns a clause about a reference such as $NAME or $(NAME) that no variable resolves. */
+export function unsetReference(settings: Settings, { value = '', source }: Setting, isNeeded = false): string | undefined {
+  const names = value.match(/(?<=\$[({]?)[A-Z][A-Z\d_]{2,}\b(?!:?-)/g) ?? []
+  const lack = names
+    .filter((name) => !/^HOSTNAME$|_SERVICE_/.test(name) && !settings.all.some((each) => each.value?.includes(`${name}=`)))
+    .map((name) => lackOf(settings, name, isNeeded || value.includes(`$(${name})`)))
+    .find(Boolean)
+  return lack && `${source} cannot be expanded: ${lack}`
+}
+
+function namedVariable({ variables }: Settings, line: string): string | undefined {
+  const named = variablesIn(line)
+  const variable = variables.find(({ name }) => named.includes(name))
+  return variable && `the error is about ${variable.source}`
+}
+
+function credential({ variables, files }: Settings, line: string): string | undefined {
+  if (!rejectedLogin.test(line)) return undefined
+  const candidates = variables.filter(({ name, store }) => credentialName.test(name) || store?.kind === 'Secret')
+  // With several credentials, the error must name the server, as "redis" does for REDIS_PASSWORD.
+  const [only, other] = candidates.filter(({ name }) => candidates.length === 1 || hasWord(line.toUpperCase(), name.split('_')[0] || name))
+  const user = variables.find(({ name }) => /USER/.test(name) && name.split('_')[0] === only?.name.split('_')[0])
+  if (only && !other)
+    return only.value === '' ? `${only.source} is empty` : `it logs in with ${user ? `${user.source} and ` : ''}${only.source}`
+  return candidates.length === 0 && files.every(({ lines }) => lines.length > 0) ? 'its env has no credential' : undefined
+}
+
+function quotedValue({ variables, words }: Settings, line: string): string | undefined {
+  const candidates = [...variables, ...words].flatMap(({ name, value = '', source }) => {
+    const host = /^(?:\w+:\/\/(?:[^@/]*@)?)?([\w.-]+)(?::\d+|\/|$)/.exec(value)?.[1]
+    const parts = name ? [value, host] : [...value.split('='), value.replace(/^-+|=.*/g, '')]
+    const text = parts.find((each = '') => each.length > 2 && !commonValue.test(each) && hasWord(line.replace(/(?<=\s)-+/g, ''), each))
+    return text ? [{ text, source }] : []
   })
+  const [longest] = candidates.sort((a, b) => b.text.length - a.text.length)
+  return longest && `the error quotes ${longest.source}`
 }
 
-function faultyFile(scene: Scene, line: string): string | undefined {
-  const file = filesOf(scene).find(({ path }) => pathsIn(line).includes(path))
-  return file && `The file ${file.path} in the error is ${file.source}.`
-}
-
-/** Explains a path that is in a volume, or that a volume was meant to provide. */
-function pathIn(scene: Scene, line: string): string | undefined {
-  const mounts = (scene.container.volumeMounts ?? []).filter(({ mountPath }) => !mountPath.includes('/serviceaccount'))
-  for (const path of pathsIn(line)) {
-    const mount = mounts.find(({ mountPath }) => `${path}/`.startsWith(mountPath.replace(/\/?$/, '/')))
-    const keys = filesOf(scene).filter((file) => mount && file.path.startsWith(mount.mountPath))
-    if (mount)
-      return `The path ${path} in the error is in volume ${mount.name}${keys.length > 0 ? `, which has ${keys.map(({ source }) => source).join(', ')}` : ''}.`
-    const directories = path.split('/').map((_, at, parts) => parts.slice(0, at + 1).join('/'))
-    const provider = filesOf(scene).find((file) => posix.basename(file.path) === posix.basename(path))
-    const near = mounts.find(({ mountPath }) => nearestWord(mountPath, directories) || provider?.path.startsWith(mountPath))
-    if (near) return `No volume provides ${path}, but volume ${near.name} has the mountPath ${near.mountPath}.`
-    const unused = scene.pod.spec?.volumes?.find(({ name }) => !isMounted(scene.pod, name))
-    if (unused) return `No volume provides ${path}, and volume ${unused.name} is in the volumeMounts of no container.`
+/** Looks up the quoted words, addresses and unknown commands of the error in the container's files and scripts. */
+function quotedWord({ all }: Settings, line: string): string | undefined {
+  const words = [
+    ...line.matchAll(/["'`]([\w./: -]{3,80})["'`]|\b([a-z][\w.-]*:\d{2,5})\b|([\w-]+): (?:command )?not found|ENOTFOUND (\S+)/g),
+  ]
+    .map(([, ...groups]) => groups.find(Boolean) ?? '')
+    .filter((word) => !commonValue.test(word))
+  for (const word of words) {
+    const exact = all.find(({ value }) => hasWord(value, word))
+    if (exact) return `the error quotes ${exact.source}`
+    const near = word.length > 3 && all.find(({ value }) => value?.split(/[^\w-]+/).some((each) => isSlip(each, word)))
+    if (near) return `${near.source} spells a word of the error differently`
   }
   return undefined
 }
 
-function isMounted({ spec }: Pod, volume: string): boolean {
-  return initAndRegularContainers(spec).some(({ volumeMounts = [], volumeDevices = [] }) =>
-    [...volumeMounts, ...volumeDevices].some(({ name }) => name === volume),
-  )
-}
-
-function variableIn(scene: Scene, line: string): string | undefined {
-  const settings = settingsOf(scene)
-  for (const name of line.match(/\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b/g) ?? []) {
-    const setting = settings.find((each) => each.name === name)
-    if (setting) return `The variable ${name} in the error comes from ${setting.source}.`
-    const holder = scene.configMaps.find(({ data = {} }) => name in data)
-    if (holder) return `The pod sets no variable ${name}, and does not use ${keyText(name, holder)}.`
-    // DB_HOST and DB_PORT differ in only two letters, so a near match must be closer than that.
-    const similar = settings.find((each) => editDistance(each.name.toUpperCase().replace(/[.-]/g, '_'), name) <= 1)
-    if (similar) return `The pod sets no variable ${name}, but it sets ${similar.name} in ${similar.source}. Rename that variable.`
-  }
-  return undefined
-}
-
-function valueIn(scene: Scene, line: string): string | undefined {
-  const candidates = settingsOf(scene).flatMap(({ value = '', source }) => {
-    const host = /^\w+:\/\/(?:[^@/]*@)?([^/?]+)/.exec(value)?.[1]
-    const text = [value, host, host?.replace(/:\d+$/, '')].find((each) => each && each.length > 2 && mentions(line, each))
-    return text && !commonValue.test(text) ? [{ text, source }] : []
-  })
-  const found = candidates.sort((a, b) => b.text.length - a.text.length).slice(0, 2)
-  return found.length > 0 ? found.map(({ text, source }) => `The value ${text} in the error comes from ${source}.`).join(' ') : undefined
-}
-
-/** Looks up the quoted words and the addresses of the error in the container's configuration files. */
-function fileWordIn(scene: Scene, line: string): string | undefined {
-  const words = [...line.matchAll(/["'`]([\w./:-]{3,})["'`]|\b([a-z][\w.-]*:\d{2,5})\b/g)].map(
-    ([, quoted, address]) => quoted ?? address ?? '',
-  )
-  for (const word of words.filter((each) => !commonValue.test(each)))
-    for (const { source, text } of filesOf(scene)) {
-      const at = text.split('\n').findIndex((each) => mentions(each, word))
-      if (at >= 0) return `The value ${word} in the error is on line ${at + 1} in ${source}.`
-    }
-  return undefined
+/** Some errors say only which kind of input is wrong. */
+function rejectedInput({ files, words, pod, container }: Settings, line: string): string | undefined {
+  const source = words.at(-1)?.source
+  if (source && /^usage:|(?:invalid|unknown|unrecognized|illegal) (?:option|flag|argument)|requires an argument/i.test(line))
+    return `the program rejects ${source}`
+  const { runAsUser } = { ...pod.spec?.securityContext, ...container.securityContext }
+  if (/permission denied|EACCES|as root/i.test(line))
+    return `its securityContext has ${runAsUser === undefined ? 'no runAsUser' : `runAsUser ${runAsUser}`}`
+  if (!/config|pars(?:e|ing)|syntax|directive/i.test(line)) return undefined
+  const [only, other] = files.filter(({ lines }) => lines.length > 1)
+  if (only) return other ? undefined : `its configuration is ${only.source}`
+  return source && /directive/i.test(line) ? `its configuration is ${source}` : undefined
 }

@@ -14,6 +14,7 @@ export const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws
 const missingNames = [
   /Service ([\w-]+\/[\w-]+)(?:, which)? does not exist/g,
   /\$\((\w+)\) is not expanded/g,
+  /has no variable (\w+), only the similar/g,
   /the unknown flag --([\w.-]+)/g,
 ]
 
@@ -94,7 +95,6 @@ export class Names implements Treatment {
   learnMistakes(causes: readonly Cause[]): void {
     const text = causes.map(({ cause }) => cause).join('\n')
     for (const pattern of missingNames) for (const [, name = ''] of text.matchAll(pattern)) this.name(name)
-    for (const { advice } of causes) for (const [, name = ''] of advice.matchAll(/The pod sets no variable (\w+)/g)) this.name(name)
     for (const [, name = ''] of text.matchAll(/(?:Secret|ConfigMap) [\w-]+\/([\w.-]+)/g)) this.reported.add(name)
     const known = [...vocabulary, ...this.#words]
     const words = new Set(wordsIn(text.replace(/: .*/g, '').toLowerCase()).flatMap((word) => word.split('/')))

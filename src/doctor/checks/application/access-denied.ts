@@ -30,7 +30,7 @@ export const accessDenied: Check = {
     const policy = await readPolicy(cluster)
     return denied.flatMap(({ pods, owner, denials, isReady, logs }): Finding[] => {
       for (const denial of denials) {
-        const gap = gapOf(denial, policy)
+        const gap = gapOf(denial, policy, owner)
         // A ready pod that is denied once, with no similar rule or binding, may only be testing for an optional feature.
         if (!gap || (isReady && gap.hasNoNearMatch && denials.length === 1)) continue
         const finding: Finding = {

@@ -74,7 +74,7 @@ export async function readPolicy(cluster: ClusterView): Promise<Policy> {
 }
 
 /** Returns why the policy denies the request, or undefined if it allows the request now. */
-export function gapOf(denial: Denial, policy: Policy): Gap | undefined {
+export function gapOf(denial: Denial, policy: Policy, owner = 'the pod'): Gap | undefined {
   const applies = ({ binding }: Grant) => binding.namespace === '' || binding.namespace === denial.namespace
   const allowing = policy.grants.filter(({ rules }) => rules?.some((rule) => mismatches(rule, denial).length === 0))
   if (allowing.some((grant) => applies(grant) && (namesAccount(grant, denial) || namesGroup(grant, denial)))) return undefined
@@ -89,7 +89,7 @@ export function gapOf(denial: Denial, policy: Policy): Gap | undefined {
   if (dangling) return danglingRole(dangling)
   const ownRole = own[0]?.role
   return (
-    wrongSubject(denial, allowing.filter(applies), policy) ??
+    wrongSubject(denial, allowing.filter(applies), policy, owner) ??
     wrongRule(denial, own, policy) ?? {
       why: `no binding grants this permission${ownRole ? `, and the rules of its ${subjectText(ownRole)} do not come close` : ''}`,
       hasNoNearMatch: true,
@@ -151,7 +151,12 @@ function mismatches(rule: PolicyRule, denial: Denial): readonly Field[] {
   })
 }
 
-function wrongSubject({ account }: Denial, allowing: readonly Grant[], { accounts, accountsInUse }: Policy): Gap | undefined {
+function wrongSubject(
+  { account }: Denial,
+  allowing: readonly Grant[],
+  { accounts, accountsInUse }: Policy,
+  owner: string,
+): Gap | undefined {
   const candidates = allowing
     .filter(({ binding }) => !binding.name.startsWith('system:'))
     .flatMap(({ binding, subjects }) => subjects.map((subject, index) => ({ binding, subject, index, text: subjectText(subject) })))
@@ -167,9 +172,17 @@ function wrongSubject({ account }: Denial, allowing: readonly Grant[], { account
       ...subjectAdvice(mistyped.binding, mistyped.index, mistyped.subject, account),
     }
   const [unused] = neighbors
-  if (!unused) return undefined
+  if (!unused) {
+    const empty = allowing.find(({ binding, subjects }) => binding.namespace === account.namespace && subjects.length === 0)
+    return (
+      empty && {
+        why: `${subjectText(empty.binding)} would grant this, but has no subjects`,
+        remedy: 'Add the ServiceAccount to its subjects.',
+      }
+    )
+  }
   return {
-    why: `${subjectText(unused.binding)} grants this to ${unused.text}, which no pod uses`,
+    why: `${subjectText(unused.binding)} grants this to ${unused.text}, which is not the serviceAccountName of ${owner}`,
     remedy: sh`Set serviceAccountName: ${unused.subject.name} in the pod template, or add the pod's ServiceAccount to the binding.`,
   }
 }

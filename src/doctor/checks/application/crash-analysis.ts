@@ -27,9 +27,9 @@ const stopCodes: ReadonlySet<number> = new Set([0, 137, 143])
 export function crashCause(seen: PodContainer, lastRun: ContainerStateTerminated | undefined, events: readonly Event[]): CrashCause {
   const { reason = '', message = '' } = seen.status?.state?.waiting ?? {}
   if (reason === 'PostStartHookError') return hookFailure(seen.container, message)
-  if (reason !== 'CrashLoopBackOff' && blockedReasons.has(reason)) return startFailure(message)
+  if (reason !== 'CrashLoopBackOff' && blockedReasons.has(reason)) return startFailure(seen.container, message)
   if (lastRun?.reason === 'OOMKilled') return outOfMemory(seen)
-  if (lastRun && notStarted.has(lastRun.reason ?? '')) return startFailure(lastRun.message ?? '')
+  if (lastRun && notStarted.has(lastRun.reason ?? '')) return startFailure(seen.container, lastRun.message ?? '')
   const killing = lastRun && killedBy(seen, lastRun, events)
   if (killing) return killing
   if (!lastRun) return { says: 'keeps exiting' }
@@ -37,6 +37,9 @@ export function crashCause(seen: PodContainer, lastRun: ContainerStateTerminated
   if (exitCode === 0 && !isInit(seen))
     return {
       says: 'keeps exiting successfully (exit code 0) and being restarted',
+      why: seen.container.command
+        ? `its command ends${seen.container.args ? '' : ', and it has no args'}`
+        : `it runs the default command of image ${seen.container.image}`,
       remedy: 'Use a command that keeps running. For a task that runs to completion, use a Job.',
     }
   const meaning = exitCodeMeaning(exitCode)

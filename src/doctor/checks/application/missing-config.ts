@@ -51,7 +51,7 @@ export const missingConfig: Check = {
     const workload = await workloadOf(cluster)
     const owners = (pods: readonly Missing[]) => [...new Set(pods.map(({ pod }) => subjectText(workload(pod))))]
     const groups = grouped(missing, ({ pod, kind, name, key }) => `${kind} ${pod.metadata.namespace} ${name} ${key}`)
-    return Promise.all(groups.map((group) => withSimulation(cluster, findingOf(group, owners(group)), group[0], writerOf)))
+    return Promise.all(groups.map((group) => withReason(cluster, findingOf(group, owners(group)), group[0], writerOf)))
   },
 }
 
@@ -121,12 +121,12 @@ function isNotReportedMissing({ metadata }: Pod, name: string, reported: readonl
 }
 
 function findingOf(group: readonly [Missing, ...Missing[]], owners: readonly string[]): Finding {
-  const [{ pod, kind, name, key, told }, ...others] = group
+  const [{ pod, kind, name, key, told, present }, ...others] = group
   const namespace = pod.metadata.namespace ?? ''
   const object = `${kind === 'secret' ? 'Secret' : 'ConfigMap'} ${namespace}/${name}`
   const who = `${owners.slice(0, ownersMax).join(', ')}${owners.length > ownersMax ? ` and ${owners.length - ownersMax} more` : ''}`
   return {
-    cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}`}, so ${who} cannot start`,
+    cause: `${object} ${key === undefined ? 'does not exist' : `has no key ${key}${present?.length ? '' : ' in its data'}`}, so ${who} cannot start`,
     about: group.map((each) => subjectOf('Pod', each.pod)),
     because: name === rootCaConfigMap ? controllerManagerSubjects : [{ kind: kind === 'secret' ? 'Secret' : 'ConfigMap', namespace, name }],
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])} cannot start`, ...told.slice(0, 2).map(clipped)],
@@ -136,10 +136,12 @@ function findingOf(group: readonly [Missing, ...Missing[]], owners: readonly str
   }
 }
 
-/** Names the simulation if a simulated pod was to write the object, and mentions it if the writer may be out of sight. */
-async function withSimulation(cluster: ClusterView, finding: Finding, missing: Missing, writerOf: WriterOf): Promise<Finding> {
+/** Adds a near miss, or the simulated pod that was to write the object. It mentions the simulation if the writer may be out of sight. */
+async function withReason(cluster: ClusterView, finding: Finding, missing: Missing, writerOf: WriterOf): Promise<Finding> {
   const { pod, name } = missing
-  if (name === rootCaConfigMap || (await looksLikeMistake(cluster, missing))) return finding
+  const near = await nearMiss(cluster, missing)
+  if (near) return { ...finding, cause: `${finding.cause}: ${near}` }
+  if (name === rootCaConfigMap || missing.present?.length) return finding
   const writer = writerOf(pod, missing)
   if (writer) {
     const owner = subjectText((await workloadOf(cluster))(writer))
@@ -153,13 +155,23 @@ async function withSimulation(cluster: ClusterView, finding: Finding, missing: M
   return { ...finding, remedy: `${finding.remedy} ${doubt} ${blockedBySimulationAdvice}` }
 }
 
-/** Returns whether the data seems to exist under another key or a similar name. */
-async function looksLikeMistake(cluster: ClusterView, { pod, kind, name, key, present = [] }: Missing): Promise<boolean> {
-  if (key !== undefined) return present.length > 0
-  const prefix = `${pod.metadata.namespace}/`
-  const names = [...((await unlessForbidden(cluster.names(kind === 'secret' ? resources.secrets : resources.configMaps))) ?? [])]
-  const neighbors = names.filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))
-  return nearestWord(name, neighbors) !== undefined
+/** Returns a clause about the key or object that was probably meant. */
+async function nearMiss(cluster: ClusterView, { pod, kind, name, key, present = [] }: Missing): Promise<string | undefined> {
+  if (key !== undefined) {
+    const near = nearestWord(key, present)
+    return near && `the closest key is ${near}`
+  }
+  const all = (await unlessForbidden(cluster.metadata(kind === 'secret' ? resources.secrets : resources.configMaps))) ?? []
+  const neighbors = all.map(({ metadata }) => metadata).filter(({ namespace }) => namespace === pod.metadata.namespace)
+  const near = nearestWord(
+    name,
+    neighbors.map((each) => each.name ?? ''),
+  )
+  if (!near) return undefined
+  const volume = volumeNeeds(pod).find((need) => need.kind === kind && need.name === name)?.volume
+  const field = volume ? `volume ${volume}` : 'environment'
+  const certificate = neighbors.find((each) => each.name === near)?.annotations?.['cert-manager.io/certificate-name']
+  return `its ${field} probably means ${kind === 'secret' ? 'Secret' : 'ConfigMap'} ${near}${certificate ? `, the secretName of Certificate ${certificate}` : ''}`
 }
 
 function adviceOf({ pod, kind, name, key, keys, present = [] }: Missing): Advice {

@@ -6,7 +6,7 @@ import type { CrashCause } from './crash-cause.js'
 
 const says = 'cannot start'
 
-export function startFailure(message: string): CrashCause {
+export function startFailure({ image, command }: Container, message: string): CrashCause {
   // The innermost error has the cause.
   const why = message
     .replace(/^.*(?:unable to start container process|error during container init): /s, '')
@@ -15,15 +15,22 @@ export function startFailure(message: string): CrashCause {
   if (path)
     return {
       says,
-      why: `the mount at ${path} failed: ${reason}`,
+      why: `the mount at mountPath ${path} failed: ${reason}`,
       because: [],
       remedy: 'Correct mountPath and subPath. You cannot mount a file over a directory, or a directory over a file.',
     }
   const common = { says, why: clipped(why) || 'the container runtime reported no reason', because: [] }
-  if (/non-?root/i.test(why)) return { ...common, remedy: 'Set securityContext.runAsUser to a nonzero UID that the image can run as.' }
+  if (/non-?root/i.test(why))
+    return {
+      ...common,
+      why: `${common.why} (its securityContext needs a runAsUser other than 0)`,
+      remedy: 'Set securityContext.runAsUser to a nonzero UID that the image can run as.',
+    }
+  if (/chdir to cwd/.test(why)) return { ...common, says: `${says} in its workingDir`, remedy: 'Correct workingDir.' }
   const isCommand = /executable file not found|no such file or directory|permission denied|no command specified/i.test(why)
   return {
     ...common,
+    ...(isCommand ? { why: `${common.why} (${command ? 'its command' : 'the default command'} in image ${image})` } : {}),
     remedy: isCommand
       ? "Check that the container's command and args match an executable in the image. Some images have no shell."
       : 'Fix the error that the container runtime reports, either in the container spec or on the node.',

@@ -1,17 +1,18 @@
 /** Evaluates the NetworkPolicies between one client and the pods of one Service. */
-import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../api/types/networking-v1.js'
 import { resources } from '../../../client/resources.js'
 import { targetPort } from '../../../controllers/common/service-pods.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
-import { subjectOf } from '../../subject.js'
+import { subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
+import { workloadOf } from '../../workloads.js'
 import type { Conclusion } from '../workload/conclusion.js'
 import { admits } from './peer-selectors.js'
 import { allowedTrafficSubject, coversPort, type Direction, policiesFor, policiesText } from './policies.js'
-import { labelsText, type ServiceWithPods } from './services.js'
+import { identityText, peersText, portGaps } from './policy-gaps.js'
+import type { ServiceWithPods } from './services.js'
 
 /** Returns a conclusion if policies keep the client from every pod of the Service. Without a port, any port of the Service counts. */
 export type BlockedPath = (client: Pod, server: ServiceWithPods, port?: number) => Conclusion | undefined
@@ -25,11 +26,6 @@ interface Evaluated {
   readonly hasPort: boolean
 }
 
-/** Labels that controllers add to each pod or revision do not identify a workload. */
-const generated = /hash$|pod-name$|pod-index$|generation$|controller-uid$/
-const identityText = ({ metadata: { labels = {} } }: Pod): string =>
-  labelsText(Object.fromEntries(Object.entries(labels).filter(([key]) => !generated.test(key)))) || 'no labels'
-
 /** Reads the policies, and returns the function that evaluates them. */
 export async function blockedPaths(cluster: ClusterView): Promise<BlockedPath> {
   if ((await visible(cluster, resources.networkPolicies)).length === 0) return () => undefined
@@ -38,6 +34,7 @@ export async function blockedPaths(cluster: ClusterView): Promise<BlockedPath> {
     policiesFor(cluster, 'Ingress'),
     policiesFor(cluster, 'Egress'),
   ])
+  const [workload, portGap] = await Promise.all([workloadOf(cluster), portGaps(cluster)])
   // Whether an ipBlock covers pods depends on the network plugin.
   const mayAdmit = (peer: NetworkPolicyPeer, { metadata: home }: NetworkPolicy, { metadata: { namespace = '', labels = {} } }: Pod) =>
     peer.ipBlock ||
@@ -69,25 +66,24 @@ export async function blockedPaths(cluster: ClusterView): Promise<BlockedPath> {
     const other = direction === 'Egress' ? pods[0] : client
     const targets = ports.map((each) => targetPort(pods[0], each) ?? each.port).join(' or ')
     const rules = policies.flatMap((policy) => evaluate(policy, direction, pods[0]))
-    const closest = rules.find(({ hasPeer }) => hasPeer) ?? rules.find(({ hasPort }) => hasPort)
+    // The rule for DNS is not meant for this traffic.
+    const near = rules.filter(({ allowed }) => !allowed.some((each) => each.port === 53))
+    const closest = near.find(({ hasPort }) => hasPort) ?? near.find(({ hasPeer }) => hasPeer)
+    const gap = closest?.hasPort
+      ? `the ${direction.toLowerCase()} rule of ${policiesText([closest.policy])} requires ${peersText(closest.peers)}, but ${subjectText(workload(other))} has the labels ${identityText(other)}`
+      : portGap({ service, pods }, closest, direction)
     return {
-      why: `no ${direction.toLowerCase()} rule of ${policiesText(policies)} allows that traffic`,
-      remedy: `Add an ${direction.toLowerCase()} rule for port ${targets} and the pods with ${identityText(other)} in namespace ${other.metadata.namespace}.${closest ? mismatchText(closest) : ''}`,
+      why:
+        gap && closest
+          ? gap
+          : `no ${direction.toLowerCase()} rule of ${policiesText(policies)} allows that traffic${gap ? `: ${gap}` : ''}`,
+      remedy: `Add an ${direction.toLowerCase()} rule for port ${targets} and the pods with ${identityText(other)} in namespace ${other.metadata.namespace}.`,
       commands: (closest ? [subjectOf('NetworkPolicy', closest.policy)] : subjects.slice(0, 1)).map((subject) =>
         kubectlOn('edit', subject),
       ),
       because: [...subjects, ...pods.map(allowedTrafficSubject)],
     }
   }
-}
-
-function mismatchText({ policy, peers, allowed, hasPeer }: Evaluated): string {
-  const ports = allowed.map(({ port = 'any', protocol = 'TCP' }) => `port ${port} with protocol ${protocol}`)
-  const selectors = peers
-    .flatMap(({ podSelector, namespaceSelector }) => Object.entries({ podSelector, namespaceSelector }))
-    .flatMap(([field, selector]) => (selector ? [`${field} ${labelSelectorOf(selector).text || '{}'}`] : []))
-  const own = hasPeer ? `matches those pods, but its ports are ${ports.join(', ')}` : `has the port, but selects ${selectors.join(', ')}`
-  return ` A rule of ${policiesText([policy])} ${own}.`
 }
 
 const rulesOf = ({ spec }: NetworkPolicy, direction: Direction) =>

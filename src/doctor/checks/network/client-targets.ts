@@ -15,6 +15,9 @@ export interface Target {
   readonly setting?: string
 }
 
+/** Returns a description such as "db:5432 (DB_HOST)". */
+export const targetText = ({ host, port, setting }: Target): string => `${host}${port ? `:${port}` : ''}${setting ? ` (${setting})` : ''}`
+
 /** Returns the subject that stands for the connections that a pod opens. */
 export const connectionsSubject = ({ metadata: { namespace = '', name = '' } }: Pod): Subject => ({ kind: 'Connections', namespace, name })
 
@@ -22,6 +25,10 @@ export const connectionsSubject = ({ metadata: { namespace = '', name = '' } }: 
 export const noConnection =
   /refused|timed ?out|time-?out(?!\w*"?(?: ?[=:] ?| is | set to )"?\d+[a-z]*(?![\w.]))|deadline exceeded|no route|(?:can't|cannot|could not|failed to|unable to) connect/i
 
+const defaultPorts = new Map<string | undefined, number>([
+  ['http', 80],
+  ['https', 443],
+])
 const addressName = /(?:_HOST|^PGHOST|_ADDR|_ADDRESS|_UR[LI]|_DSN|_ENDPOINT)$/i
 /** Such variables hold the pod's own address, or the one that browsers use. */
 const ownAddress = /LISTEN|BIND|ADVERTISE|PUBLIC|EXTERNAL|VIRTUAL|ALLOWED|ROOT|SITE|REDIRECT|CALLBACK/i
@@ -33,9 +40,9 @@ const withoutHost = /^(?:s3a?|gs|file|unix|sqlite):|^[\w.-]*\//
 export function targetsOf(variables: Readonly<Record<string, string | undefined>>, source = ''): readonly Target[] {
   return Object.entries(variables).flatMap(([name, value = '']) => {
     if (!addressName.test(name) || ownAddress.test(name) || withoutHost.test(value)) return []
-    const ownPort = name.endsWith('HOST') ? variables[name.replace(/HOST$/, 'PORT')] : undefined
+    const ownPort = /(?:HOST|ADDR)$/.test(name) ? variables[name.replace(/(?:HOST|ADDR)$/, 'PORT')] : undefined
     const [, host, port = ownPort] = address.exec(value) ?? []
-    return host ? [{ host, port: Number(port) || (value.startsWith('http://') ? 80 : undefined), setting: name + source }] : []
+    return host ? [{ host, port: Number(port) || defaultPorts.get(/^(\w+):\/\//.exec(value)?.[1]), setting: name + source }] : []
   })
 }
 
@@ -61,10 +68,11 @@ export async function targetsInConfigMaps(cluster: ClusterView, pod: Pod): Promi
 /** Matches a URL, or a host name with a port. */
 const writtenAddress = /\b([a-z]+):\/\/(?:[^\s@/]*@)?([a-z][a-z0-9.-]*)(?::(\d+))?|(?<![\w./:@-])([a-z][a-z0-9.-]*):(\d{2,5})(?![\w.:-])/g
 
-function targetsInText(text: string, setting: string): readonly Target[] {
+/** Returns the URLs and the host names with a port in a text. */
+export function targetsInText(text: string, setting: string): readonly Target[] {
   return [...text.replace(/^\s*#.*/gm, '').matchAll(writtenAddress)].map(([, scheme, host, port, bareHost = '', barePort]) => ({
     host: host ?? bareHost,
-    port: Number(port ?? barePort) || (scheme === 'http' ? 80 : undefined),
+    port: Number(port ?? barePort) || defaultPorts.get(scheme),
     setting,
   }))
 }

@@ -35,10 +35,13 @@ export async function meantHost(cluster: ClusterView, key: string): Promise<Advi
   const names = near.map(({ metadata }) => metadata.name ?? '')
   if (names.length > 0) return use(names, `the existing Service in namespace ${namespace}`)
 
-  if (named?.workload.kind === 'Deployment')
+  if (named?.workload.kind === 'Deployment' || named?.workload.kind === 'StatefulSet')
     return {
       remedy: `Create the Service. ${subjectText(named.workload)} has that name, but only Services have DNS names.`,
-      commands: declared(named.pod).length > 0 ? [kubectlOn('expose', named.workload)] : [sh`kubectl get services -n ${namespace}`],
+      commands:
+        named.workload.kind === 'Deployment' && declared(named.pod).length > 0
+          ? [kubectlOn('expose', named.workload)]
+          : [sh`kubectl get services -n ${namespace}`],
     }
 
   const hosts = all.filter(({ metadata }) => metadata.name === name).map(({ metadata }) => `${name}.${metadata.namespace}`)

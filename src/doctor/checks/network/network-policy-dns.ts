@@ -11,6 +11,7 @@ import { lookupsSubject, subjectOf, subjectText } from '../../subject.js'
 import { grouped, isActivePod, podsText, workloadOf } from '../../workloads.js'
 import { isDnsService } from './dns-services.js'
 import { coversPort, policiesFor, policiesText } from './policies.js'
+import { allowedText, peersText } from './policy-gaps.js'
 import { podsByService } from './services.js'
 import { visible } from '../../visible.js'
 
@@ -107,7 +108,7 @@ function findingOf(group: readonly [Cut, ...Cut[]], workloads: readonly string[]
   const [policy] = policies
   const more = workloads.length > 1 ? ` and ${workloads.length - 1} more` : ''
   return {
-    cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} ${workloads[0]}${more} from reaching cluster DNS, so name lookups fail`,
+    cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} ${workloads[0]}${more} from reaching cluster DNS, so name lookups fail: ${gapText(policies)}`,
     // An isolated pod may fail for any reason, so the policy explains only its failed lookups.
     about: group.flatMap((each) => [...(isShutIn ? [] : [subjectOf('Pod', each.pod)]), lookupsSubject(each.pod)]),
     evidence: [`${podsText([pod, ...others.map((each) => each.pod)])}: no egress rule allows port 53/UDP to cluster DNS`],
@@ -116,6 +117,13 @@ function findingOf(group: readonly [Cut, ...Cut[]], workloads: readonly string[]
     confidence: 'likely',
     ...(isShutIn ? { isLatent: true } : {}),
   }
+}
+
+function gapText(policies: readonly NetworkPolicy[]): string {
+  const rules = policies.flatMap(({ spec }) => spec?.egress ?? [])
+  const { to = [], ports } = rules.find((rule) => rule.ports?.some(({ port, protocol }) => port === 53 || protocol === 'UDP')) ?? {}
+  if (!ports) return 'no egress rule has port 53'
+  return `the closest egress rule ${coversPort(ports, { port: 53, protocol: 'UDP' }) && to.length > 0 ? `requires ${peersText(to)}` : `allows only ${allowedText(ports)}`}`
 }
 
 function dnsPatch(policy: NetworkPolicy): string {

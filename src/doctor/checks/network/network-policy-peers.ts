@@ -5,7 +5,7 @@ import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
-import { subjectOf } from '../../subject.js'
+import { subjectOf, subjectText } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { grouped, isActivePod } from '../../workloads.js'
 import { admits, matchesNothing, nearMissOf, type Population } from './peer-selectors.js'
@@ -39,10 +39,11 @@ export const networkPolicyPeers: Check = {
       policiesFor(cluster, 'Ingress'),
       policiesFor(cluster, 'Egress'),
     ])
-    const all = [...pods.filter(isActivePod), ...templates.map(({ pod }) => pod)]
+    const all = [...templates.map(({ pod }) => pod), ...pods.filter(isActivePod)]
     const distinct = grouped(all, ({ metadata }) => `${metadata.namespace} ${labelsText(metadata.labels ?? {})}`).map(([pod]) => pod)
     const population = {
       namespaces,
+      workloads: new Map(templates.map(({ pod, workload }) => [pod, subjectText(workload)])),
       pods: new Map(grouped(distinct, namespaceOf).map((group) => [namespaceOf(group[0]), group])),
     }
     return policies.flatMap((policy) => [

@@ -5,6 +5,8 @@ import type { Check, Finding } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { allowedTrafficSubject, coversPort, type PoliciesOf, policiesFor, policiesText } from './policies.js'
+import { type PortGap, portGaps } from './policy-gaps.js'
+import { selectorSubject } from './service-miswiring.js'
 import { type ServiceWithPods, servicesWithPods } from './services.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 
@@ -23,7 +25,9 @@ export const networkPolicy: Check = {
     const closed = (await servicesWithPods(cluster)).flatMap((seen) =>
       isClosed(seen, policiesOf) ? [{ ...seen, policies: policiesOf(seen.pods[0]) }] : [],
     )
-    return grouped(closed, ({ policies }) => policiesText(policies)).map(findingOf)
+    if (closed.length === 0) return []
+    const portGap = await portGaps(cluster)
+    return grouped(closed, ({ policies }) => policiesText(policies)).map((group) => findingOf(group, portGap))
   },
 }
 
@@ -44,7 +48,7 @@ interface Closed extends ServiceWithPods {
   readonly policies: readonly NetworkPolicy[]
 }
 
-function findingOf(group: readonly [Closed, ...Closed[]]): Finding {
+function findingOf(group: readonly [Closed, ...Closed[]], portGap: PortGap): Finding {
   const [{ service, policies }] = group
   const names = group.map((each) => `${each.service.metadata.namespace}/${each.service.metadata.name}`)
   const hasRules = policies.some(({ spec }) => (spec?.ingress ?? []).length > 0)
@@ -53,14 +57,17 @@ function findingOf(group: readonly [Closed, ...Closed[]]): Finding {
   const targets = (service.spec?.ports ?? [])
     .map(({ port, targetPort = port, protocol = 'TCP' }) => (protocol === 'TCP' ? targetPort : `${targetPort} with protocol ${protocol}`))
     .join(', ')
+  const [closest] = policies.flatMap((each) => (each.spec?.ingress ?? []).map(({ ports = [] }) => ({ policy: each, allowed: ports })))
+  const selectors = policies.map(({ spec }) => labelSelectorOf(spec?.podSelector ?? {}).text || '{}')
+  const gap = portGap(group[0], closest, 'Ingress') ?? `there is no ingress rule for the podSelector ${selectors.join(' or ')}`
   // Charts create Services for metrics whether or not anything scrapes them.
   const isForMetrics = group.every(
     ({ service: { metadata, spec } }) => spec?.ports?.length && spec.ports.every(({ name }) => /metrics/.test(`${metadata.name} ${name}`)),
   )
   return {
-    cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} all traffic to the ${hasRules ? 'target ports' : 'pods'} of Service ${names[0]}${more}`,
+    cause: `${policiesText(policies)} ${policies.length === 1 ? 'blocks' : 'block'} all traffic to the ${hasRules ? 'target ports' : 'pods'} of Service ${names[0]}${more}: ${gap}`,
     about: group.map((each) => subjectOf('Service', each.service)),
-    because: group.flatMap(({ pods }) => pods.map(allowedTrafficSubject)),
+    because: group.flatMap((each) => [...each.pods.map(allowedTrafficSubject), selectorSubject(each.service)]),
     evidence: [
       hasRules ? `no ingress rule allows port ${targets} of the pods` : 'no policy that selects the pods has an ingress rule',
       `the podSelector of ${policy?.metadata.name} is ${labelSelectorOf(policy?.spec?.podSelector ?? {}).text || 'empty, which selects every pod'}`,

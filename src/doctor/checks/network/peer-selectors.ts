@@ -11,6 +11,8 @@ export interface Population {
   readonly namespaces: readonly Namespace[]
   /** Pods and pod templates by namespace, one for each set of labels. */
   readonly pods: ReadonlyMap<string, readonly Pod[]>
+  /** The workload of each pod template. */
+  readonly workloads: ReadonlyMap<Pod, string>
 }
 
 interface Meant {
@@ -73,9 +75,13 @@ function unlabeledNamespace(wanted: Labels, labels: Labels, { namespaces }: Popu
   }
 }
 
-function mislabeledPods(wanted: Labels, { metadata: { namespace = '' } }: NetworkPolicy, { pods }: Population): NearMiss | undefined {
-  for (const { metadata } of pods.get(namespace) ?? []) {
-    const { labels = {} } = metadata
+function mislabeledPods(
+  wanted: Labels,
+  { metadata: { namespace = '' } }: NetworkPolicy,
+  { pods, workloads }: Population,
+): NearMiss | undefined {
+  for (const pod of pods.get(namespace) ?? []) {
+    const { labels = {} } = pod.metadata
     const [missing, ...others] = Object.entries(wanted).filter(([key, value]) => labels[key] !== value)
     if (!missing || others.length > 0) continue
     const [key, value] = missing
@@ -86,7 +92,7 @@ function mislabeledPods(wanted: Labels, { metadata: { namespace = '' } }: Networ
     if (near)
       return {
         meant: { namespace, labels },
-        why: `its podSelector requires ${key}=${value}, but the closest pods have ${near.join('=')}`,
+        why: `its podSelector requires ${key}=${value}, but the closest pods have ${near.join('=')}${workloads.has(pod) ? ` (${workloads.get(pod)})` : ''}`,
         fix: 'Correct the podSelector of the peer',
       }
   }

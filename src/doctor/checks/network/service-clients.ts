@@ -24,6 +24,7 @@ import {
   targetsInEnv,
   targetsInFiles,
   targetsInLog,
+  targetText,
 } from './client-targets.js'
 import { containersOf, declared } from './container-ports.js'
 import { meantHost } from './meant-host.js'
@@ -35,12 +36,16 @@ const recentLines = 3
 const repeatedErrors = 3
 const retriesMs = 15_000
 
-interface Scene {
-  readonly cluster: ClusterView
+/** The Services of a cluster, and the policies on the way to them. */
+export interface Network {
   /** Services by "namespace/name" and by cluster IP. */
   readonly services: ReadonlyMap<string | undefined, Service>
   readonly servers: ReadonlyMap<string, ServiceWithPods>
   readonly blockedPath: BlockedPath
+}
+
+interface Scene extends Network {
+  readonly cluster: ClusterView
   /** The conclusions on unknown names, by namespace and host. Many workloads have the same optional address. */
   readonly missing: Map<string, Promise<Conclusion | undefined>>
 }
@@ -56,25 +61,27 @@ export const serviceClients: Check = {
     commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl get services,networkpolicies -n NAMESPACE'],
   },
   async run(cluster) {
-    const [workloads, services, servers, blockedPath] = await Promise.all([
-      workloadLogs(cluster),
-      cluster.list(resources.services),
-      servicesWithPods(cluster),
-      blockedPaths(cluster),
-    ])
-    const scene: Scene = {
-      cluster,
-      blockedPath,
-      missing: new Map(),
-      services: new Map(services.flatMap((each) => [keyOf(each), each.spec?.clusterIP].map((key) => [key, each] as const))),
-      servers: new Map(servers.map((each) => [keyOf(each.service), each])),
-    }
+    const [workloads, network] = await Promise.all([workloadLogs(cluster), networkOf(cluster)])
+    const scene: Scene = { ...network, cluster, missing: new Map() }
     // A client is often created shortly before its Service.
     const isSettled = ({ pods: [pod], isReady, logs }: WorkloadLog): boolean =>
       !isReady || ageMs(cluster.nowMs, pod) > (logs.flat().filter(isFailureLine).length >= repeatedErrors ? retriesMs : startMs)
     const settled = workloads.filter((workload) => !isMirrorPod(workload.pods[0]) && isSettled(workload))
     return (await Promise.all(settled.map((workload) => findingsOf(workload, scene)))).flat()
   },
+}
+
+export async function networkOf(cluster: ClusterView): Promise<Network> {
+  const [services, servers, blockedPath] = await Promise.all([
+    cluster.list(resources.services),
+    servicesWithPods(cluster),
+    blockedPaths(cluster),
+  ])
+  return {
+    blockedPath,
+    services: new Map(services.flatMap((each) => [keyOf(each), each.spec?.clusterIP].map((key) => [key, each] as const))),
+    servers: new Map(servers.map((each) => [keyOf(each.service), each])),
+  }
 }
 
 async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly Finding[]> {
@@ -104,7 +111,7 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
     if (!conclusion) continue
     const error = errorLine(lines)
     const finding: Finding = {
-      cause: `${owner} cannot reach ${target.host}${target.port ? `:${target.port}` : ''}${target.setting ? ` (${target.setting})` : ''}: ${conclusion.why}`,
+      cause: `${owner} cannot reach ${targetText(target)}: ${conclusion.why}`,
       about: pods.flatMap((each) => [connectionsSubject(each), ...(isReady ? [] : [subjectOf('Pod', each)])]),
       because: [...(conclusion.because ?? []), specSubject(subjectOf('Pod', pod)), lookupsSubject(pod)],
       evidence: [podsText(pods), ...(error ? [logQuote(error)] : [])],
@@ -119,7 +126,8 @@ async function findingsOf(workload: WorkloadLog, scene: Scene): Promise<readonly
   return []
 }
 
-function existingService(pod: Pod, { host, port }: Target, { services, servers, blockedPath }: Scene): Conclusion | undefined {
+/** Returns a conclusion if the address is that of a Service that lacks the port, or that policies keep the pod from. */
+export function existingService(pod: Pod, { host, port }: Target, { services, servers, blockedPath }: Network): Conclusion | undefined {
   const service = services.get(serviceKeyOf(pod, host) ?? host)
   if (!service?.spec?.clusterIP || selectsPod(service, pod)) return undefined
   const ports = (service.spec.ports ?? []).map((each) => each.port)
@@ -166,7 +174,14 @@ function ownPod(pod: Pod, target: Target, lines: readonly string[], { servers }:
       service.spec?.ports?.some(({ port }) => isRefused(port)),
   )?.service.metadata.name
   if (!meant) return undefined
-  return { why: `that address is its own pod, not Service ${meant}`, remedy: `Configure the application to use the host name ${meant}.` }
+  const imported = containersOf(pod).flatMap(({ envFrom = [] }) => envFrom.flatMap(({ configMapRef }) => configMapRef?.name ?? []))
+  const unset = target.setting
+    ? ''
+    : `, and is probably the default for a variable that its env ${imported[0] ? `and the data of ConfigMap ${imported[0]} lack` : 'and envFrom lack'}`
+  return {
+    why: `that address is its own pod, not Service ${meant}${unset}`,
+    remedy: `Configure the application to use the host name ${meant}.`,
+  }
 }
 
 /** Many applications have addresses of optional servers, so a name counts only if something nearly has it. */

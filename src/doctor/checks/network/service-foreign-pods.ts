@@ -45,7 +45,7 @@ function findingsOf({ service, pods }: ServiceWithPods, ownerOf: WorkloadOf): re
   const selector = labelsText({ ...service.spec?.selector, ...Object.fromEntries(distinct.slice(0, 1)) })
   return [
     {
-      cause: `the selector of Service ${namespace}/${name} also matches ${subjectText(ownerOf(stray))}, which does not declare port ${served.join(', ')}`,
+      cause: `the selector of Service ${namespace}/${name}${distinct[0] ? ` lacks ${distinct[0].join('=')}, so it` : ''} also matches ${subjectText(ownerOf(stray))}, which does not declare port ${served.join(', ')}`,
       about: [subjectOf('Service', service)],
       evidence: [
         `${labelsText(service.spec?.selector ?? {})} matches ${podsText(foreign)}: ${portsText(declared(stray))}`,

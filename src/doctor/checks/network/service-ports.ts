@@ -3,10 +3,11 @@ import type { ContainerPort, Pod, Service, ServicePort } from '../../../api/type
 import { isHeadless, targetPort } from '../../../controllers/common/service-pods.js'
 import type { Check, Finding } from '../../check.js'
 import { kubectlOn } from '../../kubectl.js'
-import { subjectOf } from '../../subject.js'
-import { podsText } from '../../workloads.js'
+import { subjectOf, subjectText } from '../../subject.js'
+import { podsText, workloadOf } from '../../workloads.js'
 import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
 import { servicePortPatch } from './port-patch.js'
+import { selectorSubject } from './service-miswiring.js'
 import { labelsText, type ServiceWithPods, servicesWithPods } from './services.js'
 
 /**
@@ -27,15 +28,18 @@ export const servicePorts: Check = {
     const seen = (await servicesWithPods(cluster)).filter(({ service }) => !isHeadless(service))
     const served = new Set(seen.flatMap(portsServed))
     const carried = new Set(seen.flatMap(protocolsServed))
+    const workload = await workloadOf(cluster)
     return seen.flatMap((each) =>
       (each.service.spec?.ports ?? []).flatMap((port) => {
-        if (typeof port.targetPort === 'string') return each.pods.some((pod) => targetPort(pod, port)) ? [] : [unknownName(each, port)]
+        const owner = subjectText(workload(each.pods[0]))
+        if (typeof port.targetPort === 'string')
+          return each.pods.some((pod) => targetPort(pod, port)) ? [] : [unknownName(each, port, owner)]
         const protocol = otherProtocol(each, port, carried)
         if (protocol) return [wrongProtocol(each, port, protocol)]
         const spare = each.pods.some((pod) => mayListen(pod, numberOf(port)))
           ? []
           : declared(each.pods[0]).filter(isSpare(each, port, served))
-        return spare.length > 0 ? [doubtfulNumber(each, port, spare)] : []
+        return spare.length > 0 ? [doubtfulNumber(each, port, spare, owner)] : []
       }),
     )
   },
@@ -81,12 +85,13 @@ function wrongProtocol({ service, pods }: ServiceWithPods, port: ServicePort, pr
   }
 }
 
-function unknownName({ service, pods }: ServiceWithPods, port: ServicePort): Finding {
+function unknownName({ service, pods }: ServiceWithPods, port: ServicePort, owner: string): Finding {
   const { namespace, name } = service.metadata
   const protocol = port.protocol ?? 'TCP'
   const names = declared(pods[0]).flatMap((each) => (each.name ? [`${each.name}/${each.protocol ?? 'TCP'}`] : []))
   return {
-    cause: `port ${port.port} of Service ${namespace}/${name} targets port "${port.targetPort}" (${protocol}), which none of its pods declares${names.length > 0 ? ` (they have ${names.join(', ')})` : ''}`,
+    cause: `port ${port.port} of Service ${namespace}/${name} targets port "${port.targetPort}" (${protocol}), which is not among the ports of ${owner}${names.length > 0 ? ` (${names.join(', ')})` : ''}`,
+    because: [selectorSubject(service)],
     about: [subjectOf('Service', service)],
     evidence: [selectedText({ service, pods })],
     remedy: 'Declare a container port with that name, or correct targetPort. If these are the wrong pods, correct the selector.',
@@ -94,10 +99,11 @@ function unknownName({ service, pods }: ServiceWithPods, port: ServicePort): Fin
   }
 }
 
-function doubtfulNumber({ service, pods }: ServiceWithPods, port: ServicePort, spare: readonly ContainerPort[]): Finding {
+function doubtfulNumber({ service, pods }: ServiceWithPods, port: ServicePort, spare: readonly ContainerPort[], owner: string): Finding {
   const { namespace, name } = service.metadata
   return {
-    cause: `port ${port.port} of Service ${namespace}/${name} targets port ${numberOf(port)}, but its pods declare ${spare.map(({ containerPort }) => containerPort).join(', ')}`,
+    cause: `port ${port.port} of Service ${namespace}/${name} has targetPort ${numberOf(port)}, but ${owner} declares containerPort ${spare.map(({ containerPort }) => containerPort).join(', ')}`,
+    because: [selectorSubject(service)],
     about: [subjectOf('Service', service)],
     evidence: [selectedText({ service, pods })],
     remedy: `If nothing listens on port ${numberOf(port)}, correct targetPort.`,

@@ -1,13 +1,16 @@
+import { groupBy } from '../../../api/lists.js'
 import { keyOf } from '../../../api/object.js'
 import type { Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { type Near, nearestWorkload } from './nearest-workload.js'
+import { miswired, selectorSubject } from './service-miswiring.js'
 import { serviceUsers } from './service-users.js'
 import { ageMs } from '../../age.js'
-import { labelsText, podsByService, selectsPod, selectsPods } from './services.js'
+import { labelsText, podsByService, selectsPod, selectsPods, slicesOf } from './services.js'
 import { type Template, templatesOf } from './templates.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
@@ -34,17 +37,39 @@ export const serviceSelector: Check = {
     const templates = await templatesOf(cluster)
     const selected = podsByService([...pods, ...templates.map(({ pod }) => pod)])
     const empty = services.filter((service) => selectsPods(service) && selected(service).length === 0)
-    const stopped = await scaledToZero(cluster, services)
-    if (empty.length === 0) return stopped
+    const misses = new Map(empty.map((service) => [service, nearestWorkload(service, templates, pods)]))
+    // An operator can label pods after it creates them, so the templates do not explain every selection.
+    const suspects = services.filter((each) =>
+      misses.has(each) ? !misses.get(each) : !selectsPods(each) || selected(each).some(({ metadata }) => !metadata.name),
+    )
+    const latent = [...(await scaledToZero(cluster, services)), ...(await miswiredAmong(cluster, suspects, templates))]
+    if (empty.length === 0) return latent
     const users = await serviceUsers(cluster)
     const findings = empty.flatMap((service) => {
       const used = users.get(keyOf(service)) ?? []
-      const near = nearestWorkload(service, templates, pods)
+      const near = misses.get(service)
       if (near) return [mismatch(service, near, used)]
-      return ageMs(cluster.nowMs, service) > youngMs ? [withoutPods(service, used[0], templates)] : []
+      const user = ageMs(cluster.nowMs, service) > youngMs ? used[0] : undefined
+      const isExplained = latent.some(({ about }) => about.map(subjectText).includes(subjectText(selectorSubject(service))))
+      return isExplained && !user ? [] : [withoutPods(service, user, templates)]
     })
-    return [...findings, ...stopped]
+    return [...findings, ...latent]
   },
+}
+
+async function miswiredAmong(
+  cluster: ClusterView,
+  suspects: readonly Service[],
+  templates: readonly Template[],
+): Promise<readonly Finding[]> {
+  const servicesIn = groupBy(await cluster.list(resources.services), ({ metadata }) => metadata.namespace)
+  const templatesIn = groupBy(templates, ({ pod }) => pod.metadata.namespace)
+  const findings = suspects.map(async (service) => {
+    const { namespace } = service.metadata
+    const finding = miswired(service, servicesIn.get(namespace) ?? [], templatesIn.get(namespace) ?? [])
+    return finding && (selectsPods(service) || (await unlessForbidden(slicesOf(cluster, service)))?.length === 0) ? [finding] : []
+  })
+  return (await Promise.all(findings)).flat()
 }
 
 async function scaledToZero(cluster: ClusterView, services: readonly Service[]): Promise<readonly Finding[]> {
@@ -91,6 +116,7 @@ function withoutPods(service: Service, user: Subject | undefined, templates: rea
   return {
     cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: no pod in its namespace matches ${labelsText(selector)}`,
     about: [subjectOf('Service', service)],
+    because: [selectorSubject(service)],
     evidence: elsewhere
       ? [`${subjectText(elsewhere.workload)} has matching labels, but a Service selects only pods in its own namespace`]
       : [],

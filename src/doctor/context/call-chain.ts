@@ -1,0 +1,72 @@
+/** Follows the addresses in a pod's configuration to the workloads that serve them, and onward from there. */
+import { keyOf } from '../../api/object.js'
+import { initAndRegularContainers } from '../../api/pods/containers.js'
+import type { Pod, Service } from '../../api/types/core-v1.js'
+import { resources } from '../../client/resources.js'
+import { rootCaConfigMap } from '../../kubelet/volumes/missing-reference.js'
+import { historyOf } from '../changes/history.js'
+import { objectsUsedBy } from '../changes/used-objects.js'
+import { serviceKeyOf } from '../checks/application/unknown-service.js'
+import { type Target, targetsInText, targetsOf } from '../checks/network/client-targets.js'
+import type { Network } from '../checks/network/service-clients.js'
+import type { ClusterView } from '../cluster-view.js'
+import { subjectOf, subjectText } from '../subject.js'
+import { type Settings, type Store, settingsOf } from './container-settings.js'
+
+/** A pod on the way of a request. */
+export interface Hop {
+  readonly pod: Pod
+  readonly containers: readonly Settings[]
+  readonly calls: readonly (Target & { readonly service: Service | undefined })[]
+  /** The Service that leads to the pod. The first hop has none. */
+  readonly via?: Service | undefined
+}
+
+const hopsMax = 8
+
+/** Returns the pod and the servers behind it in its namespace, nearest first. */
+export async function callChain(cluster: ClusterView, first: Pod, { services, servers }: Network): Promise<readonly Hop[]> {
+  const { namespace = '' } = first.metadata
+  const stores = await storesIn(cluster, namespace)
+  const hopOf = (pod: Pod, via?: Service): Hop => {
+    const containers = initAndRegularContainers(pod.spec).map((container) => settingsOf(pod, container, stores))
+    const serviceAt = (host: string) => services.get(serviceKeyOf(pod, host) ?? host)
+    const targets = containers.flatMap((settings) => targetsIn(settings, (host) => serviceAt(host) !== undefined))
+    return { pod, via, containers, calls: targets.map((target) => ({ ...target, service: serviceAt(target.host) })) }
+  }
+  const hops = [hopOf(first)]
+  for (const { calls } of hops)
+    for (const { service } of calls) {
+      const pods = service?.metadata.namespace === namespace ? servers.get(keyOf(service))?.pods : undefined
+      if (pods && hops.length < hopsMax && !hops.some(({ pod }) => pods.includes(pod))) hops.push(hopOf(pods[0], service))
+    }
+  return hops
+}
+
+function targetsIn({ all, variables }: Settings, isService: (host: string) => boolean): readonly Target[] {
+  const named = targetsOf(Object.fromEntries(variables.map(({ name, value }) => [name, value])))
+  return all.flatMap(({ name, value = '', source }): readonly Target[] => {
+    const target = named.find(({ setting }) => setting === name)
+    if (target) return [{ ...target, setting: source }]
+    const host = /(?:host|server|service|upstream|backend|addr)\w*\W{1,4}([a-z][\w.-]*)\W*$/i.exec(`${name} ${value}`)?.[1]
+    return host && isService(host) ? [{ host, setting: source }] : targetsInText(value, source)
+  })
+}
+
+/** Returns the ConfigMaps and Secrets of a namespace that the user can list. */
+async function storesIn(cluster: ClusterView, namespace: string): Promise<readonly Store[]> {
+  const { configMaps, objects } = await historyOf(cluster, namespace)
+  const pods = (await cluster.list(resources.pods)).filter(({ metadata }) => metadata.namespace === namespace)
+  const used = new Set(pods.flatMap(objectsUsedBy).map(subjectText))
+  const withoutValues = (keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, undefined]))
+  const secrets = [...objects.values()]
+    .filter((object) => objects.get(subjectText(subjectOf('Secret', object))) === object)
+    .map(async (each) => ({
+      ...subjectOf('Secret', each),
+      data: withoutValues(await cluster.secretKeys(namespace, each.metadata.name ?? '')),
+    }))
+  const maps = configMaps
+    .filter(({ metadata }) => metadata.name !== rootCaConfigMap)
+    .map((each) => ({ ...subjectOf('ConfigMap', each), data: { ...withoutValues(Object.keys(each.binaryData ?? {})), ...each.data } }))
+  return [...maps, ...(await Promise.all(secrets))].map((store) => ({ ...store, isUsed: used.has(subjectText(store)) }))
+}

@@ -1,0 +1,190 @@
+/** Traces a failure to the setting behind it, in the failing pod or in a server that the pod calls. It never changes a verdict. */
+import { findCondition } from '../../api/conditions.js'
+import type { Pod } from '../../api/types/core-v1.js'
+import type { Found } from '../check.js'
+import { containerEvents, failingLog, isFailing, probeError } from '../checks/application/containers.js'
+import { serviceKeyOf, unresolvedHosts } from '../checks/application/unknown-service.js'
+import { noConnection, targetsInText, targetText } from '../checks/network/client-targets.js'
+import { meantHost } from '../checks/network/meant-host.js'
+import { existingService, type Network, networkOf } from '../checks/network/service-clients.js'
+import { selectsPod } from '../checks/network/services.js'
+import { unlessForbidden } from '../checks/workload/unless-forbidden.js'
+import type { ClusterView } from '../cluster-view.js'
+import { quotedFrom } from '../evidence.js'
+import { redact } from '../host/redact.js'
+import { isErrorLine } from '../log-lines.js'
+import { type Subject, subjectOf, subjectText } from '../subject.js'
+import { workloadOf } from '../workloads.js'
+import { callChain, type Hop } from './call-chain.js'
+import { hasWord, lineLengthMax, type Settings } from './container-settings.js'
+import { missingInApi } from './error-kinds.js'
+import { emptySubPath } from './error-paths.js'
+import { otherPort, probeMismatch } from './error-ports.js'
+import { settingIn } from './error-settings.js'
+import { brokenSetting, missingSetting } from './odd-settings.js'
+
+export interface Origin {
+  /** Continues the headline, which has named the workload. */
+  readonly clause: string | undefined
+  /** The Services that the failed requests pass through. */
+  readonly because: readonly Subject[]
+}
+
+interface Scene {
+  readonly cluster: ClusterView
+  readonly network: Network
+  /** The pod of the finding. */
+  readonly failing: Pod
+}
+
+/** These checks report that a program fails. The others already name a field. */
+const symptomChecks = new Set([
+  'crash-loop',
+  'not-ready',
+  'init-blocked',
+  'job-failed',
+  'logged-failures',
+  'listening-address',
+  'pod-settings',
+])
+const failedRequest =
+  /(?:HTTP\S*|status\w*|code|error|returned|answered|"|\d)\W{1,3}(?:5\d\d|404)\b|https?:\/\/|upstream|unavailable|no server|reset by peer|fetch failed/i
+const alert = /\b(?:emerg|alert|crit|ERR|NOAUTH|WRONGPASS)\b|^usage:|^>>>|bad |is a directory/i
+const linesMax = 25
+const settleMs = 2_000
+const recentMs = 15 * 60_000
+
+const isAboutRequest = (line: string): boolean => noConnection.test(line) || failedRequest.test(line)
+const networks = new WeakMap<ClusterView, Promise<Network | undefined>>()
+
+/** Returns the origin of a finding about the pod, or undefined if the finding needs none. */
+export async function originOf(cluster: ClusterView, pod: Pod, finding: Found): Promise<Origin | undefined> {
+  if (!symptomChecks.has(finding.check) || wasKilledByRuntime(pod)) return undefined
+  if (!networks.has(cluster)) networks.set(cluster, unlessForbidden(networkOf(cluster)))
+  const network = await networks.get(cluster)
+  const [own, ...behind] = network ? await callChain(cluster, pod, network) : []
+  if (!network || !own) return undefined
+  const scene = { cluster, network, failing: pod }
+  const quoted = quotedFrom('log', finding.evidence)
+  const isClient =
+    quoted.some((line) => isAboutRequest(line) || unresolvedHosts([line]).length > 0) && !finding.isLatent && !namesOtherHost(own, quoted)
+  const hops = isClient ? [own, ...behind] : [own]
+  const calls = isClient ? hops.flatMap(({ calls }) => calls) : []
+  const steps = [loggedSetting, failedProbe, ...(calls.length > 0 ? [brokenCall] : []), wrongPort, ...guesses, loggedAddress]
+  return {
+    clause: await firstClause(scene, hops, finding.check === 'pod-settings' ? [loggedSetting] : steps),
+    because: calls.flatMap(({ service }) => (service && !selectsPod(service, pod) ? [subjectOf('Service', service)] : [])),
+  }
+}
+
+function wasKilledByRuntime({ status }: Pod): boolean {
+  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
+  return statuses.some(({ state, lastState }) => /OOMKilled|StartError/.test((state?.terminated ?? lastState?.terminated)?.reason ?? ''))
+}
+
+/** An error that names a server outside the cluster says nothing about the Services. */
+function namesOtherHost({ calls }: Hop, lines: readonly string[]): boolean {
+  const hosts = lines.flatMap((line) => targetsInText(line, '')).map(({ host }) => host)
+  return (
+    hosts.length > 0 &&
+    hosts.every((host) => /\.(?:com|net|org|io)$/.test(host) && !calls.some((each) => each.service && each.host === host))
+  )
+}
+
+type Step = (scene: Scene, hop: Hop) => Promise<string | undefined>
+
+/** Strong evidence in a distant server counts for more than a guess about the pod itself. */
+async function firstClause(scene: Scene, hops: readonly Hop[], steps: readonly Step[]): Promise<string | undefined> {
+  const workload = await workloadOf(scene.cluster)
+  for (const step of steps)
+    for (const hop of hops) {
+      const clause = await step(scene, hop)
+      if (clause) return hop.via ? `it depends on ${subjectText(workload(hop.pod))}, where ${clause.replace(/^it /, 'the pod ')}` : clause
+    }
+  return undefined
+}
+
+/** Returns a container's current errors, latest first. */
+async function errorsOf({ cluster, failing }: Scene, { pod, container }: Settings): Promise<readonly string[]> {
+  const errorsIn = (log: readonly string[]) =>
+    log
+      .slice(-linesMax)
+      .map((line) => redact(line.slice(0, lineLengthMax)))
+      .filter((line) => (isErrorLine(line) || alert.test(line)) && !/^\W*warn|\[warn|WARN/.test(line))
+      .reverse()
+  if (isFailing(pod)) return errorsIn(await failingLog(cluster, pod, container.name))
+  const errors = pod.spec?.containers.includes(container) ? errorsIn(await cluster.lastLines(pod, container.name)) : []
+  if (pod === failing || errors.length === 0) return errors
+  // A server that works can have logged errors as it started, or long ago.
+  const sinceMs = Math.max(Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '') + settleMs, cluster.nowMs - recentMs)
+  const log = (await cluster.timedLog(pod, container.name, { tailLines: linesMax })) ?? []
+  const recent = errorsIn(log.filter(({ ms }) => ms > sinceMs).map(({ text }) => text))
+  return recent.length > 1 ? recent : []
+}
+
+async function inErrors(scene: Scene, { containers, pod }: Hop, isWanted: (line: string) => boolean): Promise<string | undefined> {
+  for (const settings of containers) {
+    const errors = (await errorsOf(scene, settings)).filter(isWanted)
+    const missing = await missingInApi(scene.cluster, pod.metadata.namespace ?? '', errors[0] ?? '')
+    const clause = [missing, settingIn(settings, errors)].filter(Boolean).join(', and ')
+    if (clause) return clause
+  }
+  return undefined
+}
+
+/** The address of a failed request is usually right, so such errors come last, unless they also name a file. */
+const loggedSetting: Step = (scene, hop) =>
+  inErrors(scene, hop, (line) => !isAboutRequest(line) || /no such file|ENOENT|\.(?:conf|cfg):\d/i.test(line))
+/** A Service that fails to answer does not make its address wrong. */
+const loggedAddress: Step = (scene, hop) =>
+  inErrors(
+    scene,
+    hop,
+    (line) =>
+      isAboutRequest(line) &&
+      (/\b40[134]\b/.test(line) ||
+        !hop.calls.some((call) => call.service && (hasWord(line, call.host) || hasWord(line, call.service.spec?.clusterIP ?? call.host)))),
+  )
+
+const failedProbe: Step = async ({ cluster }, { pod, containers }) => {
+  for (const settings of isFailing(pod) ? containers : []) {
+    const { container } = settings
+    const events = await containerEvents(cluster, { pod, container, status: undefined })
+    const probes = [
+      ['Startup', container.startupProbe],
+      ['Liveness', container.livenessProbe],
+      ['Readiness', container.readinessProbe],
+    ] as const
+    // A probe also fails when the program exits by itself.
+    const status = pod.status?.containerStatuses?.find(({ name }) => name === container.name)
+    if (!status?.state?.running && !events.some(({ reason }) => reason === 'Killing')) continue
+    const clauses = probes.map(([kind, probe]) => probe && probeMismatch(settings, probe, probeError(events, kind) ?? ''))
+    if (clauses.some(Boolean)) return emptySubPath(settings) ?? clauses.find(Boolean)
+  }
+  return undefined
+}
+
+const brokenCall: Step = async ({ cluster, network }, { pod, calls }) => {
+  for (const call of calls) {
+    const key = serviceKeyOf(pod, call.host)
+    const isMissing = !call.service && key?.startsWith(`${pod.metadata.namespace}/`) && (await unlessForbidden(meantHost(cluster, key)))
+    const why = isMissing ? `Service ${key} does not exist` : existingService(pod, call, network)?.why
+    if (why) return `it cannot reach ${targetText(call)}: ${why}`
+  }
+  return undefined
+}
+
+const wrongPort: Step = async (_, { pod, via, containers }) => {
+  const [settings, other] = containers.filter(({ container }) => pod.spec?.containers.includes(container))
+  const [port] = via?.spec?.ports ?? []
+  const clause = settings && !other && port && otherPort(settings, port.targetPort ?? port.port)
+  return via && clause ? `${clause}, the targetPort of ${subjectText(subjectOf('Service', via))}` : undefined
+}
+
+const guesses = [brokenSetting, missingSetting].map(
+  (rule): Step =>
+    async (_, { containers }) => {
+      const clause = containers.map(rule).findLast(Boolean)
+      return clause && `a possible reason is that ${clause}`
+    },
+)
