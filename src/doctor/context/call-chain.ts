@@ -11,21 +11,27 @@ import { type Target, targetsInText, targetsOf } from '../checks/network/client-
 import type { Network } from '../checks/network/service-clients.js'
 import type { ClusterView } from '../cluster-view.js'
 import { subjectOf, subjectText } from '../subject.js'
-import { type Settings, type Store, settingsOf } from './container-settings.js'
+import { hasWord, type Settings, type Store, settingsOf } from './container-settings.js'
+import { credentialName } from './error-settings.js'
+
+type Call = Target & { readonly service: Service | undefined }
+
+/** Returns whether the line has the host name or the cluster IP of a call. */
+export const isNamedIn = (line: string, { host, service }: Call): boolean => hasWord(line, host) || hasWord(line, service?.spec?.clusterIP || host)
 
 /** A pod on the way of a request. */
 export interface Hop {
   readonly pod: Pod
   readonly containers: readonly Settings[]
-  readonly calls: readonly (Target & { readonly service: Service | undefined })[]
+  readonly calls: readonly Call[]
   /** The Service that leads to the pod. The first hop has none. */
   readonly via?: Service | undefined
 }
 
 const hopsMax = 8
 
-/** Returns the pod and the servers behind it in its namespace, nearest first. */
-export async function callChain(cluster: ClusterView, first: Pod, { services, servers }: Network): Promise<readonly Hop[]> {
+/** Returns the pod and the servers behind it in its namespace, nearest first. If the pod's errors name addresses, only those count. */
+export async function callChain(cluster: ClusterView, first: Pod, { services, servers }: Network, errors: readonly string[]): Promise<readonly Hop[]> {
   const { namespace = '' } = first.metadata
   const stores = await storesIn(cluster, namespace)
   const hopOf = (pod: Pod, via?: Service): Hop => {
@@ -34,7 +40,9 @@ export async function callChain(cluster: ClusterView, first: Pod, { services, se
     const targets = containers.flatMap((settings) => targetsIn(settings, (host) => serviceAt(host) !== undefined))
     return { pod, via, containers, calls: targets.map((target) => ({ ...target, service: serviceAt(target.host) })) }
   }
-  const hops = [hopOf(first)]
+  const own = hopOf(first)
+  const named = own.calls.filter((call) => errors.some((line) => isNamedIn(line, call)))
+  const hops = [named.length > 0 ? { ...own, calls: named } : own]
   for (const { calls } of hops)
     for (const { service } of calls) {
       const pods = service?.metadata.namespace === namespace ? servers.get(keyOf(service))?.pods : undefined
@@ -45,11 +53,14 @@ export async function callChain(cluster: ClusterView, first: Pod, { services, se
 
 function targetsIn({ all, variables }: Settings, isService: (host: string) => boolean): readonly Target[] {
   const named = targetsOf(Object.fromEntries(variables.map(({ name, value }) => [name, value])))
+  const isAlias = (host: string) => all.some(({ value }) => hasWord(value, `upstream ${host}`))
   return all.flatMap(({ name, value = '', source }): readonly Target[] => {
     const target = named.find(({ setting }) => setting === name)
     if (target) return [{ ...target, setting: source }]
     const host = /(?:host|server|service|upstream|backend|addr)\w*\W{1,4}([a-z][\w.-]*)\W*$/i.exec(`${name} ${value}`)?.[1]
-    return host && isService(host) ? [{ host, setting: source }] : targetsInText(value, source)
+    if (host && isService(host)) return [{ host, setting: source }]
+    // In a credential, "user:1234" is no address.
+    return credentialName.test(name) ? [] : targetsInText(value, source).filter((each) => isService(each.host) || !isAlias(each.host))
   })
 }
 

@@ -15,12 +15,12 @@ import { redact } from '../host/redact.js'
 import { isErrorLine } from '../log-lines.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { workloadOf } from '../workloads.js'
-import { callChain, type Hop } from './call-chain.js'
-import { hasWord, lineLengthMax, type Settings } from './container-settings.js'
+import { callChain, type Hop, isNamedIn } from './call-chain.js'
+import { lineLengthMax, type Settings } from './container-settings.js'
 import { missingInApi } from './error-kinds.js'
 import { emptySubPath } from './error-paths.js'
 import { otherPort, probeMismatch } from './error-ports.js'
-import { settingIn } from './error-settings.js'
+import { rejectedLogin, settingIn, unsetReference } from './error-settings.js'
 import { brokenSetting, missingSetting } from './odd-settings.js'
 
 export interface Origin {
@@ -54,6 +54,7 @@ const linesMax = 25
 const settleMs = 2_000
 const recentMs = 15 * 60_000
 
+const isError = (line: string): boolean => (isErrorLine(line) || alert.test(line)) && !/^\W*warn|\[warn|WARN/.test(line)
 const isAboutRequest = (line: string): boolean => noConnection.test(line) || failedRequest.test(line)
 const networks = new WeakMap<ClusterView, Promise<Network | undefined>>()
 
@@ -62,18 +63,22 @@ export async function originOf(cluster: ClusterView, pod: Pod, finding: Found): 
   if (!symptomChecks.has(finding.check) || wasKilledByRuntime(pod)) return undefined
   if (!networks.has(cluster)) networks.set(cluster, unlessForbidden(networkOf(cluster)))
   const network = await networks.get(cluster)
-  const [own, ...behind] = network ? await callChain(cluster, pod, network) : []
+  const errors = quotedFrom('log', finding.evidence).filter((line) => finding.isLogged || isError(line))
+  const chain = network ? await callChain(cluster, pod, network, errors) : []
+  const [own] = chain
   if (!network || !own) return undefined
   const scene = { cluster, network, failing: pod }
-  const quoted = quotedFrom('log', finding.evidence)
-  const isClient =
-    quoted.some((line) => isAboutRequest(line) || unresolvedHosts([line]).length > 0) && !finding.isLatent && !namesOtherHost(own, quoted)
-  const hops = isClient ? [own, ...behind] : [own]
-  const calls = isClient ? hops.flatMap(({ calls }) => calls) : []
-  const steps = [loggedSetting, failedProbe, ...(calls.length > 0 ? [brokenCall] : []), wrongPort, ...guesses, loggedAddress]
+  // A server that did not get its password rejects the right one.
+  const unexpanded = errors.some((line) => rejectedLogin.test(line)) ? await firstClause(scene, chain, [unexpandedWord]) : undefined
+  if (unexpanded || finding.check === 'pod-settings') return { clause: unexpanded ?? (await missingFile(scene, own)), because: [] }
+  // The checks of failing pods report an unknown name themselves.
+  const isUnresolved = unresolvedHosts(errors).length > 0
+  const isClient = (isUnresolved ? finding.isLogged : errors.some(isAboutRequest)) && !namesOtherHost(own, errors)
+  const steps = [failedProbe, ...(isClient ? [brokenCall] : []), loggedSetting, wrongPort, ...guesses, loggedAddress]
+  const services = isClient ? chain.flatMap(({ calls }) => calls.flatMap(({ service }) => service ?? [])) : []
   return {
-    clause: await firstClause(scene, hops, finding.check === 'pod-settings' ? [loggedSetting] : steps),
-    because: calls.flatMap(({ service }) => (service && !selectsPod(service, pod) ? [subjectOf('Service', service)] : [])),
+    clause: await firstClause(scene, isClient ? chain : [own], steps),
+    because: services.filter((service) => !selectsPod(service, pod)).map((service) => subjectOf('Service', service)),
   }
 }
 
@@ -110,7 +115,7 @@ async function errorsOf({ cluster, failing }: Scene, { pod, container }: Setting
     log
       .slice(-linesMax)
       .map((line) => redact(line.slice(0, lineLengthMax)))
-      .filter((line) => (isErrorLine(line) || alert.test(line)) && !/^\W*warn|\[warn|WARN/.test(line))
+      .filter(isError)
       .reverse()
   if (isFailing(pod)) return errorsIn(await failingLog(cluster, pod, container.name))
   const errors = pod.spec?.containers.includes(container) ? errorsIn(await cluster.lastLines(pod, container.name)) : []
@@ -137,14 +142,12 @@ const loggedSetting: Step = (scene, hop) =>
   inErrors(scene, hop, (line) => !isAboutRequest(line) || /no such file|ENOENT|\.(?:conf|cfg):\d/i.test(line))
 /** A Service that fails to answer does not make its address wrong. */
 const loggedAddress: Step = (scene, hop) =>
-  inErrors(
-    scene,
-    hop,
-    (line) =>
-      isAboutRequest(line) &&
-      (/\b40[134]\b/.test(line) ||
-        !hop.calls.some((call) => call.service && (hasWord(line, call.host) || hasWord(line, call.service.spec?.clusterIP ?? call.host)))),
-  )
+  inErrors(scene, hop, (line) => isAboutRequest(line) && (/\b40[134]\b/.test(line) || !hop.calls.some((call) => call.service && isNamedIn(line, call))))
+
+const missingFile: Step = (scene, hop) => inErrors(scene, hop, (line) => /no such file|ENOENT/i.test(line))
+
+const unexpandedWord: Step = async (_, { containers }) =>
+  containers.flatMap((settings) => settings.words.map((word) => unsetReference(settings, word))).find(Boolean)
 
 const failedProbe: Step = async ({ cluster }, { pod, containers }) => {
   for (const settings of isFailing(pod) ? containers : []) {
@@ -164,10 +167,12 @@ const failedProbe: Step = async ({ cluster }, { pod, containers }) => {
   return undefined
 }
 
-const brokenCall: Step = async ({ cluster, network }, { pod, calls }) => {
+const brokenCall: Step = async (scene, { pod, calls, containers }) => {
+  const { cluster, network } = scene
+  const unresolved = unresolvedHosts((await Promise.all(containers.map((each) => errorsOf(scene, each)))).flat())
   for (const call of calls) {
     const key = serviceKeyOf(pod, call.host)
-    const isMissing = !call.service && key?.startsWith(`${pod.metadata.namespace}/`) && (await unlessForbidden(meantHost(cluster, key)))
+    const isMissing = !call.service && key?.startsWith(`${pod.metadata.namespace}/`) && (unresolved.includes(call.host) || (await unlessForbidden(meantHost(cluster, key))))
     const why = isMissing ? `Service ${key} does not exist` : existingService(pod, call, network)?.why
     if (why) return `it cannot reach ${targetText(call)}: ${why}`
   }

@@ -30,7 +30,7 @@ export function probeMismatch(settings: Settings, { httpGet, tcpSocket, grpc }: 
   if (port === undefined) return undefined
   if (typeof port === 'string' && !named) return `none of its ports has the name ${port}`
   if (/refused/i.test(result)) return otherPort(settings, port) ?? (named && `port ${port} is containerPort ${named.containerPort}`)
-  if (!httpGet) return undefined
+  if (!httpGet || !result) return undefined
   if (/statuscode: 400|EOF|malformed HTTP|HTTPS client|socket hang up|reset|tls:|SSL/.test(result))
     return `the probe has the scheme ${httpGet.scheme ?? 'HTTP'}`
   const { path = '/' } = httpGet

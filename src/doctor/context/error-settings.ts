@@ -10,8 +10,8 @@ import { faultyFile, missingPath } from './error-paths.js'
 type Rule = (settings: Settings, line: string) => string | undefined
 
 const commonValue = /^(?:true|false|yes|none|null|info|debug|warn|error|default|http|https|tcp|server|0\.0\.0\.0|\d{1,2})$/i
-const rejectedLogin = /NOAUTH|WRONGPASS|\bAUTH\b|unauthori[sz]ed|authenticat|access denied for|password|credentials|\b401\b/i
-const credentialName = /PASS|PWD|AUTH|TOKEN|SECRET|API_?KEY/i
+export const rejectedLogin = /NOAUTH|WRONGPASS|\bAUTH\b|unauthori[sz]ed|authenticat|access denied for|password|credentials|\b401\b/i
+export const credentialName = /PASS|PWD|AUTH|TOKEN|SECRET|API_?KEY/i
 
 /** The rules in the order of their strength. */
 const rules: readonly Rule[] = [unsetVariable, missingPath, faultyFile, namedVariable, credential, quotedValue, quotedWord, rejectedInput]
@@ -117,8 +117,8 @@ function rejectedInput({ files, words, pod, container }: Settings, line: string)
   if (source && /^usage:|(?:invalid|unknown|unrecognized|illegal) (?:option|flag|argument)|requires an argument/i.test(line))
     return `the program rejects ${source}`
   const { runAsUser } = { ...pod.spec?.securityContext, ...container.securityContext }
-  if (/permission denied|EACCES|as root/i.test(line))
-    return `its securityContext has ${runAsUser === undefined ? 'no runAsUser' : `runAsUser ${runAsUser}`}`
+  const isAboutUser = runAsUser ? /\/.*permission denied|EACCES/i.test(line) : /as root/.test(line)
+  if (isAboutUser) return `its securityContext has ${runAsUser === undefined ? 'no runAsUser' : `runAsUser ${runAsUser}`}`
   if (!/config|pars(?:e|ing)|syntax|directive/i.test(line)) return undefined
   const [only, other] = files.filter(({ lines }) => lines.length > 1)
   if (only) return other ? undefined : `its configuration is ${only.source}`

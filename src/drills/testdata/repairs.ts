@@ -49,7 +49,7 @@ export const rehearsed: Readonly<Record<string, Rehearsed>> = {
     cause: /ValidatingWebhookConfiguration image-policy/,
   },
   cart: { repair: patch(resources.services, 'cart', { spec: { selector: { app: 'cart' } } }), cause: /selects app=carts/ },
-  search: { repair: patch(resources.services, 'search', { spec: { ports: [{ port: 80, targetPort: 8080 }] } }), cause: /targets port 80/ },
+  search: { repair: patch(resources.services, 'search', { spec: { ports: [{ port: 80, targetPort: 8080 }] } }), cause: /has targetPort 80/ },
   invoices: { repair: addClass, cause: /StorageClass shop-ssd does not exist/ },
   prices: {
     repair: patch(resources.roleBindings, 'price-reader', { subjects: [{ kind: 'ServiceAccount', name: 'price-import' }] }),

@@ -5,13 +5,15 @@ import type { ClusterView } from '../../cluster-view.js'
 import { meantHost } from '../network/meant-host.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 
-/** Matches the "unknown host" errors of Go, Node.js, nslookup, BusyBox, curl, libpq, Java, nginx, MySQL, wget and Python. */
+/** Matches the "unknown host" errors of Go, Node.js, nslookup, BusyBox, curl, libpq, HAProxy, PHP, Java, nginx, MySQL, wget and Python. */
 const sayings: readonly RegExp[] = [
   /lookup (\S+?)(?: on \S+)?: no such host/,
   /getaddrinfo ENOTFOUND (\S+)/,
   /can't (?:find|resolve) '?([\w.-]+)/,
   /bad address '([^']+)'/,
   /could not (?:resolve host|translate host name):? "?([\w.-]+)/i,
+  /could not resolve address '([\w.-]+)'/,
+  /getaddrinfo for ([\w.-]+) failed: Name/,
   /UnknownHostException: ([\w.-]+)/,
   /host not found in upstream "([\w.-]+)/,
   /unknown \w+ server host '([^']+)'/i,

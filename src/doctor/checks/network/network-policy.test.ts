@@ -32,7 +32,7 @@ describe('ingress', () => {
 
   test('a default deny policy alone is one finding for all Services that it blocks', async () => {
     await restrict('deny', { podSelector: {}, policyTypes: ['Ingress'] })
-    expect(await causes()).toEqual(['NetworkPolicy default/deny blocks all traffic to the pods of Service default/db and 1 more'])
+    expect(await causes()).toEqual(['NetworkPolicy default/deny blocks all traffic to the pods of Service default/db and 1 more: there is no ingress rule for the podSelector {}'])
   })
 
   test('policies are additive', async () => {
@@ -56,7 +56,7 @@ describe('egress', () => {
     await restrict('to-db', { ...web, egress: [toDatabase] })
     expect(await found()).toMatchObject([
       {
-        cause: 'NetworkPolicy default/to-db blocks Pod default/web from reaching cluster DNS, so name lookups fail',
+        cause: 'NetworkPolicy default/to-db blocks Pod default/web from reaching cluster DNS, so name lookups fail: no egress rule has port 53',
         confidence: 'likely',
       },
     ])

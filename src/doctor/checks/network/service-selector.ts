@@ -44,6 +44,7 @@ export const serviceSelector: Check = {
     )
     const latent = [...(await scaledToZero(cluster, services)), ...(await miswiredAmong(cluster, suspects, templates))]
     if (empty.length === 0) return latent
+    const keys = new Set(services.map(keyOf))
     const users = await serviceUsers(cluster)
     const findings = empty.flatMap((service) => {
       const used = users.get(keyOf(service)) ?? []
@@ -51,7 +52,7 @@ export const serviceSelector: Check = {
       if (near) return [mismatch(service, near, used)]
       const user = ageMs(cluster.nowMs, service) > youngMs ? used[0] : undefined
       const isExplained = latent.some(({ about }) => about.map(subjectText).includes(subjectText(selectorSubject(service))))
-      return isExplained && !user ? [] : [withoutPods(service, user, templates)]
+      return isExplained && !user ? [] : [withoutPods(service, user, templates, keys)]
     })
     return [...findings, ...latent]
   },
@@ -109,12 +110,15 @@ function mismatch(service: Service, { template, asked, instead }: Near, used: re
   }
 }
 
-function withoutPods(service: Service, user: Subject | undefined, templates: readonly Template[]): Finding {
+function withoutPods(service: Service, user: Subject | undefined, templates: readonly Template[], serviceKeys: ReadonlySet<string>): Finding {
   const { namespace, name } = service.metadata
   const { selector = {} } = service.spec ?? {}
+  const neighbors = templates.map(({ workload }) => workload).filter((each) => each.namespace === namespace)
+  // Where Services have the names of their Deployments, the name shows which one is missing.
+  const isAbsent = neighbors.some((each) => each.kind === 'Deployment' && serviceKeys.has(`${namespace}/${each.name}`)) && !neighbors.some((each) => each.name === name)
   const elsewhere = templates.find(({ pod }) => Object.entries(selector).every(([key, value]) => pod.metadata.labels?.[key] === value))
   return {
-    cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: no pod in its namespace matches ${labelsText(selector)}`,
+    cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: no pod in its namespace matches ${labelsText(selector)}${isAbsent ? `, and there is no Deployment ${name}` : ''}`,
     about: [subjectOf('Service', service)],
     because: [selectorSubject(service)],
     evidence: elsewhere
