@@ -17,7 +17,8 @@ import { credentialName } from './error-settings.js'
 type Call = Target & { readonly service: Service | undefined }
 
 /** Returns whether the line has the host name or the cluster IP of a call. */
-export const isNamedIn = (line: string, { host, service }: Call): boolean => hasWord(line, host) || hasWord(line, service?.spec?.clusterIP || host)
+export const isNamedIn = (line: string, { host, service }: Call): boolean =>
+  hasWord(line, host) || hasWord(line, service?.spec?.clusterIP || host)
 
 /** A pod on the way of a request. */
 export interface Hop {
@@ -31,7 +32,12 @@ export interface Hop {
 const hopsMax = 8
 
 /** Returns the pod and the servers behind it in its namespace, nearest first. If the pod's errors name addresses, only those count. */
-export async function callChain(cluster: ClusterView, first: Pod, { services, servers }: Network, errors: readonly string[]): Promise<readonly Hop[]> {
+export async function callChain(
+  cluster: ClusterView,
+  first: Pod,
+  { services, servers }: Network,
+  errors: readonly string[],
+): Promise<readonly Hop[]> {
   const { namespace = '' } = first.metadata
   const stores = await storesIn(cluster, namespace)
   const hopOf = (pod: Pod, via?: Service): Hop => {

@@ -200,7 +200,7 @@ test.each([
   await create(resources.configMaps, settings)
   await create(resources.deployments, web({}, crashing(log)))
   await wait(2)
-  expect((await firstCause()).advice).toContain(conclusion)
+  expect((await firstCause()).cause).toContain(conclusion)
 })
 
 test('a denial is traced from the URL of the request alone', async () => {

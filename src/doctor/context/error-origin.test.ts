@@ -17,7 +17,10 @@ const healthy = {
 
 /** Each row changes one field of an application in which only the client logs an error: client, then edge, then api. */
 const rows = [
-  [{ upstream: 'api:81' }, /edge, where the pod cannot reach api:81 \(line 1 in key proxy.conf of ConfigMap \S+\): Service api exposes only port 80$/],
+  [
+    { upstream: 'api:81' },
+    /edge, where the pod cannot reach api:81 \(line 1 in key proxy.conf of ConfigMap \S+\): Service api exposes only port 80$/,
+  ],
   [{ upstream: 'appi:80' }, /line 1 in key proxy.conf .*: Service \S+\/appi does not exist$/],
   [{ peer: 'db' }, /NetworkPolicy \S+\/allow requires podSelector app=db, but Deployment \S+\/edge has the labels app=edge$/],
   [{ protected: 'client' }, /NetworkPolicy \S+\/allow has the port, but its podSelector app=client misses Deployment \S+\/api/],
@@ -44,7 +47,11 @@ afterAll(() => patient.stop())
 async function install(namespace, fields) {
   const create = (of, name, object) => patient.client.resource(of).create({ ...object, metadata: { namespace, name } })
   const deploy = (name, container, { annotations, volumes } = {}) =>
-    create(resources.deployments, name, deploymentOf(name, 1, { annotations, spec: { volumes, containers: [{ name: 'main', image: name, ...container }] } }))
+    create(
+      resources.deployments,
+      name,
+      deploymentOf(name, 1, { annotations, spec: { volumes, containers: [{ name: 'main', image: name, ...container }] } }),
+    )
   const podsOf = (app) => ({ podSelector: { matchLabels: { app } } })
   await patient.client.resource(resources.namespaces).create({ metadata: { name: namespace } })
   await create(resources.configMaps, 'proxy', { data: { 'proxy.conf': `server ${fields.upstream}` } })

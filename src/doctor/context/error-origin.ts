@@ -130,7 +130,9 @@ async function errorsOf({ cluster, failing }: Scene, { pod, container }: Setting
 async function inErrors(scene: Scene, { containers, pod }: Hop, isWanted: (line: string) => boolean): Promise<string | undefined> {
   for (const settings of containers) {
     const errors = (await errorsOf(scene, settings)).filter(isWanted)
-    const missing = await missingInApi(scene.cluster, pod.metadata.namespace ?? '', errors[0] ?? '')
+    // The check of ready pods asks the API itself.
+    const isAsked = pod === scene.failing && !isFailing(pod)
+    const missing = isAsked ? undefined : await missingInApi(scene.cluster, pod.metadata.namespace ?? '', errors[0] ?? '')
     const clause = [missing, settingIn(settings, errors)].filter(Boolean).join(', and ')
     if (clause) return clause
   }
@@ -142,7 +144,11 @@ const loggedSetting: Step = (scene, hop) =>
   inErrors(scene, hop, (line) => !isAboutRequest(line) || /no such file|ENOENT|\.(?:conf|cfg):\d/i.test(line))
 /** A Service that fails to answer does not make its address wrong. */
 const loggedAddress: Step = (scene, hop) =>
-  inErrors(scene, hop, (line) => isAboutRequest(line) && (/\b40[134]\b/.test(line) || !hop.calls.some((call) => call.service && isNamedIn(line, call))))
+  inErrors(
+    scene,
+    hop,
+    (line) => isAboutRequest(line) && (/\b40[134]\b/.test(line) || !hop.calls.some((call) => call.service && isNamedIn(line, call))),
+  )
 
 const missingFile: Step = (scene, hop) => inErrors(scene, hop, (line) => /no such file|ENOENT/i.test(line))
 
@@ -172,7 +178,10 @@ const brokenCall: Step = async (scene, { pod, calls, containers }) => {
   const unresolved = unresolvedHosts((await Promise.all(containers.map((each) => errorsOf(scene, each)))).flat())
   for (const call of calls) {
     const key = serviceKeyOf(pod, call.host)
-    const isMissing = !call.service && key?.startsWith(`${pod.metadata.namespace}/`) && (unresolved.includes(call.host) || (await unlessForbidden(meantHost(cluster, key))))
+    const isMissing =
+      !call.service &&
+      key?.startsWith(`${pod.metadata.namespace}/`) &&
+      (unresolved.includes(call.host) || (await unlessForbidden(meantHost(cluster, key))))
     const why = isMissing ? `Service ${key} does not exist` : existingService(pod, call, network)?.why
     if (why) return `it cannot reach ${targetText(call)}: ${why}`
   }

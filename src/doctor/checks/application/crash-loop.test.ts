@@ -95,7 +95,9 @@ test("a start error is reported with the runtime's innermost message", async () 
     status: { phase: 'Running', containerStatuses: [{ ...status, lastState, state: { waiting: { reason: 'CrashLoopBackOff' } } }] },
   })
   const [finding] = await about('typo')
-  expect(finding?.cause).toBe(`container main of Pod default/typo cannot start: ${why}`)
+  expect(finding?.cause).toBe(
+    `container main of Pod default/typo cannot start: ${why} (the default command in image registry.example.com/app:1)`,
+  )
   expect(finding?.remedy).toContain('command')
 })
 
@@ -116,7 +118,9 @@ test("a mount error is reported with its mount path and reason, without the runt
   const lastState = { terminated: { exitCode: 128, reason: 'StartError', message } }
   await report('subpath', { lastState, state: { waiting: { reason: 'CrashLoopBackOff' } } })
   const [finding] = await about('subpath')
-  expect(finding?.cause).toBe('container main of Pod default/subpath cannot start: the mount at mountPath /etc/passwd/a.conf failed: not a directory')
+  expect(finding?.cause).toBe(
+    'container main of Pod default/subpath cannot start: the mount at mountPath /etc/passwd/a.conf failed: not a directory',
+  )
   expect(finding?.evidence).toHaveLength(1)
 })
 
@@ -223,6 +227,8 @@ test('an image that violates runAsNonRoot is reported as a failed start', async 
   const status = { name: 'main', image: main.image ?? '', imageID: '', ready: false, restartCount: 0, state }
   await pods.updateStatus({ ...(await pods.get('default', 'root')), status: { phase: 'Pending', containerStatuses: [status] } })
   const [finding] = await about('root')
-  expect(finding?.cause).toBe('container main of Pod default/root cannot start: container has runAsNonRoot and image will run as root (its securityContext needs a runAsUser other than 0)')
+  expect(finding?.cause).toBe(
+    'container main of Pod default/root cannot start: container has runAsNonRoot and image will run as root (its securityContext needs a runAsUser other than 0)',
+  )
   expect(finding?.remedy).toContain('runAsUser')
 })

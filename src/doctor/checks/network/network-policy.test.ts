@@ -32,7 +32,9 @@ describe('ingress', () => {
 
   test('a default deny policy alone is one finding for all Services that it blocks', async () => {
     await restrict('deny', { podSelector: {}, policyTypes: ['Ingress'] })
-    expect(await causes()).toEqual(['NetworkPolicy default/deny blocks all traffic to the pods of Service default/db and 1 more: there is no ingress rule for the podSelector {}'])
+    expect(await causes()).toEqual([
+      'NetworkPolicy default/deny blocks all traffic to the pods of Service default/db and 1 more: there is no ingress rule for the podSelector {}',
+    ])
   })
 
   test('policies are additive', async () => {
@@ -43,7 +45,9 @@ describe('ingress', () => {
 
   test("the port that counts is the pod's, not the Service's", async () => {
     await restrict('http', { podSelector: { matchLabels: { app: 'web' } }, ingress: [{ ports: [{ port: 80 }] }] })
-    expect(await causes()).toEqual(['NetworkPolicy default/http blocks all traffic to the target ports of Service default/web'])
+    expect(await causes()).toEqual([
+      'NetworkPolicy default/http blocks all traffic to the target ports of Service default/web: NetworkPolicy default/http allows port 80 with protocol TCP, but Service web uses targetPort 8080',
+    ])
   })
 })
 
@@ -56,7 +60,8 @@ describe('egress', () => {
     await restrict('to-db', { ...web, egress: [toDatabase] })
     expect(await found()).toMatchObject([
       {
-        cause: 'NetworkPolicy default/to-db blocks Pod default/web from reaching cluster DNS, so name lookups fail: no egress rule has port 53',
+        cause:
+          'NetworkPolicy default/to-db blocks Pod default/web from reaching cluster DNS, so name lookups fail: no egress rule has port 53',
         confidence: 'likely',
       },
     ])

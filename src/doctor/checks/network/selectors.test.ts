@@ -30,7 +30,10 @@ test('a Service may select a canary, but not a worker', async () => {
   expect(await patient.findings(serviceForeignPods)).toEqual([])
   await deploy('worker', { args: ['work'] })
   expect(await patient.findings(serviceForeignPods)).toMatchObject([
-    { cause: 'the selector of Service default/shop also matches Deployment default/worker, which does not declare port 80' },
+    {
+      cause:
+        'the selector of Service default/shop lacks role=server, so it also matches Deployment default/worker, which does not declare port 80',
+    },
   ])
 })
 

@@ -23,7 +23,7 @@ async function found(name: string, port: ServicePort, ports: ContainerPort[], mo
 test('a named target port that no container has is certain', async () => {
   const finding = await found('named', { port: 80, targetPort: 'http' }, [{ name: 'web', containerPort: 8080 }])
   expect(finding?.cause).toBe(
-    'port 80 of Service default/named targets port "http" (TCP), which none of its pods declares (they have web/TCP)',
+    'port 80 of Service default/named targets port "http" (TCP), which is not among the ports of Pod default/named (web/TCP)',
   )
   expect(finding?.evidence).toEqual(['pod default/named, selected by app=named: declared ports: web 8080/TCP'])
   expect(finding?.confidence).toBeUndefined()
@@ -31,7 +31,7 @@ test('a named target port that no container has is certain', async () => {
 
 test('a number that no container declares is likely wrong when the declared one has no Service', async () => {
   expect(await found('number', { port: 80 }, [{ containerPort: 8080 }])).toMatchObject({
-    cause: 'port 80 of Service default/number targets port 80, but its pods declare 8080',
+    cause: 'port 80 of Service default/number has targetPort 80, but Pod default/number declares containerPort 8080',
     confidence: 'likely',
   })
 })
@@ -55,5 +55,5 @@ test('a TCP port for a UDP server is wrong, unless the server may speak both', a
 
 test('a metrics port is compared with the container port of the same name', async () => {
   const finding = await found('scraped', { name: 'metrics', port: 9091 }, [{ name: 'metrics', containerPort: 9090 }])
-  expect(finding?.cause).toContain('targets port 9091, but its pods declare 9090')
+  expect(finding?.cause).toContain('has targetPort 9091, but Pod default/scraped declares containerPort 9090')
 })

@@ -60,7 +60,7 @@ test('a Service that selects nothing is reported only if it is in use, and after
   expect(await causeOf('used')).toBeUndefined()
   await patient.clock.advance(61_000)
   expect(await causeOf('used')).toBe(
-    'Service default/used, which Ingress default/shop uses, has no pods: no pod in its namespace matches app=used',
+    'Service default/used, which Ingress default/shop uses, has no pods: no pod in its namespace matches app=used, and there is no Deployment used',
   )
   const leftOver = (await patient.findings(serviceSelector)).find(({ about }) => about[0]?.name === 'left-over')
   expect(leftOver?.isLatent).toBe(true)

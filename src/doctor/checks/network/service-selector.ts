@@ -18,6 +18,8 @@ import { isActivePod } from '../../workloads.js'
 
 /** An application's Services are often created some time before its pods. */
 const youngMs = 60_000
+/** Objects that are applied together all exist after this time, so an empty Service can then explain a failing client. */
+const applyMs = 15_000
 
 /**
  * Finds Services whose selector matches no pod. A leftover Service is harmless unless a client uses it, and a workload that is scaled to
@@ -52,7 +54,7 @@ export const serviceSelector: Check = {
       if (near) return [mismatch(service, near, used)]
       const user = ageMs(cluster.nowMs, service) > youngMs ? used[0] : undefined
       const isExplained = latent.some(({ about }) => about.map(subjectText).includes(subjectText(selectorSubject(service))))
-      return isExplained && !user ? [] : [withoutPods(service, user, templates, keys)]
+      return (isExplained && !user) || ageMs(cluster.nowMs, service) < applyMs ? [] : [withoutPods(service, user, templates, keys)]
     })
     return [...findings, ...latent]
   },
@@ -110,12 +112,19 @@ function mismatch(service: Service, { template, asked, instead }: Near, used: re
   }
 }
 
-function withoutPods(service: Service, user: Subject | undefined, templates: readonly Template[], serviceKeys: ReadonlySet<string>): Finding {
+function withoutPods(
+  service: Service,
+  user: Subject | undefined,
+  templates: readonly Template[],
+  serviceKeys: ReadonlySet<string>,
+): Finding {
   const { namespace, name } = service.metadata
   const { selector = {} } = service.spec ?? {}
   const neighbors = templates.map(({ workload }) => workload).filter((each) => each.namespace === namespace)
   // Where Services have the names of their Deployments, the name shows which one is missing.
-  const isAbsent = neighbors.some((each) => each.kind === 'Deployment' && serviceKeys.has(`${namespace}/${each.name}`)) && !neighbors.some((each) => each.name === name)
+  const isAbsent =
+    neighbors.some((each) => each.kind === 'Deployment' && serviceKeys.has(`${namespace}/${each.name}`)) &&
+    !neighbors.some((each) => name?.startsWith(each.name))
   const elsewhere = templates.find(({ pod }) => Object.entries(selector).every(([key, value]) => pod.metadata.labels?.[key] === value))
   return {
     cause: `Service ${namespace}/${name}${user ? `, which ${subjectText(user)} uses,` : ''} has no pods: no pod in its namespace matches ${labelsText(selector)}${isAbsent ? `, and there is no Deployment ${name}` : ''}`,
