@@ -28,7 +28,7 @@ const rows = [
   [{ listen: '900' }, /api, where the args of container main sets port 900 instead of 9000, the targetPort of Service/],
   [{ selector: {} }, /^Service \S+\/api has no selector, so it misses the pods of Deployment \S+\/api/],
   [{ selector: { app: 'edge' } }, /^Service \S+\/api has the selector app=edge, which matches Deployment \S+\/edge, so it misses/],
-  [{ password: 'API_PAS', log: 'error: unauthorized' }, /it has no variable API_PASS, only the similar env\[API_PAS\]$/],
+  [{ password: 'API_PAS', log: 'error: unauthorized' }, /it has no variable API_PASS, but it sets env\[API_PAS\]$/],
   [{ map: 'porxy' }, /its volume config probably means ConfigMap proxy$/],
   [{}, /error: 503 \(http:\/\/edge\/\)$/],
   [{ selector: {}, log: 'error: out of luck' }, /out of luck$/],
@@ -39,7 +39,7 @@ const rows = [
 let patient
 beforeAll(async () => {
   patient = await startPatient({ nodes: 1 })
-  for (const { namespace, change } of rows) await install(namespace, { ...healthy, ...change })
+  for (const { namespace, change } of rows) await install(namespace, { ...healthy, ...Object(change) })
   await patient.clock.advance(150_000)
 })
 afterAll(() => patient.stop())

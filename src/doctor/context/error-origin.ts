@@ -164,7 +164,7 @@ const failedProbe: Step = async ({ cluster }, { pod, containers }) => {
       ['Liveness', container.livenessProbe],
       ['Readiness', container.readinessProbe],
     ] as const
-    // A probe also fails when the program exits by itself.
+    // A probe also fails when the program has crashed.
     const status = pod.status?.containerStatuses?.find(({ name }) => name === container.name)
     if (!status?.state?.running && !events.some(({ reason }) => reason === 'Killing')) continue
     const clauses = probes.map(([kind, probe]) => probe && probeMismatch(settings, probe, probeError(events, kind) ?? ''))

@@ -37,7 +37,7 @@ const variablesIn = (line: string): readonly string[] =>
 function lackOf({ variables, stores, imports, container }: Settings, name: string, isNeeded = false): string | undefined {
   if (variables.some((each) => each.name === name)) return undefined
   const similar = variables.find((each) => isSlip(each.name, name) || each.name.toUpperCase().replace(/[.-]/g, '_') === name)
-  if (similar) return `it has no variable ${name}, only the similar ${similar.source}`
+  if (similar) return `it has no variable ${name}, but it sets ${similar.store ? `${similar.name} in ` : ''}${similar.source}`
   const holder = stores.find(({ data }) => Object.hasOwn(data, name))
   const imported = imports.map(subjectText).join(' and ')
   if (holder)

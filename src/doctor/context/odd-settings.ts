@@ -15,7 +15,7 @@ export function brokenSetting(settings: Settings): string | undefined {
   const notNumber = variables.find(
     ({ name, value }) => /(?:^|_)(?:PORT|TTL|SECONDS|MS)$/.test(name) && value && !/^[-:$\d]|:\d|^redacted-/.test(value),
   )
-  const notHost = variables.find(({ name, value = '' }) => /_HOST$/.test(name) && /^\d{2,}$|\w \w/.test(value))
+  const notHost = variables.find(({ name, value = '' }) => name.endsWith('_HOST') && /^\d{2,}$|\w \w/.test(value))
   return (
     all.map((each) => unsetReference(settings, each)).find(Boolean) ??
     emptySubPath(settings) ??

@@ -14,7 +14,7 @@ export const bootstrapTokenId = /(?<=\b(?:bootstrap-token-|system:bootstrap:|jws
 const missingNames = [
   /Service ([\w-]+\/[\w-]+)(?:, which)? does not exist/g,
   /\$\((\w+)\) is not expanded/g,
-  /has no variable (\w+), only the similar/g,
+  /has no variable (\w+), but it sets/g,
   /the unknown flag --([\w.-]+)/g,
 ]
 
