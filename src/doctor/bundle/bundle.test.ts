@@ -63,11 +63,12 @@ describe('the bundle of a broken cluster', () => {
     expect(plain.causes.flatMap(({ changes }) => changes)).toHaveLength(1)
     const withoutChange = (cause) => ({
       ...cause,
+      cause: cause.cause.replace(/; this follows a change.*/, ''),
       changes: [],
       rollback: [],
       remedy: cause.remedy.replace(/ Before the failure.*(?= Run:)/, ''),
     })
-    expect(await replay()).toEqual({ ...plain, causes: plain.causes.map(withoutChange) })
+    expect(await replay()).toEqual({ ...plain, hidesValues: undefined, causes: plain.causes.map(withoutChange) })
   })
 
   test('is private, and has the objects without their secrets', () => {

@@ -65,11 +65,11 @@ test('the simulation is mentioned for a Secret whose writer is unknown, but not 
   const patient = await start()
   await addConsumer(patient, 'serving-crt')
   await patient.clock.advance(40_000)
-  const cause =
-    'Secret default/serving-crt does not exist, so Deployment default/app cannot start: its volume tls probably means Secret serving-cert'
+  const cause = 'Secret default/serving-crt does not exist, so Deployment default/app cannot start'
   expect(await causesOf(patient)).toMatchObject([{ cause, advice }])
   await patient.client.resource(resources.secrets).create({ metadata: { namespace: 'default', name: 'serving-cert' } })
-  expect(await causesOf(patient)).toMatchObject([{ cause, advice: expect.not.stringContaining('simulated') }])
+  const misspelled = `${cause}: its volume tls probably means Secret serving-cert`
+  expect(await causesOf(patient)).toMatchObject([{ cause: misspelled, advice: expect.not.stringContaining('simulated') }])
 })
 
 test('a permissive cluster has neither finding', async () => {

@@ -88,9 +88,9 @@ async function recentChanges(cluster: ClusterView): Promise<readonly ReportedCha
 async function extended(cluster: ClusterView, finding: Found, symptom: Symptom, suspects: readonly Suspect[]): Promise<Found> {
   const suspect = suspects.find(({ isRelated }) => isRelated)
   const [pod] = symptom.pods
-  const origin = pod && (await originOf(cluster, pod, finding))
-  const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
   const culprit = culpritOf(suspects)
+  const origin = pod && (await originOf(cluster, pod, { ...finding, culprit }))
+  const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
   // A recorded difference is stronger evidence than a traced word, and a headline names only one cause.
   const isRecorded = Boolean(culprit?.differences.length)
   const context = {

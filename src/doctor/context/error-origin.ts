@@ -74,7 +74,9 @@ export async function originOf(cluster: ClusterView, pod: Pod, finding: Found): 
   // The checks of failing pods report an unknown name themselves.
   const isUnresolved = unresolvedHosts(errors).length > 0
   const isClient = (isUnresolved ? finding.isLogged : errors.some(isAboutRequest)) && !namesOtherHost(own, errors)
-  const steps = [failedProbe, ...(isClient ? [brokenCall] : []), loggedSetting, wrongPort, ...guesses, loggedAddress]
+  // A guess must not compete with a change that is to blame.
+  const weak = [...guesses, loggedAddress]
+  const steps = [failedProbe, ...(isClient ? [brokenCall] : []), loggedSetting, wrongPort, ...(finding.culprit ? [] : weak)]
   const services = isClient ? chain.flatMap(({ calls }) => calls.flatMap(({ service }) => service ?? [])) : []
   return {
     clause: await firstClause(scene, isClient ? chain : [own], steps),
