@@ -32,6 +32,8 @@ const samples = {
   ],
   warning: ['WARN Connection to node -1 could not be established'],
   client: [
+    '10.0.0.1:4581 [02/Jan/2030:10:00:00.865] web web/<NOSRV> -1/-1/-1/-1/4 400 0 - - CR-- 1/1/0/0/0 0/0 "<BADREQ>"',
+    '10.0.0.1 - - [02/Jan/2030:10:00:00 +0000] "" 400 157 "-" "-"',
     '198.51.100.7 - - "GET /error.php HTTP/1.1" 404 0 "https://example.com/"',
     '198.51.100.7 - - "GET /api/v1/pods HTTP/1.1" 403 0',
     '[error] 29#29: *8 open() "/srv/.env" failed (2: No such file or directory)',

@@ -72,6 +72,8 @@ const outbound =
   /upstream(?![_"])|\bdial\b|connect(?:ing|ion)? to\b(?! client)|\bcall|returned|respon(?:ded|se from)|\w "?https?:\/\/|serviceaccount|\/apis\/|\/api\/v1\/(?:namespaces|nodes|pods)/i
 /** The rest of a line of an access log. Its path and referrer are the client's words. */
 const accessRecord = /"[A-Z]+ \/\S* HTTP\/[\d.]+" \d{3}.*/
+/** An access log starts with the client's address. A scanner's request may have no method. */
+const fromAddress = /^(?:\S+\[\d+\]: )?[\da-f]*[.:][\da-f.:]+ (?:- \S+ )?\[/
 const lostClient = anyOf(
   /handshake error from|SSL handshake failure|while SSL handshaking|failed authentication with|InvalidReceiveException/,
   /client (?:prematurely |has )?(?:closed|disconnected|aborted|sent|intended|timed out|denied)|ClientAbort|context canceled/,
@@ -129,6 +131,7 @@ function kindOf(line: string, role: Role): EntryKind | undefined {
   const isServerError = [500, 502, 503, 504, 507].includes(status) || grpcFailure.test(line)
   const isInbound = !isServerError && !outbound.test(line.replace(accessRecord, ''))
   if (status >= 400 && isInbound && request.test(line) && !/failed|cannot/.test(line.replace(accessRecord, ''))) return 'client'
+  if (status >= 400 && !isServerError && fromAddress.test(line)) return 'client'
   const words = line.replace(harmless, '')
   const hasErrorWord = status >= 400 || errorPattern.test(words) || unreachable.test(words)
   if (!isSevere && !isServerError && (status < 400 || level === 'info' || !hasErrorWord)) {
