@@ -5,18 +5,13 @@ import { isMirrorPod } from '../api/pods/pod-state.js'
 import type { Container, ContainerStatus, Pod } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
 import type { ClusterView } from './cluster-view.js'
+import { perRun } from './reads/per-run.js'
 import { customGroupOf, type Subject, subjectOf } from './subject.js'
 
 export type WorkloadOf = (pod: Pod) => Subject
 
-const finders = new WeakMap<ClusterView, Promise<WorkloadOf>>()
-
 /** Returns a function that finds a pod's topmost known owner, such as a Deployment or CronJob, or else the pod itself. */
-export function workloadOf(cluster: ClusterView): Promise<WorkloadOf> {
-  const known = finders.get(cluster) ?? indexOwners(cluster)
-  finders.set(cluster, known)
-  return known
-}
+export const workloadOf = perRun(indexOwners)
 
 async function indexOwners(cluster: ClusterView): Promise<WorkloadOf> {
   const between = await Promise.all([

@@ -4,7 +4,6 @@
  */
 import { StatusError } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
-import { ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ReportedChange, Suspect } from '../changes/change.js'
 import { historyOf } from '../changes/history.js'
@@ -34,7 +33,6 @@ export async function withContext(cluster: ClusterView, examination: Examination
     const found = await extendAll(cluster, examination.found, examination.young ?? [])
     return { ...examination, found, changes: await recentChanges(cluster) }
   } catch (error) {
-    if (error instanceof ConnectionError) throw error
     // The checks that need the same lists report their failure.
     if (error instanceof StatusError) return examination
     const why = clipped(`cannot evaluate the changes before the failures: ${messageOf(error)}`)

@@ -13,6 +13,7 @@ import type { ClusterView } from '../cluster-view.js'
 import { quotedFrom } from '../evidence.js'
 import { redact } from '../host/redact.js'
 import { isErrorLine } from '../log-lines.js'
+import { perRun } from '../reads/per-run.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { workloadOf } from '../workloads.js'
 import { callChain, type Hop, isNamedIn } from './call-chain.js'
@@ -56,13 +57,12 @@ const recentMs = 15 * 60_000
 
 const isError = (line: string): boolean => (isErrorLine(line) || alert.test(line)) && !/^\W*warn|\[warn|WARN/.test(line)
 const isAboutRequest = (line: string): boolean => noConnection.test(line) || failedRequest.test(line)
-const networks = new WeakMap<ClusterView, Promise<Network | undefined>>()
+const readableNetwork = perRun((cluster) => unlessForbidden(networkOf(cluster)))
 
 /** Returns the origin of a finding about the pod, or undefined if the finding needs none. */
 export async function originOf(cluster: ClusterView, pod: Pod, finding: Found): Promise<Origin | undefined> {
   if (!symptomChecks.has(finding.check) || wasKilledByRuntime(pod)) return undefined
-  if (!networks.has(cluster)) networks.set(cluster, unlessForbidden(networkOf(cluster)))
-  const network = await networks.get(cluster)
+  const network = await readableNetwork(cluster)
   const errors = quotedFrom('log', finding.evidence).filter((line) => finding.isLogged || isError(line))
   const chain = network ? await callChain(cluster, pod, network, errors) : []
   const [own] = chain

@@ -2,6 +2,7 @@
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { perRun } from '../../reads/per-run.js'
 import { subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { isActivePod } from '../../workloads.js'
@@ -12,15 +13,8 @@ const controllerName = /controller|operator|manager/
 /** Enough for the leader among the replicas of an operator. */
 const podsMax = 3
 
-const operators = new WeakMap<ClusterView, Promise<readonly Pod[]>>()
-
-/** Returns the pods of all operators. The result is kept, because thousands of objects can ask for it. */
-function operatorPods(cluster: ClusterView): Promise<readonly Pod[]> {
-  const isOperator = (pod: Pod): boolean => controllerName.test(pod.metadata.name ?? '') && isActivePod(pod)
-  const known = operators.get(cluster) ?? visible(cluster, resources.pods).then((pods) => pods.filter(isOperator))
-  operators.set(cluster, known)
-  return known
-}
+const isOperator = (pod: Pod): boolean => controllerName.test(pod.metadata.name ?? '') && isActivePod(pod)
+const operatorPods = perRun(async (cluster) => (await visible(cluster, resources.pods)).filter(isOperator))
 
 interface ControllerPods {
   readonly pods: readonly Pod[]

@@ -5,6 +5,7 @@ import { osLabel } from '../../../../api/well-known.js'
 import { resources } from '../../../../client/resources.js'
 import { targetNode } from '../../../../controllers/daemonset/daemon-pods.js'
 import type { ClusterView } from '../../../cluster-view.js'
+import { perRun } from '../../../reads/per-run.js'
 import { networkSubject, type Subject, subjectOf, subjectText } from '../../../subject.js'
 import { isActivePod, workloadOf } from '../../../workloads.js'
 import { specSubject } from '../../application/pod-spec.js'
@@ -20,13 +21,11 @@ export interface Addon {
 
 export const dnsServiceSubject: Subject = { kind: 'Service', namespace: 'kube-system', name: 'kube-dns' }
 
-const found = new WeakMap<ClusterView, Promise<readonly Addon[]>>()
+const allAddons = perRun(findAddons)
 
 /** Returns the add-ons, or only those with one role. */
 export async function addonsOf(cluster: ClusterView, role?: Addon['role']): Promise<readonly Addon[]> {
-  const all = found.get(cluster) ?? findAddons(cluster)
-  found.set(cluster, all)
-  return (await all).filter((addon) => role === undefined || addon.role === role)
+  return (await allAddons(cluster)).filter((addon) => role === undefined || addon.role === role)
 }
 
 async function findAddons(cluster: ClusterView): Promise<readonly Addon[]> {
