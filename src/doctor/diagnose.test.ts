@@ -150,3 +150,15 @@ test('the remedy does not chain a last resort to its inspection', async () => {
   const [cause] = diagnose([await examine([check('all', finding('off', [node], [], { remedy: 'Look.', commands }))], undefined)]).causes
   expect(cause?.remedy).toBe(`Look. The last resort is \`${commands[1]}\`, but inspect first. Run: ${commands[0]}`)
 })
+
+test('a logged error that was traced to a setting precedes one that more clients repeat', async () => {
+  const logged = { isLogged: true, confidence: 'likely' } as const
+  const logs = check(
+    'logs',
+    finding('api fails', [pod], [], logged),
+    finding('client fails', [{ ...pod, name: 'client' }], [pod], logged),
+    finding('worker fails', [{ ...pod, name: 'worker' }], [], { ...logged, origin: 'env[MODE] is empty' }),
+  )
+  const { causes } = diagnose([await examine([logs], undefined)])
+  expect(causes.map(({ cause }) => cause)).toEqual(['worker fails; env[MODE] is empty', 'api fails'])
+})

@@ -203,7 +203,8 @@ function rankOf([root, effects]: Rooted): readonly number[] {
   // The effects of an infrastructure problem may not be visible yet.
   const isFoundation = root.about.some(isInfrastructure) && !root.isLogged
   const isProven = [root, ...effects].some(isCertain)
-  const isCorroborated = isProven || effects.length > 0 || root.culprit !== undefined
+  const isTraced = root.culprit !== undefined || root.origin !== undefined
+  const isCorroborated = isProven || effects.length > 0 || isTraced
   const failures = [root, ...effects].filter(({ isLogged, isRisk }) => !isLogged && !isRisk)
   return [
     !root.isRisk,
@@ -212,6 +213,7 @@ function rankOf([root, effects]: Rooted): readonly number[] {
     isCorroborated,
     isFoundation,
     failures.length,
+    isTraced,
     effects.length,
     root.culprit?.weight ?? 0,
     isCertain(root),

@@ -12,6 +12,7 @@ import { unlessForbidden } from '../checks/workload/unless-forbidden.js'
 import type { ClusterView } from '../cluster-view.js'
 import { quotedFrom } from '../evidence.js'
 import { redact } from '../host/redact.js'
+import { errorPattern } from '../log-entries.js'
 import { isErrorLine } from '../log-lines.js'
 import { perRun } from '../reads/per-run.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
@@ -20,8 +21,8 @@ import { callChain, type Hop, isNamedIn } from './call-chain.js'
 import { lineLengthMax, type Settings } from './container-settings.js'
 import { missingInApi } from './error-kinds.js'
 import { emptySubPath } from './error-paths.js'
-import { otherPort, probeMismatch } from './error-ports.js'
-import { rejectedLogin, settingIn, unsetReference } from './error-settings.js'
+import { loopbackMismatch, otherPort, probeMismatch } from './error-ports.js'
+import { rejectedLogin, settingIn, unknownUser, unsetReference } from './error-settings.js'
 import { brokenSetting, missingSetting } from './odd-settings.js'
 
 export interface Origin {
@@ -55,7 +56,9 @@ const linesMax = 25
 const settleMs = 2_000
 const recentMs = 15 * 60_000
 
-const isError = (line: string): boolean => (isErrorLine(line) || alert.test(line)) && !/^\W*warn|\[warn|WARN/.test(line)
+/** A warning that follows an error in the same line does not make it harmless. */
+const isWarning = (line: string): boolean => /^\W*warn|\[warn|WARN/.test(line.split(errorPattern, 1).join(''))
+const isError = (line: string): boolean => (isErrorLine(line) || alert.test(line)) && !isWarning(line)
 const isAboutRequest = (line: string): boolean => noConnection.test(line) || failedRequest.test(line)
 const readableNetwork = perRun((cluster) => unlessForbidden(networkOf(cluster)))
 
@@ -68,20 +71,28 @@ export async function originOf(cluster: ClusterView, pod: Pod, finding: Found): 
   const [own] = chain
   if (!network || !own) return undefined
   const scene = { cluster, network, failing: pod }
-  // A server that did not get its password rejects the right one.
-  const unexpanded = errors.some((line) => rejectedLogin.test(line)) ? await firstClause(scene, chain, [unexpandedWord]) : undefined
-  if (unexpanded || finding.check === 'pod-settings') return { clause: unexpanded ?? (await missingFile(scene, own)), because: [] }
+  const login = errors.some((line) => rejectedLogin.test(line)) ? await failedLogin(scene, own, chain) : undefined
+  if (login || finding.check === 'pod-settings') return { clause: login ?? (await missingFile(scene, own)), because: [] }
   // The checks of failing pods report an unknown name themselves.
   const isUnresolved = unresolvedHosts(errors).length > 0
   const isClient = (isUnresolved ? finding.isLogged : errors.some(isAboutRequest)) && !namesOtherHost(own, errors)
   // A guess must not compete with a change that is to blame.
   const weak = [...guesses, loggedAddress]
-  const steps = [failedProbe, ...(isClient ? [brokenCall] : []), loggedSetting, wrongPort, ...(finding.culprit ? [] : weak)]
+  const steps = [failedProbe, loopbackCall, ...(isClient ? [brokenCall] : []), loggedSetting, wrongPort, ...(finding.culprit ? [] : weak)]
   const services = isClient ? chain.flatMap(({ calls }) => calls.flatMap(({ service }) => service ?? [])) : []
   return {
     clause: await firstClause(scene, isClient ? chain : [own], steps),
     because: services.filter((service) => !selectsPod(service, pod)).map((service) => subjectOf('Service', service)),
   }
+}
+
+/** Returns a clause about a rejected login that the server explains. */
+async function failedLogin(scene: Scene, client: Hop, chain: readonly Hop[]): Promise<string | undefined> {
+  // A server that did not get its password rejects the right one.
+  const unexpanded = await firstClause(scene, chain, [unexpandedWord])
+  if (unexpanded) return unexpanded
+  const logged = await Promise.all(chain.filter(({ via }) => via).map((hop) => errorsOfPod(scene, hop)))
+  return client.containers.map((settings) => unknownUser(settings, logged.flat())).find(Boolean)
 }
 
 function wasKilledByRuntime({ status }: Pod): boolean {
@@ -127,6 +138,10 @@ async function errorsOf({ cluster, failing }: Scene, { pod, container }: Setting
   const log = (await cluster.timedLog(pod, container.name, { tailLines: linesMax })) ?? []
   const recent = errorsIn(log.filter(({ ms }) => ms > sinceMs).map(({ text }) => text))
   return recent.length > 1 ? recent : []
+}
+
+async function errorsOfPod(scene: Scene, { containers }: Hop): Promise<readonly string[]> {
+  return (await Promise.all(containers.map((each) => errorsOf(scene, each)))).flat()
 }
 
 async function inErrors(scene: Scene, { containers, pod }: Hop, isWanted: (line: string) => boolean): Promise<string | undefined> {
@@ -175,9 +190,12 @@ const failedProbe: Step = async ({ cluster }, { pod, containers }) => {
   return undefined
 }
 
-const brokenCall: Step = async (scene, { pod, calls, containers }) => {
+const loopbackCall: Step = async (scene, hop) => loopbackMismatch(hop.containers, await errorsOfPod(scene, hop))
+
+const brokenCall: Step = async (scene, hop) => {
+  const { pod, calls } = hop
   const { cluster, network } = scene
-  const unresolved = unresolvedHosts((await Promise.all(containers.map((each) => errorsOf(scene, each)))).flat())
+  const unresolved = unresolvedHosts(await errorsOfPod(scene, hop))
   for (const call of calls) {
     const key = serviceKeyOf(pod, call.host)
     const isMissing =

@@ -22,6 +22,16 @@ export function otherPort({ all, container }: Settings, wanted: number | string)
   return meant && `${meant.source} sets port ${meant.number} instead of ${port === wanted ? '' : 'containerPort '}${port}`
 }
 
+/** Returns a clause if one container of a pod calls a loopback port, and another is set to listen on a different one. */
+export function loopbackMismatch(containers: readonly Settings[], errors: readonly string[]): string | undefined {
+  const refused = errors.filter((line) => /refused/i.test(line)).join('\n')
+  const port = /(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)/.exec(refused)?.[1]
+  if (!port) return undefined
+  const caller = containers.flatMap(({ all }) => all).find(({ value }) => hasWord(value, port))
+  const server = containers.map((settings) => otherPort(settings, port)).find(Boolean)
+  return caller && server && `${caller.source} has the loopback port ${port}, but ${server}`
+}
+
 /** Returns a clause that explains the result of a failed probe. */
 export function probeMismatch(settings: Settings, { httpGet, tcpSocket, grpc }: Probe, result: string): string | undefined {
   const { port } = httpGet ?? tcpSocket ?? grpc ?? {}
@@ -40,5 +50,6 @@ export function probeMismatch(settings: Settings, { httpGet, tcpSocket, grpc }: 
   if (near) return `${near.source} spells the path of the probe differently`
   if (!/statuscode: 40[345]/.test(result)) return undefined
   const file = settings.files.find((each) => path.length > 1 && each.path.endsWith(path.slice(path.lastIndexOf('/'))))
-  return file ? `volume ${file.mount.name} has that file under the mountPath ${file.mount.mountPath}` : unmountedVolume(settings)
+  if (file) return `volume ${file.mount.name} has that file under the mountPath ${file.mount.mountPath}`
+  return unmountedVolume(settings) ?? (path === '/' ? 'the probe has the default path' : undefined)
 }

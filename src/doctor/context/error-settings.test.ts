@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { settingsOf } from './container-settings.js'
-import { probeMismatch } from './error-ports.js'
-import { settingIn } from './error-settings.js'
+import { loopbackMismatch, probeMismatch } from './error-ports.js'
+import { settingIn, unknownUser } from './error-settings.js'
 import { brokenSetting, missingSetting } from './odd-settings.js'
 
 const container = {
@@ -97,4 +97,22 @@ test.each([
 ])('the variables %j', (variables, expected) => {
   const odd = settingsWith({ env: Object.entries(variables).map(([name, value]) => ({ name, value })) }, [])
   expect(brokenSetting(odd) ?? missingSetting(odd)).toBe(expected)
+})
+
+const withVariables = (variables) => settingsWith({ env: Object.entries(variables).map(([name, value]) => ({ name, value })) })
+
+test('a refused loopback port is compared with the other container of the pod', () => {
+  const pod = (port) => [withVariables({ BACKEND: 'localhost:3001' }), withVariables({ LISTEN: `127.0.0.1:${port}` })]
+  const errors = ['dial tcp 127.0.0.1:3001: connection refused']
+  expect(loopbackMismatch(pod(3000), errors)).toBe(
+    'env[BACKEND] has the loopback port 3001, but env[LISTEN] sets port 3000 instead of 3001',
+  )
+  expect(loopbackMismatch(pod(3001), errors)).toBeUndefined()
+})
+
+test('a rejected login is traced to the settings of the server that it names', () => {
+  const client = withVariables({ DB_NAME: 'shpo', DB_USER: 'shpo', MAIL_PASSWORD: 'x' })
+  expect(settingIn(client, ['db: authentication failed'])).toBe('it logs in with env[DB_USER]')
+  expect(unknownUser(client, ['FATAL: role "shpo" does not exist'])).toBe('the server does not know the user in env[DB_USER]')
+  expect(unknownUser(client, ['FATAL: role "admin" does not exist'])).toBeUndefined()
 })

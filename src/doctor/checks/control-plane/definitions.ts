@@ -43,7 +43,9 @@ function notServed(definition: CustomResourceDefinition): Finding | undefined {
     cause: `CRD ${metadata.name} is not served${isTaken ? `: another CRD already uses one of its names (${names.message})` : ''}`,
     about: [subjectOf('CustomResourceDefinition', definition)],
     evidence: (status?.conditions ?? []).map(({ type, status: is, reason, message }) => `${type} is ${is} (${reason}): ${message}`),
-    remedy: isTaken ? 'Delete the other CRD, or change the names of this one. List the CRDs of the group.' : 'Fix the error that its conditions report.',
+    remedy: isTaken
+      ? 'Delete the other CRD, or change the names of this one. List the CRDs of the group.'
+      : 'Fix the error that its conditions report.',
     commands: [
       isTaken
         ? sh`kubectl get crd | grep ${definition.spec.group}`

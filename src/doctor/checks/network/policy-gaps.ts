@@ -63,6 +63,9 @@ export async function portGaps(cluster: ClusterView): Promise<PortGap> {
         : `targetPort ${targetPort(pod, port)}`,
     )
     if (!closest) return undefined
+    const meant = direction === 'Ingress' && !selectorOf(closest.policy).text && servers.find((each) => opensPort(closest.policy, each))
+    if (meant)
+      return `the empty podSelector of ${policiesText([closest.policy])} selects every pod, but it allows only ${allowedText(closest.allowed)}, which the pods with ${identityText(meant.pods[0])} use`
     const scope = isAstray(closest.policy) || direction === 'Egress' ? '' : ` with podSelector ${selectorOf(closest.policy).text || '{}'}`
     return `${policiesText([closest.policy])}${scope} allows ${allowedText(closest.allowed)}, but Service ${service.metadata.name} uses ${targets.join(', ')}`
   }
