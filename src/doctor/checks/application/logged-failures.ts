@@ -20,6 +20,7 @@ import { workloadLogs } from './workload-logs.js'
 
 const recentEntries = 10
 const comparedReplicas = 2
+const coreAddon = /coredns|kube-dns|kube-proxy|metrics-server|konnectivity/
 
 /** Reports the verdict on the log of each ready workload (log-verdict.ts). */
 export const loggedFailures: Check = {
@@ -42,14 +43,19 @@ export const loggedFailures: Check = {
 /** The log of a container in the first pod of a workload, with its other ready pods. */
 type FirstLog = ReplicaLog & { readonly others: readonly Pod[] }
 
+/** These pods log errors whenever a node restarts, and have checks of their own. Other controllers in kube-system have none. */
+function isPartOfCluster(pod: Pod): boolean {
+  const { namespace, name = '' } = pod.metadata
+  return isMirrorPod(pod) || (namespace === 'kube-system' && (pod.spec?.hostNetwork === true || coreAddon.test(name)))
+}
+
 async function firstLogs(cluster: ClusterView): Promise<readonly FirstLog[]> {
   // A pod that has restarted counts as failing for the rest of its life, but no other check reads its present log.
   const isSteady = ({ status }: Pod): boolean =>
     (status?.containerStatuses ?? []).every(({ state }) => msSince(cluster.nowMs, state?.running?.startedAt) > startMs)
   const logs = (await workloadLogs(cluster)).flatMap((workload) => {
     const [pod, ...rest] = workload.pods.filter((each) => isReady(each) && isActivePod(each) && (workload.isReady || isSteady(each)))
-    // The add-ons log errors whenever a control plane node restarts, and have checks of their own.
-    if (!pod || workload.logs.length === 0 || pod.metadata.namespace === 'kube-system' || isMirrorPod(pod)) return []
+    if (!pod || workload.logs.length === 0 || isPartOfCluster(pod)) return []
     return (pod.spec?.containers ?? []).map(async (container) => ({
       ...(await readLog(cluster, pod, container)),
       others: rest.filter(({ spec }) => spec?.containers.some(({ name }) => name === container.name)),
