@@ -51,7 +51,7 @@ export const errorPattern =
 const request = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)\b/
 /** The places of an HTTP status: in the formats of nginx and Envoy, of HAProxy and of Gin, in a field, and after a path. */
 const statusPattern =
-  /(?:" |\d\/\+?\d+ (?=\d+ \+?\d+ - )|\| (?=\d+ \|)|(?:status|code)\W{1,3}|HTTP(?:\/[\d.]+)? |(?:GET|HEAD|POST|PUT|PATCH|DELETE) \S+ (?:[-=>]+ )?)([1-5]\d\d)(?![\w.]| ms| bytes)/i
+  /(?:" | (?=\d+ \+?\d+ - - )|\| (?=\d+ \|)|(?:status|code)\W{1,3}|HTTP(?:\/[\d.]+)? |(?:GET|HEAD|POST|PUT|PATCH|DELETE) \S+ (?:[-=>]+ )?)([1-5]\d\d)(?![\w.]| ms| bytes)/i
 const grpcFailure = /code\W{1,3}(?:Unavailable|Internal|DeadlineExceeded|DataLoss)\b/
 const healthCheck = /kube-probe|\/(?:health|ready|readi|live|ping|metrics)\w*|health ?check|heartbeat/i
 /** Counts of zero and settings such as "timeout=30s". */

@@ -9,4 +9,4 @@ objects:
         level=error msg="failed to list hosted zones: AccessDenied"
         level=error msg="failed to list hosted zones: AccessDenied"
         level=error msg="failed to list hosted zones: AccessDenied"
-expect: ["external-dns", "AccessDenied"]
+expect: ["external-dns", "failed to list"]
