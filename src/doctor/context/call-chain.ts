@@ -12,7 +12,7 @@ import type { Network } from '../checks/network/service-clients.js'
 import type { ClusterView } from '../cluster-view.js'
 import { subjectOf, subjectText } from '../subject.js'
 import { hasWord, type Settings, type Store, settingsOf } from './container-settings.js'
-import { credentialName } from './error-settings.js'
+import { credentialName } from './error-logins.js'
 
 type Call = Target & { readonly service: Service | undefined }
 

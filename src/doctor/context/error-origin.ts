@@ -20,9 +20,10 @@ import { workloadOf } from '../workloads.js'
 import { callChain, type Hop, isNamedIn } from './call-chain.js'
 import { lineLengthMax, type Settings } from './container-settings.js'
 import { missingInApi } from './error-kinds.js'
+import { rejectedLogin, unknownUser } from './error-logins.js'
 import { emptySubPath } from './error-paths.js'
 import { loopbackMismatch, otherPort, probeMismatch } from './error-ports.js'
-import { rejectedLogin, settingIn, unknownUser, unsetReference } from './error-settings.js'
+import { settingIn, unsetReference } from './error-settings.js'
 import { brokenSetting, missingSetting } from './odd-settings.js'
 
 export interface Origin {
@@ -156,9 +157,9 @@ async function inErrors(scene: Scene, { containers, pod }: Hop, isWanted: (line:
   return undefined
 }
 
-/** The address of a failed request is usually right, so such errors come last, unless they also name a file. */
+/** The address of a failed request is usually right, so such errors come last, unless they also name a file or a failed login. */
 const loggedSetting: Step = (scene, hop) =>
-  inErrors(scene, hop, (line) => !isAboutRequest(line) || /no such file|ENOENT|\.(?:conf|cfg):\d/i.test(line))
+  inErrors(scene, hop, (line) => !isAboutRequest(line) || /no such file|ENOENT|unauthori[sz]ed|\.(?:conf|cfg):\d/i.test(line))
 /** A Service that fails to answer does not make its address wrong. */
 const loggedAddress: Step = (scene, hop) =>
   inErrors(

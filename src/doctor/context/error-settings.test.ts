@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { settingsOf } from './container-settings.js'
+import { unknownUser } from './error-logins.js'
 import { loopbackMismatch, probeMismatch } from './error-ports.js'
-import { settingIn, unknownUser } from './error-settings.js'
+import { settingIn } from './error-settings.js'
 import { brokenSetting, missingSetting } from './odd-settings.js'
 
 const container = {
@@ -115,4 +116,13 @@ test('a rejected login is traced to the settings of the server that it names', (
   expect(settingIn(client, ['db: authentication failed'])).toBe('it logs in with env[DB_USER]')
   expect(unknownUser(client, ['FATAL: role "shpo" does not exist'])).toBe('the server does not know the user in env[DB_USER]')
   expect(unknownUser(client, ['FATAL: role "admin" does not exist'])).toBeUndefined()
+})
+
+test('a rejected login points to a misspelled variable, or to a password in a file', () => {
+  const errors = ['db: authentication failed']
+  expect(settingIn(withVariables({ DB_USRE: 'shop', DB_PASSWORD: 'x' }), errors)).toBe('the name in env[DB_USRE] looks misspelled')
+  expect(settingIn(withVariables({ MAX_USERS: '5', DB_PASSWORD: 'x' }), errors)).toBe('it logs in with env[DB_PASSWORD]')
+  const fields = { env: [{ name: 'DB_USER', value: 'shop' }], volumeMounts: [{ name: 'login', mountPath: '/run/db' }] }
+  const mounted = settingsWith(fields, [{ name: 'login', secret: { secretName: 'login' } }])
+  expect(settingIn(mounted, errors)).toBe('it logs in with env[DB_USER] and key token of Secret shop/login')
 })

@@ -5,13 +5,12 @@
 import { subjectText } from '../subject.js'
 import { isSlip } from '../typos.js'
 import { hasWord, keyText, type Setting, type Settings } from './container-settings.js'
+import { credential } from './error-logins.js'
 import { faultyFile, missingPath } from './error-paths.js'
 
 type Rule = (settings: Settings, line: string) => string | undefined
 
 const commonValue = /^(?:true|false|yes|none|null|info|debug|warn|error|default|http|https|tcp|server|0\.0\.0\.0|\d{1,2})$/i
-export const rejectedLogin = /NOAUTH|WRONGPASS|\bAUTH\b|unauthori[sz]ed|authenticat|access denied for|password|credentials|\b401\b/i
-export const credentialName = /PASS|PWD|AUTH|TOKEN|SECRET|API_?KEY/i
 
 /** The rules in the order of their strength. */
 const rules: readonly Rule[] = [unsetVariable, missingPath, faultyFile, namedVariable, credential, quotedValue, quotedWord, rejectedInput]
@@ -71,31 +70,6 @@ function namedVariable({ variables }: Settings, line: string): string | undefine
   const named = variablesIn(line)
   const variable = variables.find(({ name }) => named.includes(name))
   return variable && `the error is about ${variable.source}`
-}
-
-/** Returns a clause about the setting of a client that has a user name which its server does not know. */
-export function unknownUser({ all }: Settings, serverErrors: readonly string[]): string | undefined {
-  const user = /(?:user|role) ["']([^"']+)["'] (?:was not found|does not exist)/i.exec(serverErrors.join('\n'))?.[1]
-  const setting = user && all.find(({ name, value }) => /user|login|@/i.test(`${name} ${value}`) && hasWord(value, user))
-  return setting ? `the server does not know the user in ${setting.source}` : undefined
-}
-
-/** Returns the first word of a variable's name, which is usually the server that it configures. */
-const serverOf = ({ name }: Setting): string => name.split('_')[0] || name
-
-function credential({ variables, files }: Settings, line: string): string | undefined {
-  if (!rejectedLogin.test(line)) return undefined
-  const isNamed = (variable: Setting): boolean => hasWord(line.toUpperCase(), serverOf(variable))
-  const users = variables.filter(({ name }) => name.includes('USER'))
-  const candidates = variables.filter(({ name, store }) => credentialName.test(name) || store?.kind === 'Secret')
-  // With several credentials, the error must name the server, as "redis" does for REDIS_PASSWORD.
-  const namedUser = users.find(isNamed)
-  const [only, other] = candidates.filter((each) => (candidates.length === 1 && !namedUser) || isNamed(each))
-  if (namedUser && !only) return `it logs in with ${namedUser.source}`
-  const user = only && users.find((each) => serverOf(each) === serverOf(only))
-  if (only && !other)
-    return only.value === '' ? `${only.source} is empty` : `it logs in with ${user ? `${user.source} and ` : ''}${only.source}`
-  return candidates.length === 0 && files.every(({ lines }) => lines.length > 0) ? 'its env has no credential' : undefined
 }
 
 function quotedValue({ variables, words }: Settings, line: string): string | undefined {

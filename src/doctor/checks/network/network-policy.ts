@@ -59,7 +59,10 @@ function findingOf(group: readonly [Closed, ...Closed[]], portGap: PortGap): Fin
     .join(', ')
   const [closest] = policies.flatMap((each) => (each.spec?.ingress ?? []).map(({ ports = [] }) => ({ policy: each, allowed: ports })))
   const selectors = policies.map(({ spec }) => labelSelectorOf(spec?.podSelector ?? {}).text || '{}')
-  const gap = portGap(group[0], closest, 'Ingress') ?? `there is no ingress rule for the podSelector ${selectors.join(' or ')}`
+  const lack = policies.every(({ spec }) => spec?.egress?.length)
+    ? 'there are only egress rules, but policyTypes includes Ingress, as it does by default'
+    : `there is no ingress rule for the podSelector ${selectors.join(' or ')}`
+  const gap = portGap(group[0], closest, 'Ingress') ?? lack
   // Charts create Services for metrics whether or not anything scrapes them.
   const isForMetrics = group.every(
     ({ service: { metadata, spec } }) => spec?.ports?.length && spec.ports.every(({ name }) => /metrics/.test(`${metadata.name} ${name}`)),
