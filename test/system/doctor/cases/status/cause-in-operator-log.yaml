@@ -8,4 +8,4 @@ objects:
       logs: |
         level=warning msg="cannot sync $NS/db: unknown version"
         level=info msg="synced $NS/db-2"
-expect: ['^Widget [^|]*unknown version']
+expect: ["^Widget [^|]*unknown version"]

@@ -11,4 +11,4 @@ objects:
         message: sync failed
         finishedAt: $AGO(12)
         syncResult: { resources: [{ status: SyncFailed, message: the selector is invalid }] }
-expect: ['^Application [^|]*selector is invalid']
+expect: ["^Application [^|]*selector is invalid"]

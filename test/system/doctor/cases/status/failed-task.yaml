@@ -4,6 +4,6 @@ cause: Its task has failed.
 objects:
   Widget/sink:
     status:
-      conditions: [{ type: Ready, status: 'True' }]
+      conditions: [{ type: Ready, status: "True" }]
       connectorStatus: { connector: { state: RUNNING }, tasks: [{ id: 0, state: FAILED, trace: "permission denied\n\tat Task.run" }] }
-expect: ['^Widget [^|]*permission denied']
+expect: ["^Widget [^|]*permission denied"]

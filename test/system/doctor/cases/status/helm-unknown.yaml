@@ -4,4 +4,4 @@ cause: The last revision has an unknown status.
 objects:
   Secret/sh.helm.release.v1.shop.v1: { metadata: { labels: { owner: helm, status: superseded } } }
   Secret/sh.helm.release.v1.shop.v2: { metadata: { labels: { owner: helm, status: unknown } } }
-expect: ['shop .*unknown', 'helm rollback shop 1']
+expect: ["shop .*unknown", "helm rollback shop 1"]

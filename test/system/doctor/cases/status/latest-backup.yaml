@@ -4,4 +4,4 @@ cause: The storage location is missing.
 objects:
   Widget/nightly-20300101: { status: { phase: Completed, completionTimestamp: $AGO(1740) } }
   Widget/nightly-20300102: { status: { phase: FailedValidation, validationErrors: [storage not found], completionTimestamp: $AGO(300) } }
-expect: ['^Widget [^|]*storage not found']
+expect: ["^Widget [^|]*storage not found"]

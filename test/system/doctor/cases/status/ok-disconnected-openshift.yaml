@@ -5,7 +5,7 @@ objects:
   Widget/version:
     status:
       conditions:
-        - { type: Available, status: 'True' }
-        - { type: Failing, status: 'False' }
-        - { type: RetrievedUpdates, status: 'False', reason: RemoteFailed, message: Unable to retrieve available updates }
+        - { type: Available, status: "True" }
+        - { type: Failing, status: "False" }
+        - { type: RetrievedUpdates, status: "False", reason: RemoteFailed, message: Unable to retrieve available updates }
 expect: healthy

@@ -3,5 +3,5 @@ symptom: A database is not ready.
 cause: It hibernates.
 objects:
   Widget/db:
-    status: { conditions: [{ type: Ready, status: 'False' }, { type: cnpg.io/hibernation, status: 'True', reason: Hibernated }] }
+    status: { conditions: [{ type: Ready, status: "False" }, { type: cnpg.io/hibernation, status: "True", reason: Hibernated }] }
 expect: healthy

@@ -8,7 +8,7 @@ objects:
     involvedObject: { apiVersion: v1, kind: Service, namespace: $NS, name: web }
     type: Warning
     reason: FailedDeployModel
-    message: 'Throttling: Rate exceeded'
+    message: "Throttling: Rate exceeded"
     count: 70
     firstTimestamp: $AGO(4000)
     lastTimestamp: $AGO(1)

@@ -8,7 +8,7 @@ objects:
     involvedObject: { apiVersion: apps/v1, kind: Deployment, namespace: $NS, name: web }
     type: Warning
     reason: PolicyViolation
-    message: 'validation error: the label team is required'
+    message: "validation error: the label team is required"
     count: 40
     firstTimestamp: $AGO(60)
     lastTimestamp: $AGO(1)
@@ -16,7 +16,7 @@ objects:
     involvedObject: { apiVersion: v1, kind: Service, namespace: $NS, name: web }
     type: Warning
     reason: AuditViolation
-    message: 'missing label owner'
+    message: "missing label owner"
     count: 40
     firstTimestamp: $AGO(60)
     lastTimestamp: $AGO(1)

@@ -7,7 +7,7 @@ objects:
     involvedObject: { apiVersion: v1, kind: Pod, namespace: $NS, name: agent }
     type: Warning
     reason: DNSConfigForming
-    message: 'Nameserver limits were exceeded'
+    message: "Nameserver limits were exceeded"
     count: 40
     firstTimestamp: $AGO(60)
     lastTimestamp: $AGO(1)

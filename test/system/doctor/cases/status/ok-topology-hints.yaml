@@ -8,7 +8,7 @@ objects:
     involvedObject: { apiVersion: v1, kind: Service, namespace: $NS, name: web }
     type: Warning
     reason: TopologyAwareHintsDisabled
-    message: 'Insufficient number of endpoints'
+    message: "Insufficient number of endpoints"
     count: 40
     firstTimestamp: $AGO(60)
     lastTimestamp: $AGO(1)
