@@ -51,7 +51,10 @@ async function inspect(layout: Layout): Promise<readonly Finding[]> {
   const blocks = paths.flatMap((path) => {
     const drops = packetsOf(path, layout.here).flatMap((packet) => dropsOf(tables, packet))
     const drop = drops.find(({ isCertain }) => isCertain) ?? drops.find(({ rule }) => rule?.isTargeted)
-    return drop ? { path, drop } : []
+    if (!drop) return []
+    // A rule that drops the requests can also drop the replies, and the repair must then accept both.
+    const reply = drops.find((each) => each.isCertain && each.packet.state !== drop.packet.state && culpritOf(each) === culpritOf(drop))
+    return [{ path, drop }, ...(reply ? [{ path, drop: reply }] : [])]
   })
   const failuresFirst = blocks.toSorted((a, b) => Number(isFailure(b)) - Number(isFailure(a)))
   return unlessPartial(
