@@ -18,3 +18,13 @@ export async function orIfNotRecorded<T>(read: Promise<T>, other: () => Promise<
     throw error
   }
 }
+
+/** Returns undefined if the API fails a read that only adds detail. */
+export async function unlessFailed<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read
+  } catch (error) {
+    if (error instanceof StatusError) return undefined
+    throw error
+  }
+}

@@ -1,12 +1,12 @@
 /** Collects the objects of one namespace, with the latest change of each. It is read only for a namespace that has a problem. */
 import type { KubeObject, TypedResource } from '../../api/object.js'
-import { StatusError } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { ControllerRevision } from '../../api/types/apps-v1.js'
 import type { RoleBinding } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
 import { customObjects } from '../checks/resources/custom-objects.js'
 import type { ClusterView } from '../cluster-view.js'
+import { unlessFailed } from '../out-of-reach.js'
 import { readObject } from '../read-object.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import type { Change, ReportedChange } from './change.js'
@@ -65,36 +65,26 @@ export function historyOf(cluster: ClusterView, namespace: string): Promise<Hist
   )
 }
 
-/** The history only adds detail, so a kind that cannot be read is left out. */
-async function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
-  try {
-    return await read
-  } catch (error) {
-    if (error instanceof StatusError) return undefined
-    throw error
-  }
-}
-
 async function readHistory(cluster: ClusterView, namespace: string): Promise<History> {
   const configMaps = await configMapsIn(cluster, namespace)
   const lists = new Map<string, readonly KubeObject[] | undefined>([
     ['ConfigMap', configMaps],
-    ['Secret', await ifReadable(cluster.metadata(resources.secrets))],
+    ['Secret', await unlessFailed(cluster.metadata(resources.secrets))],
   ])
-  for (const [kind, of] of Object.entries(listedKinds)) lists.set(kind, await ifReadable(cluster.list(of)))
+  for (const [kind, of] of Object.entries(listedKinds)) lists.set(kind, await unlessFailed(cluster.list(of)))
   const local: readonly Member[] = [
     ...[...lists].flatMap(([kind, list = []]) => list.map((object) => ({ subject: subjectOf(kind, object), object }))),
-    ...((await ifReadable(customObjects(cluster)))?.objects ?? []).map((each) => ({ ...each, isCustom: true })),
+    ...((await unlessFailed(customObjects(cluster)))?.objects ?? []).map((each) => ({ ...each, isCustom: true })),
   ].filter(({ subject }) => subject.namespace === namespace && !isHelmRecord(subject.name))
-  const all = [...local, ...((await ifReadable(clusterGrantsOf(cluster, namespace))) ?? [])]
+  const all = [...local, ...((await unlessFailed(clusterGrantsOf(cluster, namespace))) ?? [])]
   const isRoutine = routineTest(all)
   const objects = new Map<string, KubeObject>(all.map(({ subject, object }) => [subjectText(subject), object]))
 
   const hasRecords = all.some(({ subject }) => subject.kind === 'StatefulSet' || subject.kind === 'DaemonSet')
-  const records = hasRecords ? await ifReadable(controllerRevisionsIn(cluster, namespace)) : []
-  const sets = (await ifReadable(cluster.list(resources.replicaSets)))?.filter(({ metadata }) => metadata.namespace === namespace)
+  const records = hasRecords ? await unlessFailed(controllerRevisionsIn(cluster, namespace)) : []
+  const sets = (await unlessFailed(cluster.list(resources.replicaSets)))?.filter(({ metadata }) => metadata.namespace === namespace)
   const revisions = [...(sets ?? []).map(revisionOfSet), ...(records ?? []).map(revisionOfRecord)]
-  const helm = (await ifReadable(helmHistories(cluster)))?.filter(([latest]) => latest.namespace === namespace)
+  const helm = (await unlessFailed(helmHistories(cluster)))?.filter(([latest]) => latest.namespace === namespace)
   const releases = await Promise.all((helm ?? []).map((history) => releaseOf(cluster, history)))
 
   const isGone = (subject: Subject): boolean =>

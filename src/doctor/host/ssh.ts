@@ -1,6 +1,7 @@
 /** Reaches a host with the user's own `ssh` program and configuration. It never prompts, and copies nothing to the host. */
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { quotedWord, sh, shellWord } from '../../base/shell-word.js'
+import { RequestSlots } from '../../client/retrying-transport.js'
 import { clipped } from '../text.js'
 import { programTimeoutMs, runProgram } from './run-program.js'
 import { withSudo } from './scripts.js'
@@ -74,12 +75,11 @@ export function sshConnection(destination: string, controlPath: string | undefin
  * program tests the connection. If that fails too, the remaining programs fail immediately, which bounds the wait.
  */
 function limited(run: HostRunner): HostRunner {
-  const waiting: (() => void)[] = []
+  const sessions = new RequestSlots(sessionsMax)
   let connectionTest: Promise<unknown> | undefined
   let failures = 0
-  let pending = 0
   return async (argv) => {
-    if (++pending > sessionsMax) await new Promise<void>((resolve) => waiting.push(resolve))
+    await sessions.enter(undefined)
     try {
       if (failures >= sessionsMax) {
         connectionTest ??= run(['true'])
@@ -93,8 +93,7 @@ function limited(run: HostRunner): HostRunner {
       failures++
       throw error
     } finally {
-      pending--
-      waiting.shift()?.()
+      sessions.leave()
     }
   }
 }

@@ -1,9 +1,9 @@
 import type { GroupVersionResource } from '../../../api/object.js'
-import { StatusError } from '../../../api/status.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
+import { unlessFailed } from '../../out-of-reach.js'
 import { type Subject, subjectOf } from '../../subject.js'
 import { visible } from '../../visible.js'
 import { workloadOf } from '../../workloads.js'
@@ -59,10 +59,7 @@ export async function deniedOwner(
   if (!pods) return undefined
   const subject = workload(pods[0])
   const account = { kind: 'ServiceAccount', namespace: subject.namespace, name: pods[0].spec?.serviceAccountName ?? 'default' }
-  const policy = await readPolicy(cluster).catch((error: unknown) => {
-    if (error instanceof StatusError) return undefined
-    throw error
-  })
+  const policy = await unlessFailed(readPolicy(cluster))
   const request = { account, group, resource, namespace: held.namespace, objectName: held.name }
   // Either verb can remove a finalizer.
   return { subject, pods, gap: policy && gapOf({ ...request, verb: 'update' }, policy) && gapOf({ ...request, verb: 'patch' }, policy) }
