@@ -17,12 +17,12 @@ const rows = [
   ['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb', 'metrics-server'],
   ['component-base'],
   ['components'],
-  ['test-pods', 'availability'],
+  ['test-pods', 'availability', 'copy'],
   ['adm', 'crictl'],
   ['local'],
   ['doctor', 'e2e', 'drills', 'design', 'dashboard'],
   ['sdk'],
-  ['explore'],
+  ['explore', 'rehearse'],
   ['cli'],
 ]
 const rowOf = new Map(rows.flatMap((folders, row) => folders.map((folder) => [folder, row])))
@@ -39,7 +39,7 @@ const shell = [
 ]
 
 /** The folders that may import storage/. */
-const storeUsers = new Set(['apiserver', 'storage', 'components', 'local', 'cli', 'sdk', 'adm', 'doctor'])
+const storeUsers = new Set(['apiserver', 'storage', 'components', 'copy', 'local', 'cli', 'sdk', 'adm', 'doctor'])
 /** These components must not import the API server. They reach the cluster through the client. */
 const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'])
 

@@ -18,6 +18,8 @@ import { restClient } from '../../client/rest-client.js'
 import { type ControllerSettings, createStorageClass } from '../../components/in-process/controllers.js'
 import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes.js'
 import { selectControllers } from '../../controllers/names.js'
+import type { Seed } from '../../copy/seed/seed.js'
+import { writeObjects } from '../../copy/seed/write.js'
 import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
 import { createCa, createSigningKey, type KeyPair } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
@@ -34,7 +36,10 @@ const issuer = 'https://kubernetes.default.svc.cluster.local'
 const serverPrefixes = { IPv4: '192.0.2.', IPv6: '2001:db8::' }
 const limits = { maxRequestsInFlight: 400, maxMutatingRequestsInFlight: 200, maxRequestBytes, requestTimeoutMs: 60_000 }
 
-export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, 'intercept'> {}
+export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, 'intercept'> {
+  /** The cluster's first contents. The runtime writes the objects, and leaves the manifests to its caller. */
+  readonly contents?: Seed | undefined
+}
 
 interface Keys {
   readonly ca: KeyPair
@@ -90,9 +95,10 @@ export class Runtime {
   }
 
   async start(): Promise<void> {
-    const { controlPlanes = 1, nodes = 1, permissive = false } = this.#options
+    const { contents, controlPlanes = 1, nodes = contents ? 0 : 1, permissive = false } = this.#options
+    if (contents) await writeObjects(this.store, contents.objects)
     const first = await this.#startServer('cp-1')
-    await createStorageClass(this.clientAs(masterUser('admin'), 'admin'))
+    if (!contents) await createStorageClass(this.clientAs(masterUser('admin'), 'admin'))
     this.#nodes = typeof nodes === 'number' ? numberedNodes(nodes) : nodes
     await validateNodeObjects(this.#nodes, this.clientAs(masterUser('admin'), 'admin'))
     const synced = first.startComponents()

@@ -1,0 +1,35 @@
+/**
+ * A copy holds the objects that decide where a cluster's pods run and what happens when they fail. `read/` takes one from a live cluster
+ * or from files, and `seed/` turns it into the contents of a simulated cluster.
+ */
+import type { UnknownObject } from '../api/object.js'
+
+export interface ClusterCopy {
+  /** The name of the kubeconfig context, or the paths of the files. */
+  readonly source: string
+  /** The time at which the objects were read. For files, it is the latest time at which something in them happened. */
+  readonly takenAtMs: number
+  /**
+   * The objects that a cluster has stored, with their UIDs and status. Those of built-in kinds are decoded and defaulted, in the version
+   * that Quorate stores. None has a value of a Secret, a ConfigMap or an environment variable.
+   */
+  readonly objects: readonly UnknownObject[]
+  /** The objects that no cluster has stored yet. They are applied on top of `objects`, and have no such values either. */
+  readonly manifests: readonly UnknownObject[]
+  readonly gaps: readonly Gap[]
+}
+
+/** A Gap is something that the source lacks, or that could not be read or loaded. */
+export interface Gap {
+  readonly kind: string
+  readonly namespace?: string | undefined
+  /** Undefined if the gap concerns all objects of the kind. */
+  readonly name?: string | undefined
+  /** Full sentences that name the objects, the cause and the next step. */
+  readonly message: string
+}
+
+/** Returns the objects of a built-in kind. A custom resource can have the same kind, but not the same `apiVersion`. */
+export function objectsOfKind<T>(objects: readonly UnknownObject[], apiVersion: string, kind: string): T[] {
+  return objects.filter((object) => object.kind === kind && object.apiVersion === apiVersion) as T[]
+}
