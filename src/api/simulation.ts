@@ -18,12 +18,18 @@ export function blamesSimulation(message: string): boolean {
 }
 
 /** Returns whether a node simulates workloads. The native runtime runs only Quorate's own components, and simulates all other pods. */
-export function isSimulatedNode({ metadata, status }: Node): boolean {
-  return /^(sim|native):/.test(status?.nodeInfo?.containerRuntimeVersion ?? '') || metadata.annotations?.[kwokNodeAnnotation] === 'fake'
+export function isSimulatedNode(node: Node): boolean {
+  return /^(sim|native):/.test(node.status?.nodeInfo?.containerRuntimeVersion ?? '') || isKwokNode(node)
 }
 
-/** Returns whether a pod is simulated. `node` is the pod's node, which decides until the pod has a container. */
+/** Returns whether a Node has kwok's annotation, which asks the fleet to simulate it. */
+export function isKwokNode({ metadata }: Node): boolean {
+  return metadata.annotations?.[kwokNodeAnnotation] === 'fake'
+}
+
+/** Returns whether a pod is simulated. `node` is the pod's node, which decides until the pod has a container, or if it is a kwok node. */
 export function isSimulatedPod({ status }: Pod, node: Node | undefined): boolean {
+  if (node && isKwokNode(node)) return true
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
   const id = containers.find(({ containerID }) => containerID)?.containerID
   return id === undefined ? node !== undefined && isSimulatedNode(node) : id.startsWith('sim://')

@@ -25,6 +25,14 @@ export interface FleetNode {
   readonly stopped?: boolean
 }
 
+/** The power state of a Node with kwok's annotation. */
+export interface KwokPower {
+  readonly name: string
+  /** A Node that is recreated with the same name is a new machine, which runs. */
+  readonly uid: string
+  readonly state: 'running' | 'paused' | 'killed'
+}
+
 export interface FleetIdentity {
   readonly kubeletVersion: string
   readonly runtimeVersion: string

@@ -2,7 +2,7 @@ import type { Cancel, Clock } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { keyOf, type KubeObject } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
-import { kwokNodeAnnotation } from '../../api/well-known.js'
+import { isKwokNode } from '../../api/simulation.js'
 import type { Client } from '../../client/client.js'
 import type { EventRecorder } from '../../client/event-recorder.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
@@ -16,7 +16,7 @@ import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { References } from '../volumes/references.js'
 import { PodWorkers } from '../worker/pod-workers.js'
 import { endWrites, WriteQueue } from '../write-queue.js'
-import { describeFake, describeNode, type FleetIdentity, type FleetNode } from './fleet-node.js'
+import { describeFake, describeNode, type FleetIdentity, type FleetNode, type KwokPower } from './fleet-node.js'
 import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
 
 /**
@@ -48,6 +48,10 @@ export interface Fleet {
   readonly keeper: NodeStatusManager
   /** Replaces the configured nodes. Omitted nodes are no longer simulated, but their Node objects remain. */
   setNodes(nodes: readonly FleetNode[]): void
+  /** Returns the last observed Node of this name. */
+  node(name: string): Node | undefined
+  /** Kills, pauses or starts a Node with kwok's annotation, even before it is observed. The cost depends only on the node's own pods. */
+  setKwokPower(power: KwokPower): void
   stop(): Promise<void>
 }
 
@@ -77,6 +81,8 @@ class RunningFleet implements Fleet {
   readonly #pods
   /** The nodes of the configuration, as last set. */
   #wanted: ReadonlyMap<string, FleetNode> = new Map()
+  /** The UIDs of the kwok nodes that are killed or paused. */
+  readonly #halted = new Set<string>()
   /** The nodes that were powered off. Their containers have terminated when they come back. */
   readonly #wereOff = new Set<string>()
   /** The timers of the wait for a podCIDR, by node name. */
@@ -163,6 +169,19 @@ class RunningFleet implements Fleet {
     }
   }
 
+  node(name: string): Node | undefined {
+    return this.#nodes.lister.get(name)
+  }
+
+  setKwokPower({ name, uid, state }: KwokPower): void {
+    if (state === 'running') this.#halted.delete(uid)
+    else this.#halted.add(uid)
+    const node = this.node(name)
+    if (node && node.metadata.uid !== uid) return
+    if (state === 'killed') this.#wereOff.add(name)
+    if (node) this.#nodeSeen(node, node)
+  }
+
   #host(name: string, description: NodeRecord['description'], registers: boolean): void {
     const { clock, podCidrWaitMs = 0 } = this.#options
     this.#drop(name)
@@ -193,7 +212,7 @@ class RunningFleet implements Fleet {
     this.#warnOfKwok('Node', node, old)
     const name = node.metadata.name ?? ''
     const record = this.keeper.get(name)
-    const fake = isFake(node) && !this.#wanted.has(name)
+    const fake = isKwokNode(node) && !this.#wanted.has(name) && !this.#halted.has(node.metadata.uid ?? '')
     if (!record) {
       if (fake) this.#host(name, describeFake(node, this.#identity), false)
       return
@@ -235,8 +254,4 @@ class RunningFleet implements Fleet {
     this.runtime.stop()
     await endWrites(this.#options.clock, [this.#writes, this.#leaseWrites])
   }
-}
-
-function isFake({ metadata }: Node): boolean {
-  return metadata.annotations?.[kwokNodeAnnotation] === 'fake'
 }

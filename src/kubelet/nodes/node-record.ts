@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '../../api/ip-families.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { NodeUsage } from '../pods/node-usage.js'
 import type { PodHost } from '../worker/pod-record.js'
@@ -51,8 +52,10 @@ export class NodeRecord implements PodHost {
   }
 
   get hostIps(): readonly string[] {
-    const own = this.node?.status?.addresses?.filter(({ type }) => type === 'InternalIP').map(({ address }) => address)
-    return this.description.ips.length > 0 || !own?.length ? this.description.ips : own
+    if (this.description.ips.length > 0) return this.description.ips
+    const own = this.node?.status?.addresses?.filter(({ type }) => type === 'InternalIP').map(({ address }) => address) ?? []
+    // A cloud node can have many addresses, but a pod's status takes only one of each family.
+    return own.filter((ip, at) => at === 0 || own.findIndex((other) => ipFamilyOf(other) === ipFamilyOf(ip)) === at)
   }
 
   get networkReady(): boolean {

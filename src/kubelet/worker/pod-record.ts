@@ -53,6 +53,8 @@ export interface PodRecord {
   resize: Resize | undefined
   admitted: boolean
   adopted: boolean
+  /** True while the status that an earlier kubelet wrote needs no update. */
+  keepsStatus: boolean
   /** True once the ConfigMaps and Secrets of the pod's volumes have been checked. */
   mounted: boolean
   /** True if the API object or the manifest was removed, so the pod must be stopped and cleaned up. */
@@ -97,6 +99,7 @@ export function newRecord(uid: string, host: PodHost, pod: Pod, apiPod: Pod | un
     resize: undefined,
     admitted: false,
     adopted: false,
+    keepsStatus: false,
     mounted: false,
     gone: false,
     busy: undefined,

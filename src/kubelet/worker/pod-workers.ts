@@ -1,9 +1,11 @@
 import { messageOf } from '../../base/errors.js'
 import { keyOf } from '../../api/object.js'
+import { isMirrorPod } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Lister } from '../../client/informer.js'
 import { TimerQueue } from '../timer-queue.js'
+import { hasContainers, isStillTrue } from '../pods/adoption.js'
 import { isActive, isTerminalPhase } from '../pods/containers.js'
 import { shareOf } from '../pods/node-usage.js'
 import { type PodView, type ProbeResults, computePodActions, planStop } from '../pods/plan.js'
@@ -48,6 +50,7 @@ export class PodWorkers {
   readonly #operations: PodOperations
   readonly #executor: PodExecutor
   readonly #records = new Map<string, PodRecord>()
+  readonly #recordsByHost = new Map<string, Set<PodRecord>>()
   /** The UID of the latest pod for each "namespace/name". */
   readonly #names = new Map<string, string>()
   readonly #timers: TimerQueue<string>
@@ -97,6 +100,11 @@ export class PodWorkers {
     return this.#records.values()
   }
 
+  /** Returns the records of one node's pods. */
+  recordsOn(host: string): Iterable<PodRecord> {
+    return this.#recordsByHost.get(host) ?? []
+  }
+
   /** Calls `onSync` after each sync of a pod, including the one that removes its record. Returns a function that unsubscribes. */
   subscribe(onSync: (record: PodRecord) => void): () => void {
     this.#subscribers.add(onSync)
@@ -134,12 +142,15 @@ export class PodWorkers {
 
   #update(record: PodRecord, pod: Pod): void {
     this.#resizes.noticed(record, pod)
+    if (record.resize) record.keepsStatus = false
     resetBackoffs(record, pod)
     setApiPod(record, pod)
   }
 
   #add(record: PodRecord): void {
+    const { name } = record.host
     this.#records.set(record.uid, record)
+    this.#recordsByHost.set(name, (this.#recordsByHost.get(name) ?? new Set<PodRecord>()).add(record))
     this.#names.set(keyOf(record.pod), record.uid)
   }
 
@@ -170,8 +181,10 @@ export class PodWorkers {
 
   /** Removes the pods and containers of a node that this process no longer runs. It makes no API writes. */
   async dropHost(name: string): Promise<void> {
+    const records = [...this.recordsOn(name)]
+    this.#recordsByHost.delete(name)
     // Remove all records before the first await, because the node may be added again in the meantime.
-    await Promise.all([...this.#records.values()].filter(({ host }) => host.name === name).map((record) => this.#forget(record)))
+    await Promise.all(records.map((record) => this.#forget(record)))
   }
 
   /** Records a probe event for a container. */
@@ -211,7 +224,8 @@ export class PodWorkers {
 
   #drain(): void {
     this.#scheduled = false
-    const uids = [...this.#dirty]
+    // The pods that already run take their resources and addresses before any new pod does.
+    const uids = new Set([...[...this.#dirty].filter((uid) => this.#awaitsAdoption(uid)), ...this.#dirty])
     this.#dirty.clear()
     for (const uid of uids) {
       const record = this.#records.get(uid)
@@ -226,6 +240,11 @@ export class PodWorkers {
         this.#timers.set(uid, this.#options.clock.now() + syncRetryMs)
       }
     }
+  }
+
+  #awaitsAdoption(uid: string): boolean {
+    const record = this.#records.get(uid)
+    return record?.adopted === false && hasContainers(record.apiPod?.status)
   }
 
   #syncPod(record: PodRecord): void {
@@ -292,21 +311,23 @@ export class PodWorkers {
     this.#resizes.adopted(record)
     const { runtime } = this.#options
     const { host, apiPod } = record
-    const hasStarted = (apiPod?.status?.containerStatuses ?? []).some(({ containerID }) => containerID)
-    if (record.isStatic || !apiPod || host.rebooted || !hasStarted || runtime.pod(record.uid)) return
+    if (record.isStatic || !apiPod || host.rebooted || !hasContainers(apiPod.status) || runtime.pod(record.uid)) return
     if (runtime.adoptPod?.(record.pod, sandboxOf(record))) {
       record.admitted = true
+      record.keepsStatus = record.resize === undefined
       host.usage.add(record.uid, shareOf(allocatedPod(record.pod, record.resize)))
     }
   }
 
   #admit(record: PodRecord): void {
-    const { host, isStatic, uid } = record
+    const { host, uid } = record
+    // A fleet has no manifests, so it runs a mirror pod in place of its static pod.
+    const isStatic = record.isStatic || isMirrorPod(record.pod)
     const { node, usage } = host
     const pod = allocatedPod(record.pod, record.resize)
     const share = shareOf(pod)
     const runs = this.#options.runtime.pod(uid)?.containers.some(isActive) ?? false
-    const admission = node && admitPod({ pod, share, node, usage, isStatic, runs }, host, this.#records.values())
+    const admission = node && admitPod({ pod, share, node, usage, isStatic, runs }, host, this.recordsOn(host.name))
     const podFailure = admission?.podFailure ?? this.#options.admissionCheck?.(pod)
     if (podFailure) {
       record.podFailure = { ...podFailure, message: `Pod was rejected: ${podFailure.message}` }
@@ -336,7 +357,8 @@ export class PodWorkers {
       nowMs,
     })
     observer?.computed(record, old, computed)
-    record.status = computed
+    record.keepsStatus &&= !record.status && !record.podFailure && isStillTrue(old, computed)
+    if (!record.keepsStatus) record.status = computed
   }
 
   /** Frees a terminated pod's node resources. Its logs remain until it is deleted. */
@@ -367,6 +389,7 @@ export class PodWorkers {
 
   async #forget(record: PodRecord): Promise<void> {
     this.#records.delete(record.uid)
+    this.#recordsByHost.get(record.host.name)?.delete(record)
     if (this.#names.get(keyOf(record.pod)) === record.uid) this.#names.delete(keyOf(record.pod))
     this.#timers.delete(record.uid)
     this.#options.writes.drop(record.uid)

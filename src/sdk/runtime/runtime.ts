@@ -1,7 +1,10 @@
 /** Assembles the parts of a test cluster, and starts, fails and stops them. */
 import { defaultServiceCidrs, ipFamiliesOf, kindPodCidrs } from '../../api/ip-families.js'
 import type { IpFamily } from '../../api/ip.js'
+import { isKwokNode } from '../../api/simulation.js'
+import type { Node } from '../../api/types/core-v1.js'
 import { gitVersion, platformName } from '../../api/version.js'
+import { kwokNodeAnnotation } from '../../api/well-known.js'
 import { remoteServers } from '../../apiserver/aggregation/remote-server.js'
 import type { UserInfo } from '../../apiserver/authn/authenticator.js'
 import type { ApiRequest, Responder } from '../../apiserver/handler.js'
@@ -14,13 +17,14 @@ import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 import { type ControllerSettings, createStorageClass } from '../../components/in-process/controllers.js'
 import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes.js'
 import { selectControllers } from '../../controllers/names.js'
 import type { Seed } from '../../copy/seed/seed.js'
 import { writeObjects } from '../../copy/seed/write.js'
-import type { FleetNode } from '../../kubelet/fleet/fleet-node.js'
+import type { FleetNode, KwokPower } from '../../kubelet/fleet/fleet-node.js'
 import { createCa, createSigningKey, type KeyPair } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
 import { type ClusterOptions, validateNodeObjects } from '../options.js'
@@ -163,11 +167,19 @@ export class Runtime {
     await this.store.close()
   }
 
+  #setKwokPower(name: string, state: KwokPower['state']): void {
+    const fleet = this.#simulation?.fleet
+    // The fleet's watch may lag behind the caller's last write.
+    const node = this.running()[0]?.server.access.lister<Node>(resources.nodes).get(name) ?? fleet?.node(name)
+    if (node && isKwokNode(node)) return fleet?.setKwokPower({ name, uid: node.metadata.uid ?? '', state })
+    if (node) throw new Error(`the node ${name} is not simulated. To simulate it, give it the annotation ${kwokNodeAnnotation}: fake.`)
+    const simulated = [...this.#nodes, ...(fleet?.keeper.records() ?? [])].slice(0, 10).map((each) => each.name)
+    const names = new Set([...this.controlPlanes.keys(), ...simulated])
+    throw new Error(`the cluster has no node named ${JSON.stringify(name)}. Its nodes include ${[...names].join(', ')}.`)
+  }
+
   #setNodePower(name: string, state: 'running' | 'paused' | 'killed'): void {
-    if (!this.#nodes.some((node) => node.name === name)) {
-      const names = [...this.controlPlanes.keys(), ...this.#nodes.slice(0, 10).map((node) => node.name)]
-      throw new Error(`the cluster has no node named ${JSON.stringify(name)}. Its nodes include ${names.join(', ')}.`)
-    }
+    if (!this.#nodes.some((node) => node.name === name)) return this.#setKwokPower(name, state)
     if (state === 'paused') this.#pausedNodes.add(name)
     else this.#pausedNodes.delete(name)
     this.setNodes(this.#nodes.map((node) => (node.name === name && state !== 'paused' ? { ...node, stopped: state === 'killed' } : node)))

@@ -2,6 +2,7 @@ import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { Clock } from '../../../base/clock.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
+import { wasCreated } from '../../pods/adoption.js'
 import { inNodeOrder } from '../../pods/pod-ips.js'
 import { TimerQueue } from '../../timer-queue.js'
 import { ephemeralContainers, isSidecar } from '../../pods/containers.js'
@@ -162,7 +163,7 @@ export class SimRuntime implements Runtime {
   /** Restores a pod from its status, so that simulated containers survive a restart of this process. */
   adoptPod(pod: Pod, sandbox: SandboxOptions): boolean {
     const { uid = '' } = pod.metadata
-    const ips = (pod.status?.podIPs ?? []).map(({ ip }) => ip)
+    const ips = addressesOf(pod)
     if (ips.length === 0 || this.#pods.has(uid)) return false
     const cidrs = this.#cidrsOf(pod, sandbox)
     this.#addresses.claim(cidrs, ips)
@@ -170,7 +171,7 @@ export class SimRuntime implements Runtime {
     const adopt = (containers: readonly Container[] | undefined, statuses: readonly ContainerStatus[] | undefined, init: boolean) => {
       for (const container of containers ?? []) {
         const status = statuses?.find(({ name }) => name === container.name)
-        if (status?.containerID) this.#adoptContainer(made, pod, container, status, init)
+        if (status && wasCreated(status)) this.#adoptContainer(made, pod, container, status, init)
       }
     }
     adopt(pod.spec?.initContainers, pod.status?.initContainerStatuses, true)
@@ -180,12 +181,11 @@ export class SimRuntime implements Runtime {
   }
 
   #adoptContainer(made: SimPod, pod: Pod, container: Container, status: ContainerStatus, init: boolean): void {
-    const adopted = this.#container(made, pod, container, status.restartCount, init)
-    adopted.id = status.containerID as string
+    const adopted = this.#container(made, pod, container, status.restartCount ?? 0, init, status)
     const { running, terminated: ended } = status.state ?? {}
     if (running) {
       adopted.state = 'running'
-      adopted.startedAtMs = Date.parse(running.startedAt ?? '')
+      adopted.startedAtMs = running.startedAt ? Date.parse(running.startedAt) : this.#clock.now()
       adopted.started = true
       adopted.ready = status.ready
     } else {
@@ -222,9 +222,9 @@ export class SimRuntime implements Runtime {
     return done
   }
 
-  #container(owner: SimPod, pod: Pod, container: Container, attempt: number, init: boolean): SimContainer {
+  #container(owner: SimPod, pod: Pod, container: Container, attempt: number, init: boolean, adopted?: ContainerStatus): SimContainer {
     const script = scriptOf(pod, container, init, this.#defaults)
-    const image = fullImageName(container.image ?? '')
+    const image = adopted?.image || fullImageName(container.image ?? '')
     return {
       pod: owner,
       script,
@@ -237,8 +237,8 @@ export class SimRuntime implements Runtime {
       stdinOnce: container.stdinOnce ?? false,
       startsAtMs: this.#clock.now() + script.startDelayMs + (script.postStart?.durationMs ?? 0),
       graceMs: (pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds) * 1_000,
-      id: `sim://${digest(`${owner.uid}/${container.name}/${attempt}`)}`,
-      imageId: imageIdOf(image),
+      id: adopted?.containerID || `sim://${digest(`${owner.uid}/${container.name}/${attempt}`)}`,
+      imageId: adopted?.imageID || imageIdOf(image),
       state: 'created',
       ready: false,
       started: false,
@@ -426,6 +426,10 @@ export class SimRuntime implements Runtime {
   images(): readonly RuntimeImage[] {
     return [...this.#images].map((name) => ({ names: [name], sizeBytes: imageSizeBytes }))
   }
+}
+
+function addressesOf({ status }: Pod): string[] {
+  return status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP ? [status.podIP] : [])
 }
 
 /** A terminal has no separate error stream, and kubectl puts it in raw mode, where a line feed does not return the cursor. */
