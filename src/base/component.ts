@@ -11,6 +11,8 @@ export interface ComponentDeps {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  /** If true, the component records no Events. */
+  readonly dropsEvents?: boolean | undefined
 }
 
 /** A handle to a component that has been started. */

@@ -17,6 +17,8 @@ export interface ControllerOptions {
   /** It is set only if the component serves metrics. */
   readonly volumeMetrics?: VolumeMetrics
 
+  /** Stands in for the heartbeats of simulated nodes that send none. */
+  readonly isNodeRunning?: ((name: string) => boolean) | undefined
   readonly nodeMonitorPeriodMs: number
   readonly nodeMonitorGracePeriodMs: number
   readonly nodeStartupGracePeriodMs: number

@@ -100,6 +100,7 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
     nodeLifecycleController({
       monitorPeriodMs: options.nodeMonitorPeriodMs,
       grace: { monitorMs: options.nodeMonitorGracePeriodMs, startupMs: options.nodeStartupGracePeriodMs },
+      isNodeRunning: options.isNodeRunning,
       rate: options.nodeEvictionRate,
       secondaryRate: options.secondaryNodeEvictionRate,
       unhealthyThreshold: options.unhealthyZoneThreshold,

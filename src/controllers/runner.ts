@@ -59,6 +59,7 @@ export function runControllers(options: RunControllersOptions): RunningControlle
         clock: options.clockOf?.(controller) ?? clock,
         random,
         logger: logger.child({ controller: controller.name }),
+        dropsEvents: options.dropsEvents,
         informers,
         // Use one signal per controller, because Node.js reports dozens of listeners on one signal as a leak.
         signal: (endings[i] as AbortController).signal,

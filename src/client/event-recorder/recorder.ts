@@ -70,8 +70,8 @@ class BackgroundRecorder implements EventRecorder {
 
   /** `more` is a field path or an action. */
   event(about: KubeObject, type: 'Normal' | 'Warning', reason: string, message: string, more?: string | EventAction): void {
-    const { signal, clock } = this.#options
-    if (signal?.aborted) return
+    const { signal, clock, dropsEvents } = this.#options
+    if (signal?.aborted || dropsEvents) return
     if (this.#waiting >= queueMax) {
       this.#dropped++
       return

@@ -7,7 +7,7 @@ import type { InformerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import { defaultStorageClass } from '../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../controllers/host-path-provisioner/objects.js'
-import { defaultControllerOptions } from '../../controllers/options.js'
+import { type ControllerOptions, defaultControllerOptions } from '../../controllers/options.js'
 import { makeControllers } from '../../controllers/registry.js'
 import { type RunningControllers, runControllers } from '../../controllers/runner.js'
 import { defaultConfig } from '../../scheduler/config/config.js'
@@ -21,7 +21,7 @@ export interface InProcessDeps extends ComponentDeps {
   readonly signal: AbortSignal
 }
 
-export interface ControllerSettings {
+export interface ControllerSettings extends Partial<Omit<ControllerOptions, 'serviceAccountPrivateKey'>> {
   readonly enabled: ReadonlySet<string>
   readonly rootCa: string
   readonly serviceAccountPrivateKey: string | undefined

@@ -7,6 +7,7 @@ import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node, NodeCondition, Pod } from '../../api/types/core-v1.js'
 import { nodeLeaseNamespace } from '../../api/well-known.js'
 import { messageOf } from '../../base/errors.js'
+import { shuffled } from '../../base/random.js'
 import { resources } from '../../client/resources.js'
 import { concurrently } from '../common/concurrently.js'
 import { podsOnNode } from '../common/pods-by-node.js'
@@ -21,6 +22,8 @@ export interface NodeLifecycleOptions extends EvictionRates {
   /** --node-monitor-period */
   readonly monitorPeriodMs: number
   readonly grace: GracePeriods
+  /** Stands in for the heartbeats of simulated nodes that send none. */
+  readonly isNodeRunning?: ((name: string) => boolean) | undefined
 }
 
 export const nodeLifecycleDefaults: NodeLifecycleOptions = {
@@ -79,7 +82,9 @@ export class Monitor {
       if (this.#needsWork(seen)) busy.push(seen)
       else this.#remember(seen)
     }
-    await concurrently(busy, writersMax, (seen) => this.#updateNode(seen, view, now))
+    // The phases of real heartbeats put the nodes that fail together into a random order.
+    const ordered = this.#options.isNodeRunning ? shuffled(busy, view.random) : busy
+    await concurrently(ordered, writersMax, (seen) => this.#updateNode(seen, view, now))
     await this.#handleDisruption(nodes, view)
   }
 
@@ -121,7 +126,9 @@ export class Monitor {
   #evaluate(node: Node, view: View, now: Now, liveLease?: Lease): HealthEvaluation {
     const { name = '' } = node.metadata
     const lease = liveLease ?? view.lister<Lease>(resources.leases).get(`${nodeLeaseNamespace}/${name}`)
-    return evaluateNodeHealth(node, lease, this.#health.get(name), this.#options.grace, now)
+    const known = this.#health.get(name)
+    if (known && this.#options.isNodeRunning?.(name)) known.probedMs = now.monotonicMs
+    return evaluateNodeHealth(node, lease, known, this.#options.grace, now)
   }
 
   #remember({ node, evaluation }: EvaluatedNode): void {

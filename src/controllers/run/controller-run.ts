@@ -73,7 +73,7 @@ export class ControllerRun {
       random,
       logger,
       signal,
-      events: eventRecorder({ client, clock, random, logger, signal, component }),
+      events: eventRecorder({ ...this.#options, component }),
       informer: <T extends KubeObject>(resource: GroupVersionResource) => this.#informer<T>(resource),
       lister: <T extends KubeObject>(resource: GroupVersionResource) => this.#informer<T>(resource).lister,
       enqueue: (key, afterMs = 0) => this.#queue.addAfter(key, afterMs),

@@ -98,7 +98,7 @@ class RunningFleet implements Fleet {
     this.#leaseWrites = new WriteQueue({ clock, logger, inFlightMax: leaseWritesMax })
     const { signal } = this.#ending
     const informers = informerFactory({ client, clock, logger, random, signal, transform: compactObjects() })
-    const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet' })
+    const recorder = eventRecorder({ ...options, signal, component: 'kubelet' })
     this.#recorder = recorder
     this.#kwokWarnings = new TokenBucket(eventAllowance, clock.now())
     this.workers = new PodWorkers({

@@ -134,8 +134,8 @@ export class ControlPlane {
   }
 
   #depsOf(component: string, signal: AbortSignal): InProcessDeps {
-    const { clock, routineClock, random, logger } = this.#options
-    const deps = { clock: this.#pausable(clock), random, logger, signal, client: this.#clientOf(component) }
+    const { clock, routineClock, random, logger, dropsEvents } = this.#options
+    const deps = { clock: this.#pausable(clock), random, logger, dropsEvents, signal, client: this.#clientOf(component) }
     return { ...deps, routineClock: this.#pausable(routineClock), informers: informerFactory(deps) }
   }
 

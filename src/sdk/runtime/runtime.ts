@@ -22,6 +22,7 @@ import { restClient } from '../../client/rest-client.js'
 import { type ControllerSettings, createStorageClass } from '../../components/in-process/controllers.js'
 import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes.js'
 import { selectControllers } from '../../controllers/names.js'
+import type { ControllerOptions } from '../../controllers/options.js'
 import type { Seed } from '../../copy/seed/seed.js'
 import { writeObjects } from '../../copy/seed/write.js'
 import type { FleetNode, KwokPower } from '../../kubelet/fleet/fleet-node.js'
@@ -33,6 +34,7 @@ import { FunctionWebhooks } from '../webhooks.js'
 import { Activity } from './activity.js'
 import { ControlPlane, masterUser, maxRequestBytes } from './control-plane.js'
 import { RoutineClock } from './routine-clock.js'
+import { stoppedClock } from './stopped-clock.js'
 import { TestStore } from './store.js'
 
 const issuer = 'https://kubernetes.default.svc.cluster.local'
@@ -40,19 +42,28 @@ const issuer = 'https://kubernetes.default.svc.cluster.local'
 const serverPrefixes = { IPv4: '192.0.2.', IPv6: '2001:db8::' }
 const limits = { maxRequestsInFlight: 400, maxMutatingRequestsInFlight: 200, maxRequestBytes, requestTimeoutMs: 60_000 }
 
-export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, 'intercept'> {
+export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, 'intercept' | 'admission'> {
   /** The cluster's first contents. The runtime writes the objects, and leaves the manifests to its caller. */
   readonly contents?: Seed | undefined
+  readonly controllerOptions?: Partial<ControllerOptions>
+  /** If true, nothing writes Events or heartbeats, which are most of the work of a large cluster on a virtual clock. */
+  readonly isQuiet?: boolean
+  /** Saves generating them, for a caller that starts many clusters. */
+  readonly keys?: Keys
 }
 
-interface Keys {
+export interface Keys {
   readonly ca: KeyPair
   readonly signing: { readonly key: string; readonly publicKey: string }
 }
 
-export async function startRuntime(options: RuntimeOptions): Promise<Runtime> {
+export async function createKeys(): Promise<Keys> {
   const [ca, signing] = await Promise.all([createCa('kubernetes', validAtAnyTime), createSigningKey()])
-  const runtime = new Runtime(options, { ca, signing })
+  return { ca, signing }
+}
+
+export async function startRuntime(options: RuntimeOptions): Promise<Runtime> {
+  const runtime = new Runtime(options, options.keys ?? (await createKeys()))
   try {
     await runtime.start()
   } catch (error) {
@@ -92,7 +103,7 @@ export class Runtime {
       podCidrs: this.#ipFamilies.map((family) => kindPodCidrs[family]),
       serviceCidrs: this.#ipFamilies.map((family) => defaultServiceCidrs[family]),
     }
-    this.#deps = { clock, logger, random: seededRandom(seed) }
+    this.#deps = { clock, logger, random: seededRandom(seed), dropsEvents: options.isQuiet }
     this.#routineClock = clock instanceof VirtualClock ? new RoutineClock(clock) : undefined
     this.store = new TestStore(clock, this.#routineClock)
     this.activity = new Activity(clock, () => this.#routineClock?.noteActivity())
@@ -109,7 +120,7 @@ export class Runtime {
     const client = this.clientAs(masterUser('system:nodes'), 'system:nodes')
     this.#simulation = new InProcessNodes({
       ...this.#deps,
-      heartbeatClock: this.#routineClock,
+      heartbeatClock: this.#options.isQuiet ? stoppedClock(this.clock) : this.#routineClock,
       client,
       nodes: this.#nodes,
       permissive,
@@ -137,6 +148,10 @@ export class Runtime {
 
   running(): ControlPlane[] {
     return [...this.controlPlanes.values()].filter(({ state }) => state === 'running')
+  }
+
+  isRunningNode(name: string): boolean {
+    return this.#simulation?.fleet.keeper.get(name) !== undefined
   }
 
   setNodes(nodes: readonly FleetNode[]): void {
@@ -205,6 +220,8 @@ export class Runtime {
         rootCa: this.ca.cert,
         serviceAccountPrivateKey: this.#keys.signing.key,
         ...this.#cidrs,
+        ...this.#options.controllerOptions,
+        isNodeRunning: this.#options.isQuiet ? (node) => this.isRunningNode(node) : undefined,
       },
       hasScheduler: scheduler,
       electsLeaders: controlPlanes > 1,
@@ -243,6 +260,7 @@ export class Runtime {
       simulation: { permissive, route },
       faults,
       intercept,
+      admission: this.#options.admission,
       onResponse: (response) => this.activity.record(response),
     })
     const routePods: (host: string) => string = routeSimulatedPods(podCidrs, server.access)
