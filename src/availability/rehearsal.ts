@@ -22,9 +22,13 @@ export interface ScenarioResult {
   readonly name: string
   readonly type: 'lose' | 'drain'
   readonly nodes: readonly string[]
+  /** The number of times that it was played, each with other ties. */
+  readonly runs: number
   /** The time until the last change of a pod or node. */
   readonly simulatedSeconds: number
-  readonly controlPlane: { readonly outcome: Outcome; readonly reason: string }
+  readonly controlPlane: { readonly outcome: Outcome; readonly reason: string; readonly fix?: string }
+  /** The outages of the cluster's DNS and of fail-closed webhooks, as sentences. */
+  readonly effects: readonly string[]
   /** Every workload of the cluster. The worst comes first. */
   readonly workloads: readonly WorkloadResult[]
   /** The pods that keep a drain from finishing. */

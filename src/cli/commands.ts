@@ -18,6 +18,7 @@ const main: readonly Commands[] = [
   { names: ['down'], load: async () => (await import('./local/down.js')).addDown },
   { names: ['delete'], load: async () => (await import('./local/down.js')).addDelete },
   { names: ['doctor'], load: async () => (await import('./doctor/doctor.js')).addDoctor },
+  { names: ['rehearse'], load: async () => (await import('./rehearse/rehearse.js')).addRehearse },
   { names: ['dashboard'], load: async () => (await import('./dashboard/dashboard.js')).addDashboard },
 ]
 

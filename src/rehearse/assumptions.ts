@@ -1,0 +1,45 @@
+/** States the timings and conditions on which all results depend. */
+import { controllerOf } from '../api/owner.js'
+import { unreachableTaint } from '../api/well-known.js'
+import { counted } from '../base/counted.js'
+import { evictionDelayMs } from '../controllers/taint-eviction/delay.js'
+import { flagsOf } from './control-plane.js'
+import { duration, durationRange, sentences } from './phrases.js'
+import { maintenanceSeconds } from './play/drain.js'
+import { assumedStartSeconds } from './play/replacements.js'
+import type { Start } from './play/simulation.js'
+import type { Scenario } from './scenarios.js'
+
+export function assumptionsOf(start: Start, scenarios: readonly Scenario[], runsMax: number): string[] {
+  const drain = scenarios.find(({ type }) => type === 'drain')
+  return [
+    scenarios.some(({ type }) => type === 'lose') && ofLoss(start),
+    drain && ofDrain(drain),
+    ofStartUp(start),
+    flagsOf('kube-scheduler', start.inventory).has('config') && "The scheduler's configuration file is not visible, so its defaults apply.",
+    'No autoscaler adds nodes or pods.',
+    runsMax === 1 && "Each scenario ran once, and the scheduler's ties can fall otherwise. Compare several runs with --runs.",
+  ].filter((sentence) => typeof sentence === 'string')
+}
+
+function ofLoss({ timings, inventory }: Start): string {
+  const taints = [{ key: unreachableTaint, effect: 'NoExecute' as const }]
+  const delays = inventory.pods.filter(controllerOf).flatMap(({ spec }) => evictionDelayMs(taints, spec?.tolerations ?? []) ?? [])
+  const eviction = delays.length > 0 ? `, and its pods are evicted ${durationRange(delays.map((ms) => ms / 1000))} after its taint` : ''
+  const rate = timings.nodeEvictionRate > 0 ? ` One node of a zone is tainted every ${duration(1 / timings.nodeEvictionRate)}.` : ''
+  return `A lost node is noticed after ${duration(timings.nodeMonitorGracePeriodMs / 1000)}${eviction}.${rate}`
+}
+
+function ofDrain({ surge }: Scenario): string {
+  const end = surge > 0 ? `is deleted, with ${counted(surge, 'new node')} added ahead` : 'returns'
+  return `Nodes are drained one at a time. After ${duration(maintenanceSeconds)}, each ${end}.`
+}
+
+function ofStartUp({ replacements: { startSeconds }, inventory }: Start): string | undefined {
+  const others = [...inventory.workloads.values()].filter(({ id, ready }) => ready > 0 && !startSeconds.has(id)).length
+  return sentences(
+    startSeconds.size > 0 && `New pods start in ${durationRange([...startSeconds.values()])}, as the existing ones did.`,
+    others > 0 &&
+      `For ${counted(others, 'workload')} without a history, a start takes ${duration(assumedStartSeconds)} plus the probes' initial delay.`,
+  )
+}

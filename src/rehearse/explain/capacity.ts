@@ -1,0 +1,57 @@
+/** Adds the effects of a shortage of nodes to the results of a loss. */
+import { keyOf } from '../../api/object.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
+import type { Node, Pod } from '../../api/types/core-v1.js'
+import type { WorkloadResult } from '../../availability/rehearsal.js'
+import { counted } from '../../base/counted.js'
+import { nodesAllowedFor, shareOf } from '../fit.js'
+import { isServing, workloadId } from '../inventory.js'
+import { sentences, someOf } from '../phrases.js'
+import { measureShortage } from '../play/new-nodes.js'
+import type { Simulation } from '../play/simulation.js'
+import { autoscalerCondition } from './unknowns.js'
+
+/**
+ * Returns the results with the number of missing nodes as the fix of those workloads that lack room. With `marksRaces`, a workload
+ * that took the last room from a pod of the same priority counts as possibly down. This changes the simulation, so call it last.
+ */
+export async function withShortage(
+  simulation: Simulation,
+  results: readonly WorkloadResult[],
+  marksRaces: boolean,
+): Promise<readonly WorkloadResult[]> {
+  const { observer, inventory } = simulation
+  const unplaced = observer.unschedulablePods()
+  if (unplaced.length === 0) return results
+  const lastToFit = new Map(marksRaces ? results.map((result) => [result, podInLastRoom(simulation, result)]) : [])
+  const shortage = await measureShortage(simulation)
+  const starved = new Map(unplaced.map((pod) => [inventory.workloadIdOf(pod), pod] as const).filter(([id]) => shortage.workloads.has(id)))
+  const counts = [...shortage.nodes].map(([like, count]) => `${counted(count, 'more node')} like ${like}`)
+  const autoscaler = autoscalerCondition(inventory)
+  const withFix = (result: WorkloadResult): WorkloadResult => ({
+    ...result,
+    fix: `Add ${someOf(counts, counts.length)}.`,
+    condition: sentences(result.condition, autoscaler),
+  })
+  const canReplace = (loser: Pod, { spec }: Pod): boolean => {
+    const node = simulation.nodes.get(spec?.nodeName ?? '')
+    return node !== undefined && (loser.spec?.priority ?? 0) >= (spec?.priority ?? 0) && nodesAllowedFor(loser, [node]).length > 0
+  }
+  const winners = [...lastToFit.values()].filter((pod) => pod !== undefined)
+  return results.map((result) => {
+    const [loser, winner] = [starved.get(workloadId(result)), lastToFit.get(result)]
+    const hasLost = loser && result.outcome === 'down' && winners.some((pod) => canReplace(loser, pod))
+    const hasWon = winner && [...starved.values()].some((pod) => canReplace(pod, winner))
+    if (!hasLost && !hasWon) return loser && ['down', 'degraded'].includes(result.outcome) ? withFix(result) : result
+    const reason = sentences(result.reason, 'It competes with other workloads for the last room.')
+    return withFix({ ...result, outcome: 'down', possibleOutcomes: ['down', 'interrupted'], reason })
+  })
+}
+
+/** Returns a new pod of an interrupted workload, if it would not have fit had it come last. */
+function podInLastRoom({ observer, nodes }: Simulation, result: WorkloadResult): Pod | undefined {
+  const pod = result.outcome === 'interrupted' ? observer.podsOf(workloadId(result)).find(isServing) : undefined
+  if (!pod) return undefined
+  const hasRoom = (node: Node): boolean => shareOf([pod, ...observer.podsOn(keyOf(node)).filter((each) => !isPodFinished(each))], node) <= 1
+  return nodesAllowedFor(pod, nodes.list()).some(hasRoom) ? undefined : pod
+}

@@ -1,0 +1,82 @@
+/** Finds the Services that the whole cluster depends on, and reports their outages. */
+import { keyOf, type UnknownObject } from '../../api/object.js'
+import { selectorOfLabels } from '../../api/selectors/label.js'
+import type { ValidatingWebhook } from '../../api/types/admissionregistration-v1.js'
+import type { Pod, Service } from '../../api/types/core-v1.js'
+import { type WorkloadResult, worseFirst } from '../../availability/rehearsal.js'
+import { objectsOfKind } from '../../copy/copy.js'
+import { type Inventory, isServing, workloadId } from '../inventory.js'
+import { duration, sentences } from '../phrases.js'
+
+/** Returns the admission webhooks that a Service of the cluster serves, each with the key of that Service. */
+export function servedWebhooks(objects: readonly UnknownObject[]): (ValidatingWebhook & { readonly service: string })[] {
+  return objects
+    .filter(({ kind }) => kind === 'MutatingWebhookConfiguration' || kind === 'ValidatingWebhookConfiguration')
+    .flatMap(({ webhooks }) => (webhooks ?? []) as ValidatingWebhook[])
+    .flatMap((webhook) => {
+      const service = webhook.clientConfig?.service
+      return service ? [{ ...webhook, service: `${service.namespace}/${service.name}` }] : []
+    })
+}
+
+export class SharedServices {
+  readonly #inventory: Inventory
+  /** The IDs of the workloads that serve each. */
+  readonly #dns: ReadonlySet<string>
+  readonly #failClosedWebhooks = new Map<string, ReadonlySet<string>>()
+
+  constructor(inventory: Inventory) {
+    const serversOf = (isServer: (pod: Pod) => boolean): Set<string> =>
+      new Set(inventory.pods.filter((pod) => isServer(pod) && isServing(pod)).map((pod) => inventory.workloadIdOf(pod)))
+    this.#inventory = inventory
+    this.#dns = serversOf(isDnsServer)
+    const services = objectsOfKind<Service>(inventory.objects, 'v1', 'Service')
+    for (const webhook of servedWebhooks(inventory.objects)) {
+      const service = services.find((each) => keyOf(each) === webhook.service)
+      const selector = selectorOfLabels(service?.spec?.selector ?? {})
+      const isServer = ({ metadata }: Pod): boolean =>
+        metadata.namespace === service?.metadata.namespace && selector.matches(metadata.labels ?? {})
+      if (webhook.failurePolicy !== 'Ignore' && !selector.empty) this.#failClosedWebhooks.set(webhook.name, serversOf(isServer))
+    }
+  }
+
+  effects(results: readonly WorkloadResult[]): string[] {
+    const dns = outageOf(this.#dns, results)
+    const ofWebhooks = [...this.#failClosedWebhooks].flatMap(([name, servers]) => {
+      const outage = outageOf(servers, results)
+      return outage ? [`The webhook ${name} has no server ${outage}. It fails closed, so the requests that it covers are rejected.`] : []
+    })
+    return dns ? [`The cluster's DNS has no server ${dns}, so even ready pods cannot resolve names.`, ...ofWebhooks] : ofWebhooks
+  }
+
+  /** The objects do not show whether an application works without DNS, so an outage of DNS becomes a condition of its outcome. */
+  withDnsCondition(results: readonly WorkloadResult[]): readonly WorkloadResult[] {
+    const outage = outageOf(this.#dns, results)
+    if (!outage) return results
+    const condition = `This holds only if it works without the cluster's DNS ${outage}.`
+    return results.map((result) => {
+      const id = workloadId(result)
+      const depends = result.outcome !== 'down' && !this.#dns.has(id) && this.#inventory.workloads.get(id)?.pods.some(usesClusterDns)
+      return depends ? { ...result, condition: sentences(result.condition, condition) } : result
+    })
+  }
+}
+
+function isDnsServer({ metadata: { namespace, labels = {} } }: Pod): boolean {
+  if (namespace === 'openshift-dns') return 'dns.operator.openshift.io/daemonset-dns' in labels
+  return namespace === 'kube-system' && ['kube-dns', 'coredns'].includes(labels['k8s-app'] ?? '')
+}
+
+function usesClusterDns({ spec }: Pod): boolean {
+  return spec?.dnsPolicy === 'ClusterFirstWithHostNet' || (spec?.dnsPolicy === 'ClusterFirst' && !spec.hostNetwork)
+}
+
+/** Returns the length of the outage, as a phrase, if every one of the servers has one. */
+function outageOf(servers: ReadonlySet<string>, results: readonly WorkloadResult[]): string | undefined {
+  const best = results
+    .filter((result) => servers.has(workloadId(result)))
+    .toSorted((a, b) => worseFirst(a.outcome, b.outcome))
+    .at(-1)
+  if (best?.outcome === 'interrupted') return `for ${duration(best.interruptedSeconds ?? 0)}`
+  return best?.outcome === 'down' ? 'until someone acts' : undefined
+}

@@ -1,0 +1,27 @@
+/** Rough checks of where pods fit. They only choose what to try and to advise: the scheduler decides every placement. */
+import { isReady } from '../api/conditions.js'
+import { isTolerated, requiredNodeMatcher } from '../api/selectors/node.js'
+import type { Node, Pod } from '../api/types/core-v1.js'
+import { amountOf, podRequests } from '../scheduler/cache/requests.js'
+
+/** Returns the working nodes that the pod's node selector, node affinity and tolerations allow. */
+export function nodesAllowedFor({ spec }: Pod, nodes: readonly Node[]): Node[] {
+  const matches = requiredNodeMatcher(spec ?? { containers: [] })
+  const isOpen = ({ spec: { taints = [] } = {} }: Node): boolean =>
+    taints.every((taint) => taint.effect === 'PreferNoSchedule' || isTolerated(spec?.tolerations, taint))
+  return nodes.filter((node) => isReady(node) && matches(node) && isOpen(node))
+}
+
+export function allocatableOf({ status }: Node, resource: string): number {
+  return amountOf(resource, status?.allocatable?.[resource] ?? '0')
+}
+
+/** Returns how many empty nodes of this size the pods would fill, by the scarcest resource. */
+export function shareOf(pods: readonly Pod[], node: Node): number {
+  const totals = new Map([['pods', pods.length]])
+  for (const { milliCpu, memory, ephemeralStorage, scalars = [] } of pods.map(podRequests)) {
+    const amounts = [...Object.entries({ cpu: milliCpu, memory, 'ephemeral-storage': ephemeralStorage }), ...scalars]
+    for (const [resource, amount] of amounts) totals.set(resource, (totals.get(resource) ?? 0) + amount)
+  }
+  return Math.max(...[...totals].map(([resource, total]) => (total === 0 ? 0 : total / allocatableOf(node, resource))))
+}

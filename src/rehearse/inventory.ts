@@ -1,0 +1,139 @@
+/** Indexes the objects of a cluster at rest. Every scenario starts from these objects, and is compared with them. */
+import { isReady } from '../api/conditions.js'
+import { groupBy } from '../api/lists.js'
+import { type KubeObject, keyOf, parseApiVersion, type UnknownObject } from '../api/object.js'
+import { controllerOf } from '../api/owner.js'
+import { isMirrorPod, isPodActive, isPodFinished } from '../api/pods/pod-state.js'
+import { labelSelectorOf } from '../api/selectors/label.js'
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, PodTemplateSpec } from '../api/types/core-v1.js'
+import type { PodDisruptionBudget } from '../api/types/policy-v1.js'
+import { objectsOfKind } from '../copy/copy.js'
+
+export interface WorkloadName {
+  readonly kind: string
+  readonly namespace: string
+  readonly name: string
+}
+
+export interface Workload extends WorkloadName {
+  readonly id: string
+  /** Undefined for a pod without a controller, and for a controller that is not in the copy. */
+  readonly object: PodController | undefined
+  /** The pods that have not finished. */
+  readonly pods: readonly Pod[]
+  readonly ready: number
+}
+
+export interface PodController extends KubeObject {
+  readonly spec?: { readonly replicas?: number; readonly template?: PodTemplateSpec }
+  readonly status?: { readonly updateRevision?: string }
+}
+
+export interface ClaimedVolume {
+  readonly claimName: string
+  readonly claim: PersistentVolumeClaim | undefined
+  readonly volume: PersistentVolume | undefined
+}
+
+const controllerKinds = ['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job', 'ReplicationController']
+
+export function isBuiltInController({ apiVersion = '', kind = '' }: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean {
+  return controllerKinds.includes(kind) && ['', 'apps', 'batch'].includes(parseApiVersion(apiVersion).group)
+}
+
+export function workloadId({ kind, namespace, name }: WorkloadName): string {
+  return `${kind} ${namespace}/${name}`
+}
+
+/** A terminating pod gets no new traffic, although its condition can still be Ready. */
+export function isServing(pod: Pod): boolean {
+  return isPodActive(pod) && isReady(pod)
+}
+
+export function isDaemonPod(pod: Pod): boolean {
+  return controllerOf(pod)?.kind === 'DaemonSet'
+}
+
+export class Inventory {
+  readonly objects: readonly UnknownObject[]
+  readonly nodes: ReadonlyMap<string, Node>
+  readonly pods: readonly Pod[]
+  readonly workloads: ReadonlyMap<string, Workload>
+  readonly #controllers: ReadonlyMap<string | undefined, PodController>
+  readonly #claims: ReadonlyMap<string, PersistentVolumeClaim>
+  readonly #volumes: ReadonlyMap<string, PersistentVolume>
+  readonly #budgets: ReadonlyMap<string | undefined, PodDisruptionBudget[]>
+
+  constructor(objects: readonly UnknownObject[]) {
+    this.objects = objects
+    this.nodes = byKey(objectsOfKind<Node>(objects, 'v1', 'Node'))
+    this.pods = objectsOfKind<Pod>(objects, 'v1', 'Pod').filter((pod) => !isPodFinished(pod))
+    this.#controllers = new Map(objects.filter(isBuiltInController).map((object) => [object.metadata.uid, object]))
+    this.#claims = byKey(objectsOfKind(objects, 'v1', 'PersistentVolumeClaim'))
+    this.#volumes = byKey(objectsOfKind(objects, 'v1', 'PersistentVolume'))
+    const budgets = objectsOfKind<PodDisruptionBudget>(objects, 'policy/v1', 'PodDisruptionBudget')
+    this.#budgets = groupBy(budgets, ({ metadata }) => metadata.namespace)
+    this.workloads = this.#listWorkloads()
+  }
+
+  /** Returns the built-in controller that creates the pod's replacement, if the copy has it. */
+  controllerOf(pod: Pod): PodController | undefined {
+    return this.#controllers.get(controllerOf(pod)?.uid ?? '')
+  }
+
+  workloadIdOf(pod: Pod): string {
+    return workloadId(this.#workloadNameOf(pod))
+  }
+
+  budgetsOf({ metadata }: Pod): PodDisruptionBudget[] {
+    return this.#budgets.get(metadata.namespace)?.filter(({ spec }) => labelSelectorOf(spec?.selector).matches(metadata.labels ?? {})) ?? []
+  }
+
+  volumesOf({ metadata, spec }: Pod): ClaimedVolume[] {
+    const claimNames = spec?.volumes?.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []) ?? []
+    return claimNames.map((claimName) => {
+      const claim = this.#claims.get(`${metadata.namespace}/${claimName}`)
+      return { claimName, claim, volume: this.#volumes.get(claim?.spec?.volumeName ?? '') }
+    })
+  }
+
+  #workloadNameOf(pod: Pod): WorkloadName {
+    const { namespace = '', name = '', labels } = pod.metadata
+    const owner = controllerOf(pod)
+    if (!owner || isMirrorPod(pod)) return { kind: 'Pod', namespace, name }
+    const controller = this.#controllers.get(owner.uid)
+    const hashSuffix = `-${labels?.['pod-template-hash']}`
+    // A rollout creates ReplicaSets that are not among the objects.
+    if (!controller && owner.kind === 'ReplicaSet' && owner.name.endsWith(hashSuffix))
+      return { kind: 'Deployment', namespace, name: owner.name.slice(0, -hashSuffix.length) }
+    const top = (controller && isRevision(controller) && controllerOf(controller)) || owner
+    return { kind: top.kind, namespace, name: top.name }
+  }
+
+  #listWorkloads(): Map<string, Workload> {
+    const workloads = new Map<string, Workload>()
+    const ordinaryPods = this.pods.filter((pod) => !isMirrorPod(pod))
+    const podsById = groupBy(ordinaryPods, (pod) => this.workloadIdOf(pod))
+    const add = (name: WorkloadName, object: PodController | undefined): void => {
+      const id = workloadId(name)
+      const pods = podsById.get(id) ?? []
+      const isIdleJob = name.kind === 'Job' && pods.length === 0
+      if (!workloads.has(id) && !isIdleJob) workloads.set(id, { ...name, id, object, pods, ready: pods.filter(isServing).length })
+    }
+    for (const object of this.#controllers.values()) {
+      const { namespace = '', name = '' } = object.metadata
+      if (!isRevision(object)) add({ kind: object.kind ?? '', namespace, name }, object)
+    }
+    for (const [pod] of podsById.values()) if (pod) add(this.#workloadNameOf(pod), undefined)
+    return workloads
+  }
+}
+
+/** Returns true for one version of a Deployment, or of a similar object such as an Argo Rollout or an OpenShift DeploymentConfig. */
+function isRevision(controller: PodController): boolean {
+  return (controller.kind === 'ReplicaSet' || controller.kind === 'ReplicationController') && controllerOf(controller) !== undefined
+}
+
+function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, T> {
+  return new Map(objects.map((object) => [keyOf(object), object]))
+}

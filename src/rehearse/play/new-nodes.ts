@@ -1,0 +1,86 @@
+/** Adds nodes like the existing ones: as the surge of a drain, and to find out how many the cluster lacks. */
+import { groupBy } from '../../api/lists.js'
+import { keyOf } from '../../api/object.js'
+import { ignoreNotFound } from '../../api/status.js'
+import type { Node, Pod } from '../../api/types/core-v1.js'
+import { hostnameLabel } from '../../api/well-known.js'
+import { resources } from '../../client/resources.js'
+import { allocatableOf, nodesAllowedFor, shareOf } from '../fit.js'
+import { isDaemonPod } from '../inventory.js'
+import { zoneOf } from '../scenarios.js'
+import type { Simulation } from './simulation.js'
+
+export interface Shortage {
+  /** The number of additional nodes, by the name of the node that they are like. */
+  readonly nodes: ReadonlyMap<string, number>
+  /** The IDs of the workloads whose pods these nodes let the scheduler place. */
+  readonly workloads: ReadonlySet<string>
+}
+
+/** Longer than the scheduler's back-off. */
+const placementMs = 15_000
+
+/** Creates nodes with the labels, taints and size of the given ones, and returns their names once they take pods. */
+export async function addNodesLike(simulation: Simulation, models: readonly Node[]): Promise<string[]> {
+  const { client } = simulation
+  const [nodes, csiNodes] = [client.resource(resources.nodes), client.resource(resources.csiNodes)]
+  const names: string[] = []
+  for (const { metadata, spec, status } of models) {
+    const taints = spec?.taints?.filter(({ key }) => !key.startsWith('node.kubernetes.io/'))
+    const conditions = status?.conditions?.filter(({ type }) => type === 'Ready')
+    const created = await nodes.create({
+      metadata: { generateName: 'new-node-', labels: metadata.labels, annotations: metadata.annotations },
+      spec: { taints, unschedulable: true },
+      status: { ...status, conditions, addresses: undefined, images: undefined, volumesAttached: undefined, volumesInUse: undefined },
+    })
+    const name = keyOf(created)
+    // Drivers of local volumes have labels of their own for the node's name.
+    const naming = Object.entries(metadata.labels ?? {}).filter(([key, value]) => key === hostnameLabel || value === metadata.name)
+    await nodes.patch('', name, { type: 'merge', body: { metadata: { labels: Object.fromEntries(naming.map(([key]) => [key, name])) } } })
+    const drivers = await ignoreNotFound(csiNodes.get('', metadata.name ?? ''))
+    if (drivers) await csiNodes.create({ metadata: { name, annotations: drivers.metadata.annotations }, spec: drivers.spec })
+    names.push(name)
+  }
+  // DaemonSets ignore the cordon, so they take their share first.
+  await simulation.advance(placementMs)
+  for (const name of names) await setCordon(simulation, name, false)
+  await simulation.advance(placementMs)
+  return names
+}
+
+export async function setCordon({ client }: Simulation, node: string, unschedulable: boolean): Promise<void> {
+  await client.resource(resources.nodes).patch('', node, { type: 'merge', body: { spec: { unschedulable } } })
+}
+
+/** Adds nodes for as long as that lets the scheduler place more pods, and returns those that it used. */
+export async function measureShortage(simulation: Simulation): Promise<Shortage> {
+  const { observer, inventory } = simulation
+  const waiting = (): Pod[] => observer.unschedulablePods().filter((pod) => !isDaemonPod(pod))
+  const before = groupBy(waiting(), (pod) => inventory.workloadIdOf(pod))
+  const models = new Set([...before.values()].flatMap(([pod]) => (pod ? largestOfEachZone(pod, simulation.nodes.list()) : [])))
+  const isUsed = (node: string): boolean => observer.podsOn(node).some((pod) => !isDaemonPod(pod))
+  const added: { readonly name: string; readonly like: string }[] = []
+  while (models.size > 0 && waiting().length > 0) {
+    for (const model of models) {
+      const pods = waiting().filter((pod) => nodesAllowedFor(pod, [model]).length > 0 && shareOf([pod], model) <= 1)
+      // The scheduler spreads pods over all empty nodes, so adding too many at once would overstate the need.
+      const count = Math.ceil(shareOf(pods, model) / (2 * models.size))
+      const names = await addNodesLike(simulation, Array<Node>(count).fill(model))
+      added.push(...names.map((name) => ({ name, like: keyOf(model) })))
+      if (names.length === 0 || !names.every(isUsed)) models.delete(model)
+    }
+  }
+  const after = groupBy(waiting(), (pod) => inventory.workloadIdOf(pod))
+  const used = added.filter(({ name }) => isUsed(name))
+  return {
+    nodes: new Map([...groupBy(used, ({ like }) => like)].map(([like, nodes]) => [like, nodes.length])),
+    workloads: new Set([...before].filter(([id, pods]) => (after.get(id)?.length ?? 0) < pods.length).map(([id]) => id)),
+  }
+}
+
+function largestOfEachZone(pod: Pod, nodes: readonly Node[]): Node[] {
+  const larger = (a: Node, b: Node): Node =>
+    (allocatableOf(b, 'cpu') - allocatableOf(a, 'cpu') || allocatableOf(b, 'memory') - allocatableOf(a, 'memory')) > 0 ? b : a
+  const fitting = nodesAllowedFor(pod, nodes).filter((node) => shareOf([pod], node) <= 1)
+  return [...groupBy(fitting, zoneOf).values()].map((members) => members.reduce(larger))
+}

@@ -1,0 +1,181 @@
+/** One run of a copy on a virtual clock. Every run has a runtime of its own, so no scenario can affect the next. */
+import { sameJson } from '../../api/same-json.js'
+import type { Node, Pod } from '../../api/types/core-v1.js'
+import type { AdmissionPlugin } from '../../apiserver/admission/admission.js'
+import type { AdmissionChoice } from '../../apiserver/admission/plugins.js'
+import type { RestRequest } from '../../apiserver/rest/context.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { silentLogger } from '../../base/logger.js'
+import { nextTurn } from '../../base/next-turn.js'
+import { seededRandom } from '../../base/random.js'
+import { VirtualClock } from '../../base/virtual-clock.js'
+import type { Client } from '../../client/client.js'
+import type { Lister } from '../../client/informer.js'
+import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
+import { resources } from '../../client/resources.js'
+import type { Seed } from '../../copy/seed/seed.js'
+import { bodyOf } from '../../sdk/runtime/activity.js'
+import { masterUser } from '../../sdk/runtime/control-plane.js'
+import { type Keys, type Runtime, startRuntime } from '../../sdk/runtime/runtime.js'
+import type { NodeTimings } from '../control-plane.js'
+import type { Inventory } from '../inventory.js'
+import { Observer } from './observer.js'
+import type { Replacements } from './replacements.js'
+
+/** The state from which a run starts. */
+export interface Start {
+  readonly contents: Seed
+  readonly inventory: Inventory
+  readonly atMs: number
+  readonly controllers: readonly string[]
+  readonly timings: NodeTimings
+  readonly replacements: Replacements
+  readonly keys: Keys
+}
+
+/** Longer than the scheduler's retry of five minutes, and the six minutes of a forced detach and of a Job's back-off. */
+const restAfterMs = 400_000
+/** The longest back-off of a controller whose pods were rejected. */
+const retryMsMax = 1_000_000
+const waitMsMax = 48 * 3_600_000
+/** No component waits for this many turns of the event loop between two of its writes. */
+const idleTurns = 12
+/** Real controllers work concurrently, so their pods reach the scheduler in any order. */
+const creationJitterMs = 200
+/** A controller replaces a pod that a kubelet refuses without any back-off, so the cluster would never come to rest. */
+const refusalsMax = 20
+const userName = 'quorate-rehearse'
+
+export class Simulation {
+  readonly inventory: Inventory
+  readonly clock: VirtualClock
+  readonly runtime: Runtime
+  readonly client: Client
+  readonly observer: Observer
+  readonly nodes: Lister<Node>
+  readonly #replacements: Replacements
+  /** The monotonic time until which something is known to be due, however quiet the cluster is. */
+  #busyUntilMs = 0
+  #restAfterMs = restAfterMs
+
+  /** Starts a simulation, returns the result of `play`, and stops it. The seed decides all ties. */
+  static async run<T>(start: Start, seed: number, play: (simulation: Simulation) => Promise<T>): Promise<T> {
+    const { contents, controllers, timings, keys } = start
+    const clock = new VirtualClock(start.atMs)
+    const random = seededRandom(seed)
+    const ending = new AbortController()
+    const { signal } = ending
+    const runtime = await startRuntime({
+      contents,
+      clock,
+      keys,
+      // A source that is itself a seeded test cluster has the UIDs that small seeds generate.
+      seed: seed + 2 ** 30,
+      controllers,
+      controllerOptions: timings,
+      isQuiet: true,
+      admission: admissionWith((pod) => simulation.#admit(pod)),
+      async intercept(rest, serve) {
+        if (!isPodOfController(rest)) return serve(rest)
+        await clock.sleep(1 + Math.floor(random.next() * creationJitterMs), signal)
+        await serve(rest).catch((error: unknown) => simulation.#noteRejection(rest, error))
+      },
+    })
+    const client = runtime.clientAs(masterUser(userName), userName)
+    const informers = informerFactory({ client, clock, random, signal, logger: silentLogger })
+    const simulation: Simulation = new Simulation(start, { runtime, clock, client }, informers)
+    try {
+      informers.start()
+      await informers.synced()
+      await simulation.settle()
+      return await play(simulation)
+    } finally {
+      ending.abort(new Error('the run has ended'))
+      await runtime.stop()
+    }
+  }
+
+  private constructor(start: Start, parts: Pick<Simulation, 'runtime' | 'clock' | 'client'>, informers: InformerFactory) {
+    this.inventory = start.inventory
+    this.#replacements = start.replacements
+    this.runtime = parts.runtime
+    this.clock = parts.clock
+    this.client = parts.client
+    this.observer = new Observer(this.inventory, this.clock, informers.informer<Pod>(resources.pods))
+    const nodes = informers.informer<Node>(resources.nodes)
+    nodes.addHandler({ onUpdate: (node, old) => sameJson(node.spec, old.spec) || this.observer.noteChange() })
+    this.nodes = nodes.lister
+  }
+
+  /** Resolves when all work that needs no time is done. */
+  async settle(): Promise<void> {
+    const { activity } = this.runtime
+    for (let turns = 0, count = activity.count; turns < idleTurns; turns++) {
+      await nextTurn()
+      if (activity.count !== count) [turns, count] = [0, activity.count]
+    }
+  }
+
+  /** Unlike the clock's own method, this finishes all work before each timer, so a large cluster is no slower than a small one. */
+  async advance(ms: number): Promise<void> {
+    const { clock } = this
+    const endMs = clock.now() + ms
+    await this.settle()
+    while (clock.now() < endMs) {
+      await clock.advance(Math.min(endMs, clock.nextDue() ?? endMs) - clock.now())
+      await this.settle()
+    }
+  }
+
+  /** Advances in steps until `isDone` returns true. Returns false if the cluster comes to rest first. */
+  async advanceUntil(isDone: () => boolean | Promise<boolean>, stepMs: number): Promise<boolean> {
+    const { clock, observer } = this
+    const startMs = clock.monotonic()
+    while (!(await isDone())) {
+      if (clock.monotonic() > Math.max(this.#busyUntilMs, Math.max(startMs, observer.changedAtMs) + this.#restAfterMs)) return false
+      if (clock.monotonic() > startMs + waitMsMax)
+        throw new QuorateError('CopyUnstable', 'the copy is still replacing pods after two days of simulated time', {
+          remedy: 'Run "quorate doctor" on the source, and fix the workload whose pods keep failing.',
+        })
+      await this.advance(stepMs)
+    }
+    return true
+  }
+
+  async advanceUntilRest(): Promise<void> {
+    await this.advanceUntil(() => false, 30_000)
+  }
+
+  /** Keeps the cluster from counting as at rest for this long. */
+  expectChangeIn(ms: number): void {
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, this.clock.monotonic() + ms + 60_000)
+  }
+
+  #admit(pod: Pod): void {
+    const { refusals } = this.observer.historyOf(pod)
+    if (refusals.length >= refusalsMax) throw new Error(refusals.at(-1))
+    this.#restAfterMs = Math.max(this.#restAfterMs, this.#replacements.prepare(pod) * 1000 + 60_000)
+  }
+
+  async #noteRejection({ request, info }: RestRequest, error: unknown): Promise<never> {
+    const metadata = { ...bodyOf<Pod>([await request.body()])?.metadata, namespace: info.namespace }
+    this.observer.historyOf({ metadata }).rejection = messageOf(error)
+    this.#restAfterMs = Math.max(this.#restAfterMs, retryMsMax)
+    throw error
+  }
+}
+
+function admissionWith(admit: (pod: Pod) => void): AdmissionChoice {
+  const plugin: AdmissionPlugin = {
+    // This name has the first position in the chain, where a pod still equals its template.
+    name: 'AlwaysAdmit',
+    handles: (operation, { resource }, subresource) => operation === 'CREATE' && resource === 'pods' && !subresource,
+    mutate: ({ object }) => admit(object as Pod),
+  }
+  // The source has admitted pods like these, with exemptions and webhooks that the copy lacks.
+  return { enable: [plugin.name], disable: ['PodSecurity'], extra: new Map([[plugin.name, plugin]]) }
+}
+
+function isPodOfController({ info, user }: RestRequest): boolean {
+  return info.verb === 'create' && info.resource === 'pods' && !info.subresource && user.name !== userName
+}

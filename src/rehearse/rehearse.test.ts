@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest'
+import { rehearse } from './rehearse.js'
+import { reportText } from './report.js'
+import { scenariosOf } from './scenarios.js'
+import { app, budget, copyOf, node } from './testdata/clusters.js'
+
+const longName = `b${'x'.repeat(40)}.${'y'.repeat(40)}`
+const nodes = [node('a1', { pool: 'general' }), node('a2'), node('b1', { pool: 'general' })]
+const select = (selection: string) => scenariosOf({ lose: [selection], drain: [], surge: 0 }, [...nodes, node(longName)])[0].nodes
+
+test.each([
+  ['zone=a', ['a1', 'a2']],
+  ['node=a1,node=b1', ['a1', 'b1']],
+  [`node=${longName}`, [longName]],
+  ['pool=general', ['a1', 'b1']],
+  ['zone=a,pool in (general,other)', ['a1']],
+])('%s selects %j', (selection, names) => {
+  expect(select(selection)).toEqual(names)
+})
+
+test.each([
+  ['zone=x', 'zone=x matches no node'],
+  ['node=a1,node=x', 'node=x matches no node'],
+  ['a1', 'a1 matches no node'],
+  ['', 'is empty'],
+  ['pool in (', 'is invalid'],
+])('the selection "%s" is rejected', (selection, message) => {
+  expect(() => select(selection)).toThrow(message)
+})
+
+test('the default run covers every zone, every node and a drain, and its report fits on a screen', async () => {
+  const singles = Array.from({ length: 12 }, (_, at) => app(`app-${at}`))
+  const budgets = singles.slice(4).map(({ metadata }) => budget(metadata.name, { minAvailable: 1 }))
+  const copy = { ...copyOf([...nodes, ...singles, ...budgets, app('db', { kind: 'StatefulSet', zone: 'b' })]), source: 'evil\u001b[2J' }
+  const rehearsal = await rehearse(copy, { runs: 1 })
+  const names = ['drain all', 'lose node=a1', 'lose node=a2', 'lose node=b1', 'lose zone=a', 'lose zone=b']
+  expect(rehearsal.scenarios.map(({ name }) => name).toSorted()).toEqual(names)
+  const lines = reportText(rehearsal, false).split('\n')
+  expect(lines[0]).toBe('The drain is blocked. Workloads at worst: 1 down, 12 interrupted. Control plane: unknown.')
+  expect(lines[3]).toBe('DOWN: StatefulSet default/db')
+  expect(lines.length).toBeLessThanOrEqual(40)
+  expect(lines.join('\n')).toContain('Pass --all')
+  expect(lines.join('\n')).not.toContain('\u001b')
+  const complete = reportText(rehearsal, true)
+  for (const { metadata } of budgets) expect(complete).toContain(`PodDisruptionBudget default/${metadata.name} `)
+})
+
+test('a source without nodes is rejected', async () => {
+  await expect(rehearse(copyOf([app('web')]), {})).rejects.toThrow('has no Nodes')
+})
+
+test('a change that the API server rejects is an error, and one that cannot roll out is a warning', async () => {
+  const withChange = (change) => rehearse(copyOf([...nodes, app('web')]), { lose: ['zone=a'], runs: 1, changes: [change] })
+  await expect(withChange(app('web', { replicas: -1 }))).rejects.toThrow(/--apply failed.*replicas/)
+  expect((await withChange(app('web', { cpu: '9' }))).gaps).toEqual([expect.stringMatching(/Deployment default\/web fits no node/)])
+})

@@ -1,0 +1,74 @@
+/** Plays one scenario. It repeats it with other seeds, because the scheduler breaks ties at random and pods reach it in any order. */
+import { type Blocker, type ScenarioResult, type WorkloadResult, worseFirst } from '../availability/rehearsal.js'
+import { withShortage } from './explain/capacity.js'
+import { workloadResult } from './explain/workloads.js'
+import { playDrain } from './play/drain.js'
+import { playLoss } from './play/loss.js'
+import { Simulation, type Start } from './play/simulation.js'
+import type { Scenario } from './scenarios.js'
+
+export interface RunsOptions {
+  readonly start: Start
+  readonly scenario: Scenario
+  readonly hasControlPlane: boolean
+  readonly runsMax: number
+  readonly onProgress: (detail: string) => void
+}
+
+interface Run {
+  readonly simulatedSeconds: number
+  /** In the order of the inventory. */
+  readonly workloads: readonly WorkloadResult[]
+  readonly blockers: readonly Blocker[]
+  /** True if a pod was preempted or had to wait for a node. */
+  readonly isContended: boolean
+}
+
+/** A loss in which every pod finds a node this many times is not repeated further. */
+const uncontendedRuns = 4
+/** Fewer runs than this would miss too many of the races for the last room, so those are then inferred. */
+const runsForRaces = 8
+
+export async function playRuns(
+  options: RunsOptions,
+): Promise<Pick<ScenarioResult, 'runs' | 'simulatedSeconds' | 'workloads' | 'blockers'>> {
+  const { scenario, hasControlPlane, runsMax } = options
+  const first = await playRun(options, 1)
+  const runs = [first]
+  const mayDiffer = (): boolean => scenario.type === 'drain' || runs.length < uncontendedRuns || runs.some(({ isContended }) => isContended)
+  while (hasControlPlane && runs.length < runsMax && mayDiffer()) runs.push(await playRun(options, runs.length + 1))
+  const blocked = runs.filter(({ blockers }) => blockers.length > 0)
+  const ties = blocked.length < runs.length ? " The scheduler's ties decide whether this happens." : ''
+  return {
+    runs: runs.length,
+    simulatedSeconds: runs.reduce((longest, run) => Math.max(longest, run.simulatedSeconds), 0),
+    workloads: first.workloads.map((result, at) => worstOf(runs.map((run) => run.workloads[at] ?? result))),
+    blockers: blocked[0]?.blockers.map((blocker) => ({ ...blocker, reason: blocker.reason + ties })) ?? [],
+  }
+}
+
+function playRun({ start, scenario, hasControlPlane, runsMax, onProgress }: RunsOptions, seed: number): Promise<Run> {
+  onProgress(`run ${seed}`)
+  return Simulation.run(start, seed, async (simulation) => {
+    const { observer, inventory } = simulation
+    const { type, nodes } = scenario
+    const onNode = (done: number): void => onProgress(`run ${seed}, node ${done + 1} of ${nodes.length}`)
+    const blockers = type === 'drain' ? await playDrain(simulation, scenario, onNode) : []
+    if (type === 'lose') await playLoss(simulation, nodes, hasControlPlane)
+    const simulatedSeconds = Math.ceil(observer.changedAtMs / 1000)
+    const isContended = [...observer.histories.values()].some(({ wasPreempted, unschedulable }) => wasPreempted || unschedulable)
+    const results = [...inventory.workloads.values()].map((each) => workloadResult({ simulation, scenario, hasControlPlane }, each))
+    return { simulatedSeconds, isContended, blockers, workloads: await withShortage(simulation, results, runsMax < runsForRaces) }
+  })
+}
+
+/** Sorts the worse outcome first, and then the longer interruption. */
+export function worseResultFirst(a: WorkloadResult, b: WorkloadResult): number {
+  return worseFirst(a.outcome, b.outcome) || (b.interruptedSeconds ?? 0) - (a.interruptedSeconds ?? 0)
+}
+
+function worstOf(results: readonly WorkloadResult[]): WorkloadResult {
+  const worst = results.reduce((a, b) => (worseResultFirst(a, b) <= 0 ? a : b))
+  const possible = new Set(results.flatMap(({ outcome, possibleOutcomes }) => possibleOutcomes ?? outcome))
+  return possible.size > 1 ? { ...worst, possibleOutcomes: [...possible].toSorted(worseFirst) } : worst
+}

@@ -1,0 +1,85 @@
+/** Turns the values of `--lose` and `--drain` into scenarios. */
+import { isReady } from '../api/conditions.js'
+import { groupBy } from '../api/lists.js'
+import { keyOf } from '../api/object.js'
+import { parseLabelSelector, type Selector } from '../api/selectors/label.js'
+import type { Node } from '../api/types/core-v1.js'
+import { zoneLabel } from '../api/well-known.js'
+import { messageOf, QuorateError } from '../base/errors.js'
+import { someOf } from './phrases.js'
+
+export interface Scenario {
+  readonly name: string
+  readonly type: 'lose' | 'drain'
+  /** Sorted by name. */
+  readonly nodes: readonly string[]
+  /** The number of new nodes that a drain adds ahead of the old ones. With 0, each drained node returns instead. */
+  readonly surge: number
+}
+
+export interface ScenarioRequest {
+  readonly lose: readonly string[]
+  readonly drain: readonly string[]
+  readonly surge: number
+}
+
+const allNodes = 'all'
+
+export function zoneOf({ metadata: { labels } }: Node): string | undefined {
+  return labels?.[zoneLabel] ?? labels?.['failure-domain.beta.kubernetes.io/zone']
+}
+
+/** Returns the requested scenarios, or else the loss of every zone and of every node, and a drain of all nodes. */
+export function scenariosOf({ lose, drain, surge }: ScenarioRequest, nodes: readonly Node[]): Scenario[] {
+  const scenario = (type: Scenario['type'], selection: string, selected = selectNodes(type, selection, nodes)): Scenario => ({
+    name: `${type} ${selection}`,
+    type,
+    nodes: selected.map(keyOf).toSorted(),
+    surge,
+  })
+  if (lose.length + drain.length > 0)
+    return [...lose.map((each) => scenario('lose', each)), ...drain.map((each) => scenario('drain', each))]
+  return [
+    ...[...groupBy(nodes, zoneOf)].flatMap(([zone, members]) => (zone ? [scenario('lose', `zone=${zone}`, members)] : [])),
+    ...nodes.filter(isReady).map((node) => scenario('lose', `node=${keyOf(node)}`, [node])),
+    scenario('drain', allNodes),
+  ]
+}
+
+function selectNodes(flag: string, selection: string, nodes: readonly Node[]): readonly Node[] {
+  if (selection === allNodes) return nodes
+  const matching = (text: string, matches: (node: Node) => boolean): Node[] => {
+    const found = nodes.filter(matches)
+    if (found.length === 0) throw new QuorateError('TargetUnknown', `--${flag} ${text} matches no node`, { remedy: choices(nodes) })
+    return found
+  }
+  const matchingSelector = (text: string): Node[] => {
+    const selector = parseSelection(flag, text)
+    return matching(text, (node) => {
+      const zone = zoneOf(node)
+      return selector.matches({ ...node.metadata.labels, ...(zone ? { zone } : {}) })
+    })
+  }
+  const terms = selection.split(',').map((term) => term.trim())
+  if (!terms.every((term) => /^(node|zone)=[^=]/.test(term))) return matchingSelector(selection)
+  // A node's name can be longer than a label's value.
+  const ofTerm = (term: string): Node[] =>
+    term.startsWith('node=') ? matching(term, (node) => term === `node=${keyOf(node)}`) : matchingSelector(term)
+  return [...new Set(terms.flatMap(ofTerm))]
+}
+
+function parseSelection(flag: string, text: string): Selector {
+  const remedy = 'Specify zone=NAME, node=NAME, a label selector such as pool=general, or all.'
+  if (text.trim() === '') throw new QuorateError('BadFlag', `--${flag} is empty`, { remedy })
+  try {
+    return parseLabelSelector(text)
+  } catch (error) {
+    throw new QuorateError('BadFlag', `--${flag} ${text} is invalid: ${messageOf(error)}`, { remedy })
+  }
+}
+
+function choices(nodes: readonly Node[]): string {
+  const zones = [...new Set(nodes.flatMap((node) => zoneOf(node) ?? []))].toSorted()
+  const ofZones = zones.length > 0 ? `The zones are ${someOf(zones, 6)}.` : `No node has the label ${zoneLabel}.`
+  return `Specify zone=NAME, node=NAME or a label selector. ${ofZones} The nodes are ${someOf(nodes.map(keyOf))}.`
+}

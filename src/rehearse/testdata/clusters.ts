@@ -1,0 +1,90 @@
+/** Small clusters, written as manifests. A node's zone is the first letter of its name. */
+import type { UnknownObject } from '../../api/object.js'
+import type { PodSpec } from '../../api/types/core-v1.js'
+import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
+import type { ScenarioResult, WorkloadResult } from '../../availability/rehearsal.js'
+import type { ClusterCopy } from '../../copy/copy.js'
+import { baselineOf } from '../baseline.js'
+import { type RehearseOptions, rehearse } from '../rehearse.js'
+
+export function node(name: string, labels: Record<string, string> = {}): UnknownObject {
+  const allocatable = { cpu: '4', memory: '8Gi', pods: '110' }
+  return {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name, labels: { [hostnameLabel]: name, [zoneLabel]: name.charAt(0), ...labels } },
+    status: { capacity: allocatable, allocatable },
+  }
+}
+
+export interface AppOptions extends Partial<PodSpec> {
+  readonly kind?: string
+  readonly namespace?: string
+  readonly replicas?: number
+  readonly cpu?: string
+  /** The zone that its pods prefer. */
+  readonly zone?: string
+}
+
+export const inZone = (zone: string) => ({ matchExpressions: [{ key: zoneLabel, operator: 'In' as const, values: [zone] }] })
+
+export function app(name: string, options: AppOptions = {}): UnknownObject {
+  const { kind = 'Deployment', namespace = 'default', replicas = 1, cpu = '10m', zone, ...more } = options
+  const labels = { 'k8s-app': name }
+  const affinity = zone && { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: inZone(zone) }] } }
+  const spec = { affinity, containers: [{ name, image: name, resources: { requests: { cpu } } }], ...more }
+  if (kind === 'Pod') return { apiVersion: 'v1', kind, metadata: { namespace, name, labels }, spec }
+  const template = { metadata: { labels }, spec }
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { namespace, name },
+    spec: { replicas: kind === 'DaemonSet' ? undefined : replicas, selector: { matchLabels: labels }, template },
+  }
+}
+
+export function spread(name: string, more: object = {}): Pick<PodSpec, 'topologySpreadConstraints'> {
+  const labelSelector = { matchLabels: { 'k8s-app': name } }
+  return { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: zoneLabel, whenUnsatisfiable: 'DoNotSchedule', labelSelector, ...more }] }
+}
+
+export function budget(appName: string, spec: object, name = appName): UnknownObject {
+  const selector = { matchLabels: { 'k8s-app': appName } }
+  return { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name }, spec: { selector, ...spec } }
+}
+
+/** Returns a claim and its volume, which is tied to the zone if there is one. */
+export function disk(name: string, zone?: string): UnknownObject[] {
+  const common = { accessModes: ['ReadWriteOnce'], storageClassName: '' }
+  const size = { storage: '1Gi' }
+  const nodeAffinity = zone && { required: { nodeSelectorTerms: [inZone(zone)] } }
+  const csi = { driver: 'disk.example.com', volumeHandle: name }
+  return [
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec: { ...common, capacity: size, csi, nodeAffinity } },
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec: { ...common, volumeName: name, resources: { requests: size } } },
+  ]
+}
+
+export function mounting(claimName: string): Pick<PodSpec, 'volumes'> {
+  return { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] }
+}
+
+export function copyOf(manifests: readonly UnknownObject[]): ClusterCopy {
+  return { source: 'test', takenAtMs: Date.UTC(2026, 0, 1), objects: [], manifests, gaps: [] }
+}
+
+/** Returns an export of a cluster that runs the manifests. The caller can change its objects. */
+export async function exportOf(manifests: readonly UnknownObject[]): Promise<ClusterCopy> {
+  const { start } = await baselineOf(copyOf(manifests), [])
+  return { ...copyOf([]), takenAtMs: start.atMs, objects: JSON.parse(JSON.stringify(start.contents.objects)) }
+}
+
+/** Returns the worst scenario, with its workloads by name. */
+export async function play(
+  source: ClusterCopy | UnknownObject[],
+  options: RehearseOptions,
+): Promise<ScenarioResult & { readonly of: Record<string, WorkloadResult> }> {
+  const [scenario] = (await rehearse(Array.isArray(source) ? copyOf(source) : source, { runs: 1, ...options })).scenarios
+  if (!scenario) throw new Error('no scenario ran')
+  return { ...scenario, of: Object.fromEntries(scenario.workloads.map((result) => [result.name, result])) }
+}
