@@ -7,13 +7,13 @@ const defaultMaxBytes = 64 * 2 ** 20
 const chunkBytes = 2 ** 16
 
 /**
- * Returns the text of a file as `decodeText` decodes it.
+ * Returns the text of a file as `decode` decodes it.
  * Throws the file system's error, or QuorateError BadEncoding or FileTooLarge.
  */
-export function readTextFile(path: string, maxBytes = defaultMaxBytes): string {
+export function readTextFile(path: string, maxBytes = defaultMaxBytes, decode = decodeText): string {
   const descriptor = openSync(path, 'r')
   try {
-    return readText(descriptor, path, maxBytes)
+    return readText(descriptor, path, maxBytes, decode)
   } finally {
     closeSync(descriptor)
   }
@@ -32,17 +32,17 @@ export function readTextFileIfPresent(path: string): string | undefined {
 }
 
 /** Works as `readTextFile` does, on standard input. */
-export function readStandardInput(): string {
-  return readText(0, 'standard input', defaultMaxBytes)
+export function readStandardInput(maxBytes = defaultMaxBytes, decode = decodeText): string {
+  return readText(0, 'standard input', maxBytes, decode)
 }
 
 /** Counts bytes while it reads, because a pipe or a device has no size. */
-function readText(descriptor: number, source: string, maxBytes: number): string {
+function readText(descriptor: number, source: string, maxBytes: number, decode: typeof decodeText): string {
   const buffer = Buffer.allocUnsafe(chunkBytes)
   const chunks: Buffer[] = []
   for (let total = 0; total <= maxBytes; ) {
     const count = readSync(descriptor, buffer)
-    if (count === 0) return decodeText(Buffer.concat(chunks), source)
+    if (count === 0) return decode(Buffer.concat(chunks.splice(0)), source)
     chunks.push(Buffer.from(buffer.subarray(0, count)))
     total += count
   }

@@ -5,6 +5,7 @@ import { checkSummaries, explain } from '../../doctor/explain.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { type ExamineFlags, examineBundle, examineTarget } from './examine.js'
+import { examineFiles } from './files/examine-files.js'
 import { reportText } from './report.js'
 import { withTargetOptions } from './target.js'
 import { imageOption } from './test-access.js'
@@ -13,6 +14,7 @@ interface Flags extends ExamineFlags {
   readonly output?: 'json'
   readonly list?: true
   readonly explain?: string
+  readonly from?: readonly string[]
   readonly fromBundle?: string
 }
 
@@ -54,15 +56,18 @@ export function addDoctor(program: Command): void {
         'complete',
       ]),
     )
+    .addOption(
+      new Option('--from <path>', 'File or directory of exported objects to diagnose instead of a cluster, or - for standard input (repeatable)')
+        .argParser((path: string, earlier: string[] | undefined) => [...(earlier ?? []), path])
+        .conflicts(['kubeconfig', 'context', 'cluster', 'ssh', 'bundle', 'fromBundle', 'probe', 'image']),
+    )
     .option('--list', 'List the available checks and exit')
     .addOption(new Option('--explain <check>', 'ID of a check to describe instead of running the checks').conflicts('list'))
     .addOption(outputOption())
     .action(async (flags: Flags) => {
       if (flags.list) return printChecks(flags)
       if (flags.explain !== undefined) return printExplanation(flags.explain, flags)
-      const { name, diagnosis } = await (flags.fromBundle === undefined
-        ? examineTarget(localContext(), flags)
-        : examineBundle(flags.fromBundle))
+      const { name, diagnosis } = await examine(flags)
       console.log(flags.output === 'json' ? JSON.stringify(diagnosis) : reportText(diagnosis, name))
       if (diagnosis.verdict !== 'healthy') process.exitCode = 1
     })
@@ -79,7 +84,16 @@ export function addDoctor(program: Command): void {
     ['quorate doctor --explain crash-loop', 'Describe a check and how to perform it by hand'],
     ['quorate doctor --bundle prod.json', 'Also save the data for a later diagnosis'],
     ['quorate doctor --from-bundle prod.json', 'Diagnose the saved data without the cluster'],
+    ['quorate doctor --from dump', 'Diagnose the output of kubectl cluster-info dump'],
   ])
+}
+
+async function examine(flags: Flags): ReturnType<typeof examineTarget> {
+  if (flags.fromBundle !== undefined) return examineBundle(flags.fromBundle)
+  if (flags.from === undefined) return examineTarget(localContext(), flags)
+  const { nowMs, ...result } = await examineFiles(flags.from, flags)
+  console.error(`This is the state at ${new Date(nowMs).toISOString()}. Run the commands against the cluster that was exported.`)
+  return result
 }
 
 function printChecks({ output }: Flags): void {

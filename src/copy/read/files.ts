@@ -1,13 +1,64 @@
-/** Reads a copy from files. */
-import { parseYamlDocuments } from '../../api/codec/yaml/yaml-file.js'
+/** Reads a copy, or changes to one, from files. A path is a file, a directory, a kustomization, or `-` for standard input. */
 import type { UnknownObject } from '../../api/object.js'
-import { readTextFile } from '../../base/node/text-file.js'
+import { QuorateError } from '../../base/errors.js'
 import type { ClusterCopy } from '../copy.js'
+import { asManifest, asStored } from './decode.js'
+import { Gaps } from './gaps.js'
+import { latestTimeOf, withoutDuplicates } from './history.js'
+import { builtinOf, copiedResources } from './kinds.js'
+import { missingFrom } from './missing.js'
+import { asNewObjects } from './recreate.js'
+import { noObjects, readSavedFiles } from './saved-files.js'
+import { removeValues } from './values.js'
 
+/** A live copy does not request these kinds, but manifests often come with them. */
+const kindsOnlyInFiles = ['ConfigMap', 'Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding']
+/** A cluster writes these kinds itself, so a copy does not miss them. */
+const regeneratedKinds = new Set(['Event', 'Lease', 'Endpoints', 'IPAddress', 'ComponentStatus'])
+
+/** Returns the copy that the files describe. Throws QuorateError if a path cannot be read or parsed, or if no object is usable. */
 export function readFileCopy(paths: readonly string[]): ClusterCopy {
-  const documents = paths.flatMap((path) => parseYamlDocuments(readTextFile(path), path)) as UnknownObject[]
-  const all = documents.flatMap((document) => (document.items as UnknownObject[] | undefined) ?? [document])
-  const objects = all.filter(({ metadata }) => metadata.uid)
-  const takenAtMs = objects.reduce((latest, { metadata }) => Math.max(latest, Date.parse(metadata.creationTimestamp ?? '') || 0), 0)
-  return { source: paths.join(', '), takenAtMs, objects, manifests: all.filter(({ metadata }) => !metadata.uid), gaps: [] }
+  const gaps = new Gaps()
+  const { source, objects: saved, listedKinds } = readSavedFiles(paths, gaps)
+  const isStored = ({ metadata }: UnknownObject): boolean => Boolean(metadata.uid && metadata.name)
+  const declared = saved.filter((object) => !isStored(object))
+  const objects = load(saved.filter(isStored), asStored, gaps)
+  const manifests = load(declared, asManifest, gaps)
+  if (objects.length + manifests.length === 0) throw noObjects(source, gaps)
+  return {
+    source,
+    takenAtMs: latestTimeOf(saved),
+    objects,
+    manifests: asNewObjects(manifests, objects, gaps),
+    gaps: [...gaps.list(), ...missingFrom([...objects, ...manifests], listedKinds)],
+  }
+}
+
+/**
+ * Returns every object as a manifest to apply over a copy that this thread has read. Throws QuorateError unless all of them can be used,
+ * because a fix that is only partly applied proves nothing.
+ */
+export function readChanges(paths: readonly string[]): UnknownObject[] {
+  const gaps = new Gaps()
+  const { source, objects } = readSavedFiles(paths, gaps)
+  const manifests = load(objects, asManifest, gaps)
+  const problems = gaps.list().map(({ message }) => message)
+  if (problems.length === 0) return manifests
+  throw new QuorateError('BadSource', [`cannot apply ${source}`, ...problems].join('\n'), {
+    remedy: 'Correct or remove those parts, and try again.',
+  })
+}
+
+function load(saved: readonly UnknownObject[], convert: typeof asStored, gaps: Gaps): UnknownObject[] {
+  const kinds = new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map(({ kind }) => kind))])
+  const loaded = saved.flatMap((each) => {
+    const { apiVersion, kind = '' } = each
+    const object = regeneratedKinds.has(kind) && builtinOf(each) ? undefined : convert(each, gaps)
+    if (!object) return []
+    if (kinds.has(kind) && builtinOf(object)) return removeValues(object)
+    const remedy = 'It has only the built-in kinds that affect pods, in the API versions of v1.31 and later.'
+    gaps.add(kind, 'A copy does not hold these kinds', `${kind} (${apiVersion})`, remedy)
+    return []
+  })
+  return withoutDuplicates(loaded)
 }

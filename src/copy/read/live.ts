@@ -1,9 +1,17 @@
-/** Reads a copy from a live cluster. */
+/** Reads a copy from a live cluster. It sends only list requests, and none for Secrets, ConfigMaps or custom resources. */
+import type { ResourceInfo } from '../../api/kinds.js'
 import { apiVersionOf, type UnknownObject } from '../../api/object.js'
-import { builtinResources } from '../../api/registry.js'
+import { StatusError } from '../../api/status.js'
 import type { Clock } from '../../base/clock.js'
-import type { Client } from '../../client/client.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { type Client, ConnectionError, type ListOptions, type ListResult, type ResourceClient } from '../../client/client.js'
+import { listAll } from '../../client/list-all.js'
 import type { ClusterCopy } from '../copy.js'
+import { asStored } from './decode.js'
+import { Gaps } from './gaps.js'
+import { copiedResources } from './kinds.js'
+import { olderVersionsOf } from './older-versions.js'
+import { removeValues } from './values.js'
 
 export interface LiveSource {
   /** The name of the kubeconfig context. */
@@ -14,15 +22,60 @@ export interface LiveSource {
   readonly onProgress?: ((text: string) => void) | undefined
 }
 
-const groups = ['apps', 'batch', 'policy', 'scheduling.k8s.io', 'storage.k8s.io', 'discovery.k8s.io', 'admissionregistration.k8s.io']
-const coreKinds = ['Namespace', 'Node', 'Pod', 'Service', 'ServiceAccount', 'PersistentVolume', 'PersistentVolumeClaim']
+const inFlightMax = 4
+const permissionRemedy = 'Ask for the permission to list them in all namespaces.'
 
-export async function readLiveCopy({ name, client, clock, onProgress }: LiveSource): Promise<ClusterCopy> {
-  const objects: UnknownObject[] = []
-  for (const info of builtinResources().filter(({ group, kind }) => groups.includes(group) || coreKinds.includes(kind))) {
-    onProgress?.(`Reading ${info.resource}`)
-    const { items } = await client.resource<UnknownObject>(info).list()
-    for (const item of items) objects.push({ ...item, apiVersion: apiVersionOf(info), kind: info.kind })
+/** Returns the copy. Throws QuorateError SourceUnreadable if the connection fails, or if nodes or pods cannot be listed. */
+export async function readLiveCopy(source: LiveSource): Promise<ClusterCopy> {
+  const gaps = new Gaps()
+  const lists: UnknownObject[][] = []
+  for (const stage of copiedResources()) {
+    for (let at = 0; at < stage.length; at += inFlightMax)
+      lists.push(...(await Promise.all(stage.slice(at, at + inFlightMax).map((info) => readKind(source, info, gaps)))))
   }
-  return { source: name, takenAtMs: clock.now(), objects, manifests: [], gaps: [] }
+  return { source: source.name, takenAtMs: source.clock.now(), objects: lists.flat(), manifests: [], gaps: gaps.list() }
+}
+
+async function readKind(source: LiveSource, info: ResourceInfo, gaps: Gaps): Promise<UnknownObject[]> {
+  const { kind, resource } = info
+  for (const version of [info.version, ...olderVersionsOf(info)]) {
+    try {
+      return await readVersion(source, { ...info, version }, gaps)
+    } catch (cause) {
+      const code = cause instanceof StatusError ? cause.code : undefined
+      const remedy = code === 403 ? permissionRemedy : 'Run "quorate doctor" to check the connection, the credentials and the API server.'
+      if (code === undefined || code === 401 || kind === 'Node' || kind === 'Pod')
+        throw new QuorateError('SourceUnreadable', `cannot list the ${resource} of ${source.name}: ${messageOf(cause)}`, { remedy, cause })
+      if (code === 404) continue
+      gaps.add(kind, `The copy has no ${kind} objects`, code === 403 ? `listing ${resource} is forbidden` : messageOf(cause), remedy)
+      return []
+    }
+  }
+  gaps.add(kind, 'The cluster does not serve these resources', resource, 'This is normal for an earlier version of Kubernetes.')
+  return []
+}
+
+/** Each page loses its values and managed fields as it arrives, so the complete objects are never all in memory. */
+async function readVersion({ client, onProgress }: LiveSource, info: ResourceInfo, gaps: Gaps): Promise<UnknownObject[]> {
+  const type = { apiVersion: apiVersionOf(info), kind: info.kind }
+  let count = 0
+  const list = async (options: ListOptions = {}): Promise<ListResult<UnknownObject>> => {
+    onProgress?.(`Reading ${info.resource}${count > 0 ? ` (${count.toLocaleString('en-US')} so far)` : ''}`)
+    const page = await readPage(client.resource<UnknownObject>(info), options)
+    count += page.items.length
+    return { ...page, items: page.items.flatMap((item) => asStored({ ...item, ...type }, gaps) ?? []).map(removeValues) }
+  }
+  return (await listAll({ list }, {})).items
+}
+
+async function readPage(resource: ResourceClient<UnknownObject>, options: ListOptions): Promise<ListResult<UnknownObject>> {
+  try {
+    return await resource.list(options)
+  } catch (error) {
+    if (error instanceof ConnectionError) return resource.list(options)
+    // On a slow link, a list can outlast its resource version. The server then offers a token that continues in a newer one.
+    const token = error instanceof StatusError && error.code === 410 ? error.status.metadata?.continue : undefined
+    if (!token) throw error
+    return resource.list({ ...options, continue: token })
+  }
 }

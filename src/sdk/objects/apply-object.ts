@@ -8,10 +8,10 @@ type Objects = ResourceClient<UnknownObject>
 const options = { fieldManager: 'quorate-test', fieldValidation: 'Strict' } as const
 
 /** Throws a StatusError that names the object if the API server rejects it. */
-export async function applyObject(objects: Objects, object: UnknownObject): Promise<UnknownObject> {
+export async function applyObject(objects: Objects, object: UnknownObject, isExported: boolean): Promise<UnknownObject> {
   const { kind, metadata } = object
   try {
-    const preconditions = (await isExport(objects, object)) ? { uid: undefined, resourceVersion: undefined } : {}
+    const preconditions = isExported ? { uid: undefined, resourceVersion: undefined } : {}
     return await write(objects, { ...object, metadata: { ...metadata, ...preconditions, managedFields: undefined } })
   } catch (error) {
     if (!(error instanceof StatusError)) throw error
@@ -20,7 +20,7 @@ export async function applyObject(objects: Objects, object: UnknownObject): Prom
 }
 
 /** Returns whether the UID and resourceVersion describe an object of another cluster. Those of this cluster stay preconditions. */
-async function isExport(objects: Objects, { metadata }: UnknownObject): Promise<boolean> {
+export async function isExport(objects: Objects, { metadata }: UnknownObject): Promise<boolean> {
   const { namespace = '', name, uid, resourceVersion } = metadata
   if (!uid && !resourceVersion) return false
   if (!name) return true

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { findCondition, isConditionTrue } from '../../api/conditions.js'
 import type { ResourceInfo } from '../../api/kinds.js'
-import type { UnknownObject } from '../../api/object.js'
+import { parseApiVersion, type UnknownObject } from '../../api/object.js'
 import { ignoreNotFound } from '../../api/status.js'
 import { testHelperUser } from '../../apiserver/control-plane-users.js'
 import { messageOf } from '../../base/errors.js'
@@ -13,8 +13,8 @@ import type { Client, ResourceClient } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { masterUser } from '../runtime/control-plane.js'
 import type { Runtime } from '../runtime/runtime.js'
-import { applyObject } from './apply-object.js'
 import { differenceOf, shown } from './difference.js'
+import { type Find, ReferenceKeeper, stagesOf } from './exports.js'
 import { type Manifests, readManifests } from './manifests.js'
 import { type ObjectRef, referenceOf, resourceOf } from './reference.js'
 
@@ -43,11 +43,16 @@ export class Helpers {
   async apply(manifests: Manifests, namespace: string | undefined): Promise<UnknownObject[]> {
     const objects = readManifests(manifests)
     const applied = new Map<UnknownObject, UnknownObject>()
-    const isFirst = ({ kind }: UnknownObject): boolean => kind === 'Namespace' || kind === 'CustomResourceDefinition'
-    for (const object of objects.toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)))) {
-      applied.set(object, await this.#applyOne(object, namespace))
-      if (object.kind === 'CustomResourceDefinition') await this.#untilServed(object.metadata.name ?? '')
+    const keeper = new ReferenceKeeper(objects, this.#find)
+    for (const [at, stage] of stagesOf(objects).entries()) {
+      // A controller must see the dependents before it sees their owner.
+      if (at > 0) await this.catchUp().then(nextTurn)
+      for (const object of stage) {
+        applied.set(object, await this.#applyOne(object, namespace, keeper))
+        if (object.kind === 'CustomResourceDefinition') await this.#untilServed(object.metadata.name ?? '')
+      }
     }
+    await keeper.finish()
     await this.catchUp()
     return objects.flatMap((object) => applied.get(object) ?? [])
   }
@@ -141,11 +146,16 @@ export class Helpers {
     }
   }
 
-  #applyOne(object: UnknownObject, defaultNamespace: string | undefined): Promise<UnknownObject> {
+  readonly #find: Find = async ({ apiVersion = '', kind, name }, namespace) => {
+    const info = this.#served().find((each) => each.kind === kind && each.group === parseApiVersion(apiVersion).group)
+    return info && ignoreNotFound(this.client.resource<UnknownObject>(info).get(info.namespaced ? namespace : '', name))
+  }
+
+  #applyOne(object: UnknownObject, defaultNamespace: string | undefined, keeper: ReferenceKeeper): Promise<UnknownObject> {
     const { apiVersion, kind = '', metadata } = object
     const info = resourceOf({ apiVersion, kind }, this.#served())
     const namespace = info.namespaced ? metadata.namespace || defaultNamespace || 'default' : undefined
-    return applyObject(this.client.resource<UnknownObject>(info), { ...object, metadata: { ...metadata, namespace } })
+    return keeper.apply(this.client.resource<UnknownObject>(info), { ...object, metadata: { ...metadata, namespace } })
   }
 
   /** The API servers need no timer to serve a CRD, so this wait leaves a virtual clock where it is. */

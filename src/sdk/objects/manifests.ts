@@ -2,13 +2,12 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { endOfString } from '../../api/codec/json-text.js'
 import { parseYamlDocuments } from '../../api/codec/yaml/yaml-file.js'
 import type { UnknownObject } from '../../api/object.js'
 import { readTextFile } from '../../base/node/text-file.js'
-import { isRecord } from '../../base/record.js'
+import { jsonTextsAt, objectsIn } from '../../copy/read/documents.js'
+import { KustomizeMissingError, kustomizationIn, kustomizationNames, patchFilesOf, readKustomization } from '../../copy/read/kustomization.js'
 import { warn } from '../warn.js'
-import { KustomizeMissingError, kustomizationIn, kustomizationNames, patchFilesOf, readKustomization } from './kustomization.js'
 
 /** Manifests are the path or URL of a file or directory, a YAML or JSON string, an object, or a list of those. */
 export type Manifests = string | URL | object | readonly (string | URL | object)[]
@@ -16,7 +15,7 @@ export type Manifests = string | URL | object | readonly (string | URL | object)
 /** Throws an error that names the source of an object without a kind or a name. */
 export function readManifests(manifests: Manifests): UnknownObject[] {
   if (Array.isArray(manifests)) return manifests.flatMap(readManifests)
-  if (typeof manifests !== 'string' && !(manifests instanceof URL)) return objectsIn(manifests, 'the object')
+  if (typeof manifests !== 'string' && !(manifests instanceof URL)) return objectsIn(manifests, 'the object', reject)
   const text = manifests instanceof URL ? fileURLToPath(manifests) : manifests
   const isInline = /\n|^\s*\{/.test(text)
   const objects = isInline ? parse(text, 'the YAML string') : readPath(text, [])
@@ -87,40 +86,15 @@ function withUnlistedFiles(kustomization: string, listed: readonly string[]): re
 function parse(text: string, source: string): UnknownObject[] {
   const onDuplicateKey = (message: string): void => warn(`apply: ${message}. As in kubectl, the last value is used.`)
   const documents = splitJsonStream(text).flatMap((part) => parseYamlDocuments(part, source, { onDuplicateKey }))
-  return documents.flatMap((document, at) => objectsIn(document, documents.length > 1 ? `document ${at + 1} of ${source}` : source))
+  return documents.flatMap((document, at) => objectsIn(document, documents.length > 1 ? `document ${at + 1} of ${source}` : source, reject))
 }
 
 /** Splits JSON objects that follow each other, as jq prints them. Any other text stays in one piece. */
 function splitJsonStream(text: string): string[] {
-  const parts: string[] = []
-  let start = 0
-  let depth = 0
-  for (let at = 0; at < text.length; at++) {
-    const character = text.charAt(at)
-    if (character === '{') depth++
-    else if (depth === 0) {
-      if (/\S/.test(character)) return [text]
-    } else if (character === '"') {
-      at = endOfString(text, at)
-      if (at < 0) return [text]
-    } else if (character === '}' && --depth === 0) {
-      parts.push(text.slice(start, at + 1))
-      start = at + 1
-    }
-  }
-  return depth === 0 ? parts : [text]
+  const parts = [...jsonTextsAt(text, 0)]
+  return parts.join('') === text.trimEnd() ? parts : [text]
 }
 
-function objectsIn(value: unknown, source: string): UnknownObject[] {
-  if (!isRecord(value) || typeof value.apiVersion !== 'string' || typeof value.kind !== 'string')
-    throw new TypeError(`${source} is not a Kubernetes object: it needs an apiVersion and a kind`)
-  if (value.kind.endsWith('List') && (Array.isArray(value.items) || value.items === null)) {
-    // The API server leaves the type out of the items of a typed list, such as a ConfigMapList.
-    const type = value.kind === 'List' ? {} : { apiVersion: value.apiVersion, kind: value.kind.slice(0, -'List'.length) }
-    const items: unknown[] = value.items ?? []
-    return items.flatMap((item, at) => objectsIn(isRecord(item) ? { ...type, ...item } : item, `item ${at + 1} of ${source}`))
-  }
-  const { metadata } = value as Partial<UnknownObject>
-  if (!metadata?.name && !metadata?.generateName) throw new TypeError(`${source} has no metadata.name`)
-  return [value as UnknownObject]
+function reject(message: string): never {
+  throw new TypeError(message)
 }

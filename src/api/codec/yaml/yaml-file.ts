@@ -20,6 +20,8 @@ export interface TypedWord {
 }
 
 export interface YamlFileOptions {
+  /** Defaults to `yamlFileMaxBytes`. */
+  readonly maxBytes?: number
   /** Accepts duplicate keys, of which the last wins, and receives a message for each. Without it, a duplicate key is an error. */
   readonly onDuplicateKey?: (message: string) => void
   /**
@@ -50,8 +52,9 @@ export function parseYamlDocuments(content: Uint8Array | string, source: string,
 }
 
 function documentsOf(content: Uint8Array | string, source: string, options: YamlFileOptions): YamlDocument[] {
-  if (content.length > yamlFileMaxBytes)
-    throw new QuorateError('FileTooLarge', `${source}: the file is larger than ${yamlFileMaxBytes / 2 ** 20} MiB`, {
+  const { maxBytes = yamlFileMaxBytes } = options
+  if (content.length > maxBytes)
+    throw new QuorateError('FileTooLarge', `${source}: the file is larger than ${maxBytes / 2 ** 20} MiB`, {
       remedy: 'Check that the path points to the right file.',
     })
   const text = typeof content === 'string' ? normalizeText(content) : decodeText(content, source)

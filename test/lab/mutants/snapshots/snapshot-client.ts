@@ -1,8 +1,6 @@
 /** Answers the doctor's list, get and log requests from a snapshot. */
-import type { KubeObject } from '../../../../src/api/object.js'
-import { parseFieldSelector } from '../../../../src/api/selectors/field.js'
-import { parseLabelSelector } from '../../../../src/api/selectors/label.js'
 import { requestInfo } from '../../../../src/apiserver/request-info.js'
+import { selectorOf } from '../../../../src/cli/doctor/files/export-client.js'
 import type { Client } from '../../../../src/client/client.js'
 import type { Reply } from '../../../../src/doctor/bundle/format.js'
 import { clientOver } from '../../../../src/doctor/bundle/replies.js'
@@ -22,19 +20,11 @@ export function snapshotClient({ objects, texts }: Snapshot): Client {
       return { status: 200, text: windowOf(log ?? '', query) }
     }
     const items = objects[`${group}/${resource}`]
-      ?.filter((each) => (!namespace || (each.metadata.namespace ?? namespace) === namespace) && isSelected(each, query))
+      ?.filter((each) => (!namespace || (each.metadata.namespace ?? namespace) === namespace) && selectorOf(query)(each))
       .map((each) => (headers?.accept?.includes('PartialObjectMetadata') ? { metadata: each.metadata } : each))
     const found = verb === 'list' ? items && { metadata: {}, items } : items?.find(({ metadata }) => metadata.name === name)
     return found && !subresource ? { status: 200, json: { ...found } } : notFound
   })
-}
-
-function isSelected(object: KubeObject, query: URLSearchParams): boolean {
-  const valueAt = (field: string) => field.split('.').reduce<unknown>((value, key) => Object(value)[key], object) ?? ''
-  return (
-    parseLabelSelector(query.get('labelSelector') ?? '').matches(object.metadata.labels ?? {}) &&
-    parseFieldSelector(query.get('fieldSelector') ?? '').every(({ field, value, equal }) => (valueAt(field) === value) === equal)
-  )
 }
 
 function windowOf(log: string, query: URLSearchParams): string {

@@ -1,0 +1,133 @@
+/**
+ * Serves exported objects to the doctor's checks. Data that the files lack is forbidden rather than absent, because the checks draw no
+ * conclusion from data that a user may not read.
+ */
+import { groupBy } from '../../../api/lists.js'
+import { type KubeObject, parseApiVersion, type UnknownObject } from '../../../api/object.js'
+import { builtinResources } from '../../../api/registry.js'
+import { parseFieldSelector } from '../../../api/selectors/field.js'
+import { parseLabelSelector } from '../../../api/selectors/label.js'
+import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
+import type { Pod } from '../../../api/types/core-v1.js'
+import { type RequestInfo, requestInfo } from '../../../apiserver/request-info.js'
+import type { Client } from '../../../client/client.js'
+import { objectsOfKind } from '../../../copy/copy.js'
+import { builtinOf } from '../../../copy/read/kinds.js'
+import type { Reply } from '../../../doctor/bundle/format.js'
+import { clientOver } from '../../../doctor/bundle/replies.js'
+
+export interface Export {
+  readonly objects: readonly UnknownObject[]
+  /** The kinds that were exported even if they have no objects. */
+  readonly listedKinds: ReadonlySet<string>
+  /** The logs by NAMESPACE/POD/CONTAINER. */
+  readonly logs: ReadonlyMap<string, string>
+  readonly nowMs: number
+}
+
+/** The objects by GROUP/RESOURCE. */
+type Lists = ReadonlyMap<string, readonly UnknownObject[]>
+
+export const lackPrefix = 'the files do not contain '
+
+const failure = (code: number, reason: string, message: string): Reply => ({ status: code, json: { kind: 'Status', code, reason, message } })
+const lacking = (what: string): Reply => failure(403, 'Forbidden', lackPrefix + what)
+
+/** Returns a client that ignores page limits. */
+export function exportClient(saved: Export): Client {
+  const lists = listsOf(saved)
+  const podNamespaces = namespacesOf(lists.get('/pods') ?? [])
+  const pods = new Map(lists.get('/pods')?.map((pod) => [`${pod.metadata.namespace}/${pod.metadata.name}`, pod as Pod]))
+  return clientOver(async ({ method, path }) => {
+    const { pathname, searchParams: query } = new URL(path, 'https://files.invalid')
+    if (pathname === '/api') return { status: 200, json: { kind: 'APIVersions', versions: ['v1'] } }
+    if (pathname === '/apis') return { status: 200, json: { kind: 'APIGroupDiscoveryList', items: discoveryOf(lists) } }
+    const request = requestInfo(method, pathname, query)
+    const key = `${request.namespace}/${request.name}`
+    if (request.subresource === 'log') return logReply(saved, key, pods.get(key), query)
+    if (!request.isResource || request.subresource) return lacking('the responses of running components')
+    const all = lists.get(`${request.group}/${request.resource}`)
+    return all ? objectsReply(all, request, query, podNamespaces) : lacking(request.resource)
+  })
+}
+
+/** Returns the namespaces in which the objects are. */
+export function namespacesOf(objects: readonly KubeObject[]): ReadonlySet<string> {
+  return new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? []))
+}
+
+function listsOf({ objects, listedKinds }: Export): Lists {
+  const definitions = objectsOfKind<CustomResourceDefinition>(objects, 'apiextensions.k8s.io/v1', 'CustomResourceDefinition')
+  const plurals = new Map(definitions.map(({ spec }) => [`${spec.group}/${spec.names.kind}`, spec.names.plural]))
+  const lists = groupBy(objects, (object) => {
+    const { group } = parseApiVersion(object.apiVersion ?? '')
+    return `${group}/${builtinOf(object)?.resource ?? plurals.get(`${group}/${object.kind}`) ?? usualPlural(object.kind ?? '')}`
+  })
+  const listed = builtinResources().filter(({ kind }) => listedKinds.has(kind))
+  return new Map([...listed.map(({ group, resource }): [string, UnknownObject[]] => [`${group}/${resource}`, []]), ...lists])
+}
+
+function usualPlural(kind: string): string {
+  const stem = kind.toLowerCase().replace(/(?<![aeiou])y$/, 'ie')
+  return /(?:s|x|ch|sh)$/.test(stem) ? `${stem}es` : `${stem}s`
+}
+
+function discoveryOf(lists: Lists): object[] {
+  return [...lists].flatMap(([key, [first]]) => {
+    const { group, version } = parseApiVersion(first?.apiVersion ?? '')
+    if (!first || !group) return []
+    const resource = {
+      resource: key.slice(group.length + 1),
+      responseKind: { kind: first.kind },
+      scope: first.metadata.namespace ? 'Namespaced' : 'Cluster',
+      verbs: ['list', 'watch'],
+      subresources: lists.get(key)?.some(({ status }) => status) ? [{ subresource: 'status' }] : [],
+    }
+    return { metadata: { name: group }, versions: [{ version, resources: [resource] }] }
+  })
+}
+
+/** People add these kinds to an export for single namespaces, so they count as exported only where the files have some. */
+const selectiveResources = new Set(['secrets', 'configmaps', 'serviceaccounts'])
+
+function objectsReply(all: readonly UnknownObject[], request: RequestInfo, query: URLSearchParams, podNamespaces: ReadonlySet<string>): Reply {
+  const { verb, resource, name } = request
+  const namespace = resource === 'namespaces' ? '' : request.namespace
+  const inScope = namespace ? all.filter(({ metadata }) => metadata.namespace === namespace) : all
+  const isSelective = selectiveResources.has(resource) && all.length > 0
+  if (namespace && inScope.length === 0 && (isSelective || !podNamespaces.has(namespace)))
+    return lacking(`the ${resource} of namespace ${namespace}`)
+  if (!namespace && isSelective) {
+    const covered = namespacesOf(all)
+    if ([...podNamespaces].some((each) => !covered.has(each))) return lacking(`the ${resource} of every namespace`)
+  }
+  if (verb === 'list') return { status: 200, json: { metadata: {}, items: inScope.filter(selectorOf(query)) } }
+  const found = inScope.find(({ metadata }) => metadata.name === name)
+  if (found) return { status: 200, json: found }
+  return resource === 'namespaces' ? lacking(`namespace ${name}`) : failure(404, 'NotFound', `${resource} "${name}" not found`)
+}
+
+/** Returns the predicate for the label and field selectors of a request. */
+export function selectorOf(query: URLSearchParams): (object: KubeObject) => boolean {
+  const labels = parseLabelSelector(query.get('labelSelector') ?? '')
+  const fields = parseFieldSelector(query.get('fieldSelector') ?? '')
+  return (object) => {
+    const valueAt = (field: string): unknown => field.split('.').reduce<unknown>((value, key) => Object(value)[key], object) ?? ''
+    return labels.matches(object.metadata.labels ?? {}) && fields.every(({ field, value, equal }) => (valueAt(field) === value) === equal)
+  }
+}
+
+/** A dump has the log of each container's latest run, without timestamps. */
+function logReply({ logs, nowMs }: Export, key: string, pod: Pod | undefined, query: URLSearchParams): Reply {
+  const container = query.get('container')
+  const log = logs.get(`${key}/${container}`)
+  const statuses = [...(pod?.status?.initContainerStatuses ?? []), ...(pod?.status?.containerStatuses ?? [])]
+  const status = statuses.find(({ name }) => name === container)
+  if (log === undefined || (query.has('previous') && status?.state?.running)) return lacking('them')
+  // The errors in the log of a ready container may be long past.
+  if (status?.ready && (query.has('timestamps') || query.has('sinceSeconds'))) return lacking('their timestamps')
+  const stamp = query.has('timestamps') ? `${new Date(nowMs).toISOString()} ` : ''
+  const lines = (log.match(/.+/g) ?? []).slice(-Number(query.get('tailLines')))
+  const text = lines.map((line) => `${stamp}${line}\n`).join('')
+  return { status: 200, text: text.slice(0, Number(query.get('limitBytes')) || undefined) }
+}

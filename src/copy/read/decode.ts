@@ -1,0 +1,77 @@
+/** Brings objects into the form that Quorate stores or accepts. An object that does not fit becomes a gap. */
+import { conversionOf, storedVersionOf } from '../../api/conversion/conversion.js'
+import { apiVersionOf, type JsonValue, keyOf, type UnknownObject } from '../../api/object.js'
+import { kindCodec } from '../../api/scheme.js'
+import { messageOf } from '../../base/errors.js'
+import { isRecord } from '../../base/record.js'
+import type { Gaps } from './gaps.js'
+import { builtinOf } from './kinds.js'
+import { convertToStable } from './older-versions.js'
+
+/** Returns an exported object decoded and defaulted, in its storage version. Other kinds than the built-in ones stay as they are. */
+export function asStored(object: UnknownObject, gaps: Gaps): UnknownObject | undefined {
+  const { decoded } = decode(object, gaps) ?? {}
+  const info = builtinOf(object)
+  if (!decoded || !info) return decoded
+  const codec = kindCodec(info)
+  codec?.applyDefaults(decoded)
+  codec?.toStored?.(decoded)
+  if (info.kind === 'ControllerRevision') decoded.data = revisionData(decoded, gaps)
+  const stored = storedVersionOf(info)
+  return { ...(conversionOf(info, stored)?.toStored(decoded) ?? decoded), apiVersion: apiVersionOf(stored), kind: info.kind }
+}
+
+/** Returns an object without the fields that a cluster sets. It gets no defaults, because they would overwrite an existing object. */
+export function asManifest(object: UnknownObject, gaps: Gaps): UnknownObject | undefined {
+  const { unknown } = decode(object, gaps) ?? {}
+  if (!unknown) return undefined
+  // The status of a Node declares its capacity.
+  const omitted = new Set([...unknown, ...serverFields, ...(object.kind === 'Node' ? [] : ['status'])])
+  return without(omitted, object, '') as UnknownObject
+}
+
+const serverFields = 'uid resourceVersion generation selfLink creationTimestamp deletionTimestamp deletionGracePeriodSeconds'
+  .split(' ')
+  .map((field) => `metadata.${field}`)
+
+function without(omitted: ReadonlySet<string>, value: unknown, path: string): unknown {
+  if (Array.isArray(value)) return value.map((item, at) => without(omitted, item, `${path}[${at}]`))
+  if (!isRecord(value)) return value
+  const members = Object.entries(value).flatMap(([key, member]) => {
+    const inner = path ? `${path}.${key}` : key
+    return omitted.has(inner) ? [] : [[key, without(omitted, member, inner)]]
+  })
+  return Object.fromEntries(members)
+}
+
+/** Returns the decoded object and the paths of its unknown fields. It sets the version and the namespace of `object` in place. */
+function decode(object: UnknownObject, gaps: Gaps): { decoded: UnknownObject; unknown: string[] } | undefined {
+  convertToStable(object)
+  const info = builtinOf(object)
+  const codec = info && kindCodec(info)
+  const unknown: string[] = []
+  if (!info || !codec) return { decoded: object, unknown }
+  const { kind } = info
+  if (info.namespaced) object.metadata.namespace ||= 'default'
+  else if ('namespace' in object.metadata) delete object.metadata.namespace
+  try {
+    const decoded = codec.decode(object as JsonValue, (path) => unknown.push(path))
+    for (const path of unknown)
+      gaps.add('Field', 'Quorate does not know these fields', `${path.replace(/\[\d+]/g, '[]')} of ${kind}`, 'Check their spelling.')
+    return { decoded, unknown }
+  } catch (error) {
+    gaps.add(kind, `These ${info.resource} cannot be loaded`, `${keyOf(object)} (${messageOf(error)})`, 'Correct or remove them.')
+    return undefined
+  }
+}
+
+/**
+ * Returns the data of a revision with its template decoded as its owner's is, because any difference would start a rollout. The revisions
+ * of operators can hold anything, and lose their data.
+ */
+function revisionData({ metadata, data }: UnknownObject, gaps: Gaps): object {
+  if (!isRecord(data) || !isRecord(data.spec) || !isRecord(data.spec.template)) return {}
+  const { $patch, ...template } = data.spec.template
+  const decoded = $patch ? asStored({ apiVersion: 'v1', kind: 'PodTemplate', metadata, template }, gaps)?.template : undefined
+  return isRecord(decoded) ? { spec: { template: { $patch, ...decoded } } } : {}
+}

@@ -1,0 +1,114 @@
+/** Removes the values that can be confidential from built-in objects. Names, labels, images and addresses stay. */
+import { hash } from 'node:crypto'
+import type { UnknownObject } from '../../api/object.js'
+import { configMirrorAnnotation } from '../../api/well-known.js'
+import { isRecord } from '../../base/record.js'
+
+type Fields = Record<string, unknown>
+
+/** The placeholder of each value, by its digest. It is shared, so that a copy and the changes to it agree. */
+const placeholders = new Map<string, string>()
+
+/**
+ * Returns the same placeholder for equal values, and different ones for different values. Revisions often differ only in a variable, and a
+ * Deployment would roll back to the oldest ReplicaSet that looks like its template. Unlike a hash, a number cannot confirm a guess.
+ */
+function placeholderOf(value: unknown): unknown {
+  if (typeof value !== 'string' || value === '') return value
+  const digest = hash('sha256', value, 'base64')
+  if (!placeholders.has(digest)) placeholders.set(digest, `removed-${placeholders.size + 1}`)
+  return placeholders.get(digest)
+}
+
+/** The annotations that Kubernetes, node autoscalers and the simulation act on. */
+const knownAnnotations =
+  /(?:^|\.)(?:kubernetes\.io|k8s\.io|x-k8s\.io|quorate\.dev|karpenter\.sh|helm\.sh|machine\.openshift\.io)\/|^openshift\.io\/node-selector$|^deprecated\.daemonset\./
+const freeTextAnnotations = /applied|origin|change-cause|description|ingress\.kubernetes\.io\/|secret|token|passw|credential/i
+const knownParameters = /^(?:type|skuname|replication-type|zones?|(?:csi\.storage\.k8s\.io\/)?fstype)$/i
+const knownFlags =
+  /^--(?:etcd-servers|initial-cluster|node-monitor-[a-z-]+|[a-z-]+-eviction-rate|large-cluster-size-threshold|unhealthy-zone-threshold|default-[a-z-]+-toleration-seconds|config|service-cluster-ip-range|cluster-cidr|leader-elect[a-z-]*)$/
+
+/** Removes the values of a decoded object or a manifest in place, and returns it. */
+export function removeValues(object: UnknownObject): UnknownObject {
+  const { kind, metadata } = object
+  if (kind === 'ConfigMap' || kind === 'Secret') {
+    // The keys stay, because a pod does not start without a key that it refers to.
+    for (const field of ['data', 'binaryData', 'stringData']) replaceMembers(object[field], () => '')
+    // The other types require valid contents.
+    if (object.type) object.type = 'Opaque'
+  }
+  if (kind === 'ControllerRevision' && !metadata.uid) delete object.data
+  const isControlPlane =
+    metadata.annotations?.[configMirrorAnnotation] !== undefined ||
+    (metadata.namespace === 'kube-system' && metadata.labels?.tier === 'control-plane')
+  visit(object, kind === 'Pod' && isControlPlane)
+  return object
+}
+
+/** Pod templates occur at many depths, so fields are recognized by their names. A label of such a name is a string, and is skipped. */
+function visit(parent: object, keepsFlags: boolean): void {
+  const fields = parent as Fields
+  for (const [name, value] of Object.entries(fields)) {
+    if (typeof value !== 'object' || value === null) continue
+    if (name === 'managedFields') delete fields[name]
+    else if (!Array.isArray(value)) removeFromMap(name, value as Fields, keepsFlags)
+    else if (name === 'command' || name === 'args') fields[name] = commandLine(value.map(String), name === 'command', keepsFlags)
+    else if (name === 'mountOptions') fields[name] = value.map(placeholderOf)
+    else if (name === 'env' || name === 'httpHeaders') for (const item of value) replaceField(item, 'value', /.+/s)
+    else visit(value, keepsFlags)
+  }
+}
+
+function removeFromMap(name: string, fields: Fields, keepsFlags: boolean): void {
+  switch (name) {
+    case 'annotations':
+      delete fields['kubectl.kubernetes.io/last-applied-configuration']
+      return replaceMembers(fields, (value, key) => (isHarmlessAnnotation(key, value) ? value : placeholderOf(value)))
+    case 'parameters':
+    case 'volumeAttributes':
+    case 'attachmentMetadata':
+    case 'options':
+      // The parameters of an IngressClass are a reference.
+      if (name === 'parameters' && fields.kind && fields.name) return
+      return replaceMembers(fields, (value, key) => (knownParameters.test(key) ? value : placeholderOf(value)))
+    case 'opaque':
+      fields.parameters = {}
+      return
+    case 'terminated':
+    case 'waiting':
+      delete fields.message
+      return
+    case 'gitRepo':
+      return replaceField(fields, 'repository', /.+/s)
+    case 'clientConfig':
+      return replaceField(fields, 'url', /(?<=^https:\/\/[^/]+\/).+/s)
+    case 'httpGet':
+      replaceField(fields, 'path', /(?<=\?).+/s)
+  }
+  visit(fields, keepsFlags)
+}
+
+function isHarmlessAnnotation(key: string, value: unknown): boolean {
+  return value === 'true' || value === 'false' || (knownAnnotations.test(key) && !freeTextAnnotations.test(key))
+}
+
+/** Returns the words with only the executable and the names of long flags left. Any other word can be a credential. */
+function commandLine(words: readonly string[], hasExecutable: boolean, keepsFlags: boolean): unknown[] {
+  return words.map((word, at) => {
+    if (at === 0 && hasExecutable && /^[\w./-]+$/.test(word)) return word
+    const [, flag, value] = /^(--[a-z][a-z-]*)(?:=(.*))?$/s.exec(word) ?? []
+    if (keepsFlags && knownFlags.test(flag ?? words[at - 1] ?? '')) return word.replace(/\/\/[^/,]*@/g, '//')
+    if (flag === undefined) return placeholderOf(word)
+    return value === undefined ? flag : `${flag}=${String(placeholderOf(value))}`
+  })
+}
+
+function replaceMembers(map: unknown, replace: (value: unknown, key: string) => unknown): void {
+  if (isRecord(map)) for (const [key, value] of Object.entries(map)) (map as Fields)[key] = replace(value, key)
+}
+
+/** Replaces the part of a string field that matches. */
+function replaceField(fields: Fields | null, name: string, part: RegExp): void {
+  const value = fields?.[name]
+  if (fields && typeof value === 'string') fields[name] = value.replace(part, (text) => String(placeholderOf(text)))
+}
