@@ -12,6 +12,9 @@ export type PerFamily<T> = Readonly<Record<IpFamily, T>>
 export const kindPodCidrs: PerFamily<string> = { IPv4: '10.244.0.0/16', IPv6: 'fd00:10:244::/56' }
 export const kindServiceCidrs: PerFamily<string> = { IPv4: '10.96.0.0/16', IPv6: 'fd00:10:96::/112' }
 
+/** These have room for thousands of simulated nodes. kind's have room for 256. */
+export const largePodCidrs: PerFamily<string> = { IPv4: '10.128.0.0/9', IPv6: 'fd00:10:244::/48' }
+
 /** The default Service CIDRs without a kind configuration. The IPv4 one is kubeadm's. */
 export const defaultServiceCidrs: PerFamily<string> = { ...kindServiceCidrs, IPv4: '10.96.0.0/12' }
 

@@ -5,6 +5,9 @@ import { kwokNodeAnnotation } from './well-known.js'
 /** The flag of kube-apiserver, the kubelet and the fleet that `quorate up --permissive` sets, and the readiness check that reveals it. */
 export const permissiveSimulation = 'permissive-simulation'
 
+/** The addresses of LoadBalancer Services in a simulated cluster. Nothing listens on them. */
+export const simulatedLoadBalancerCidr = '172.19.0.0/16'
+
 /** The next step for a user who expected a simulated container to run code. */
 export const realContainersAdvice = 'To run real containers, create the cluster with "quorate up --runtime cri".'
 
@@ -33,4 +36,13 @@ export function isSimulatedPod({ status }: Pod, node: Node | undefined): boolean
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
   const id = containers.find(({ containerID }) => containerID)?.containerID
   return id === undefined ? node !== undefined && isSimulatedNode(node) : id.startsWith('sim://')
+}
+
+/** Returns whether an address belongs to a kwok node or to one of its pods. A real host may have it too, so it must not be dialed. */
+export function isKwokAddress(host: string, nodes: readonly Node[], pods: () => readonly Pod[]): boolean {
+  const simulated = nodes.filter(isKwokNode)
+  if (simulated.length === 0) return false
+  if (simulated.some(({ status }) => status?.addresses?.some(({ address }) => address === host))) return true
+  const owners = pods().filter(({ status }) => status?.podIP === host || status?.podIPs?.some(({ ip }) => ip === host))
+  return owners.some(({ spec }) => simulated.some(({ metadata }) => metadata.name === spec?.nodeName))
 }

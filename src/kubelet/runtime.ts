@@ -27,7 +27,7 @@ export interface Runtime {
   /** Creates the pod's sandbox, including its IP address and its directory. Throws a RuntimeError on failure. */
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void>
   /** Uses the pod's status to adopt a pod that an earlier kubelet process ran. Returns false if nothing of the pod survived. */
-  adoptPod?(pod: Pod, sandbox: SandboxOptions): boolean
+  adoptPod?(pod: Pod): boolean
   /** Returns how many attempts of a container were started by earlier processes of this node. */
   attemptsBefore?(pod: Pod, container: string): number
   /**

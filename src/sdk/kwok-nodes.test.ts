@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
 import { isReady } from '../api/conditions.js'
-import type { Node, Pod, PodSpec } from '../api/types/core-v1.js'
+import type { Event, Node, Pod, PodSpec } from '../api/types/core-v1.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { resources } from '../client/resources.js'
 import { startCluster } from './cluster.js'
@@ -29,8 +29,9 @@ function createPod(name: string, nodeName: string, spec: Partial<PodSpec> = {}):
 }
 
 /** Creates a pod with the status of a v1.31 kubelet. Its node selector matches no node. */
-async function createRunningPod(name: string, nodeName: string, podIP: string): Promise<Pod> {
+async function createRunningPod(name: string, nodeName: string, podIP: string, spec: Partial<PodSpec> = {}): Promise<Pod> {
   await createPod(name, nodeName, {
+    ...spec,
     nodeSelector: { pool: 'renamed' },
     readinessGates: [{ conditionType: 'example.com/target' }],
     initContainers: [
@@ -103,4 +104,73 @@ test("a real kubelet's pod keeps its status and its place until something change
   const after = await pods().get('default', 'web')
   expect(isReady(after)).toBe(false)
   expect(after.status).toMatchObject({ podIP: '192.0.2.77', containerStatuses: before.status?.containerStatuses })
+})
+
+test('a kwok node keeps its own status, and its pressure keeps pods out', async () => {
+  await start()
+  const status = {
+    capacity: { cpu: '8', pods: '20' },
+    allocatable: { cpu: '7', pods: '20' },
+    addresses: [{ type: 'InternalIP', address: '192.0.2.10' }],
+    images: [{ names: ['app'] }],
+    nodeInfo: { kubeletVersion: 'v1.31.2-eks', architecture: 's390x', operatingSystem: 'windows' },
+  }
+  const conditions = ['DiskPressure', 'KernelDeadlock'].map((type) => ({ type, status: 'True', reason: 'Given' }))
+  await createNode('a', { status: { ...status, conditions } } as Node)
+  await createPod('web', 'a')
+  await cluster.advance('6m')
+  const node = await nodes().get('', 'a')
+  expect(node.status).toMatchObject(status)
+  expect(node.status?.conditions?.filter(({ reason }) => reason === 'Given')).toMatchObject(conditions)
+  expect(isReady(node)).toBe(true)
+  expect((await pods().get('default', 'web')).status?.reason).toBe('Evicted')
+})
+
+test('pods beyond the podCIDR run, and avoid the addresses of nodes and of pods on a killed node', async () => {
+  await start({ controllers: ['*', '-node-ipam-controller'] })
+  await createRunningPod('old', 'dead', '10.0.0.2')
+  await createNode('dead', { status: { addresses: [{ type: 'InternalIP', address: '10.0.0.3' }] } })
+  await createNode('a', { spec: { podCIDR: '10.244.0.0/30' } })
+  await cluster.advance('1s')
+  await cluster.kill('dead')
+  for (const name of ['web-1', 'web-2']) await createPod(name, 'a')
+  await cluster.advance('1s')
+  expect((await pods().list()).items.map(({ status }) => status?.podIP)).toEqual(['10.0.0.2', '10.244.0.2', '10.0.0.4'])
+})
+
+const unsafeSysctl = { securityContext: { sysctls: [{ name: 'net.core.somaxconn', value: '1024' }] } }
+
+test.each(['kwok', 'configured'])('a %s node runs no pod that a real kubelet refuses, and says why', async (kind) => {
+  await start()
+  const limited = (limits: Record<string, string>) => ({ containers: [{ name: 'app', image: 'app', resources: { limits } }] })
+  const refused: Record<string, [Partial<PodSpec>, string]> = {
+    cpu: [limited({ cpu: '2k' }), 'enough resource: cpu'],
+    pages: [limited({ cpu: '1', 'hugepages-2Mi': '2Mi' }), 'enough resource: hugepages'],
+    selector: [{ nodeSelector: { pool: 'other' } }, 'NodeAffinity'],
+    os: [{ os: { name: 'windows' } }, 'OS field'],
+    label: [{}, '`kubernetes.io/os` label'],
+    sysctl: [unsafeSysctl, 'forbidden sysctl'],
+    root: [{ securityContext: { runAsNonRoot: true, runAsUser: 0 } }, 'non-root policy'],
+    fqdn: [{ setHostnameAsFQDN: true, subdomain: 'a'.repeat(50) }, 'is too long'],
+    image: [{ containers: [{ name: 'app', image: 'App' }] }, 'InvalidImageName'],
+  }
+  for (const [name, [spec]] of Object.entries(refused)) await createPod(name, 'a', spec)
+  await pods().patch('default', 'label', { type: 'merge', body: { metadata: { labels: { 'kubernetes.io/os': 'windows' } } } })
+  await createPod('good', 'a', { securityContext: { runAsNonRoot: true } })
+  if (kind === 'kwok') await createNode('a', { status: { capacity: { cpu: '4' } } })
+  else cluster.setNodes([{ name: 'a' }])
+  await cluster.advance('5s')
+  expect((await pods().list()).items.filter(isReady).map(({ metadata }) => metadata.name)).toEqual(['good'])
+  const { items } = await cluster.client.resource<Event>(resources.events).list({ fieldSelector: 'type=Warning' })
+  for (const [name, [, why]] of Object.entries(refused))
+    expect(items.find(({ involvedObject }) => involvedObject.name === name)?.message).toContain(why)
+})
+
+test('an unsafe sysctl is allowed if a running pod has it', async () => {
+  await start()
+  await createRunningPod('old', 'a', '192.0.2.77', unsafeSysctl)
+  await createNode('a')
+  await createPod('new', 'a', unsafeSysctl)
+  await cluster.advance('1s')
+  expect(isReady(await pods().get('default', 'new'))).toBe(true)
 })

@@ -74,3 +74,13 @@ it('keeps an endpoint address that the user wrote and that no pod has', async ()
   await client.resource(resources.endpoints).create({ metadata, subsets: [{ addresses: [{ ip: '192.0.2.9' }], ports: [{ port: 9443 }] }] })
   await expectWebhookDial(client, dialed, '192.0.2.9:9443')
 })
+
+it("calls a webhook on loopback when its endpoint is a kwok node's address", async () => {
+  const dialed = recordDials()
+  const client = await start()
+  const status = { addresses: [{ type: 'ExternalIP', address: '192.0.2.9' }] }
+  await client.resource(resources.nodes).create({ metadata: { name: 'a', annotations: { 'kwok.x-k8s.io/node': 'fake' } }, status })
+  await client.resource(resources.services).create({ metadata, spec: { ports } })
+  await client.resource(resources.endpoints).create({ metadata, subsets: [{ addresses: [{ ip: '192.0.2.9' }], ports: [{ port: 9443 }] }] })
+  await expectWebhookDial(client, dialed, '127.0.0.1:9443')
+})

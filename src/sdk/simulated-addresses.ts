@@ -3,6 +3,7 @@ import type { Pod } from '../api/types/core-v1.js'
 import type { ServerAccess } from '../apiserver/access.js'
 import { resources } from '../client/resources.js'
 import { routeToLoopback } from '../component-base/simulated-networks.js'
+import { routeKwokAddress } from '../components/kube-apiserver/kwok-route.js'
 
 /**
  * Returns a function that maps the address of a simulated pod to 127.0.0.1, because a real host on the user's network may have that
@@ -15,6 +16,6 @@ export function routeSimulatedPods(podCidrs: readonly string[], access: ServerAc
     const routed = routePodCidrs(host)
     if (!isIP(routed) || routed.startsWith('127.') || routed === '::1') return routed
     const isPod = pods.list().some(({ status }) => status?.podIP === host || status?.podIPs?.some(({ ip }) => ip === host))
-    return isPod ? '127.0.0.1' : host
+    return isPod ? '127.0.0.1' : routeKwokAddress(host, access)
   }
 }

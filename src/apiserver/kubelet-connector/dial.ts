@@ -27,6 +27,8 @@ export interface Endpoint {
   readonly port: number
   /** Whether this is a kubelet. Only kubelets receive the kubelet client certificate. */
   readonly kubelet?: boolean
+  /** The node to name in the Host header, if one server responds for many nodes on this address. */
+  readonly node?: string | undefined
   /** Do not check the other side's certificate. */
   readonly insecure?: boolean
   /** The TLS settings for a backend with its own CA and a server name that differs from `host`. */
@@ -77,7 +79,7 @@ export function dialer(options: DialOptions): Dialer {
         port: endpoint.port,
         method,
         path,
-        headers: { host: this.authority(endpoint), ...headers },
+        headers: { host: endpoint.node ?? this.authority(endpoint), ...headers },
       }
       return endpoint.scheme === 'http'
         ? httpRequest({ ...common, agent: http })

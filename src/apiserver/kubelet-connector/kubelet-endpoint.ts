@@ -22,7 +22,7 @@ export async function kubeletEndpoint({ access, preferredAddressTypes }: Connect
 export function endpointOfNode(node: Node, preferredAddressTypes: readonly string[]): Endpoint {
   const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port || kubeletPort
   const own = loopbackEndpoint(node.metadata.annotations?.[kubeletEndpointAnnotation] ?? '')
-  if (own) return { scheme: 'https', ...own, kubelet: true }
+  if (own) return { scheme: 'https', ...own, kubelet: true, node: node.metadata.name }
   for (const type of preferredAddressTypes) {
     const address = node.status?.addresses?.find((candidate) => candidate.type === type)?.address
     if (address) return { scheme: 'https', host: address, port, kubelet: true }

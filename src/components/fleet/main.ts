@@ -22,7 +22,7 @@ import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { serveKubelet } from '../kubelet/serving.js'
 import type { Serving } from '../../apiserver/component-server/serve.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
-import { parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
+import { type NodesFile, parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
 import { parseFlagPath, readFlagFile } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 
@@ -112,7 +112,8 @@ async function start(
   const client = connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'fleet' })
   const leaseClient = connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'fleet', inFlightMax: leaseWritesMax })
   const file = flags.string('config') && resolvePath(flags.string('config'))
-  const nodes = [...given, ...(file ? readNodes(file, deps) : [])]
+  const listed = file ? readNodes(file, deps) : { nodes: [], kwokNodes: [] }
+  const nodes = [...given, ...listed.nodes]
   const port = flags.int('port')
   const running = startFleet({
     client,
@@ -122,6 +123,7 @@ async function start(
     logger,
     version: packageVersion,
     nodes,
+    kwokNodes: listed.kwokNodes,
     identity: {
       kubeletVersion: flags.string('kubelet-version') || gitVersion,
       architecture: platformName.split('/')[1] ?? '',
@@ -133,7 +135,7 @@ async function start(
     permissive: flags.bool(permissivePodsFlag.name),
   })
   const serving = port > 0 ? await serveApi(flags, running, client, deps) : undefined
-  if (file) follow(file, given, running, deps)
+  if (file) follow(file, given, listed, running, deps)
   const stop = async (how?: { crash?: boolean }): Promise<void> => {
     if (file) unwatchFile(file)
     await serving?.close(how)
@@ -171,12 +173,18 @@ function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Cli
   })
 }
 
-function follow(file: string, given: readonly FleetNode[], fleet: Fleet, deps: HostedDeps): void {
+function follow(file: string, given: readonly FleetNode[], first: NodesFile, fleet: Fleet, deps: HostedDeps): void {
   const { logger } = deps
+  let halted = first.kwokNodes
   watchFile(file, { interval: followMs }, () => {
     try {
-      const nodes = [...given, ...readNodes(file, deps)]
+      const listed = readNodes(file, deps)
+      const nodes = [...given, ...listed.nodes]
       fleet.setNodes(nodes)
+      const uids = new Set(listed.kwokNodes.map(({ uid }) => uid))
+      for (const node of halted) if (!uids.has(node.uid)) fleet.setKwokPower({ ...node, state: 'running' })
+      halted = listed.kwokNodes
+      for (const node of halted) fleet.setKwokPower(node)
       logger.info('Reloaded the list of nodes', { nodes: nodes.length })
     } catch (error) {
       logger.error('Failed to reload the list of nodes, keeping the previous list', { file, error: messageOf(error) })
@@ -184,7 +192,7 @@ function follow(file: string, given: readonly FleetNode[], fleet: Fleet, deps: H
   })
 }
 
-function readNodes(file: string, { logger }: HostedDeps): FleetNode[] {
+function readNodes(file: string, { logger }: HostedDeps): NodesFile {
   return parseFlagPath('config', file, (text) => parseFleetNodes(text, file, logger))
 }
 

@@ -2,6 +2,7 @@
 import { hostname } from 'node:os'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Metrics } from '../../base/metrics.js'
+import type { ServerAccess } from '../../apiserver/access.js'
 import type { ApiServerOptions } from '../../apiserver/server.js'
 import { type RemoteServerOptions, remoteServers } from '../../apiserver/aggregation/remote-server.js'
 import type { Flags } from '../../component-base/flags/flags.js'
@@ -12,6 +13,7 @@ import { admissionOf } from './admission.js'
 import { remoteAuthentication } from './authentication.js'
 import { auditOptions } from './audit.js'
 import { readFlagFile, readFlagPath } from '../../component-base/flags/flag-files.js'
+import { routeKwokAddress } from './kwok-route.js'
 import { nodePortRange } from './node-port-range.js'
 import { reportedVersion } from './reported-version.js'
 import { runtimeConfig } from './runtime-config.js'
@@ -52,6 +54,9 @@ export function serverOptions(
   const keyPems = flags.list('service-account-key-file').map((file) => readFlagPath('service-account-key-file', resolvePath(file)))
   const { first, last } = nodePortRange(flags.string('service-node-port-range'))
   const maxTokenMs = flags.durationMs('service-account-max-token-expiration')
+  let serverAccess: ServerAccess | undefined
+  const { route: routeNetworks } = deps
+  const route = routeNetworks && ((host: string): string => routeKwokAddress(routeNetworks(host), serverAccess))
   const audit = auditOptions(flags, deps, metrics)
   if (audit)
     // An unreachable webhook must not block the shutdown.
@@ -121,11 +126,14 @@ export function serverOptions(
     isEnabled,
     ...(audit ? { audit } : {}),
     // `dial` itself falls back to the loopback address for a simulated pod.
-    simulation: { permissive: flags.bool(permissiveBackendsFlag.name), route: deps.dial ? () => '127.0.0.1' : deps.route },
+    simulation: { permissive: flags.bool(permissiveBackendsFlag.name), route: deps.dial ? () => '127.0.0.1' : route },
     compression: { gzip: (bytes) => gzipSync(bytes), gunzip: (bytes) => gunzipSync(bytes) },
-    connect: (access) => kubeletConnector(access, connectorOptions(flags, deps)),
-    aggregate: (access) => remoteServers(access, aggregationOptions(flags, deps)),
-    webhooks: webhookCaller(deps.route, deps.dial),
+    connect(access) {
+      serverAccess = access
+      return kubeletConnector(access, connectorOptions(flags, { ...deps, route }))
+    },
+    aggregate: (access) => remoteServers(access, aggregationOptions(flags, { ...deps, route })),
+    webhooks: webhookCaller(route, deps.dial),
     fallbackApis(access) {
       if (!flags.bool('enable-resource-metrics')) return []
       const resourceMetrics = builtInMetrics({ clock, logger, client: () => access.client })

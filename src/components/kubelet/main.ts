@@ -21,6 +21,7 @@ import { isNativePod, NativeRuntime } from '../../kubelet/runtimes/native/native
 import { networkProbe } from '../../kubelet/runtimes/native/network-probe.js'
 import type { Program } from '../../kubelet/runtimes/native/program.js'
 import { MixedRuntime } from '../../kubelet/runtimes/mixed-runtime.js'
+import { namespacedSysctls, sysctlFailure } from '../../kubelet/pods/sysctls.js'
 import { SimRuntime } from '../../kubelet/runtimes/sim/sim-runtime.js'
 import type { KubeletServerOptions } from '../../kubelet/server/kubelet-server.js'
 import { silentLogger } from '../../base/logger.js'
@@ -210,6 +211,7 @@ async function start(
   const features = real?.features
   const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion })
   const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isStaticComponent
+  const allowedSysctls = flags.bool(permissivePodsFlag.name) ? namespacedSysctls : config.configuration.allowedUnsafeSysctls
   const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), inProcess)
   const probe = containerProbe({ clock, runtime: mixed, network: (target) => probes.probe(target) })
   const kubelet = startKubelet({
@@ -224,9 +226,9 @@ async function start(
     registerNode: config.registerNode,
     restartMsMax: config.configuration.crashLoopBackOff.maxContainerRestartPeriod,
     ...(simulation ? { simulation: { isSimulated: (pod: Pod) => !inProcess(pod), permissive: flags.bool(permissivePodsFlag.name) } } : {}),
+    admissionCheck: (pod: Pod) => (features ? features.admissionCheck(pod) : simulation && sysctlFailure(pod, allowedSysctls)),
     ...(features
       ? {
-          admissionCheck: (pod: Pod) => features.admissionCheck(pod),
           claims: features.claims,
           csiNode: features.csiNode,
           devices: (pod: Pod, container: Container) => [

@@ -96,14 +96,19 @@ export class EvictionManager {
 
   /** Returns the reason to reject a noncritical pod. Memory pressure rejects BestEffort pods, and other pressure rejects all. */
   rejection(pod: Pod): PodFailure | undefined {
-    if (this.#pressures.size === 0 || isCritical(pod)) return undefined
-    if (this.#pressures.size === 1 && this.#pressures.has('MemoryPressure')) {
-      if (qosClassOf(pod) !== 'BestEffort') return undefined
-      const taint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' as const }
-      if (isTolerated(pod.spec?.tolerations, taint)) return undefined
-    }
-    return { reason: 'Evicted', message: `The node had condition: [${[...this.#pressures].join(' ')}]. ` }
+    return pressureRejection(pod, this.#pressures)
   }
+}
+
+/** Returns the reason why a node with these conditions rejects a pod, if it does. */
+export function pressureRejection(pod: Pod, pressures: ReadonlySet<string>): PodFailure | undefined {
+  if (pressures.size === 0 || isCritical(pod)) return undefined
+  if (pressures.size === 1 && pressures.has('MemoryPressure')) {
+    if (qosClassOf(pod) !== 'BestEffort') return undefined
+    const taint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' as const }
+    if (isTolerated(pod.spec?.tolerations, taint)) return undefined
+  }
+  return { reason: 'Evicted', message: `The node had condition: [${[...pressures].join(' ')}]. ` }
 }
 
 /** Sorts memory thresholds first, because memory exhaustion takes down the node. The stable sort keeps hard thresholds before soft ones. */

@@ -1,7 +1,9 @@
 import type { IpFamily } from '../../api/ip.js'
 import type { Node, NodeSystemInfo, Taint } from '../../api/types/core-v1.js'
+import { archLabel, osLabel } from '../../api/well-known.js'
 import type { NodeDescription } from '../nodes/node-object.js'
 import { digest } from '../runtimes/sim/names.js'
+import { internalIps, NodeAddresses } from './node-addresses.js'
 
 /** A FleetNode describes a simulated node. Only `name` is required. */
 export interface FleetNode {
@@ -47,26 +49,30 @@ const defaultCapacity = { cpu: '4', memory: '8Gi', pods: '110', 'ephemeral-stora
 /** As in kwok, a user-created Node without a capacity fits almost any number of pods. */
 const boundlessCapacity = { cpu: '1k', memory: '1Ti', pods: '1M' }
 
-export function describeNode(node: FleetNode, identity: FleetIdentity): NodeDescription {
+export function describeNode(
+  node: FleetNode,
+  identity: FleetIdentity,
+  addresses = new NodeAddresses(identity.ipFamilies),
+): NodeDescription {
   const { name, ip, stopped: _, ...rest } = node
   return {
     ...rest,
     name,
-    ips: ip?.split(',') ?? simulatedAddresses(name, identity),
+    ips: ip?.split(',') ?? addresses.assign(name),
     capacity: { ...defaultCapacity, ...node.capacity },
-    info: infoOf(name, identity),
+    info: infoOf(name, node.labels, identity),
     ...(ip ? portOf(identity) : endpointOf(identity)),
   }
 }
 
 /** Describes a Node that has the kwok annotation. */
-export function describeFake(node: Node, identity: FleetIdentity): NodeDescription {
+export function describeFake(node: Node, identity: FleetIdentity, addresses: NodeAddresses): NodeDescription {
   const name = node.metadata.name ?? ''
   return {
     name,
-    ips: node.status?.addresses?.some(({ type }) => type === 'InternalIP') ? [] : simulatedAddresses(name, identity),
+    ips: internalIps(node).length > 0 ? [] : addresses.assign(name),
     capacity: boundlessCapacity,
-    info: infoOf(name, identity),
+    info: infoOf(name, node.metadata.labels, identity),
     ...endpointOf(identity),
   }
 }
@@ -80,17 +86,21 @@ function endpointOf({ port }: FleetIdentity): Pick<NodeDescription, 'port' | 'en
   return port === undefined ? {} : { port, endpoint: `127.0.0.1:${port}` }
 }
 
-function infoOf(name: string, { kubeletVersion, runtimeVersion, architecture }: FleetIdentity): NodeSystemInfo {
+function infoOf(
+  name: string,
+  labels: FleetNode['labels'],
+  { kubeletVersion, runtimeVersion, architecture }: FleetIdentity,
+): NodeSystemInfo {
   const id = digest(name)
   return {
-    architecture,
+    architecture: labels?.[archLabel] ?? architecture,
     bootID: uuidOf(id.slice(32)),
     containerRuntimeVersion: runtimeVersion,
     kernelVersion: '6.12.0-simulated',
     kubeProxyVersion: '',
     kubeletVersion,
     machineID: id.slice(0, 32),
-    operatingSystem: 'linux',
+    operatingSystem: labels?.[osLabel] ?? 'linux',
     osImage: 'Quorate simulated node',
     systemUUID: uuidOf(id),
   }
@@ -98,11 +108,4 @@ function infoOf(name: string, { kubeletVersion, runtimeVersion, architecture }: 
 
 function uuidOf(hex: string): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20, 32)}`
-}
-
-/** Derives plausible addresses from the node name. Nothing listens on them. */
-function simulatedAddresses(name: string, { ipFamilies = ['IPv4'] }: FleetIdentity): string[] {
-  const value = Number.parseInt(digest(name).slice(0, 4), 16)
-  const [high, low] = [value >> 8, 1 + (value % 254)]
-  return ipFamilies.map((family) => (family === 'IPv4' ? `172.30.${high}.${low}` : `fd00:172:30::${(high * 256 + low).toString(16)}`))
 }

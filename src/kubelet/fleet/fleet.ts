@@ -12,12 +12,16 @@ import { resources } from '../../client/resources.js'
 import { TokenBucket } from '../../client/token-bucket.js'
 import { NodeStatusManager } from '../nodes/node-status-manager.js'
 import { NodeRecord } from '../nodes/node-record.js'
+import { podIpsIn } from '../pods/adoption.js'
+import { isTerminalPhase } from '../pods/containers.js'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { References } from '../volumes/references.js'
 import { PodWorkers } from '../worker/pod-workers.js'
 import { endWrites, WriteQueue } from '../write-queue.js'
+import { FleetAdmission } from './admission.js'
 import { describeFake, describeNode, type FleetIdentity, type FleetNode, type KwokPower } from './fleet-node.js'
 import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
+import { internalIps, NodeAddresses } from './node-addresses.js'
 
 /**
  * Simulates thousands of kubelets in one process, with shared watches and timers. It runs the configured nodes and, like kwok, every Node
@@ -30,11 +34,13 @@ export interface FleetOptions extends ComponentDeps {
   readonly identity: Omit<FleetIdentity, 'runtimeVersion'>
   readonly version: string
   readonly nodes: readonly FleetNode[]
+  /** The kwok nodes that are killed or paused from the start. */
+  readonly kwokNodes?: readonly KwokPower[]
   /** How long pods on a new node wait for its podCIDR before they get an address from a shared fallback range. */
   readonly podCidrWaitMs?: number
   /** The time that a container takes to start. */
   readonly startDelayMs?: number
-  /** If true, pods start although a ConfigMap, Secret or key is missing. */
+  /** If true, pods start although a ConfigMap, Secret or key is missing, and may set unsafe sysctls. */
   readonly permissive?: boolean
   /** Times the heartbeats of the nodes. Defaults to `clock`. */
   readonly heartbeatClock?: Clock | undefined
@@ -77,13 +83,15 @@ class RunningFleet implements Fleet {
   readonly #leaseWrites: WriteQueue
   readonly #recorder: EventRecorder
   readonly #kwokWarnings: TokenBucket
+  readonly #addresses: NodeAddresses
+  readonly #admission: FleetAdmission
   readonly #nodes
   readonly #pods
   /** The nodes of the configuration, as last set. */
   #wanted: ReadonlyMap<string, FleetNode> = new Map()
   /** The UIDs of the kwok nodes that are killed or paused. */
   readonly #halted = new Set<string>()
-  /** The nodes that were powered off. Their containers have terminated when they come back. */
+  /** The nodes that were powered off, by name or, for a kwok node, by UID. Their containers have terminated when they come back. */
   readonly #wereOff = new Set<string>()
   /** The timers of the wait for a podCIDR, by node name. */
   readonly #networkWaits = new Map<string, Cancel>()
@@ -93,7 +101,15 @@ class RunningFleet implements Fleet {
     const { clock, logger, random, client, version, identity } = options
     this.#options = options
     this.#identity = { ...identity, runtimeVersion: `sim://${version}` }
-    this.runtime = new SimRuntime({ clock, version, ...(options.startDelayMs === undefined ? {} : { startDelayMs: options.startDelayMs }) })
+    this.#addresses = new NodeAddresses(identity.ipFamilies, (ip) => this.#nodes.lister.by('ip', ip))
+    this.#admission = new FleetAdmission(options.permissive)
+    this.runtime = new SimRuntime({
+      clock,
+      version,
+      startDelayMs: options.startDelayMs,
+      // As in kwok, the podCIDR does not limit the pods of a user-created Node.
+      mayOverflow: (name) => this.keeper.get(name)?.registers === false,
+    })
     this.#writes = new WriteQueue({ clock, logger, inFlightMax: podWritesMax })
     this.#leaseWrites = new WriteQueue({ clock, logger, inFlightMax: leaseWritesMax })
     const { signal } = this.#ending
@@ -111,6 +127,7 @@ class RunningFleet implements Fleet {
       eventAllowance,
       references: new References(client, { permissive: options.permissive }),
       recorder,
+      admissionCheck: (pod) => this.#admission.failure(pod, this.node(pod.spec?.nodeName ?? '')),
       onForget: ({ uid, pod }) => {
         const restored = this.#pods.lister.get(keyOf(pod))
         if (restored?.metadata.uid === uid) this.#podSeen(restored)
@@ -125,11 +142,16 @@ class RunningFleet implements Fleet {
       writes: this.#writes,
       leaseWrites: this.#leaseWrites,
       leaseClient: options.leaseClient,
-      onRegistered: () => this.#registering(),
+      onRegistered: ({ name }) => {
+        this.#takePods(name)
+        this.#registering()
+      },
     })
     this.#nodes = informers.informer<Node>(resources.nodes)
+    this.#nodes.addIndex('ip', internalIps)
     this.#pods = informers.informer<Pod>(resources.pods, { fieldSelector: 'spec.nodeName!=' })
     this.#pods.addIndex('node', (pod) => (pod.spec?.nodeName ? [pod.spec.nodeName] : []))
+    for (const power of options.kwokNodes ?? []) this.setKwokPower(power)
     this.ready = this.#begin(informers)
     this.ready.catch(() => undefined)
   }
@@ -144,7 +166,10 @@ class RunningFleet implements Fleet {
     this.#pods.addHandler({
       onAdd: (pod) => this.#podSeen(pod),
       onUpdate: (pod, old) => this.#podSeen(pod, old),
-      onDelete: (pod) => this.workers.deleted(pod.metadata.uid ?? ''),
+      onDelete: ({ metadata: { uid = '' } }) => {
+        this.runtime.reserveAddresses(uid, [])
+        this.workers.deleted(uid)
+      },
       onRelist: () => this.workers.relisted(this.#pods.lister),
     })
     informers.start()
@@ -163,9 +188,10 @@ class RunningFleet implements Fleet {
     this.#wanted = new Map(nodes.map((node) => [node.name, node]))
     for (const { name, registers } of [...this.keeper.records()])
       if (registers && (!this.#wanted.has(name) || this.#wanted.get(name)?.stopped)) this.#drop(name)
+    for (const { name, ip } of nodes) if (ip) this.#addresses.claim(name, ip.split(','))
     for (const node of nodes) {
       if (node.stopped) this.#wereOff.add(node.name)
-      else if (!this.keeper.get(node.name)?.registers) this.#host(node.name, describeNode(node, this.#identity), true)
+      else if (!this.keeper.get(node.name)?.registers) this.#host(node.name, describeNode(node, this.#identity, this.#addresses), true)
     }
   }
 
@@ -176,9 +202,8 @@ class RunningFleet implements Fleet {
   setKwokPower({ name, uid, state }: KwokPower): void {
     if (state === 'running') this.#halted.delete(uid)
     else this.#halted.add(uid)
+    if (state === 'killed') this.#wereOff.add(uid)
     const node = this.node(name)
-    if (node && node.metadata.uid !== uid) return
-    if (state === 'killed') this.#wereOff.add(name)
     if (node) this.#nodeSeen(node, node)
   }
 
@@ -189,17 +214,21 @@ class RunningFleet implements Fleet {
       registers,
       recordsEvents: registers,
       checksReferences: registers,
-      rebooted: this.#wereOff.delete(name),
+      rebooted: this.#wereOff.delete(registers ? name : (this.node(name)?.metadata.uid ?? '')),
       now: () => clock.now(),
       networkDueMs: registers ? clock.now() + podCidrWaitMs : 0,
     })
     this.keeper.add(record, this.#nodes.lister.get(name))
-    for (const pod of this.#pods.lister.by('node', name)) this.#podSeen(pod)
+    this.#takePods(name)
     if (registers && podCidrWaitMs > 0)
       this.#networkWaits.set(
         name,
         clock.timer(podCidrWaitMs + 1, () => this.#wakePods(record)),
       )
+  }
+
+  #takePods(name: string): void {
+    for (const pod of this.#pods.lister.by('node', name)) this.#podSeen(pod)
   }
 
   #drop(name: string): void {
@@ -210,11 +239,12 @@ class RunningFleet implements Fleet {
 
   #nodeSeen(node: Node, old?: Node): void {
     this.#warnOfKwok('Node', node, old)
+    this.runtime.reserveAddresses(node.metadata.uid ?? '', internalIps(node))
     const name = node.metadata.name ?? ''
     const record = this.keeper.get(name)
     const fake = isKwokNode(node) && !this.#wanted.has(name) && !this.#halted.has(node.metadata.uid ?? '')
     if (!record) {
-      if (fake) this.#host(name, describeFake(node, this.#identity), false)
+      if (fake) this.#host(name, describeFake(node, this.#identity, this.#addresses), false)
       return
     }
     if (!record.registers && !fake) return this.#drop(name)
@@ -225,13 +255,19 @@ class RunningFleet implements Fleet {
 
   #nodeGone(node: Node): void {
     const name = node.metadata.name ?? ''
-    if (this.keeper.get(name)?.registers) this.keeper.deleted(name)
-    else this.#drop(name)
+    this.runtime.reserveAddresses(node.metadata.uid ?? '', [])
+    if (this.keeper.get(name)?.registers) return this.keeper.deleted(name)
+    this.#drop(name)
+    this.#addresses.release(name)
   }
 
   #podSeen(pod: Pod, old?: Pod): void {
     const record = this.keeper.get(pod.spec?.nodeName ?? '')
-    if (!record) return
+    const keepsAddress = !record?.registered && !isTerminalPhase(pod.status?.phase)
+    this.runtime.reserveAddresses(pod.metadata.uid ?? '', keepsAddress ? podIpsIn(pod.status) : [])
+    this.#admission.observed(pod)
+    // Admission needs the Node.
+    if (!record?.registered) return
     this.#warnOfKwok('Pod', pod, old)
     this.workers.observed(pod, record)
   }

@@ -1,7 +1,7 @@
 /** Parses the file that lists a fleet's nodes. */
 import type { Shape } from '../../api/codec/config-shape.js'
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
-import type { FleetNode } from './fleet-node.js'
+import type { FleetNode, KwokPower } from './fleet-node.js'
 import type { Logger } from '../../base/logger.js'
 
 export const nodeShape: Shape = {
@@ -18,10 +18,24 @@ export const nodeShape: Shape = {
   },
 }
 
+const kwokShape: Shape = { fields: { name: 'string', uid: 'string', state: 'string' } }
+
+export interface NodesFile {
+  readonly nodes: readonly FleetNode[]
+  /** The Nodes with kwok's annotation that are killed or paused. */
+  readonly kwokNodes: readonly KwokPower[]
+}
+
 /** Throws if the text is not a valid list of nodes. Unknown fields are logged. */
-export function parseFleetNodes(text: string, file: string, logger: Logger): FleetNode[] {
-  const { nodes } = parseShapedFile(text, file, { shape: { fields: { nodes: { list: nodeShape } } }, logger })
+export function parseFleetNodes(text: string, file: string, logger: Logger): NodesFile {
+  const { nodes, kwokNodes } = parseShapedFile(text, file, {
+    shape: { fields: { nodes: { list: nodeShape }, kwokNodes: { list: kwokShape } } },
+    logger,
+  })
   if (!Array.isArray(nodes) || !nodes.every((node) => typeof (node as FleetNode)?.name === 'string'))
     throw new Error(`${file}: a "nodes" list is required, and each entry must have a name`)
-  return nodes as FleetNode[]
+  const halted = (kwokNodes ?? []) as KwokPower[]
+  if (!halted.every((node) => node?.name && node.uid && (node.state === 'killed' || node.state === 'paused')))
+    throw new Error(`${file}: each entry of "kwokNodes" must have a name, a uid, and the state "killed" or "paused"`)
+  return { nodes: nodes as FleetNode[], kwokNodes: halted }
 }

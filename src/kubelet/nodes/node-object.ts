@@ -128,8 +128,8 @@ function nodeConditions(states: readonly NodeState[], old: readonly NodeConditio
 }
 
 /** Returns whether the Node's conditions match the kubelet's. */
-export function conditionsMatch(node: Node, { conditions }: NodeDescription): boolean {
-  return (conditions?.() ?? healthyStates).every(({ type, status }) =>
+export function conditionsMatch(node: Node, states: readonly NodeState[] = healthyStates): boolean {
+  return states.every(({ type, status }) =>
     node.status?.conditions?.some((condition) => condition.type === type && condition.status === status),
   )
 }

@@ -13,6 +13,7 @@ import { resources } from '../../client/resources.js'
 import { parseResponse } from '../../client/rest-client.js'
 import { TimerQueue } from '../timer-queue.js'
 import type { WriteQueue } from '../write-queue.js'
+import { adoptedStates, adoptedStatus } from './adopted-status.js'
 import { advertisedResourcesPatch } from './advertised-resources.js'
 import { leasePath, newLease, renewBody, renewMs, renewPeriodMs, versionIn } from './lease-body.js'
 import { annotationsOf, conditionsMatch, newNode, nodeStatusPatch, standardLabels, statusOfNode } from './node-object.js'
@@ -107,7 +108,7 @@ export class NodeStatusManager {
       record.nextStatusMs = this.#needsStatus(record, node) ? nowMs : nowMs + reportMs * (0.5 + random.next() / 2)
       // The status update counts as a heartbeat, so a fleet can spread its first renewals over a whole period.
       record.nextRenewMs = this.#batched(nowMs + renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
-      this.#recordReboot(record, node)
+      if (record.registers) this.#recordReboot(record, node)
     } else if (!isUpToDate(record, node)) this.#queueStatus(record)
     this.#schedule(record)
   }
@@ -169,10 +170,8 @@ export class NodeStatusManager {
   }
 
   #needsStatus(record: NodeRecord, node: Node): boolean {
-    const isCurrent = isUpToDate(record, node)
-    if (!isCurrent || !record.registers)
-      return !isCurrent || node.status?.nodeInfo?.kubeletVersion !== record.description.info.kubeletVersion
-    const patch = nodeStatusPatch(node.status ?? {}, statusOfNode(record.description, node.status, this.#options.clock.now()))
+    if (!isUpToDate(record, node)) return true
+    const patch = nodeStatusPatch(node.status ?? {}, wantedStatus(record, node, this.#options.clock.now()))
     return Object.keys(patch).length > 1 || this.#missingMetadata(record, node) !== undefined
   }
 
@@ -265,7 +264,7 @@ export class NodeStatusManager {
     const metadata = this.#missingMetadata(record, node)
     try {
       if (metadata && record.registers) await this.#nodes.patch('', name, { type: 'merge', body: { metadata } })
-      const wanted = record.registers ? statusOfNode(record.description, node.status, nowMs) : adoptedStatus(record, node, nowMs)
+      const wanted = wantedStatus(record, node, nowMs)
       const status = nodeStatusPatch(node.status ?? {}, wanted)
       const advertised = advertisedResourcesPatch(record, node)
       if (advertised) status.allocatable = { ...wanted.allocatable, ...advertised }
@@ -331,22 +330,16 @@ export class NodeStatusManager {
 
 /** Returns false if the Node has a change that must not wait for the next periodic report. */
 function isUpToDate(record: NodeRecord, node: Node): boolean {
-  return conditionsMatch(node, record.description) && advertisedResourcesPatch(record, node) === undefined
+  const states = record.registers ? record.description.conditions?.() : adoptedStates(node)
+  return conditionsMatch(node, states) && advertisedResourcesPatch(record, node) === undefined
 }
 
 function readyOf(status: NodeStatus | undefined): string | undefined {
   return findCondition({ status }, 'Ready')?.status
 }
 
-/** Returns the status of a user-created Node, keeping its own capacity, allocatable resources and addresses. */
-function adoptedStatus({ description }: NodeRecord, { status = {} }: Node, nowMs: number) {
-  const own = statusOfNode(description, status, nowMs)
-  return {
-    ...own,
-    ...(status.capacity && Object.keys(status.capacity).length > 0 ? { capacity: status.capacity } : {}),
-    ...(status.allocatable && Object.keys(status.allocatable).length > 0 ? { allocatable: status.allocatable } : {}),
-    ...(status.addresses?.length ? { addresses: status.addresses } : {}),
-  }
+function wantedStatus({ registers, description }: NodeRecord, node: Node, nowMs: number): NodeStatus {
+  return registers ? statusOfNode(description, node.status, nowMs) : adoptedStatus(description, node, nowMs)
 }
 
 function lacking(

@@ -2,6 +2,7 @@ import { allContainers } from '../../api/pods/containers.js'
 import { amountOf } from '../../api/resource-usage/amount.js'
 import { requiredNodeMatcher, untoleratedTaint } from '../../api/selectors/node.js'
 import type { Node, NodeStatus, Pod } from '../../api/types/core-v1.js'
+import { osLabel } from '../../api/well-known.js'
 import { type NodeUsage, type PodShare, unitsOf } from './node-usage.js'
 import type { PodFailure } from './status.js'
 
@@ -24,7 +25,13 @@ export interface Admission {
  */
 export function admissionFailure(admission: Admission): PodFailure | undefined {
   const { pod, node, usage, share, isStatic } = admission
-  if (pod.spec?.os?.name && pod.spec.os.name !== (node.status?.nodeInfo?.operatingSystem ?? 'linux'))
+  const os = node.status?.nodeInfo?.operatingSystem || (node.metadata.labels?.[osLabel] ?? 'linux')
+  if ((pod.metadata.labels?.[osLabel] ?? os) !== os)
+    return {
+      reason: 'PodOSSelectorNodeLabelDoesNotMatch',
+      message: "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label",
+    }
+  if (pod.spec?.os?.name && pod.spec.os.name !== os)
     return {
       reason: 'PodOSNotSupported',
       message: `Failed to admit pod as the OS field doesn't match node OS`,
@@ -84,8 +91,9 @@ export function shortageOf({ share, node, usage, runs }: Admission): ReadonlyMap
   }
   if (allocatable.pods !== undefined) need('pods', usage.podCount + 1)
   for (const [name, amount] of share.requests) {
-    // Ignore resources that the node does not list, such as that of a removed device plugin.
-    if (amount === 0 || allocatable[name] === undefined || (runs && name.includes('/'))) continue
+    // Ignore resources that the node does not list, such as that of a removed device plugin. Unlisted huge pages do not exist.
+    const isUnknown = allocatable[name] === undefined && !name.startsWith('hugepages-')
+    if (amount === 0 || isUnknown || (runs && name.includes('/'))) continue
     need(name, usage.used(name) + amount)
   }
   return missing

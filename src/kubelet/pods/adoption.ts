@@ -12,6 +12,11 @@ export function hasContainers({ initContainerStatuses = [], containerStatuses = 
   return containerStatuses.some(wasCreated) || initContainerStatuses.some(wasCreated)
 }
 
+/** Returns the pod's IP addresses. */
+export function podIpsIn({ podIP, podIPs }: PodStatus = {}): string[] {
+  return podIPs?.map(({ ip }) => ip) ?? (podIP ? [podIP] : [])
+}
+
 /** Returns whether a status is still true. It ignores the details in which kubelets and container runtimes differ. */
 export function isStillTrue(old: PodStatus, computed: PodStatus): boolean {
   return (

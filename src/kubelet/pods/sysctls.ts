@@ -19,6 +19,16 @@ const safe = [
   'net.ipv4.tcp_wmem',
 ]
 const ofIpc = /^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/
+/** The patterns of all sysctls that a kubelet can be configured to allow. */
+export const namespacedSysctls: readonly string[] = [
+  'kernel.shm*',
+  'kernel.msg*',
+  'kernel.sem',
+  'kernel.domainname',
+  'fs.mqueue.*',
+  'net.*',
+  'user.*',
+]
 
 export function sysctlFailure({ spec }: Pod, allowedUnsafe: readonly string[]): PodFailure | undefined {
   const allowed = [...safe, ...allowedUnsafe.map(sysctlName)]

@@ -70,8 +70,8 @@ export class MixedRuntime implements Runtime {
     return this.#for(pod).runPod(pod, sandbox)
   }
 
-  adoptPod(pod: Pod, sandbox: SandboxOptions): boolean {
-    return this.#for(pod).adoptPod?.(pod, sandbox) ?? false
+  adoptPod(pod: Pod): boolean {
+    return this.#for(pod).adoptPod?.(pod) ?? false
   }
 
   attemptsBefore(pod: Pod, container: string): number {

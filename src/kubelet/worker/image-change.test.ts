@@ -79,7 +79,7 @@ test('adoption restarts nothing', async () => {
   await node.restart(async () => {
     const pod = await node.get('web')
     await node.runtime.removePod(pod.metadata.uid ?? '')
-    node.runtime.adoptPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'n1' })
+    node.runtime.adoptPod(pod)
   })
   expect(await statusAfterSeconds(4)).toMatchObject({ containerStatuses: [untouched] })
 })

@@ -41,7 +41,8 @@ const warnings = new Set([
 const kubeletAllowance: TokenBucketOptions = { perSecond: 50, burst: 100 }
 
 /**
- * Records pod events for nodes that have them enabled. Events beyond the process's rate limit are dropped. Warnings have a separate limit.
+ * Records pod events. A node can turn off all but the warnings.
+ * Events beyond the process's rate limit are dropped. Warnings have a separate limit.
  */
 export class PodEvents {
   readonly #recorder: EventRecorder
@@ -57,7 +58,7 @@ export class PodEvents {
   }
 
   recordEvent(record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
-    if (record.host.recordsEvents) this.notice(record, { reason, message, warning })
+    if (warning || record.host.recordsEvents) this.notice(record, { reason, message, warning })
   }
 
   /** Records an event whose field path identifies one container. */
@@ -68,7 +69,7 @@ export class PodEvents {
     message: string,
     warning = warnings.has(reason),
   ): void {
-    if (record.host.recordsEvents) this.notice(record, { reason, message, warning, container })
+    if (warning || record.host.recordsEvents) this.notice(record, { reason, message, warning, container })
   }
 
   /** Records a runtime's notice, also on a node that records no routine events. */

@@ -22,8 +22,8 @@ import type { PodOperations } from './pod-operations.js'
 /** An earlier event has the details of these errors, so the Failed event has only the reason. */
 const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ErrImageNeverPull', 'InvalidImageName'])
 
-/** Returns what a runtime needs to know about a pod's node to create or adopt its sandbox. */
-export function sandboxOf({ host }: PodRecord): SandboxOptions {
+/** Returns what a runtime needs to know about a pod's node to create its sandbox. */
+function sandboxOf({ host }: PodRecord): SandboxOptions {
   const { podCIDR, podCIDRs } = host.node?.spec ?? {}
   return { hostIps: host.hostIps, podCidr: podCIDRs?.join(',') || podCIDR, nodeName: host.name }
 }

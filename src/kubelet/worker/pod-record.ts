@@ -13,7 +13,7 @@ export interface PodHost {
   readonly usage: NodeUsage
   /** Whether pods that need a pod IP can start. */
   readonly networkReady: boolean
-  /** Whether events are written about its pods. */
+  /** Whether Normal events are written about its pods. */
   readonly recordsEvents: boolean
   /** Whether its pods wait for the ConfigMaps and Secrets that they name. */
   readonly checksReferences: boolean

@@ -20,7 +20,7 @@ import { knownStatus, restartsBefore, setApiPod } from './api-pod.js'
 import { replacingUntilMs, resetBackoffs, withImageRestarts } from './image-change.js'
 import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
-import { PodExecutor, sandboxOf } from './pod-executor.js'
+import { PodExecutor } from './pod-executor.js'
 import { PodOperations } from './pod-operations.js'
 import { claimsKey, isNewer, newRecord, type PodHost, type PodRecord, resizeKey, scheduleSync, unmountKey } from './pod-record.js'
 import { StatusManager } from './status-manager.js'
@@ -312,7 +312,7 @@ export class PodWorkers {
     const { runtime } = this.#options
     const { host, apiPod } = record
     if (record.isStatic || !apiPod || host.rebooted || !hasContainers(apiPod.status) || runtime.pod(record.uid)) return
-    if (runtime.adoptPod?.(record.pod, sandboxOf(record))) {
+    if (runtime.adoptPod?.(record.pod)) {
       record.admitted = true
       record.keepsStatus = record.resize === undefined
       host.usage.add(record.uid, shareOf(allocatedPod(record.pod, record.resize)))

@@ -7,7 +7,7 @@ import type {
   SELinuxOptions,
   AppArmorProfile,
 } from '../../../api/types/core-v1.js'
-import { RuntimeError } from '../../runtime.js'
+import { nonRootError } from '../../pods/non-root.js'
 import {
   type CriImage,
   type Int64Value,
@@ -57,7 +57,8 @@ export function containerSecurity(input: SecurityContextInput): object {
   const own: SecurityContext = container.securityContext ?? {}
   const shared: PodSecurityContext = pod.spec?.securityContext ?? {}
   const user = own.runAsUser ?? shared.runAsUser
-  checkNonRoot(input, user)
+  const asRoot = nonRootError(pod, container, image.username || (image.uid?.value ?? 0))
+  if (asRoot) throw asRoot
   const group = own.runAsGroup ?? shared.runAsGroup
   const selinux = own.seLinuxOptions ?? shared.seLinuxOptions
   const apparmor = own.appArmorProfile ?? shared.appArmorProfile
@@ -121,20 +122,6 @@ function userOf(
 
 function groupsOf({ supplementalGroups = [], fsGroup }: PodSecurityContext): number[] {
   return [...supplementalGroups, ...(fsGroup === undefined ? [] : [fsGroup])]
-}
-
-function checkNonRoot({ pod, container, image }: SecurityContextInput, user: number | undefined): void {
-  const nonRoot = container.securityContext?.runAsNonRoot ?? pod.spec?.securityContext?.runAsNonRoot
-  if (!nonRoot) return
-  const { name = '', namespace = '', uid = '' } = pod.metadata
-  const where = `(pod: "${name}_${namespace}(${uid})", container: ${container.name})`
-  const fail = (why: string) => {
-    throw new RuntimeError('CreateContainerConfigError', `${why} ${where}`)
-  }
-  if (user === 0) fail("container's runAsUser breaks non-root policy")
-  if (user !== undefined) return
-  if (image.username) fail(`container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root`)
-  if ((image.uid?.value ?? 0) === 0) fail('container has runAsNonRoot and image will run as root')
 }
 
 function selinuxOf({ user = '', role = '', type = '', level = '' }: SELinuxOptions): SelinuxOption {

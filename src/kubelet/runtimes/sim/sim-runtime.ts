@@ -2,7 +2,8 @@ import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { Clock } from '../../../base/clock.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
-import { wasCreated } from '../../pods/adoption.js'
+import { podIpsIn, wasCreated } from '../../pods/adoption.js'
+import { nonRootError } from '../../pods/non-root.js'
 import { inNodeOrder } from '../../pods/pod-ips.js'
 import { TimerQueue } from '../../timer-queue.js'
 import { ephemeralContainers, isSidecar } from '../../pods/containers.js'
@@ -24,6 +25,7 @@ import {
 import { imageNameError } from '../cri/image-name.js'
 import { PodAddresses } from './addresses.js'
 import { leastGraceMs } from './hooks.js'
+import { hostnameError } from './hostname.js'
 import { simLogs, simulationNotice } from './logs.js'
 import { digest, fullImageName, imageIdOf } from './names.js'
 import {
@@ -47,6 +49,8 @@ export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
   readonly version: string
   /** The IPv4 pod network for nodes without a podCIDR. */
   readonly fallbackCidr?: string
+  /** Returns whether a node's pods also use that network once its podCIDR is full. */
+  readonly mayOverflow?: (node: string) => boolean
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
@@ -72,8 +76,6 @@ interface SimContainer extends Mutable<RuntimeContainer> {
 }
 
 interface SimPod extends RuntimePod {
-  /** The ranges of `ips`. A pod on the host network has none. */
-  readonly cidrs: readonly string[]
   holdsAddress: boolean
   containers: SimContainer[]
 }
@@ -98,16 +100,19 @@ export class SimRuntime implements Runtime {
   readonly #fallbackCidr: string
   readonly #pods = new Map<string, SimPod>()
   readonly #addresses = new PodAddresses()
+  readonly #reserved = new Map<string, readonly string[]>()
+  readonly #mayOverflow: SimRuntimeOptions['mayOverflow']
   readonly #timers: TimerQueue<SimContainer>
   readonly #images = new Set<string>()
   #handler: (uid: string) => void = () => undefined
   #notice: (uid: string, notice: Notice) => void = () => undefined
 
-  constructor({ clock, version, startDelayMs = 100, jobDurationMs = 1_000, fallbackCidr = '10.0.0.0/16' }: SimRuntimeOptions) {
+  constructor({ clock, version, startDelayMs = 100, jobDurationMs = 1_000, fallbackCidr = '10.0.0.0/10', mayOverflow }: SimRuntimeOptions) {
     this.version = version
     this.#clock = clock
     this.#defaults = { startDelayMs, jobDurationMs }
     this.#fallbackCidr = fallbackCidr
+    this.#mayOverflow = mayOverflow
     this.#timers = new TimerQueue(clock, (container) => this.#due(container))
   }
 
@@ -134,14 +139,25 @@ export class SimRuntime implements Runtime {
     this.#timers.stop()
   }
 
+  /** Keeps new pods from getting the addresses of a node, or of a pod that runs elsewhere. An empty list ends the reservation. */
+  reserveAddresses(uid: string, ips: readonly string[]): void {
+    this.#addresses.release(this.#reserved.get(uid) ?? [])
+    this.#addresses.claim(ips)
+    if (ips.length > 0) this.#reserved.set(uid, ips)
+    else this.#reserved.delete(uid)
+  }
+
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void> {
     const { uid = '' } = pod.metadata
     if (this.#pods.has(uid)) return done
-    const cidrs = this.#cidrsOf(pod, sandbox)
-    const allocated = this.#addresses.allocate(cidrs)
+    const invalid = hostnameError(pod)
+    if (invalid) return Promise.reject(invalid)
+    let allocated = this.#addresses.allocate(this.#cidrsOf(pod, sandbox))
+    if ('exhausted' in allocated && this.#mayOverflow?.(sandbox.nodeName))
+      allocated = this.#addresses.allocate(this.#cidrsOf(pod, { ...sandbox, podCidr: undefined }))
     if ('exhausted' in allocated)
       return Promise.reject(new RuntimeError('FailedCreatePodSandBox', `no IP addresses available in range set: ${allocated.exhausted}`))
-    this.#add(pod, cidrs, pod.spec?.hostNetwork ? sandbox.hostIps : inNodeOrder(allocated.ips, sandbox.hostIps))
+    this.#add(pod, pod.spec?.hostNetwork ? sandbox.hostIps : inNodeOrder(allocated.ips, sandbox.hostIps))
     for (const message of scriptProblems(pod)) this.#notice(uid, { reason: 'InvalidSimulationAnnotation', message, warning: true })
     return done
   }
@@ -153,21 +169,20 @@ export class SimRuntime implements Runtime {
     return fallbacks.length > 0 ? [...new Set(fallbacks)] : [this.#fallbackCidr]
   }
 
-  #add({ metadata }: Pod, cidrs: readonly string[], ips: readonly string[]): SimPod {
+  #add({ metadata, spec }: Pod, ips: readonly string[]): SimPod {
     const { uid = '', namespace = '', name = '' } = metadata
-    const made: SimPod = { uid, namespace, name, ips, cidrs, holdsAddress: true, simulated: true, containers: [] }
+    const made: SimPod = { uid, namespace, name, ips, holdsAddress: !spec?.hostNetwork, simulated: true, containers: [] }
     this.#pods.set(uid, made)
     return made
   }
 
   /** Restores a pod from its status, so that simulated containers survive a restart of this process. */
-  adoptPod(pod: Pod, sandbox: SandboxOptions): boolean {
+  adoptPod(pod: Pod): boolean {
     const { uid = '' } = pod.metadata
-    const ips = addressesOf(pod)
+    const ips = podIpsIn(pod.status)
     if (ips.length === 0 || this.#pods.has(uid)) return false
-    const cidrs = this.#cidrsOf(pod, sandbox)
-    this.#addresses.claim(cidrs, ips)
-    const made = this.#add(pod, cidrs, ips)
+    if (!pod.spec?.hostNetwork) this.#addresses.claim(ips)
+    const made = this.#add(pod, ips)
     const adopt = (containers: readonly Container[] | undefined, statuses: readonly ContainerStatus[] | undefined, init: boolean) => {
       for (const container of containers ?? []) {
         const status = statuses?.find(({ name }) => name === container.name)
@@ -213,6 +228,8 @@ export class SimRuntime implements Runtime {
       return Promise.reject(new RuntimeError('ErrImagePull', why))
     }
     this.#images.add(made.image)
+    const asRoot = nonRootError(pod, container, undefined)
+    if (asRoot) return Promise.reject(asRoot)
     const before = owner.containers.filter(({ name }) => name === container.name)
     // Only one attempt before this one is kept.
     for (const old of before.slice(0, -1)) owner.containers.splice(owner.containers.indexOf(old), 1)
@@ -284,7 +301,7 @@ export class SimRuntime implements Runtime {
   #releaseAddress(pod: SimPod): void {
     if (!pod.holdsAddress) return
     pod.holdsAddress = false
-    this.#addresses.release(pod.cidrs, pod.ips)
+    this.#addresses.release(pod.ips)
   }
 
   /** Applies all of a container's transitions that are due. */
@@ -426,10 +443,6 @@ export class SimRuntime implements Runtime {
   images(): readonly RuntimeImage[] {
     return [...this.#images].map((name) => ({ names: [name], sizeBytes: imageSizeBytes }))
   }
-}
-
-function addressesOf({ status }: Pod): string[] {
-  return status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP ? [status.podIP] : [])
 }
 
 /** A terminal has no separate error stream, and kubectl puts it in raw mode, where a line feed does not return the cursor. */

@@ -36,7 +36,7 @@ test('an ephemeral container runs, ignores the script of the main containers, an
   const pod = await node.get('web')
   expect(pod.status?.ephemeralContainerStatuses?.[0]?.state).toHaveProperty('running')
   const next = new SimRuntime({ clock: node.clock, version: '0' })
-  next.adoptPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'n1' })
+  next.adoptPod(pod)
   expect(next.pod(pod.metadata.uid ?? '')?.containers.map(({ name }) => name)).toEqual(['main', 'debug'])
   next.stop()
 })

@@ -5,7 +5,8 @@
 import { createServer } from 'node:http'
 import type { Socket } from 'node:net'
 import { contains, parseCidr, parseIp } from '../../../../../api/ip.js'
-import type { Service } from '../../../../../api/types/core-v1.js'
+import { isKwokAddress } from '../../../../../api/simulation.js'
+import type { Node, Pod, Service } from '../../../../../api/types/core-v1.js'
 import { serviceTarget } from '../../../../../apiserver/kubelet-connector/proxy-targets.js'
 import { messageOf } from '../../../../../base/errors.js'
 import type { Random } from '../../../../../base/random.js'
@@ -48,4 +49,14 @@ export async function behindClusterIp(target: Address, { client, random, service
   const { namespace = '', name } = service.metadata
   const { host, port } = await serviceTarget({ access: { client }, random }, namespace, `${name}:${target.port}`)
   return { host, port }
+}
+
+/** Returns the loopback address in place of the address of a kwok node or of one of its pods, and any other host unchanged. */
+export async function behindKwokAddress(host: string, client: Client): Promise<string> {
+  if (host === '127.0.0.1') return host
+  const [nodes, pods] = await Promise.all([
+    client.resource<Node>(resources.nodes).list(),
+    client.resource<Pod>(resources.pods).list({ fieldSelector: `status.podIP=${host}` }),
+  ])
+  return isKwokAddress(host, nodes.items, () => pods.items) ? '127.0.0.1' : host
 }

@@ -9,7 +9,7 @@ import type { Program } from '../../../../../kubelet/runtimes/native/program.js'
 import { connectTo } from '../../../../linux/container-host/tunnel.js'
 import { serveResourceMetrics, startAddOnControllers } from './add-ons.js'
 import { metricsHost, type UpstreamNodeConfig } from './config.js'
-import { behindClusterIp, serveEgress } from './egress.js'
+import { behindClusterIp, behindKwokAddress, serveEgress } from './egress.js'
 import { acquiredLease, markLease } from './lease-marks.js'
 import { upstreamProgram } from './programs.js'
 
@@ -33,7 +33,7 @@ export async function startUpstreamNode(node: NodeIdentity, config: UpstreamNode
   const open = async (target: Address): Promise<Socket> => {
     if (target.host === metricsHost) return connectTo('127.0.0.1', metrics.port, true)
     const { host, port } = await behindClusterIp(target, { client, random, serviceSubnet })
-    return dial(route(host), port)
+    return dial(await behindKwokAddress(route(host), client), port)
   }
   const egress = await serveEgress(config.egressSocket, open)
   const controllers = startAddOnControllers(client, config.loadBalancerCidr, deps)
