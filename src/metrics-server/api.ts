@@ -3,7 +3,7 @@ import type { KubeObject } from '../api/object.js'
 import { notFound } from '../api/status.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
-import type { PodUsage, UsageStore } from './usage.js'
+import type { PodUsage, UsageSource } from './usage.js'
 
 export const group = 'metrics.k8s.io'
 /** The served versions, whose objects are identical. */
@@ -32,7 +32,7 @@ export function metricsRequestOf(path: string): MetricsRequest | undefined {
 
 /** The selector applies to the labels of the Nodes and Pods. Throws StatusError. */
 export async function answerMetrics(
-  store: UsageStore,
+  store: UsageSource,
   client: Client,
   { version, resource, namespace, name }: MetricsRequest,
   labelSelector: string,
@@ -61,7 +61,7 @@ interface Item {
   readonly metadata: { readonly name: string; readonly namespace?: string }
 }
 
-function nodeMetrics(store: UsageStore): Item[] {
+function nodeMetrics(store: UsageSource): Item[] {
   return store.nodes().flatMap((name) => {
     const usage = store.node(name)
     return usage ? [{ metadata: { name }, ...usage }] : []

@@ -1,5 +1,4 @@
 /** The resource metrics API inside the API server (--enable-resource-metrics). It needs no pod, and is as available as the API. */
-import { unknownPath } from '../api/status.js'
 import type { Node, Pod } from '../api/types/core-v1.js'
 import type { FallbackApi } from '../apiserver/aggregation/fallback-api.js'
 import type { Clock } from '../base/clock.js'
@@ -7,9 +6,9 @@ import type { Logger } from '../base/logger.js'
 import { scaled } from '../base/timeout-scale.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
-import { group, type MetricsRequest, metricsResources, versions } from './api.js'
+import type { MetricsRequest } from './api.js'
 import { OnDemandSampler } from './on-demand-sampler.js'
-import { serveMetrics } from './routes.js'
+import { metricsApis } from './routes.js'
 import { pageText, resourcePage } from './scraper.js'
 
 export interface BuiltInMetricsOptions {
@@ -25,11 +24,8 @@ export function builtInMetrics({ clock, logger, client }: BuiltInMetricsOptions)
   const read = async (node: string): Promise<string> =>
     pageText(await client().raw({ method: 'GET', path: `/api/v1/nodes/${node}/proxy${resourcePage}`, timeoutMs: scaled(timeoutMs) }))
   const sampler = new OnDemandSampler({ clock, logger, read })
-  const serve: FallbackApi['serve'] = async (request, responder) => {
-    const usageFor = async (asked: MetricsRequest, selector: string) => sampler.usageOf(await nodesOf(client(), asked, selector))
-    if (!(await serveMetrics(request, responder, client(), usageFor))) throw unknownPath()
-  }
-  return { apis: versions.map((version) => ({ group, version, resources: metricsResources, serve })), stop: () => sampler.stop() }
+  const apis = metricsApis(client, async (asked, selector) => sampler.usageOf(await nodesOf(client(), asked, selector)))
+  return { apis, stop: () => sampler.stop() }
 }
 
 /** Returns the nodes that a request needs samples of. */

@@ -70,6 +70,9 @@ export function coversAll(before: Page | undefined, now: Page): boolean {
   return [...now].every(([key, sample]) => usageOf(before?.get(key), sample) !== undefined)
 }
 
+/** The usage that the metrics API reports. */
+export type UsageSource = Pick<UsageStore, 'nodes' | 'node' | 'pods'>
+
 export class UsageStore {
   readonly #nodes = new Map<string, { readonly before: Page | undefined; readonly now: Page }>()
 

@@ -1,4 +1,5 @@
 /** Runs the controllers and the scheduler in the process of an API server, for the test SDK and envtest. */
+import type { Cidr } from '../../api/ip.js'
 import type { Clock } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
 import type { Client } from '../../client/client.js'
@@ -27,15 +28,17 @@ export interface ControllerSettings extends Partial<Omit<ControllerOptions, 'ser
   readonly serviceAccountPrivateKey: string | undefined
   readonly podCidrs: readonly string[]
   readonly serviceCidrs: readonly string[]
+  /** Without it, Services of type LoadBalancer get no address. */
+  readonly loadBalancerRange?: Cidr | undefined
 }
 
 export function startControllers(
   deps: InProcessDeps,
-  { enabled, podCidrs, serviceCidrs, ...keys }: ControllerSettings,
+  { enabled, podCidrs, serviceCidrs, ...settings }: ControllerSettings,
 ): RunningControllers {
   const controllers = makeControllers(enabled, {
     ...defaultControllerOptions,
-    ...keys,
+    ...settings,
     clusterCidrs: podCidrs,
     allocateNodeCidrs: true,
     serviceClusterIpRanges: serviceCidrs,

@@ -5,7 +5,9 @@ import type { Connector } from '../../apiserver/rest/dispatch.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { type Fleet, type FleetOptions, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetIdentity, FleetNode } from '../../kubelet/fleet/fleet-node.js'
+import type { UsageSource } from '../../metrics-server/usage.js'
 import type { KubeletApi } from './kubelet-api.js'
+import { fleetUsage } from './usage.js'
 
 export function numberedNodes(count: number): FleetNode[] {
   return Array.from({ length: count }, (_, at) => ({ name: `node-${at + 1}` }))
@@ -26,6 +28,11 @@ export class InProcessNodes {
   async connect(access: ServerAccess, ...request: Parameters<Connector>): Promise<void> {
     this.#api ??= import('./kubelet-api.js').then(({ serveKubeletApi }) => serveKubeletApi(this.fleet, this.#options))
     return (await this.#api).connector(access)(...request)
+  }
+
+  /** Returns the current usage for the metrics API. */
+  usage(namespace: string): UsageSource {
+    return fleetUsage(this.fleet, namespace, this.#options.clock.now())
   }
 
   async stop(): Promise<void> {

@@ -3,7 +3,7 @@
  * on the same ports of the loopback address.
  */
 import { type Cidr, formatIp, type Ip, type IpFamily, parseCidr, parseIp } from '../../api/ip.js'
-import type { PerFamily } from '../../api/ip-families.js'
+import { largePodCidrs, type PerFamily } from '../../api/ip-families.js'
 import type { ClusterSettings } from './layout/settings.js'
 import { familiesOf, inFamilyOrder, type Subnets, subnetsWith } from './layout/subnets.js'
 
@@ -16,11 +16,8 @@ const places = 256 * 256
 export const nodeNetworks: PerFamily<string> = { IPv4: '172.18.0.0/16', IPv6: 'fd00:172:18::/64' }
 export const maxWorkers = places - firstWorker - 2
 
-/** These are larger than kind's, to have room for thousands of simulated nodes. */
-const podCidrs = { IPv4: '10.128.0.0/9', IPv6: 'fd00:10:244::/48' }
-
 export function subnetsOf(settings?: ClusterSettings): Subnets {
-  return subnetsWith(podCidrs, settings)
+  return subnetsWith(largePodCidrs, settings)
 }
 
 /** Returns the networks of nodes and pods. */

@@ -1,7 +1,7 @@
 /** Assembles the parts of a test cluster, and starts, fails and stops them. */
-import { defaultServiceCidrs, ipFamiliesOf, kindPodCidrs } from '../../api/ip-families.js'
-import type { IpFamily } from '../../api/ip.js'
-import { isKwokNode } from '../../api/simulation.js'
+import { defaultServiceCidrs, ipFamiliesOf, kindPodCidrs, largePodCidrs } from '../../api/ip-families.js'
+import { type IpFamily, parseCidr } from '../../api/ip.js'
+import { isKwokNode, simulatedLoadBalancerCidr } from '../../api/simulation.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { gitVersion, platformName } from '../../api/version.js'
 import { kwokNodeAnnotation } from '../../api/well-known.js'
@@ -26,6 +26,8 @@ import type { ControllerOptions } from '../../controllers/options.js'
 import type { Seed } from '../../copy/seed/seed.js'
 import { writeObjects } from '../../copy/seed/write.js'
 import type { FleetNode, KwokPower } from '../../kubelet/fleet/fleet-node.js'
+import { metricsApis } from '../../metrics-server/routes.js'
+import { UsageStore } from '../../metrics-server/usage.js'
 import { createCa, createSigningKey, type KeyPair } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
 import { type ClusterOptions, validateNodeObjects } from '../options.js'
@@ -73,6 +75,10 @@ export async function startRuntime(options: RuntimeOptions): Promise<Runtime> {
   return runtime
 }
 
+function podCidrsFor({ nodes = 1 }: ClusterOptions): typeof kindPodCidrs {
+  return (typeof nodes === 'number' ? nodes : nodes.length) > 256 ? largePodCidrs : kindPodCidrs
+}
+
 export class Runtime {
   readonly clock: Clock
   readonly ca: KeyPair
@@ -100,7 +106,7 @@ export class Runtime {
     this.#keys = keys
     this.#ipFamilies = ipFamiliesOf(options.ipFamily)
     this.#cidrs = {
-      podCidrs: this.#ipFamilies.map((family) => kindPodCidrs[family]),
+      podCidrs: this.#ipFamilies.map((family) => podCidrsFor(options)[family]),
       serviceCidrs: this.#ipFamilies.map((family) => defaultServiceCidrs[family]),
     }
     this.#deps = { clock, logger, random: seededRandom(seed), dropsEvents: options.isQuiet }
@@ -217,6 +223,7 @@ export class Runtime {
       routineClock: this.#routineClock ?? this.clock,
       controllers: {
         enabled: selectControllers(controllers).enabled,
+        loadBalancerRange: parseCidr(simulatedLoadBalancerCidr),
         rootCa: this.ca.cert,
         serviceAccountPrivateKey: this.#keys.signing.key,
         ...this.#cidrs,
@@ -255,6 +262,11 @@ export class Runtime {
       allocation: { serviceCidrs },
       self: { ip, port: 6443 },
       connect: (access) => async (request, options) => this.#simulation?.connect(access, request, options),
+      fallbackApis: (access) =>
+        metricsApis(
+          () => access.client,
+          async ({ namespace }) => this.#simulation?.usage(namespace) ?? new UsageStore(),
+        ),
       aggregate: (access) => remoteServers(access, { random: this.#deps.random, route }),
       webhooks: this.webhooks.caller(route),
       simulation: { permissive, route },

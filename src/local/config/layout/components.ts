@@ -1,4 +1,5 @@
 /** The additional flags and volumes of a local cluster's control plane components. */
+import { simulatedLoadBalancerCidr } from '../../../api/simulation.js'
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { ComponentExtras } from '../../../manifests/static-pod.js'
 import type { Runtime } from '../../capabilities.js'
@@ -13,7 +14,7 @@ export type ComponentArgs = Partial<Record<ControlPlaneComponentName, readonly A
  * so that every Service can use its own ports. With local processes, or if this machine lacks that network, they share 127.0.0.1.
  */
 export function loadBalancerCidr(runtime: Runtime, portBlock: number): string {
-  if (runtime === 'sim') return '172.19.0.0/16'
+  if (runtime === 'sim') return simulatedLoadBalancerCidr
   return runtime === 'process' || !hasLoopbackRange() ? '127.0.0.1/32' : `127.${100 + (portBlock - firstBlock) / blockSize}.0.0/16`
 }
 
