@@ -66,7 +66,7 @@ describe('the attach-detach controller', () => {
 
   it('creates a VolumeAttachment, updates the node status, and undoes both once the volume is unused', async () => {
     await podOn('n1')
-    const name = await attachmentName('h', 'disk.test', 'n1')
+    const name = attachmentName('h', 'disk.test', 'n1')
     const [attachment] = await run.eventually(async () => {
       const found = await attachments()
       expect(found).toHaveLength(1)
@@ -124,7 +124,7 @@ describe('the attach-detach controller', () => {
 
   it('does not attach a ReadWriteOnce volume to a second node until it is detached', async () => {
     await podOn('n1')
-    const first = await attachmentName('h', 'disk.test', 'n1')
+    const first = attachmentName('h', 'disk.test', 'n1')
     await run.eventually(async () => expect(await attachments()).toHaveLength(1))
     await attached(first)
     await podOn('n2')

@@ -3,6 +3,7 @@
  * driver's attacher and records the result in the node's status. A volume that a Ready node reports as in use stays attached. A single-node
  * volume is attached to one node at a time.
  */
+import { managedAttachAnnotation, uniqueVolumeName } from '../../api/attached-volumes.js'
 import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
@@ -14,20 +15,26 @@ import { claimNamesOf, indexPodsByClaim, podsOfClaim } from '../common/claims-of
 import { isPodStopped } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import type { VolumeMetrics } from '../volume-metrics/volume-metrics.js'
-import { attachmentName, isAttachmentName, uniqueVolumeName } from './names.js'
+import { attachmentName, isAttachmentName } from './names.js'
 
 const byNode = 'node'
 const byVolume = 'volume'
 /** How long to wait for an unhealthy node to unmount a volume (upstream's maxWaitForUnmountDuration). */
 const unmountMsMax = 360_000
 const recheckMs = 10_000
-/** A kubelet sets this annotation to leave attaching to this controller. */
-const managedAnnotation = 'volumes.kubernetes.io/controller-managed-attach-detach'
-const isManaged = (node: Node | undefined) => node?.metadata.annotations?.[managedAnnotation] !== undefined
+const isManaged = (node: Node | undefined) => node?.metadata.annotations?.[managedAttachAnnotation] !== undefined
+
+interface State {
+  /** The time at which each VolumeAttachment became unneeded, by name. */
+  readonly unneeded: Map<string, number>
+  /** The latest request to attach each PV, until the cache shows it. Two nodes could otherwise get a single-node volume concurrently. */
+  readonly requested: Map<string, { readonly nodeName: string; readonly atMs: number }>
+  /** The last report of each deleted Node that still has attachments. As upstream, it counts like that of an unhealthy node. */
+  readonly deletedNodes: Map<string, Node>
+}
 
 export function attachDetachController(metrics?: VolumeMetrics): Controller {
-  /** The time at which each VolumeAttachment became unneeded, by name. */
-  const unneeded = new Map<string, number>()
+  const state: State = { unneeded: new Map(), requested: new Map(), deletedNodes: new Map() }
   return {
     name: 'persistentvolume-attach-detach-controller',
     eventSource: 'attachdetach-controller',
@@ -39,7 +46,11 @@ export function attachDetachController(metrics?: VolumeMetrics): Controller {
       },
       {
         resource: resources.nodes,
-        toKeys: (object) => [object.metadata.name ?? ''],
+        toKeys(object, _view, change) {
+          const { metadata, status } = object as Node
+          if (change === 'delete') state.deletedNodes.set(keyOf(object), { metadata, status: { volumesInUse: status?.volumesInUse } })
+          return [keyOf(object)]
+        },
         changed: (now, old) =>
           isManaged(now as Node) !== isManaged(old as Node) ||
           !sameJson((now as Node).status?.volumesInUse, (old as Node).status?.volumesInUse) ||
@@ -52,7 +63,17 @@ export function attachDetachController(metrics?: VolumeMetrics): Controller {
       },
       { resource: resources.persistentVolumes, toKeys: () => [] },
       { resource: resources.csiDrivers, toKeys: () => [] },
-      { resource: resources.volumeAttachments, toKeys: (object) => [(object as VolumeAttachment).spec?.nodeName ?? ''] },
+      {
+        resource: resources.volumeAttachments,
+        toKeys(object, view, change) {
+          const {
+            nodeName,
+            source: { persistentVolumeName = '' },
+          } = (object as VolumeAttachment).spec
+          if (change === 'add') state.requested.delete(persistentVolumeName)
+          return [nodeName, ...(change === 'delete' ? nodesThatNeed(persistentVolumeName, view) : [])]
+        },
+      },
     ],
     start(view) {
       indexPodsByClaim(view)
@@ -62,7 +83,7 @@ export function attachDetachController(metrics?: VolumeMetrics): Controller {
       attachments.addIndex(byVolume, ({ spec }) => [spec?.source.persistentVolumeName ?? ''])
       metrics?.observeAttacher(view, () => desiredDrivers(view))
     },
-    reconcile: (nodeName, view) => reconcile(nodeName, view, unneeded),
+    reconcile: (nodeName, view) => reconcile(nodeName, view, state),
   }
 }
 
@@ -70,17 +91,22 @@ function nodeOf({ spec }: Pod): string[] {
   return spec?.nodeName ? [spec.nodeName] : []
 }
 
+function nodesThatNeed(volumeName: string, view: View): string[] {
+  const claim = view.lister<PersistentVolume>(resources.persistentVolumes).get(volumeName)?.spec?.claimRef
+  return claim ? podsOfClaim(view, `${claim.namespace}/${claim.name}`).flatMap(nodeOf) : []
+}
+
 function differs(now: Pod, old: Pod): boolean {
   return now.spec?.nodeName !== old.spec?.nodeName || isPodStopped(now) !== isPodStopped(old)
 }
 
-async function reconcile(nodeName: string, view: View, unneeded: Map<string, number>): Promise<Outcome | void> {
+async function reconcile(nodeName: string, view: View, { unneeded, requested, deletedNodes }: State): Promise<Outcome | void> {
   const node = view.lister<Node>(resources.nodes).get(nodeName)
-  const wanted = await desiredVolumes(nodeName, view)
-  const mine = await ownAttachments(nodeName, view)
+  const wanted = desiredVolumes(nodeName, view)
+  const mine = ownAttachments(nodeName, view)
   let waits = false
   if (node && isManaged(node))
-    for (const [name, { volume, pods }] of wanted) if (!(await attach(name, { volume, pods, node }, view))) waits = true
+    for (const [name, { volume, pods }] of wanted) if (!(await attach(name, { volume, pods, node }, view, requested))) waits = true
 
   const keep: VolumeAttachment[] = []
   const drop: VolumeAttachment[] = []
@@ -88,16 +114,17 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
     const name = attachment.metadata.name ?? ''
     if (wanted.has(name)) unneeded.delete(name)
     else if (!unneeded.has(name)) unneeded.set(name, view.clock.now())
-    const isKept = wanted.has(name) || isInUse(attachment, node, view, unneeded.get(name) ?? 0)
+    const isKept = wanted.has(name) || isInUse(attachment, node ?? deletedNodes.get(nodeName), view, unneeded.get(name) ?? 0)
     ;(isKept ? keep : drop).push(attachment)
     if (isKept && !wanted.has(name)) waits = true
   }
+  if (keep.length === 0) deletedNodes.delete(nodeName)
   // Update the node first, so that its status never lists a detached volume.
   if (node) {
     await updateNodeStatus(node, keep, view)
     recordAttachedEvents(node, keep, wanted, view)
   }
-  for (const { metadata } of [...drop, ...(await abandonedAttachments(nodeName, view))]) {
+  for (const { metadata } of [...drop, ...abandonedAttachments(nodeName, view)]) {
     if (metadata.deletionTimestamp) continue
     await ignoreNotFound(view.client.resource(resources.volumeAttachments).delete('', metadata.name ?? ''))
     unneeded.delete(metadata.name ?? '')
@@ -106,12 +133,12 @@ async function reconcile(nodeName: string, view: View, unneeded: Map<string, num
 }
 
 /** Returns the VolumeAttachments that this controller created, identified by name. It must not delete any others. */
-async function ownAttachments(nodeName: string, view: View): Promise<VolumeAttachment[]> {
+function ownAttachments(nodeName: string, view: View): VolumeAttachment[] {
   const own: VolumeAttachment[] = []
   for (const attachment of view.lister<VolumeAttachment>(resources.volumeAttachments).by(byNode, nodeName)) {
     const volume = view.lister<PersistentVolume>(resources.persistentVolumes).get(attachment.spec?.source.persistentVolumeName ?? '')
     const { volumeHandle = '', driver = '' } = volume?.spec?.csi ?? {}
-    if (volume && attachment.metadata.name === (await attachmentName(volumeHandle, driver, nodeName))) own.push(attachment)
+    if (volume && attachment.metadata.name === attachmentName(volumeHandle, driver, nodeName)) own.push(attachment)
   }
   return own
 }
@@ -120,7 +147,7 @@ async function ownAttachments(nodeName: string, view: View): Promise<VolumeAttac
  * Returns the controller's VolumeAttachments whose PV no longer exists, and whose volume the node does not use. A driver that attaches
  * nothing lets its PVs be deleted before they are detached.
  */
-async function abandonedAttachments(nodeName: string, view: View): Promise<VolumeAttachment[]> {
+function abandonedAttachments(nodeName: string, view: View): VolumeAttachment[] {
   const volumes = view.lister<PersistentVolume>(resources.persistentVolumes)
   const abandoned: VolumeAttachment[] = []
   for (const attachment of view.lister<VolumeAttachment>(resources.volumeAttachments).by(byNode, nodeName)) {
@@ -130,7 +157,7 @@ async function abandonedAttachments(nodeName: string, view: View): Promise<Volum
     const node = view.lister<Node>(resources.nodes).get(nodeName)
     const prefix = uniqueVolumeName(attacher, '')
     const handles = (node?.status?.volumesInUse ?? []).filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))
-    const inUse = await Promise.all(handles.map((handle) => attachmentName(handle, attacher, nodeName)))
+    const inUse = handles.map((handle) => attachmentName(handle, attacher, nodeName))
     if (!inUse.includes(name)) abandoned.push(attachment)
   }
   return abandoned
@@ -142,10 +169,10 @@ interface DesiredVolume {
 }
 
 /** Returns the volumes that the node's pods need attached, by VolumeAttachment name. */
-async function desiredVolumes(nodeName: string, view: View): Promise<Map<string, DesiredVolume>> {
+function desiredVolumes(nodeName: string, view: View): Map<string, DesiredVolume> {
   const found = new Map<string, DesiredVolume>()
   for (const { pod, volume, csi } of attachableUses(nodeName, view)) {
-    const name = await attachmentName(csi.volumeHandle, csi.driver, nodeName)
+    const name = attachmentName(csi.volumeHandle, csi.driver, nodeName)
     found.set(name, { volume, pods: [...(found.get(name)?.pods ?? []), pod] })
   }
   return found
@@ -173,7 +200,12 @@ function* attachableUses(nodeName: string, view: View): Iterable<{ pod: Pod; vol
 }
 
 /** Requests the attachment if necessary. Returns true if the cache shows the volume as attached. */
-async function attach(name: string, { volume, pods, node }: DesiredVolume & { readonly node: Node }, view: View): Promise<boolean> {
+async function attach(
+  name: string,
+  { volume, pods, node }: DesiredVolume & { readonly node: Node },
+  view: View,
+  requested: State['requested'],
+): Promise<boolean> {
   const attachments = view.lister<VolumeAttachment>(resources.volumeAttachments)
   const present = attachments.get(name)
   const volumeName = volume.metadata.name ?? ''
@@ -185,6 +217,8 @@ async function attach(name: string, { volume, pods, node }: DesiredVolume & { re
   }
   const modes = volume.spec?.accessModes ?? []
   const isShared = modes.includes('ReadWriteMany') || modes.includes('ReadOnlyMany')
+  const request = requested.get(volumeName)
+  if (!isShared && request && request.nodeName !== nodeName && view.clock.now() - request.atMs < recheckMs) return false
   const elsewhere = attachments.by(byVolume, volumeName).some(({ spec }) => spec?.nodeName !== nodeName)
   if (elsewhere && !isShared) {
     recordFailure(
@@ -196,6 +230,7 @@ async function attach(name: string, { volume, pods, node }: DesiredVolume & { re
     metadata: { name },
     spec: { attacher: volume.spec?.csi?.driver ?? '', nodeName, source: { persistentVolumeName: volumeName } },
   }
+  requested.set(volumeName, { nodeName, atMs: view.clock.now() })
   try {
     await view.client.resource<VolumeAttachment>(resources.volumeAttachments).create(attachment)
   } catch (error) {

@@ -64,7 +64,7 @@ test('counts and times a CSI volume from provisioning to deletion', async () => 
   const seconds = (operation: string): string =>
     `storage_operation_duration_seconds_sum{volume_plugin="kubernetes.io/csi:disk.test",operation_name="${operation}",status="success",migrated="false"}`
   const attachments = client.resource(resources.volumeAttachments)
-  const name = await attachmentName('h', 'disk.test', 'n')
+  const name = attachmentName('h', 'disk.test', 'n')
   await run.eventually(() => attachments.get('', name))
   await run.settled()
   await shows(total('desired'))
