@@ -20,6 +20,7 @@ import { PodWorkers } from '../worker/pod-workers.js'
 import { endWrites, WriteQueue } from '../write-queue.js'
 import { FleetAdmission } from './admission.js'
 import { describeFake, describeNode, type FleetIdentity, type FleetNode, type KwokPower } from './fleet-node.js'
+import { AttachedVolumes } from './attached-volumes.js'
 import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
 import { internalIps, NodeAddresses } from './node-addresses.js'
 
@@ -128,6 +129,7 @@ class RunningFleet implements Fleet {
       references: new References(client, { permissive: options.permissive }),
       recorder,
       admissionCheck: (pod) => this.#admission.failure(pod, this.node(pod.spec?.nodeName ?? '')),
+      areVolumesReady: (pod) => volumes.areReady(pod),
       onForget: ({ uid, pod }) => {
         const restored = this.#pods.lister.get(keyOf(pod))
         if (restored?.metadata.uid === uid) this.#podSeen(restored)
@@ -152,6 +154,15 @@ class RunningFleet implements Fleet {
     this.#pods = informers.informer<Pod>(resources.pods, { fieldSelector: 'spec.nodeName!=' })
     this.#pods.addIndex('node', (pod) => (pod.spec?.nodeName ? [pod.spec.nodeName] : []))
     for (const power of options.kwokNodes ?? []) this.setKwokPower(power)
+    const volumes: AttachedVolumes = new AttachedVolumes({
+      client,
+      informers,
+      writes: this.#writes,
+      nodes: this.#nodes,
+      pods: this.#pods,
+      isRunning: (name) => this.keeper.get(name) !== undefined,
+      wake: (uid) => this.workers.wake(uid),
+    })
     this.ready = this.#begin(informers)
     this.ready.catch(() => undefined)
   }

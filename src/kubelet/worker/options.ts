@@ -22,6 +22,8 @@ export interface PodWorkersOptions {
   readonly probes?: ProbeResults & { observe(pod: Pod, runtime: RuntimePod | undefined): void }
   /** Checks that ConfigMaps and Secrets exist. Without it, nothing is checked. */
   readonly references?: References
+  /** Returns false while a simulated pod waits for a volume to be attached. Call `wake` when that changes. */
+  readonly areVolumesReady?: (pod: Pod) => boolean
   /** How long to delay a Pending status, so that it can be combined with the next update. */
   readonly statusDelayMs?: number
   /**

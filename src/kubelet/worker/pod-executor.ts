@@ -93,6 +93,7 @@ export class PodExecutor {
   #runSandbox(record: PodRecord, nowMs: number): void {
     const pod = allocatedPod(record.pod, record.resize)
     if (!pod.spec?.hostNetwork && !this.#networkReady(record, nowMs)) return
+    if (this.#options.areVolumesReady?.(pod) === false) return
     if (!record.mounted && !this.#mount(record, nowMs)) return
     const failure = record.startFailures?.get(sandboxKey)
     if (failure && failure.retryAtMs > nowMs) return scheduleSync(record, failure.retryAtMs)
