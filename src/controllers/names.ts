@@ -56,6 +56,7 @@ export const controllerNames: readonly string[] = [
   'resourcepoolstatusrequest-controller',
   'coredns-spread-controller',
   'load-balancer-address-controller',
+  'simulated-csi-controller',
 ]
 
 /** The controllers that `*` does not enable. */

@@ -56,6 +56,7 @@ import { serviceAccountController } from './serviceaccount/serviceaccount.js'
 import { taintEvictionController } from './taint-eviction/taint-eviction.js'
 import { loadBalancerAddressController } from './load-balancer-address/load-balancer-address.js'
 import { podCertificateCleanerController } from './pod-certificate-cleaner/pod-certificate-cleaner.js'
+import { simulatedCsiController } from './simulated-csi/simulated-csi.js'
 import { storageVersionMigratorController } from './storage-version-migrator/storage-version-migrator.js'
 import { trustBundlePublisher } from './trust-bundle-publisher/trust-bundle-publisher.js'
 
@@ -149,6 +150,7 @@ export const controllerMakers: Readonly<Record<string, ControllerMaker>> = {
   'ttl-after-finished-controller': () => ttlAfterFinishedController(),
   'coredns-spread-controller': () => corednsSpreadController(),
   'load-balancer-address-controller': ({ loadBalancerRange }) => loadBalancerRange && loadBalancerAddressController(loadBalancerRange),
+  'simulated-csi-controller': () => simulatedCsiController(),
 }
 
 /** Creates the named controllers that Quorate implements, in upstream's order. */

@@ -53,7 +53,7 @@ export async function callWebhook(address: WebhookAddress, body: string, timeout
 }
 
 /** Returns the URL for error messages, which names the Service instead of the dialed endpoint. */
-function urlOf({ url, service, query }: WebhookAddress): string {
+export function urlOf({ url, service, query }: WebhookAddress): string {
   const { name = '', namespace = '', port = 443, path } = service ?? {}
   const [, origin, ownPath] = /^([a-z]+:\/\/[^/]*)(.*)$/i.exec(url ?? `https://${name}.${namespace}.svc:${port}/${path ?? ''}`) ?? []
   return `${origin}${cleaned(ownPath)}${query ? `?${query}` : ''}`

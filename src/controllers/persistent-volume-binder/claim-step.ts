@@ -62,7 +62,7 @@ function waiting(pods: readonly string[]): EventMessage {
 }
 
 /** Maps in-tree provisioners to the CSI drivers that replaced them (KEP-625). */
-const migrated: Readonly<Record<string, string>> = {
+export const migratedProvisioners: Readonly<Record<string, string>> = {
   'kubernetes.io/aws-ebs': 'ebs.csi.aws.com',
   'kubernetes.io/azure-disk': 'disk.csi.azure.com',
   'kubernetes.io/azure-file': 'file.csi.azure.com',
@@ -76,7 +76,7 @@ function provisioning(className: string, { storageClass, provisionsHostPaths }: 
   const failed = (message: string): ClaimStep => ({ do: 'wait', event: warning('ProvisioningFailed', message) })
   if (!storageClass) return failed(`storageclass.storage.k8s.io "${className}" not found`)
   const { provisioner } = storageClass
-  const driver = migrated[provisioner]
+  const driver = migratedProvisioners[provisioner]
   if (driver) return { do: 'provision', provisioner: driver }
   // The prefix kubernetes.io/ marks an in-tree provisioner.
   const isSupported = provisionsHostPaths && provisioner === inTreeProvisionerName

@@ -11,6 +11,7 @@ import type { RequestView } from '../policies/request-views.js'
 import type { VersionedObjects, ViewedObjects } from '../policies/versioned-objects.js'
 import type { WebhookCaller } from './caller.js'
 import { InvalidReviewResponse, readReviewResponse, denialOf, type ReviewResponse, reviewOf, reviewVersion } from './review.js'
+import { callStandIn } from './stand-in.js'
 import type { MatchedHook } from './webhook-source.js'
 
 export interface DispatchDeps {
@@ -74,6 +75,7 @@ export async function callHook(
     if (!version) throw new Error('webhook does not accept known AdmissionReview versions (v1, v1beta1)')
     const uid = deps.admission.random.uuid()
     const address = { ...clientConfig, query: `timeout=${timeoutSeconds}s` }
+    if (hook.hasStandIn) return await callStandIn(address, deps.admission.access)
     const text = await callWebhook(address, reviewOf(version, uid, request, view, viewed), timeoutSeconds, {
       ...deps.admission,
       call: deps.call,

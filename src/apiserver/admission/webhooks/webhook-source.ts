@@ -1,6 +1,7 @@
 /** Caches the compiled webhooks until a configuration changes. Static manifests come first, and each set is sorted by name. */
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
 import { admissionEnvironment } from '../../../api/cel/kubernetes/admission.js'
+import { hasStandIn } from '../../../api/stand-ins.js'
 import type { MutatingWebhook, ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { AdmissionRequest } from '../admission.js'
 import type { AdmissionDeps } from '../plugin.js'
@@ -14,6 +15,8 @@ export interface Hook {
   readonly webhook: Webhook
   readonly configuration: string
   readonly isStatic: boolean
+  /** True for a copied webhook, whose server must never be called. */
+  readonly hasStandIn: boolean
   readonly matcher: Matcher
   readonly conditions: () => readonly CompiledCondition[]
 }
@@ -83,6 +86,7 @@ export class WebhookSource {
         return {
           webhook,
           isStatic,
+          hasStandIn: hasStandIn({ metadata }),
           configuration: metadata.name ?? '',
           matcher: compileMatch({ resourceRules: rules, matchPolicy, namespaceSelector, objectSelector }, this.#deps.resources),
           conditions: () =>

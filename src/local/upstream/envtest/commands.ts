@@ -10,7 +10,7 @@ import type { ControlPlaneConfig } from './control-plane.js'
 /** The hidden command that runs the API server and the other components. */
 export const controlPlaneCommand = 'envtest-control-plane'
 
-const ownControllers = new Set(['coredns-spread-controller', 'load-balancer-address-controller'])
+const ownControllers = new Set(['coredns-spread-controller', 'load-balancer-address-controller', 'simulated-csi-controller'])
 
 export async function upstreamCommands(
   context: LocalContext,
