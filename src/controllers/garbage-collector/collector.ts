@@ -13,6 +13,7 @@ import type { Kinds } from './kinds.js'
 import { foregroundFinalizer, type Identity, type Node, orphanFinalizer, refersTo } from './node.js'
 import { classify, type CollectionDecision, decideCollection } from './references.js'
 import { deleteKnown, type Located, patchMetadata, readLive } from './writer.js'
+import { uncopiedOwnersAnnotation } from '../../api/well-known.js'
 
 /** The number of dependents to orphan concurrently. */
 const concurrentOrphans = 20
@@ -48,7 +49,8 @@ export class Collector {
     if (!object) return
     if (node.isDeletingDependents) return this.#finishForeground(node, at, object)
     const references = object.metadata.ownerReferences ?? []
-    if (references.length === 0) return
+    const uncopied = object.metadata.annotations?.[uncopiedOwnersAnnotation]?.split(',')
+    if (references.length === 0 || references.some(({ uid }) => uncopied?.includes(uid))) return
     const classified = await classify(references, (reference) => this.#ownerOf(reference, node))
     const isDeletingDependents = [...node.dependents].some((dependent) => dependent.isDeletingDependents)
     await this.#carryOut(decideCollection(object, classified, { count: node.dependents.size, isDeletingDependents }), at, object)

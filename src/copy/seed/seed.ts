@@ -1,7 +1,19 @@
-/** Turns a copy into the first contents of a simulated cluster. */
+/**
+ * Turns a copy into the first contents of a simulated cluster, in which nothing moves until someone acts. Changes that were under way in
+ * the source, such as a rollout or a deletion, continue.
+ */
 import type { UnknownObject } from '../../api/object.js'
-import { kwokNodeAnnotation } from '../../api/well-known.js'
+import { uncopiedOwnersAnnotation } from '../../api/well-known.js'
 import type { ClusterCopy, Gap } from '../copy.js'
+import { Draft, typeOf } from './draft.js'
+import { annotated } from './inferred.js'
+import { seedNodes, simulatedNode } from './nodes.js'
+import { seedPods } from './pods.js'
+import { seedPrerequisites } from './prerequisites.js'
+import { seedReplicaSets } from './replica-sets.js'
+import { seedRevisions } from './revisions.js'
+import { selectObjects } from './select.js'
+import { seedVolumes } from './volumes.js'
 
 /** A Seed is plain data, so it can be passed to another thread. */
 export interface Seed {
@@ -12,11 +24,27 @@ export interface Seed {
   readonly gaps: readonly Gap[]
 }
 
-export function seedOf({ objects, manifests, gaps }: ClusterCopy): Seed {
-  return { objects: objects.map(simulated), manifests: manifests.map(simulated), gaps }
+export function seedOf(copy: ClusterCopy): Seed {
+  const { objects, manifests, gaps } = selectObjects(copy)
+  const draft = new Draft(objects, copy.takenAtMs)
+  seedVolumes(draft, manifests)
+  seedNodes(draft)
+  seedReplicaSets(draft)
+  seedRevisions(draft)
+  seedPods(draft)
+  seedPrerequisites(draft, manifests)
+  return {
+    objects: withUncopiedOwners(draft.all()),
+    manifests: manifests.map((object) => (typeOf(object) === 'v1/Node' ? simulatedNode(object) : object)),
+    gaps,
+  }
 }
 
-function simulated(object: UnknownObject): UnknownObject {
-  if (object.kind !== 'Node') return object
-  return { ...object, metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, [kwokNodeAnnotation]: 'fake' } } }
+/** Returns the objects with an annotation on each one that the garbage collector would delete because the copy lacks its owner. */
+function withUncopiedOwners(objects: readonly UnknownObject[]): UnknownObject[] {
+  const uids = new Set(objects.map(({ metadata }) => metadata.uid))
+  return objects.map((object) => {
+    const missing = (object.metadata.ownerReferences ?? []).map(({ uid }) => uid).filter((uid) => !uids.has(uid))
+    return missing.length > 0 ? annotated(object, { [uncopiedOwnersAnnotation]: missing.join(',') }) : object
+  })
 }

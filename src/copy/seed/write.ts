@@ -1,22 +1,41 @@
 /** Writes objects directly to a store. The API would replace their UIDs, timestamps and status, and would admit them a second time. */
-import { apiVersionOf, keyOf, type UnknownObject } from '../../api/object.js'
+import { keyOf, type UnknownObject } from '../../api/object.js'
 import { builtinResources } from '../../api/registry.js'
+import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
 import { encodeForStore } from '../../apiserver/cacher/cell.js'
-import { storePrefix } from '../../apiserver/registry/resource.js'
+import { customStorePrefix, storePrefix } from '../../apiserver/registry/resource.js'
 import { strategies } from '../../apiserver/registry/strategies.js'
+import { kindKey } from '../../client/served-resources.js'
 import type { Store } from '../../storage/store.js'
+import { objectsOfKind } from '../copy.js'
+import { typeOf } from './draft.js'
+
+/** A rehearsal starts many clusters from the same objects. */
+const encodings = new WeakMap<UnknownObject, Uint8Array>()
+const concurrentWrites = 1_000
 
 export async function writeObjects(store: Store, objects: readonly UnknownObject[]): Promise<void> {
-  const prefixes = new Map(
-    builtinResources().map((info) => [
-      `${apiVersionOf(info)}/${info.kind}`,
-      storePrefix(info, strategies.get(`${info.group}/${info.resource}`) ?? { resource: info }),
-    ]),
-  )
-  await Promise.all(
-    objects.map((object) => {
-      const key = `${prefixes.get(`${object.apiVersion}/${object.kind}`)}${keyOf(object)}`
-      return store.commit({ key, expect: 'any', value: encodeForStore(object) })
-    }),
-  )
+  const prefixes = storePrefixes(objects)
+  const write = async (object: UnknownObject): Promise<void> => {
+    const prefix = prefixes.get(typeOf(object))
+    if (!prefix) throw new Error(`cannot store ${typeOf(object)} ${keyOf(object)}: its kind is not built in and has no CRD`)
+    const value = encodings.get(object) ?? encodeForStore(object)
+    encodings.set(object, value)
+    await store.commit({ key: prefix + keyOf(object), expect: 'any', value })
+  }
+  for (let at = 0; at < objects.length; at += concurrentWrites) await Promise.all(objects.slice(at, at + concurrentWrites).map(write))
+}
+
+/** Returns the key prefix of each built-in type, and of each type that a CRD among the objects defines. */
+export function storePrefixes(objects: readonly UnknownObject[]): Map<string, string> {
+  const prefixes = new Map<string, string>()
+  for (const { spec } of objectsOfKind<CustomResourceDefinition>(objects, 'apiextensions.k8s.io/v1', 'CustomResourceDefinition')) {
+    // Nothing has validated the CRD. A group without a dot could lead to the keys of a built-in kind.
+    if (!spec?.names || !/^[\w-]+(\.[\w-]+)+$/.test(spec.group)) continue
+    const prefix = customStorePrefix({ group: spec.group, resource: spec.names.plural })
+    for (const { name } of spec.versions ?? []) prefixes.set(`${spec.group}/${name}/${spec.names.kind}`, prefix)
+  }
+  for (const info of builtinResources())
+    prefixes.set(kindKey(info), storePrefix(info, strategies.get(`${info.group}/${info.resource}`) ?? { resource: info }))
+  return prefixes
 }

@@ -24,6 +24,7 @@ import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes
 import { selectControllers } from '../../controllers/names.js'
 import type { ControllerOptions } from '../../controllers/options.js'
 import type { Seed } from '../../copy/seed/seed.js'
+import { settingsOf } from '../../copy/seed/settings.js'
 import { writeObjects } from '../../copy/seed/write.js'
 import type { FleetNode, KwokPower } from '../../kubelet/fleet/fleet-node.js'
 import { metricsApis } from '../../metrics-server/routes.js'
@@ -65,7 +66,7 @@ export async function createKeys(): Promise<Keys> {
 }
 
 export async function startRuntime(options: RuntimeOptions): Promise<Runtime> {
-  const runtime = new Runtime(options, options.keys ?? (await createKeys()))
+  const runtime = new Runtime(withSeedSettings(options), options.keys ?? (await createKeys()))
   try {
     await runtime.start()
   } catch (error) {
@@ -77,6 +78,14 @@ export async function startRuntime(options: RuntimeOptions): Promise<Runtime> {
 
 function podCidrsFor({ nodes = 1 }: ClusterOptions): typeof kindPodCidrs {
   return (typeof nodes === 'number' ? nodes : nodes.length) > 256 ? largePodCidrs : kindPodCidrs
+}
+
+/** Returns the options with the defaults that follow from the contents. A controller that the caller names still runs. */
+function withSeedSettings(options: RuntimeOptions): RuntimeOptions {
+  if (!options.contents) return options
+  const settings = settingsOf(options.contents)
+  const { nodes = settings.hasNodes ? 0 : 1, ipFamily = settings.ipFamily, controllers = [] } = options
+  return { ...options, nodes, ipFamily, controllers: [...(controllers.length > 0 ? controllers : ['*']), ...settings.controllers] }
 }
 
 export class Runtime {
@@ -116,7 +125,7 @@ export class Runtime {
   }
 
   async start(): Promise<void> {
-    const { contents, controlPlanes = 1, nodes = contents ? 0 : 1, permissive = false } = this.#options
+    const { contents, controlPlanes = 1, nodes = 1, permissive = false } = this.#options
     if (contents) await writeObjects(this.store, contents.objects)
     const first = await this.#startServer('cp-1')
     if (!contents) await createStorageClass(this.clientAs(masterUser('admin'), 'admin'))
@@ -129,7 +138,8 @@ export class Runtime {
       heartbeatClock: this.#options.isQuiet ? stoppedClock(this.clock) : this.#routineClock,
       client,
       nodes: this.#nodes,
-      permissive,
+      // A copy lacks the Secrets and ConfigMaps of its pods.
+      permissive: permissive || contents !== undefined,
       ipFamilies: this.#ipFamilies,
     })
     await Promise.all([synced, this.#simulation.fleet.ready])
@@ -243,7 +253,8 @@ export class Runtime {
     const { signing } = this.#keys
     const { podCidrs, serviceCidrs } = this.#cidrs
     const verifierClock = serve && clock ? realClock() : undefined
-    const route = (host: string): string => routePods(host)
+    // Any address in a copy can be a real one of its source.
+    const route = (host: string): string => (this.#options.contents ? '127.0.0.1' : routePods(host))
     const server = new ApiServer({
       ...this.#deps,
       store: this.store,

@@ -1,0 +1,75 @@
+/** Leaves out the objects that belong to the source's own control plane, that would make a copy call the source, or that it cannot store. */
+import { groupBy } from '../../api/lists.js'
+import { keyOf, type UnknownObject } from '../../api/object.js'
+import type { APIService } from '../../api/types/apiregistration-v1.js'
+import type { Subject } from '../../api/types/rbac-v1.js'
+import type { ClusterCopy, Gap } from '../copy.js'
+import { typeOf } from './draft.js'
+import { storePrefixes } from './write.js'
+
+/** The copy's control plane creates its own objects of these types, or must not act on the source's. */
+const controlPlaneTypes = new Set([
+  'v1/ComponentStatus',
+  'certificates.k8s.io/v1/CertificateSigningRequest',
+  'coordination.k8s.io/v1/Lease',
+  'flowcontrol.apiserver.k8s.io/v1/FlowSchema',
+  'flowcontrol.apiserver.k8s.io/v1/PriorityLevelConfiguration',
+  'networking.k8s.io/v1/IPAddress',
+])
+const controlPlaneObjects = new Set([
+  'Endpoints default/kubernetes',
+  'EndpointSlice default/kubernetes',
+  'ConfigMap kube-public/cluster-info',
+  'ConfigMap kube-system/extension-apiserver-authentication',
+  'ConfigMap kube-system/kubelet-config',
+])
+const apiServiceType = 'apiregistration.k8s.io/v1/APIService'
+const rbacVersion = 'rbac.authorization.k8s.io/v1'
+const namesMax = 3
+
+/** Returns the copy without those objects, and with a Gap for the ones that a user could miss. */
+export function selectObjects(copy: ClusterCopy): ClusterCopy {
+  const prefixes = storePrefixes(copy.objects)
+  const gaps = [...copy.gaps]
+  const select = (all: readonly UnknownObject[], reasonOf: (object: UnknownObject) => string | undefined): UnknownObject[] => {
+    const byReason = groupBy(
+      all.filter((object) => !isOfControlPlane(object)),
+      reasonOf,
+    )
+    for (const [reason, objects] of byReason) if (reason) gaps.push(...gapsOf(objects, reason))
+    return (byReason.get(undefined) ?? []).map(withoutConversionWebhook)
+  }
+  const noCrd = 'The source has no stored CRD for this kind. To load such objects, export their CRD too.'
+  const objects = select(copy.objects, (object) => (prefixes.has(typeOf(object)) ? objectionTo(object) : noCrd))
+  return { ...copy, objects, manifests: select(copy.manifests, objectionTo), gaps }
+}
+
+function isOfControlPlane(object: UnknownObject): boolean {
+  const { name = '', labels } = object.metadata
+  if (typeOf(object) === apiServiceType) return !(object as APIService).spec?.service
+  if (typeOf(object) === 'v1/Secret') return object.type === 'bootstrap.kubernetes.io/token'
+  if (object.apiVersion === rbacVersion) return labels?.['kubernetes.io/bootstrapping'] !== undefined || /^(kubeadm|quorate):/.test(name)
+  return controlPlaneTypes.has(typeOf(object)) || controlPlaneObjects.has(`${object.kind} ${keyOf(object)}`)
+}
+
+/** Returns the reason to leave out the object, if there is one. */
+function objectionTo(object: UnknownObject): string | undefined {
+  if (typeOf(object) === apiServiceType) return 'A copy does not call aggregated API servers.'
+  if (/^admissionregistration\.k8s\.io\/.*PolicyBinding$/.test(typeOf(object)))
+    return "Admission policies can depend on the source's users and parameters, so a copy does not enforce them."
+  const subjects = object.apiVersion === rbacVersion && Array.isArray(object.subjects) ? (object.subjects as Subject[]) : []
+  const isPublic = subjects.some(({ name }) => name === 'system:anonymous' || name === 'system:unauthenticated')
+  return isPublic ? 'A copy grants no permissions to unauthenticated users.' : undefined
+}
+
+function gapsOf(objects: readonly UnknownObject[], reason: string): Gap[] {
+  return [...groupBy(objects, ({ kind = '' }) => kind)].map(([kind, all]) => {
+    const others = all.length > namesMax ? ` and ${all.length - namesMax} more` : ''
+    return { kind, message: `The copy leaves out ${kind} ${all.slice(0, namesMax).map(keyOf).join(', ')}${others}. ${reason}` }
+  })
+}
+
+function withoutConversionWebhook(object: UnknownObject): UnknownObject {
+  if (typeOf(object) !== 'apiextensions.k8s.io/v1/CustomResourceDefinition') return object
+  return { ...object, spec: { ...(object.spec as object), conversion: { strategy: 'None' } } }
+}
