@@ -43,7 +43,9 @@ export function startCluster<C extends Clock = Clock, S extends boolean | number
 export function startCluster(options?: ClusterOptions): Promise<Cluster>
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options)
-  return clusterOf(await startRuntime(options), options)
+  if (options.from === undefined) return clusterOf(await startRuntime(options), options)
+  const { startCopy } = await import('./from.js')
+  return clusterOf(await startCopy(options.from, options), options)
 }
 
 /** Wraps a runtime in the public interface. The methods do not use `this`, so a test can destructure the cluster. */

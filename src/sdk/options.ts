@@ -17,9 +17,17 @@ import { warn } from './warn.js'
 /** A Duration is a number of milliseconds, or a string such as `500ms`, `5m` or `1h30m`. */
 export type Duration = number | string
 
+/** A CopySource names files or directories, or a live cluster. The kubeconfig file and the context default to kubectl's. */
+export type CopySource = string | URL | readonly (string | URL)[] | { readonly kubeconfig?: string; readonly context?: string }
+
 /** These options configure `startCluster`. All of them are optional. */
 export interface ClusterOptions {
-  /** Sets the simulated nodes. A number creates nodes named `node-1`, `node-2` and so on. Defaults to 1. */
+  /**
+   * Starts with a copy of another cluster. Pass the paths of exports or manifests, or `{ kubeconfig, context }` to read a live cluster.
+   * Anything that the copy lacks causes a process warning.
+   */
+  readonly from?: CopySource
+  /** Sets the simulated nodes. A number creates nodes named `node-1`, `node-2` and so on. Defaults to 1, unless `from` has nodes. */
   readonly nodes?: number | readonly FleetNode[]
   /** Sets the number of control plane nodes, which are named `cp-1`, `cp-2` and so on. With several, they elect leaders. Defaults to 1. */
   readonly controlPlanes?: number
@@ -56,6 +64,7 @@ type Fields = Readonly<Record<string, Shape>>
 const controlPlanesMax = 7
 
 const optionShapes = {
+  from: 'any',
   nodes: 'any',
   controlPlanes: 'integer',
   ipFamily: 'string',

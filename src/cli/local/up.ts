@@ -53,6 +53,7 @@ export function addUp(program: Command): void {
       ).choices(clusterIpFamilies),
     )
     .option('--config <file>', 'kind configuration file that describes the cluster, or - for standard input')
+    .option('--from <source>', 'File, directory or kubeconfig context of a cluster to create a simulated copy of')
     .optionsGroup('Pods and images:')
     .addOption(
       new Option(
@@ -115,6 +116,7 @@ export function addUp(program: Command): void {
     ['quorate up --zones 3', 'Spread the nodes over zone-a, zone-b and zone-c'],
     ['quorate up --ip-family dual', 'Create a dual-stack cluster, with both IPv4 and IPv6 addresses'],
     ['quorate up --config kind.yaml', 'Create the cluster that a kind configuration describes'],
+    ['quorate up copy --from prod', 'Create a simulated copy of the cluster of the context "prod"'],
     ['quorate up lab --runtime hosts', 'Build a kubeadm-style cluster whose nodes are hosts with systemd'],
     ['quorate up --api-port 6443 -o json', 'Use a fixed API port and print the result as JSON'],
   ])
@@ -162,7 +164,15 @@ export async function startCluster(
   const progress = out ? terminalProgress(context.clock, out) : silentProgress
   try {
     const work = { progress, signal: interrupted.signal }
-    const { options: requested, ignored, applied, missingDirectories, binaries } = await upRequest(context, name, flags, file, work)
+    const {
+      options: requested,
+      ignored,
+      applied,
+      missingDirectories,
+      binaries,
+    } = flags.from === undefined
+      ? await upRequest(context, name, flags, file, work)
+      : await (await import('./up-from.js')).copyRequest(context, name, flags, work)
     progress.end()
     for (const { field, reason } of ignored) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
     const release = requested.layout?.settings?.upstream

@@ -3,6 +3,7 @@ import type { Runtime } from '../capabilities.js'
 import type { StoreKind, CommonState } from '../home/cluster-state.js'
 import type { Layout, NodeSettings } from './layout/settings.js'
 import { checkControlPlanes } from './quorum.js'
+import type { Seed } from '../../copy/seed/seed.js'
 
 /** The ways to provide the hosts of a lab. */
 export const driverKinds = ['docker', 'podman', 'namespaces'] as const
@@ -18,6 +19,8 @@ export interface UpOptions {
   readonly apiPort: number | undefined
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
+  /** The first contents of a new cluster. */
+  readonly seed?: Seed | undefined
   /** Fails instead of creating the cluster, which another command may have deleted. */
   readonly mustExist?: true
   /** The maximum time to wait for the nodes to be Ready. With 0, the call waits only for the API. */

@@ -62,6 +62,12 @@ export function clusterDiffers(name: string, differences: readonly string[]): Qu
   })
 }
 
+export function copyNeedsNewCluster(name: string): QuorateError {
+  return new QuorateError('ClusterDiffers', `--from creates a new cluster, but cluster "${name}" already exists`, {
+    remedy: 'To start that cluster, omit --from. To create the copy, give it another name: `quorate up NAME --from SOURCE`.',
+  })
+}
+
 /** Returns a phrase for each flag that was given with another value than the cluster has. */
 export function flagDifferences(values: Readonly<Record<string, readonly [given: unknown, stored: unknown]>>): string[] {
   return Object.entries(values)

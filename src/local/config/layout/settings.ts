@@ -20,6 +20,8 @@ export interface ClusterSettings {
   readonly noPodNetwork?: true
   /** The zones over which new nodes are spread. */
   readonly zones?: readonly string[]
+  /** Set by `up --from`. If the copy has nodes, the control plane registers none, because they would attract the copy's pods. */
+  readonly copy?: { readonly hasNodes: boolean }
   /** Whether simulated pods never block the installation of a chart. */
   readonly permissive?: true
   /** Whether the API servers serve the FaultRule resource. */

@@ -36,6 +36,8 @@ import type { ClusterState, ControlPlane, EtcdMember, Worker } from './state.js'
 import { installedEtcd } from './store/installed-etcd.js'
 import { permitStoreCreation } from './store/store-access.js'
 import { releaseEtcd } from './upstream.js'
+import type { UnknownObject } from '../../../api/object.js'
+import { fillStore } from './copy.js'
 
 export interface ClusterShape {
   readonly name: string
@@ -49,6 +51,8 @@ export interface ClusterShape {
   readonly portBlock: number
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
+  /** The first contents of the embedded store. */
+  readonly objects?: readonly UnknownObject[] | undefined
 }
 
 export function checkWorkers(count: number): void {
@@ -77,6 +81,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   ])
   if (etcdVersion && shape.store === 'stacked') writeEtcdManifests(cluster, etcdVersion)
   if (shape.store === 'embedded') permitStoreCreation(paths)
+  if (shape.objects) await fillStore(context, paths, shape.objects)
   // The state is written last. Without it the cluster does not exist, so an interrupted creation starts over.
   writeState(paths, state)
   return cluster
@@ -112,9 +117,14 @@ function plan(context: LocalContext, { etcdVersion, portBlock: block, ...shape }
   }
 }
 
+/** Returns the part of a node's name before its number. A copy can bring nodes that have the usual names. */
+export function namePrefix(role: 'cp' | 'worker', settings: ClusterSettings | undefined): string {
+  return settings?.copy?.hasNodes ? `local-${role}-` : `${role}-`
+}
+
 export function plannedControlPlane(block: number, index: number, settings?: NodeSettings, cluster?: ClusterSettings): ControlPlane {
   return {
-    name: `cp-${index + 1}`,
+    name: `${namePrefix('cp', cluster)}${index + 1}`,
     address: controlPlaneAddress(index, cluster),
     ports: controlPlanePorts(block, index),
     ...settingsField(settings),
@@ -122,7 +132,7 @@ export function plannedControlPlane(block: number, index: number, settings?: Nod
 }
 
 export function plannedWorker(index: number, settings?: NodeSettings, cluster?: ClusterSettings): Worker {
-  return { name: `worker-${index + 1}`, address: workerAddress(index, cluster), ...settingsField(settings) }
+  return { name: `${namePrefix('worker', cluster)}${index + 1}`, address: workerAddress(index, cluster), ...settingsField(settings) }
 }
 
 export async function writeControlPlane(credentials: Credentials, controlPlane: ControlPlane, admins: AdminConfigs): Promise<void> {

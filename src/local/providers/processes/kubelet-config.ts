@@ -29,6 +29,7 @@ export function kubeletConfigText(settings: ClusterSettings | undefined, ports?:
   return writeYaml({
     ...common(settings, { rotateCertificates: true }),
     ...(ports ? { address: '127.0.0.1', port: ports.kubelet, healthzBindAddress: '127.0.0.1', healthzPort: ports.kubeletHealthz } : {}),
+    ...(settings?.copy?.hasNodes ? { registerNode: false } : {}),
     staticPodPath: '/etc/kubernetes/manifests',
   })
 }

@@ -20,7 +20,7 @@ import type { StartedProcess } from '../../home/process-table.js'
 import { clearBalancerMark, markBalancerOutdated, restartOutdatedBalancer } from './balancer-backends.js'
 import { createAdminConfigs, readClusterPki } from './certificates/credentials.js'
 import { checkCas, dueCertificates } from './certificates/renewal.js'
-import { plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
+import { namePrefix, plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startProcess } from './launch.js'
 import { checkNotPaused, resumeIfPaused } from './pause.js'
@@ -95,7 +95,7 @@ function planWorkers(cluster: ProcessCluster, { count, settings }: NodeAddition)
   const { state } = cluster
   if (state.workers.length + count > maxWorkers)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
-  const free = freeNumbers(state.workers, 'worker-', count)
+  const free = freeNumbers(state.workers, namePrefix('worker', state.settings), count)
   const planned = free.map((number) => plannedWorker(number - 1, settings, state.settings))
   const added = inZones(planned, state.settings?.zones, state.workers)
   const after = { ...cluster, state: { ...state, workers: [...state.workers, ...added] } }
@@ -111,7 +111,7 @@ async function prepareControlPlanes(context: LocalContext, cluster: ProcessClust
     })
   if (state.controlPlanes.length + count > controlPlanesMax)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${controlPlanesMax} control plane nodes`)
-  const planned = freeNumbers(state.controlPlanes, 'cp-', count).map((number) =>
+  const planned = freeNumbers(state.controlPlanes, namePrefix('cp', state.settings), count).map((number) =>
     plannedControlPlane(state.portBlock, number - 1, settings, state.settings),
   )
   const added = inZones(planned, state.settings?.zones, state.controlPlanes)

@@ -147,7 +147,7 @@ function fleetSpec(context: LocalContext, { state, paths }: ProcessCluster): Pro
 
 /** Returns the flags of the processes that simulate pods. */
 function simulationFlags({ settings }: ClusterState): string[] {
-  return settings?.permissive ? [`--${permissiveSimulation}`] : []
+  return settings?.permissive || settings?.copy ? [`--${permissiveSimulation}`] : []
 }
 
 function machineSpec(context: LocalContext, { paths }: ProcessCluster, name: string): ProcessSpec {
@@ -195,6 +195,7 @@ function writeMachineConfig(context: LocalContext, cluster: ProcessCluster, { na
     shared: { 'store.sock': platform.socketAddress(paths.socket(storeProcess)) },
     mounts: settings?.mounts,
     simulatedNetworks: simulatedNetworks(state.settings),
+    loopbackOnly: state.settings?.copy !== undefined,
     tunnel: tunnelOf(context, cluster),
     upstream,
     kubeletVersion: kubeletVersionOf(state.settings),

@@ -42,12 +42,11 @@ export async function createBootstrapObjects(
   signal: AbortSignal,
 ): Promise<void> {
   const caPem = readFileSync(join(cluster.paths.pki, 'ca.crt'), 'utf8')
+  const storageClasses = cluster.state.settings?.copy ? [] : [defaultStorageClass(inTreeProvisionerName)]
   const objects: KubeObject[] = [
     ...bootstrapObjects({ serverUrl: apiUrl(cluster.state), caPem, kubeletConfig: kubeletConfigText(cluster.state.settings) }),
     ...realNodeObjects(cluster.state),
-    ...(cluster.state.settings?.upstream
-      ? await upstreamAddOnObjects(context, client, signal)
-      : [defaultStorageClass(inTreeProvisionerName)]),
+    ...(cluster.state.settings?.upstream ? await upstreamAddOnObjects(context, client, signal) : storageClasses),
     ...addOnObjects(cluster.state.settings),
   ]
   await createObjects(context, client, objects, signal)
@@ -130,9 +129,10 @@ export async function waitForNodes(
   client: Client,
   { signal, forReady, onProgress }: NodesWait,
 ): Promise<void> {
-  const waiting = new Set(forReady ? nodeNames(state) : [])
+  const controlPlanes = state.settings?.copy?.hasNodes ? [] : state.controlPlanes
+  const waiting = new Set(forReady ? nodeNames({ ...state, controlPlanes }) : [])
   const of = waiting.size
-  const unmarked = new Set(state.controlPlanes.map(({ name }) => name))
+  const unmarked = new Set(controlPlanes.map(({ name }) => name))
   const seen = new Map<string, Node>()
   const see = async (nodes: readonly Node[]): Promise<void> => {
     for (const node of nodes) {

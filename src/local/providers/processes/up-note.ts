@@ -3,6 +3,7 @@ import type { ClusterState } from './state.js'
 /** Returns the line with which `quorate up` ends: the parts of this cluster that are simulated or not replicated, and the flags to change that. */
 export function limitsNote(state: ClusterState, os: NodeJS.Platform): string {
   const { store, controlPlanes, realNode } = state
+  if (state.settings?.copy) return 'Note: this cluster is a simulated copy. Changes to it do not reach its source.'
   const hasOneControlPlane = controlPlanes.length === 1
   const isReplicated = store === 'external' || (store === 'stacked' && !hasOneControlPlane)
   const singles = isReplicated ? 'the load balancer is a single process' : 'the store and the load balancer are single processes'

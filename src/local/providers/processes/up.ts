@@ -4,7 +4,7 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { progressLimit } from '../../../base/progress-limit.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
 import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
-import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
+import { layoutDifferences, clusterDiffers, copyNeedsNewCluster, flagDifferences } from '../../config/layout/differences.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type UpOptions, type Progress, checkControlPlaneCount } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
@@ -38,6 +38,7 @@ import {
 import { failure, untilCandidatesStarted, watchStaticPods, withLoggedProblems } from './started.js'
 import { type ControlPlane, nodeNames } from './state.js'
 import { finishRestore } from './store/restore.js'
+import { finishCopy } from './copy.js'
 
 export interface UpReport {
   readonly cluster: ProcessCluster
@@ -59,6 +60,7 @@ export async function up(context: LocalContext, options: UpOptions): Promise<UpR
     const launched = await withClusterLock(context, name, async () => launch(context, await prepare(context, options, claims), options))
     await settle(context, launched, options)
     const { cluster, created, started, renewed } = launched
+    if (options.seed) await finishCopy(connectAsSuperAdmin(context, cluster), options.seed, options.progress)
     return { cluster, created, started: started.map((each) => each.name), renewed }
   } finally {
     for (const claim of claims) await claim.release()
@@ -86,6 +88,8 @@ interface Launched extends Prepared {
 async function prepare(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<Prepared> {
   const { progress } = options
   const existing = (options.mustExist ? openProcessCluster : findProcessCluster)(context, options.name)
+  // A directory without a cluster.json can still hold data.
+  if (options.seed && existsSync(clusterPaths(context.home, options.name).store)) throw copyNeedsNewCluster(options.name)
   if (existing) checkUnchanged(existing, options)
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
@@ -177,7 +181,7 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
       await waitForMetricsApi(context, client, waiting)
     } else if (waitMs > 0)
       await Promise.all(cluster.state.controlPlanes.map(({ name }) => untilCandidatesStarted(context, cluster, name, waiting)))
-    if (waitMs > 0) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
+    if (waitMs > 0 && !cluster.state.settings?.copy?.hasNodes) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
   }
   try {
     const crashed = watchStaticPods(context, cluster, started, waiting)
@@ -252,6 +256,7 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
     portBlock: claim.block,
     kubeconfig: options.kubeconfig,
     layout: options.layout,
+    objects: options.seed?.objects,
   })
   options.progress.done('Generated certificates, kubeconfigs and static pod manifests')
   return cluster

@@ -26,6 +26,8 @@ export interface MachineConfig {
   readonly shared: Readonly<Record<string, string>>
   /** The networks that exist only in the cluster. Connections to them go to the loopback address. */
   readonly simulatedNetworks: readonly string[]
+  /** If true, every host leads to the loopback address. Any address or name in a copy can be a real one of its source. */
+  readonly loopbackOnly?: boolean
   readonly tunnel?: TunnelConfig | undefined
   readonly mounts?: readonly Mount[] | undefined
   /** Set for the node of `--runtime process`. */
@@ -42,7 +44,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
     ...deps,
     hostname: config.name,
     resolvePath: resolveOnNode({ dir: config.root, shared: config.shared, mounts: config.mounts }),
-    ...nodeNetwork(config.simulatedNetworks, config.tunnel),
+    ...(config.loopbackOnly ? { route: () => '127.0.0.1' } : nodeNetwork(config.simulatedNetworks, config.tunnel)),
     hostedApiServers: byAddress(),
     hostedHealth: byAddress(),
     sharedEvents: new SharedEvents(),

@@ -1,0 +1,71 @@
+/** Reads the source of `quorate up --from`, and plans the cluster that holds its copy. It creates nothing. */
+import { existsSync } from 'node:fs'
+import { counted } from '../../base/counted.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { escapeLine } from '../../base/terminal-text.js'
+import type { ClusterCopy } from '../../copy/copy.js'
+import { readFileCopy } from '../../copy/read/files.js'
+import { readLiveCopy } from '../../copy/read/live.js'
+import { seedOf } from '../../copy/seed/seed.js'
+import { settingsOf } from '../../copy/seed/settings.js'
+import { findCluster } from '../../local/clusters.js'
+import { copyNeedsNewCluster } from '../../local/config/layout/differences.js'
+import type { UpOptions } from '../../local/config/options.js'
+import { defaultClusterName, type LocalContext } from '../../local/context.js'
+import { accessOf, clientOf } from '../doctor/target.js'
+import { type UpFlags, type UpRequest, upRequest } from './up-request.js'
+
+type Work = Pick<UpOptions, 'progress' | 'signal'>
+
+export async function copyRequest(context: LocalContext, given: string | undefined, flags: UpFlags, work: Work): Promise<UpRequest> {
+  const name = given ?? defaultClusterName
+  checkFlags(flags)
+  if (findCluster(context, name)) throw copyNeedsNewCluster(name)
+  const copy = await readSource(context, flags, work)
+  work.signal.throwIfAborted()
+  const seed = seedOf(copy)
+  const { hasNodes, ipFamily, controllers } = settingsOf(seed)
+  if (hasNodes && flags.zones && !flags.workers) throw conflict('--zones', 'the copied nodes keep their own zones')
+  work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))
+  for (const { message } of seed.gaps) work.progress.done(escapeLine(`Warning: ${message}`))
+  const workers = flags.workers ?? (hasNodes ? 0 : undefined)
+  // The explicit runtime and distribution override the defaults from environment variables.
+  const request = await upRequest(context, name, { ...flags, runtime: 'sim', distribution: 'quorate', workers, ipFamily }, undefined, work)
+  const components = { 'kube-controller-manager': { args: [{ name: 'controllers', value: ['*', ...controllers].join(',') }] } }
+  const settings = { ...request.options.layout?.settings, copy: { hasNodes }, components }
+  return { ...request, options: { ...request.options, seed, layout: { settings } } }
+}
+
+function conflict(flag: string, reason: string): QuorateError {
+  return new QuorateError('BadUsage', `${flag} conflicts with --from, because ${reason}`, { remedy: `Omit ${flag}.` })
+}
+
+function checkFlags(flags: UpFlags): void {
+  const { from, runtime = 'sim', etcd = 'embedded' } = flags
+  if (!from) throw new QuorateError('BadUsage', '--from is empty', { remedy: 'Specify a file, a directory or a kubeconfig context.' })
+  const reject = (reason: string, given: Readonly<Record<string, unknown>>): void => {
+    const flag = Object.keys(given).find((each) => given[each])
+    if (flag) throw conflict(flag, reason)
+  }
+  reject("a copy never runs the source's containers", { [`--runtime ${runtime}`]: runtime !== 'sim', '--driver': flags.driver })
+  reject('the source determines the nodes and networks', { '--config': flags.config, '--ip-family': flags.ipFamily })
+  reject("a copy needs Quorate's own store and control plane", {
+    [`--etcd ${etcd}`]: etcd !== 'embedded',
+    '--distribution upstream': flags.distribution === 'upstream',
+    '--kubernetes-version': flags.kubernetesVersion,
+    '--kubernetes-dir': flags.kubernetesDir,
+  })
+}
+
+async function readSource(context: LocalContext, { from = '', kubeconfig }: UpFlags, { progress }: Work): Promise<ClusterCopy> {
+  if (existsSync(from)) return readFileCopy([from])
+  const access = await accessOf(context, { kubeconfig, context: from }).catch((error: unknown) => {
+    throw new QuorateError('BadUsage', `--from ${from} is not a file, a directory or a usable kubeconfig context: ${messageOf(error)}`, {
+      remedy: 'Check the path, or list the contexts with `kubectl config get-contexts`.',
+      cause: error,
+    })
+  })
+  const client = clientOf(context, access, 'quorate-copy')
+  const onProgress = (text: string): void => progress.working(text)
+  return readLiveCopy({ name: access.name, client, clock: context.clock, onProgress }).finally(() => client.close())
+}

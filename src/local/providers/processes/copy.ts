@@ -1,0 +1,24 @@
+/** The steps of `quorate up --from`. They load their code on demand, so that other commands start without the API server's registry. */
+import type { UnknownObject } from '../../../api/object.js'
+import type { Client } from '../../../client/client.js'
+import type { Seed } from '../../../copy/seed/seed.js'
+import type { Progress } from '../../config/options.js'
+import type { LocalContext } from '../../context.js'
+import type { ClusterPaths } from '../../home/paths.js'
+import { escapeLine } from '../../../base/terminal-text.js'
+
+/** Writes the objects to the embedded store of a cluster that has never run. */
+export async function fillStore({ clock }: LocalContext, paths: ClusterPaths, objects: readonly UnknownObject[]): Promise<void> {
+  const { openEmbeddedStore } = await import('../../../storage/embedded/embedded.js')
+  const { writeObjects } = await import('../../../copy/seed/write.js')
+  const store = await openEmbeddedStore({ dir: paths.store, clock })
+  await writeObjects(store, objects).finally(() => store.close())
+}
+
+/** Applies the seed's manifests, reports the rejected ones, and closes the client. */
+export async function finishCopy(client: Client, { manifests }: Seed, progress: Progress): Promise<void> {
+  const { applyManifests } = await import('../../../copy/seed/apply.js')
+  if (manifests.length > 0) progress.working('Applying the manifests')
+  const gaps = await applyManifests(client, manifests).finally(() => client.close())
+  for (const { message } of gaps) progress.done(escapeLine(`Warning: ${message}`))
+}

@@ -1,0 +1,76 @@
+/** Starts the runtime of `startCluster({ from })`. */
+import { fileURLToPath } from 'node:url'
+import type { UnknownObject } from '../api/object.js'
+import type { Pod } from '../api/types/core-v1.js'
+import { timestamp } from '../base/clock.js'
+import { silentLogger } from '../base/logger.js'
+import { realRandom } from '../base/random.js'
+import { realClock } from '../base/real-clock.js'
+import { commandTransport, userAgentOf } from '../client/kubeconfig/connect.js'
+import { readUserKubeconfig } from '../client/kubeconfig/read-kubeconfig.js'
+import { restClient } from '../client/rest-client.js'
+import type { ClusterCopy } from '../copy/copy.js'
+import { readFileCopy } from '../copy/read/files.js'
+import { readLiveCopy } from '../copy/read/live.js'
+import { applyManifests } from '../copy/seed/apply.js'
+import { seedOf } from '../copy/seed/seed.js'
+import { kubeconfigFiles } from '../local/api/kubeconfig-merge.js'
+import { thisPlatform } from '../local/home/platform.js'
+import { checkShape, type ClusterOptions, type CopySource } from './options.js'
+import { masterUser } from './runtime/control-plane.js'
+import { type Runtime, startRuntime } from './runtime/runtime.js'
+import { warn } from './warn.js'
+
+export async function startCopy(from: CopySource, options: ClusterOptions): Promise<Runtime> {
+  const copy = await readSource(from)
+  const seed = seedOf(copy)
+  const aheadMs = copy.takenAtMs - (options.clock ?? realClock()).now()
+  const objects = aheadMs > 0 ? seed.objects.map((object) => backdated(object, aheadMs)) : seed.objects
+  const runtime = await startRuntime({ ...options, contents: { ...seed, objects } })
+  try {
+    const rejected = await applyManifests(runtime.clientAs(masterUser('admin'), 'admin'), seed.manifests)
+    for (const { message } of [...seed.gaps, ...rejected]) warn(message)
+  } catch (error) {
+    await runtime.stop()
+    throw error
+  }
+  return runtime
+}
+
+async function readSource(from: CopySource): Promise<ClusterCopy> {
+  const paths: unknown[] = [from].flat()
+  const isPath = (path: unknown): path is string | URL => (typeof path === 'string' && path !== '') || path instanceof URL
+  if (paths.length > 0 && paths.every(isPath)) return readFileCopy(paths.map((path) => (path instanceof URL ? fileURLToPath(path) : path)))
+  // Any other object, such as a promise, must not select the current context by accident.
+  if (Object.prototype.toString.call(from) !== '[object Object]')
+    throw new TypeError('startCluster: the option from must be a path, a file URL, a list of them, or { kubeconfig, context }')
+  checkShape('startCluster: from', { kubeconfig: 'string', context: 'string' }, from)
+  return readContext(from as object)
+}
+
+async function readContext({ kubeconfig, context }: { kubeconfig?: string; context?: string }): Promise<ClusterCopy> {
+  const platform = thisPlatform()
+  const files = kubeconfigFiles({
+    given: kubeconfig,
+    variable: process.env.KUBECONFIG,
+    listSeparator: platform.listSeparator,
+    home: platform.kubectlHome(),
+  })
+  const access = readUserKubeconfig(files, { context, env: process.env })
+  if (!access) throw new Error(`startCluster: no kubeconfig found at ${files.join(' or ')}. Pass its path as from.kubeconfig.`)
+  const clock = realClock()
+  const transport = commandTransport(access, { clock, random: realRandom(), logger: silentLogger, resolvePath: (path) => path })
+  const client = restClient(transport, { userAgent: userAgentOf('quorate-copy') })
+  return readLiveCopy({ name: access.name, client, clock }).finally(() => client.close())
+}
+
+/** Returns a pod with earlier conditions. On a clock that is behind the source's, a pod would otherwise never pass its minReadySeconds. */
+function backdated(object: UnknownObject, ms: number): UnknownObject {
+  const { kind, status } = object as Pod
+  if (kind !== 'Pod' || !status?.conditions) return object
+  const conditions = status.conditions.map(({ lastTransitionTime: at, ...condition }) => ({
+    ...condition,
+    lastTransitionTime: at && timestamp(Date.parse(at) - ms),
+  }))
+  return { ...object, status: { ...status, conditions } }
+}
