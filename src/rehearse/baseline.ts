@@ -1,21 +1,18 @@
 /** Brings a copy to rest, with the user's changes, and keeps that state as the start of every scenario. */
-import { keyOf, type UnknownObject } from '../api/object.js'
+import type { UnknownObject } from '../api/object.js'
 import type { Pod } from '../api/types/core-v1.js'
-import { serviceNameLabel } from '../api/well-known.js'
 import { QuorateError } from '../base/errors.js'
-import type { ClusterCopy } from '../copy/copy.js'
+import type { ClusterCopy, Gap } from '../copy/copy.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
 import { createKeys } from '../sdk/runtime/runtime.js'
 import { nodeTimingsOf } from './control-plane.js'
-import { servedWebhooks } from './explain/shared-services.js'
+import { isWebhookConfiguration } from './explain/shared-services.js'
 import { Inventory } from './inventory.js'
 import { unschedulableMessage } from './play/observer.js'
 import { Replacements } from './play/replacements.js'
 import { Simulation, type Start } from './play/simulation.js'
-import { builtinResources } from '../api/registry.js'
-import { apiVersionOf } from '../api/object.js'
-import { storedVersionOf } from '../api/conversion/conversion.js'
+import { essentialsOf, snapshotOf } from './snapshot.js'
 
 export interface Baseline {
   readonly start: Start
@@ -56,9 +53,9 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
       remedy: 'Save them with "kubectl get nodes -o yaml > nodes.yaml", and add --from nodes.yaml.',
     })
   const seed = seedOf(copy)
-  const inventory = new Inventory(seed.objects)
+  const inventory = new Inventory(essentialsOf(seed.objects, [...seed.manifests, ...changes]))
   const first: Start = {
-    contents: seed,
+    contents: { ...seed, objects: inventory.objects },
     inventory,
     atMs: copy.takenAtMs,
     controllers: [...controllers, ...podClaimControllers],
@@ -67,10 +64,9 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
     keys: await createKeys(),
   }
   return Simulation.run(first, 0, async (simulation) => {
-    const rejected = await applyManifests(simulation.client, seed.manifests)
-    await simulation.advanceUntilRest()
+    const rejected = await install(simulation, seed.manifests)
     if (changes.length > 0) await applyChanges(simulation, seedOf({ ...copy, objects: [], manifests: changes }).manifests)
-    const objects = essentialObjects(await allObjects(simulation))
+    const objects = await snapshotOf(simulation.client)
     const atRest = new Inventory(objects)
     const start: Start = {
       ...first,
@@ -83,36 +79,23 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
   })
 }
 
-async function applyChanges(simulation: Simulation, changes: readonly UnknownObject[]): Promise<void> {
-  const [rejected] = await applyManifests(simulation.client, changes)
-  if (rejected) throw new QuorateError('BadConfig', `--apply failed: ${rejected.message}`)
+/** Returns the rejected manifests. Webhooks come last, because one that fails closed would keep its own server from starting. */
+async function install(simulation: Simulation, manifests: readonly UnknownObject[]): Promise<Gap[]> {
+  const [webhooks, others] = [manifests.filter(isWebhookConfiguration), manifests.filter((each) => !isWebhookConfiguration(each))]
+  const rejected = await applyManifests(simulation.client, others)
   await simulation.advanceUntilRest()
+  return [...rejected, ...(await applyManifests(simulation.client, webhooks))]
+}
+
+async function applyChanges(simulation: Simulation, changes: readonly UnknownObject[]): Promise<void> {
+  const [rejected] = await install(simulation, changes)
+  if (rejected)
+    throw new QuorateError('BadConfig', `--apply failed. ${rejected.message}`, { remedy: 'Correct the manifest, and try again.' })
 }
 
 function stuckRollouts({ observer, inventory }: Simulation): string[] {
   const stuck = new Map(observer.unschedulablePods().map((pod) => [inventory.workloadIdOf(pod), unschedulableMessage(pod)]))
   return [...stuck].map(([id, message]) => `Before any failure, a new pod of ${id} fits no node: ${message}`)
-}
-
-async function allObjects({ client }: Simulation): Promise<UnknownObject[]> {
-  const stored = builtinResources().filter(
-    (info) => info.verbs.includes('watch') && apiVersionOf(storedVersionOf(info)) === apiVersionOf(info),
-  )
-  const lists = stored.map(async (info) => {
-    const { items } = await client.resource<UnknownObject>(info).list()
-    return items.map((item) => ({ ...item, apiVersion: apiVersionOf(info), kind: info.kind }))
-  })
-  return (await Promise.all(lists)).flat()
-}
-
-function essentialObjects(objects: readonly UnknownObject[]): UnknownObject[] {
-  const services = new Set(servedWebhooks(objects).map(({ service }) => service))
-  return objects.filter((object) => {
-    const { kind, metadata } = object
-    if (kind === 'Service') return services.has(keyOf(object))
-    if (kind === 'EndpointSlice') return services.has(`${metadata.namespace}/${metadata.labels?.[serviceNameLabel]}`)
-    return !['Endpoints', 'Event', 'IPAddress', 'Lease'].includes(kind ?? '')
-  })
 }
 
 function hasOwnClaims({ spec }: Pod): boolean {

@@ -6,7 +6,12 @@ const all = { drain: ['all'] }
 const having = (text: string) => expect.stringContaining(text)
 
 test('a budget keeps a replica ready through a drain', async () => {
-  const apps = [app('guarded', { replicas: 2 }), app('exposed', { replicas: 2 }), app('bare', { kind: 'Pod' }), app('agent', { kind: 'DaemonSet' })]
+  const apps = [
+    app('guarded', { replicas: 2 }),
+    app('exposed', { replicas: 2 }),
+    app('bare', { kind: 'Pod' }),
+    app('agent', { kind: 'DaemonSet' }),
+  ]
   expect(await play([...nodes, ...apps, budget('guarded', { maxUnavailable: 1 })], all)).toMatchObject({
     blockers: [],
     of: {
@@ -19,7 +24,11 @@ test('a budget keeps a replica ready through a drain', async () => {
 })
 
 test('a drain names every budget that blocks it, and the advised changes let it finish', async () => {
-  const budgets = [budget('single', { minAvailable: 1 }), budget('twice', { maxUnavailable: 1 }), budget('twice', { minAvailable: 0 }, 'again')]
+  const budgets = [
+    budget('single', { minAvailable: 1 }),
+    budget('twice', { maxUnavailable: 1 }),
+    budget('twice', { minAvailable: 0 }, 'again'),
+  ]
   const copy = await exportOf([...nodes, app('single', { zone: 'a' }), app('twice', { zone: 'b' }), ...budgets])
   expect((await play(copy, all)).blockers).toMatchObject([
     { node: 'a1', budgets: ['default/single'], reason: having('never allows'), fix: having('Run 2 replicas') },

@@ -36,7 +36,11 @@ test('each workload gets its outcome, the reason and a fix', async () => {
     spread: { outcome: 'degraded', timeline: [{ ready: 3 }, { seconds: 0, ready: 2 }, { ready: 3 }], fix: undefined },
     strict: { outcome: 'degraded', reason: having('topology spread constraints'), fix: having('nodeTaintsPolicy: Honor') },
     agent: { outcome: 'degraded' },
-    single: { outcome: 'interrupted', interruptedSeconds: 365, fix: having(`2 replicas, with a topology spread constraint on ${zoneLabel}`) },
+    single: {
+      outcome: 'interrupted',
+      interruptedSeconds: 365,
+      fix: having(`2 replicas, with a topology spread constraint on ${zoneLabel}`),
+    },
     patient: { outcome: 'interrupted', interruptedSeconds: 3665 },
     forever: { outcome: 'down', fix: having('tolerationSeconds') },
     pinned: { outcome: 'down', reason: having("didn't match Pod's node affinity/selector"), fix: having('node selector') },
@@ -100,7 +104,12 @@ test('the pods of an operator, of another scheduler and with a missing volume ar
 })
 
 test('a volume that is attached to the dead node holds back the new pod', async () => {
-  const driver = { apiVersion: 'storage.k8s.io/v1', kind: 'CSIDriver', metadata: { name: 'disk.example.com' }, spec: { attachRequired: true } }
+  const driver = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIDriver',
+    metadata: { name: 'disk.example.com' },
+    spec: { attachRequired: true },
+  }
   const cluster = [...nodes, driver, ...disk('data'), app('files', { zone: 'a', ...mounting('data') })]
   expect((await play(cluster, zoneA)).of.files).toMatchObject({ outcome: 'down', reason: having('Multi-Attach') })
   expect((await play(cluster, { drain: ['zone=a'] })).of.files.outcome).toBe('interrupted')
@@ -111,7 +120,12 @@ test.each([
   ['Fail', { matchExpressions: [{ key: 'k8s-app', operator: 'NotIn', values: ['policy'] }] }, 'interrupted'],
   ['Ignore', {}, 'interrupted'],
 ])('a lost webhook with the policy %s and the selector %j leaves others %s', async (failurePolicy, objectSelector, outcome) => {
-  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'policy' }, spec: { selector: { 'k8s-app': 'policy' }, ports: [{ port: 443 }] } }
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'policy' },
+    spec: { selector: { 'k8s-app': 'policy' }, ports: [{ port: 443 }] },
+  }
   const webhook = {
     name: 'policy.example.com',
     failurePolicy,
@@ -138,12 +152,21 @@ test("an outage of the cluster's DNS is a condition of the workloads that use it
 
 test('nothing is replaced once etcd has lost its quorum', async () => {
   const roles = { [controlPlaneLabel]: '', 'node-role.kubernetes.io/etcd': 'true' }
-  const copy = await exportOf([node('a1', roles), node('a2', roles), node('b1', roles), app('left', { zone: 'a' }), app('right', { zone: 'b' })])
+  const copy = await exportOf([
+    node('a1', roles),
+    node('a2', roles),
+    node('b1', roles),
+    app('left', { zone: 'a' }),
+    app('right', { zone: 'b' }),
+  ])
   expect(await play(copy, zoneA)).toMatchObject({
     controlPlane: { outcome: 'down', reason: having('quorum') },
     of: { left: { outcome: 'down' }, right: { outcome: 'unaffected' } },
   })
-  expect(await play(copy, { lose: ['zone=b'] })).toMatchObject({ controlPlane: { outcome: 'degraded' }, of: { right: { outcome: 'interrupted' } } })
+  expect(await play(copy, { lose: ['zone=b'] })).toMatchObject({
+    controlPlane: { outcome: 'degraded' },
+    of: { right: { outcome: 'interrupted' } },
+  })
 })
 
 test('the node controller evicts nothing when most of a small zone is down', async () => {

@@ -5,6 +5,7 @@
 import type { UnknownObject } from '../../api/object.js'
 import { uncopiedOwnersAnnotation } from '../../api/well-known.js'
 import type { ClusterCopy, Gap } from '../copy.js'
+import { withStandIns } from '../stand-ins/stand-ins.js'
 import { Draft, typeOf } from './draft.js'
 import { annotated } from './inferred.js'
 import { seedNodes, simulatedNode } from './nodes.js'
@@ -34,8 +35,8 @@ export function seedOf(copy: ClusterCopy): Seed {
   seedPods(draft)
   seedPrerequisites(draft, manifests)
   return {
-    objects: withUncopiedOwners(draft.all()),
-    manifests: manifests.map((object) => (typeOf(object) === 'v1/Node' ? simulatedNode(object) : object)),
+    objects: withStandIns(withUncopiedOwners(draft.all())),
+    manifests: withStandIns(manifests).map((object) => (typeOf(object) === 'v1/Node' ? simulatedNode(object) : object)),
     gaps,
   }
 }

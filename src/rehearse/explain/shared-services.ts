@@ -8,10 +8,14 @@ import { objectsOfKind } from '../../copy/copy.js'
 import { type Inventory, isServing, workloadId } from '../inventory.js'
 import { duration, sentences } from '../phrases.js'
 
+export function isWebhookConfiguration({ kind }: UnknownObject): boolean {
+  return kind === 'MutatingWebhookConfiguration' || kind === 'ValidatingWebhookConfiguration'
+}
+
 /** Returns the admission webhooks that a Service of the cluster serves, each with the key of that Service. */
 export function servedWebhooks(objects: readonly UnknownObject[]): (ValidatingWebhook & { readonly service: string })[] {
   return objects
-    .filter(({ kind }) => kind === 'MutatingWebhookConfiguration' || kind === 'ValidatingWebhookConfiguration')
+    .filter(isWebhookConfiguration)
     .flatMap(({ webhooks }) => (webhooks ?? []) as ValidatingWebhook[])
     .flatMap((webhook) => {
       const service = webhook.clientConfig?.service

@@ -1,6 +1,7 @@
 /** Finds the things outside the copy on which an outcome depends. */
 import { controllerOf } from '../../api/owner.js'
 import type { Pod } from '../../api/types/core-v1.js'
+import { isInferred } from '../../copy/seed/inferred.js'
 import { type Inventory, isBuiltInController, type Workload } from '../inventory.js'
 
 /** Returns a sentence if the copy cannot replace the pod as its source would. */
@@ -18,7 +19,7 @@ export function foreignManagerOf(pod: Pod, inventory: Inventory): string | undef
 
 /** Returns a sentence if the copy cannot tell which nodes can reach the pod's volumes. */
 export function missingVolumeOf(pod: Pod, inventory: Inventory): string | undefined {
-  const missing = inventory.volumesOf(pod).find(({ volume }) => !volume || volume.metadata.annotations?.['quorate.dev/inferred'])
+  const missing = inventory.volumesOf(pod).find(({ volume }) => !volume || isInferred(volume))
   return missing && `The source lacks the volume of PersistentVolumeClaim ${missing.claimName}, which can be tied to a zone or node.`
 }
 

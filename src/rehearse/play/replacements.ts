@@ -6,6 +6,7 @@ import { sameJson } from '../../api/same-json.js'
 import type { Container, Pod, PodSpec } from '../../api/types/core-v1.js'
 import { simulationPrefix } from '../../api/well-known.js'
 import { type Inventory, isServing } from '../inventory.js'
+import { slimSpec } from '../snapshot.js'
 
 /** The time to pull an image and start a container, for a workload without a history. */
 export const assumedStartSeconds = 10
@@ -44,7 +45,8 @@ export class Replacements {
     spec.readinessGates = undefined
     const model = earlier.find((each) => this.#templateOf(each))
     const template = model && this.#templateOf(model)
-    if (model?.spec && template) repeatAdmission(spec, template, structuredClone(model.spec))
+    if (model?.spec && template) repeatAdmission(spec, template, model.spec)
+    pod.spec = JSON.parse(JSON.stringify(slimSpec(spec))) as PodSpec
     return seconds
   }
 
@@ -95,15 +97,5 @@ function admittedContainers(containers: readonly Container[], template: readonly
     const isUnchanged = sameJson(resources, find(template, name)?.resources)
     return isUnchanged ? { ...container, resources: find(admitted, name)?.resources ?? resources } : container
   })
-  const injected = admitted
-    .filter(({ name }) => !find(template, name) && !find(containers, name))
-    .map(({ name, image, imagePullPolicy, terminationMessagePolicy, resources, restartPolicy }) => ({
-      name,
-      image,
-      imagePullPolicy,
-      terminationMessagePolicy,
-      resources,
-      restartPolicy,
-    }))
-  return [...resized, ...injected]
+  return [...resized, ...admitted.filter(({ name }) => !find(template, name) && !find(containers, name))]
 }

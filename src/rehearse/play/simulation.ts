@@ -1,4 +1,5 @@
 /** One run of a copy on a virtual clock. Every run has a runtime of its own, so no scenario can affect the next. */
+import { setMaxListeners } from 'node:events'
 import { sameJson } from '../../api/same-json.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { AdmissionPlugin } from '../../apiserver/admission/admission.js'
@@ -65,6 +66,7 @@ export class Simulation {
     const random = seededRandom(seed)
     const ending = new AbortController()
     const { signal } = ending
+    setMaxListeners(0, signal)
     const runtime = await startRuntime({
       contents,
       clock,
