@@ -63,7 +63,8 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
     replacements: new Replacements(inventory),
     keys: await createKeys(),
   }
-  return Simulation.run(first, 0, async (simulation) => {
+  const simulation = await Simulation.start(first, 0)
+  try {
     const rejected = await install(simulation, seed.manifests)
     if (changes.length > 0) await applyChanges(simulation, seedOf({ ...copy, objects: [], manifests: changes }).manifests)
     const objects = await snapshotOf(simulation.client)
@@ -76,7 +77,9 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
       controllers: atRest.pods.some(hasOwnClaims) ? first.controllers : controllers,
     }
     return { start, gaps: [...[...seed.gaps, ...rejected].map(({ message }) => message), ...stuckRollouts(simulation)] }
-  })
+  } finally {
+    await simulation.stop()
+  }
 }
 
 /** Returns the rejected manifests. Webhooks come last, because one that fails closed would keep its own server from starting. */

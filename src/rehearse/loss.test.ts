@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { controlPlaneLabel, unreachableTaint, zoneLabel } from '../api/well-known.js'
-import { app, disk, exportOf, mounting, node, play, spread } from './testdata/clusters.js'
+import { app, attachingDriver, disk, exportOf, highPriority, mounting, node, play, spread } from './testdata/clusters.js'
 
 const nodes = [node('a1'), node('b1'), node('c1')]
 const zoneA = { lose: ['zone=a'] }
@@ -52,9 +52,8 @@ test('each workload gets its outcome, the reason and a fix', async () => {
 })
 
 test('a pod of higher priority takes the room of one in a healthy zone, and the advised node prevents it', async () => {
-  const priority = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name: 'high' }, value: 100 }
   const apps = [app('shop', { zone: 'a', cpu: '3', priorityClassName: 'high' }), app('batch', { zone: 'b', cpu: '3' })]
-  const copy = await exportOf([node('a1'), node('b1'), priority, ...apps])
+  const copy = await exportOf([node('a1'), node('b1'), highPriority, ...apps])
   expect((await play(copy, zoneA)).of).toMatchObject({
     shop: { outcome: 'interrupted' },
     batch: { outcome: 'down', reason: having('preempts'), fix: 'Add 1 more node like b1.', condition: having('autoscaler') },
@@ -104,13 +103,7 @@ test('the pods of an operator, of another scheduler and with a missing volume ar
 })
 
 test('a volume that is attached to the dead node holds back the new pod', async () => {
-  const driver = {
-    apiVersion: 'storage.k8s.io/v1',
-    kind: 'CSIDriver',
-    metadata: { name: 'disk.example.com' },
-    spec: { attachRequired: true },
-  }
-  const cluster = [...nodes, driver, ...disk('data'), app('files', { zone: 'a', ...mounting('data') })]
+  const cluster = [...nodes, attachingDriver, ...disk('data'), app('files', { zone: 'a', ...mounting('data') })]
   expect((await play(cluster, zoneA)).of.files).toMatchObject({ outcome: 'down', reason: having('Multi-Attach') })
   expect((await play(cluster, { drain: ['zone=a'] })).of.files.outcome).toBe('interrupted')
 })

@@ -6,6 +6,7 @@ import { assumptionsOf } from './assumptions.js'
 import { baselineOf } from './baseline.js'
 import { controlPlaneOf, controlPlaneResult } from './control-plane.js'
 import { SharedServices } from './explain/shared-services.js'
+import { Player } from './play/player.js'
 import { playRuns, worseResultFirst } from './runs.js'
 import { type ScenarioRequest, scenariosOf } from './scenarios.js'
 
@@ -27,18 +28,23 @@ export async function rehearse(copy: ClusterCopy, options: RehearseOptions): Pro
   const replicas = controlPlaneOf(inventory)
   const shared = new SharedServices(inventory)
   const results: ScenarioResult[] = []
-  for (const [at, scenario] of scenarios.entries()) {
-    const { name, type, nodes } = scenario
-    const controlPlane = controlPlaneResult(replicas, scenario)
-    const played = await playRuns({
-      start,
-      scenario,
-      runsMax,
-      hasControlPlane: controlPlane.outcome !== 'down',
-      onProgress: (detail) => onProgress?.(`Scenario ${at + 1} of ${scenarios.length}: ${name}, ${detail}`),
-    })
-    const workloads = shared.withDnsCondition(played.workloads).toSorted(worseResultFirst)
-    results.push({ name, type, nodes, controlPlane, effects: shared.effects(workloads), ...played, workloads })
+  const player = new Player(start)
+  try {
+    for (const [at, scenario] of scenarios.entries()) {
+      const { name, type, nodes } = scenario
+      const controlPlane = controlPlaneResult(replicas, scenario)
+      const played = await playRuns({
+        player,
+        scenario,
+        runsMax,
+        hasControlPlane: controlPlane.outcome !== 'down',
+        onProgress: (detail) => onProgress?.(`Scenario ${at + 1} of ${scenarios.length}: ${name}, ${detail}`),
+      })
+      const workloads = shared.withDnsCondition(played.workloads).toSorted(worseResultFirst)
+      results.push({ name, type, nodes, controlPlane, effects: shared.effects(workloads), ...played, workloads })
+    }
+  } finally {
+    await player.stop()
   }
   return {
     source: copy.source,

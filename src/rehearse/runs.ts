@@ -1,14 +1,14 @@
-/** Plays one scenario. It repeats it with other seeds, because the scheduler breaks ties at random and pods reach it in any order. */
+/** Plays one scenario. It repeats it, because the scheduler breaks ties at random and pods reach it in any order. */
 import { type Blocker, type ScenarioResult, type WorkloadResult, worseFirst } from '../availability/rehearsal.js'
 import { withShortage } from './explain/capacity.js'
 import { workloadResult } from './explain/workloads.js'
 import { playDrain } from './play/drain.js'
 import { playLoss } from './play/loss.js'
-import { Simulation, type Start } from './play/simulation.js'
+import type { Player } from './play/player.js'
 import type { Scenario } from './scenarios.js'
 
 export interface RunsOptions {
-  readonly start: Start
+  readonly player: Player
   readonly scenario: Scenario
   readonly hasControlPlane: boolean
   readonly runsMax: number
@@ -47,19 +47,18 @@ export async function playRuns(
   }
 }
 
-function playRun({ start, scenario, hasControlPlane, runsMax, onProgress }: RunsOptions, seed: number): Promise<Run> {
-  onProgress(`run ${seed}`)
-  return Simulation.run(start, seed, async (simulation) => {
-    const { observer, inventory } = simulation
-    const { type, nodes } = scenario
-    const onNode = (done: number): void => onProgress(`run ${seed}, node ${done + 1} of ${nodes.length}`)
-    const blockers = type === 'drain' ? await playDrain(simulation, scenario, onNode) : []
-    if (type === 'lose') await playLoss(simulation, nodes, hasControlPlane)
-    const simulatedSeconds = Math.ceil(observer.changedAtMs / 1000)
-    const isContended = [...observer.histories.values()].some(({ wasPreempted, unschedulable }) => wasPreempted || unschedulable)
-    const results = [...inventory.workloads.values()].map((each) => workloadResult({ simulation, scenario, hasControlPlane }, each))
-    return { simulatedSeconds, isContended, blockers, workloads: await withShortage(simulation, results, runsMax < runsForRaces) }
-  })
+async function playRun({ player, scenario, hasControlPlane, runsMax, onProgress }: RunsOptions, number: number): Promise<Run> {
+  onProgress(`run ${number}`)
+  const simulation = await player.next()
+  const { observer, inventory } = simulation
+  const { type, nodes } = scenario
+  const onNode = (done: number): void => onProgress(`run ${number}, node ${done + 1} of ${nodes.length}`)
+  const blockers = type === 'drain' ? await playDrain(simulation, scenario, onNode) : []
+  if (type === 'lose') await playLoss(simulation, nodes, hasControlPlane)
+  const simulatedSeconds = observer.activeSeconds
+  const isContended = [...observer.histories.values()].some(({ wasPreempted, unschedulable }) => wasPreempted || unschedulable)
+  const results = [...inventory.workloads.values()].map((each) => workloadResult({ simulation, scenario, hasControlPlane }, each))
+  return { simulatedSeconds, isContended, blockers, workloads: await withShortage(simulation, results, runsMax < runsForRaces) }
 }
 
 /** Sorts the worse outcome first, and then the longer interruption. */

@@ -1,6 +1,8 @@
 /** Cuts the power of some nodes, and lets the control plane react. */
-import { isPodActive } from '../../api/pods/pod-state.js'
+import { isMirrorPod, isPodActive } from '../../api/pods/pod-state.js'
+import type { Pod } from '../../api/types/core-v1.js'
 import { evictionDelayMs, noExecuteTaints } from '../../controllers/taint-eviction/delay.js'
+import { isDaemonPod } from '../inventory.js'
 import type { Simulation } from './simulation.js'
 
 /** A pod that stays on a lost node for longer than this counts as never replaced. */
@@ -10,11 +12,22 @@ export async function playLoss(simulation: Simulation, nodes: readonly string[],
   const { observer, runtime } = simulation
   for (const name of nodes) observer.lose(name)
   if (!hasControlPlane) return
-  for (const name of nodes) if (runtime.isRunningNode(name)) await runtime.setPower(name, 'killed')
-  await simulation.advanceUntilRest()
+  // To the control plane, a paused node looks like a dead one. Its containers do not restart when the run is rewound.
+  for (const name of nodes) if (runtime.isRunningNode(name)) await runtime.setPower(name, 'paused')
+  if (await simulation.advanceUntil(() => hasRecovered(simulation, nodes), 10_000)) return
   const delays = nodes.flatMap((name) => evictionDelaysOn(simulation, name)).filter((ms) => ms <= tolerationMsMax)
   for (const ms of delays) simulation.expectChangeIn(ms)
   if (delays.length > 0) await simulation.advanceUntilRest()
+}
+
+/** Returns true once all pods that can move have done so. That saves the long wait for the cluster to come to rest. */
+function hasRecovered({ observer, inventory }: Simulation, nodes: readonly string[]): boolean {
+  const canMove = (pod: Pod): boolean => isPodActive(pod) && !isDaemonPod(pod) && !isMirrorPod(pod)
+  if (nodes.some((name) => observer.podsOn(name).some(canMove)) || observer.unschedulablePods().length > 0) return false
+  return [...observer.histories].every(([id, { timeline }]) => {
+    const { kind, ready = 0 } = inventory.workloads.get(id) ?? {}
+    return kind === 'DaemonSet' || (timeline.at(-1)?.ready ?? 0) >= ready
+  })
 }
 
 /** Returns the tolerations of the pods that are still to be evicted from a node. */

@@ -30,6 +30,7 @@ export class Observer {
   readonly histories = new Map<string, History>()
   /** The monotonic time of the last step forward. The restarts of a crashing container are none, because they never end. */
   changedAtMs = 0
+  #startMs = 0
   readonly #inventory: Inventory
   readonly #clock: Clock
   readonly #pods: Informer<Pod>
@@ -53,6 +54,17 @@ export class Observer {
         if (this.#isServing(pod)) this.#count(pod, -1)
       },
     })
+  }
+
+  reset(): void {
+    for (const collection of [this.histories, this.#lostNodes, this.#wereReady]) collection.clear()
+    this.#startMs = this.#clock.monotonic()
+    this.noteChange()
+  }
+
+  /** The time from the beginning of the run to its last step forward. */
+  get activeSeconds(): number {
+    return Math.ceil((this.changedAtMs - this.#startMs) / 1000)
   }
 
   podsOn(node: string): readonly Pod[] {
@@ -106,7 +118,7 @@ export class Observer {
 
   #count(pod: Pod, change: number): void {
     const { timeline } = this.historyOf(pod)
-    const seconds = Math.round(this.#clock.monotonic()) / 1000
+    const seconds = Math.round(this.#clock.monotonic() - this.#startMs) / 1000
     const last = timeline.at(-1)
     if (timeline.length > 1 && last?.seconds === seconds) timeline.pop()
     timeline.push({ seconds, ready: (last?.ready ?? 0) + change })

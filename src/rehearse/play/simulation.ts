@@ -1,6 +1,7 @@
-/** One run of a copy on a virtual clock. Every run has a runtime of its own, so no scenario can affect the next. */
+/** Runs a copy on a virtual clock, with the SDK's runtime. */
 import { setMaxListeners } from 'node:events'
 import { sameJson } from '../../api/same-json.js'
+import { serviceUnavailable } from '../../api/status.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { AdmissionPlugin } from '../../apiserver/admission/admission.js'
 import type { AdmissionChoice } from '../../apiserver/admission/plugins.js'
@@ -12,6 +13,7 @@ import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Client } from '../../client/client.js'
 import type { Lister } from '../../client/informer.js'
+import { compactObjects } from '../../client/informers/compact.js'
 import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import type { Seed } from '../../copy/seed/seed.js'
@@ -45,6 +47,7 @@ const idleTurns = 12
 const creationJitterMs = 200
 /** A controller replaces a pod that a kubelet refuses without any back-off, so the cluster would never come to rest. */
 const refusalsMax = 20
+const readOnly = serviceUnavailable('the copy is being rewound')
 const userName = 'quorate-rehearse'
 
 export class Simulation {
@@ -54,19 +57,23 @@ export class Simulation {
   readonly client: Client
   readonly observer: Observer
   readonly nodes: Lister<Node>
+  readonly pods: Lister<Pod>
   readonly #replacements: Replacements
+  readonly #ending: AbortController
   /** The monotonic time until which something is known to be due, however quiet the cluster is. */
   #busyUntilMs = 0
   #restAfterMs = restAfterMs
+  #rejectsWrites = false
 
-  /** Starts a simulation, returns the result of `play`, and stops it. The seed decides all ties. */
-  static async run<T>(start: Start, seed: number, play: (simulation: Simulation) => Promise<T>): Promise<T> {
+  /** The seed decides all ties. */
+  static async start(start: Start, seed: number): Promise<Simulation> {
     const { contents, controllers, timings, keys } = start
     const clock = new VirtualClock(start.atMs)
     const random = seededRandom(seed)
     const ending = new AbortController()
     const { signal } = ending
     setMaxListeners(0, signal)
+    let simulation: Simulation | undefined
     const runtime = await startRuntime({
       contents,
       clock,
@@ -76,37 +83,59 @@ export class Simulation {
       controllers,
       controllerOptions: timings,
       isQuiet: true,
-      admission: admissionWith((pod) => simulation.#admit(pod)),
+      admission: admissionWith((pod) => simulation && simulation.#admit(pod)),
       async intercept(rest, serve) {
+        if (simulation && simulation.#rejectsWrites && rest.request.method !== 'GET') throw readOnly
         if (!isPodOfController(rest)) return serve(rest)
         await clock.sleep(1 + Math.floor(random.next() * creationJitterMs), signal)
-        await serve(rest).catch((error: unknown) => simulation.#noteRejection(rest, error))
+        await serve(rest).catch((error: unknown) => simulation && simulation.#noteRejection(rest, error))
       },
     })
     const client = runtime.clientAs(masterUser(userName), userName)
-    const informers = informerFactory({ client, clock, random, signal, logger: silentLogger })
-    const simulation: Simulation = new Simulation(start, { runtime, clock, client }, informers)
-    try {
-      informers.start()
-      await informers.synced()
-      await simulation.settle()
-      return await play(simulation)
-    } finally {
-      ending.abort(new Error('the run has ended'))
-      await runtime.stop()
-    }
+    const informers = informerFactory({ client, clock, random, signal, logger: silentLogger, transform: compactObjects() })
+    simulation = new Simulation(start, { runtime, clock, client }, informers, ending)
+    informers.start()
+    await informers.synced()
+    await simulation.settle()
+    return simulation
   }
 
-  private constructor(start: Start, parts: Pick<Simulation, 'runtime' | 'clock' | 'client'>, informers: InformerFactory) {
+  private constructor(
+    start: Start,
+    parts: Pick<Simulation, 'runtime' | 'clock' | 'client'>,
+    informers: InformerFactory,
+    ending: AbortController,
+  ) {
     this.inventory = start.inventory
     this.#replacements = start.replacements
+    this.#ending = ending
     this.runtime = parts.runtime
     this.clock = parts.clock
     this.client = parts.client
-    this.observer = new Observer(this.inventory, this.clock, informers.informer<Pod>(resources.pods))
-    const nodes = informers.informer<Node>(resources.nodes)
+    const [pods, nodes] = [informers.informer<Pod>(resources.pods), informers.informer<Node>(resources.nodes)]
+    this.observer = new Observer(this.inventory, this.clock, pods)
     nodes.addHandler({ onUpdate: (node, old) => sameJson(node.spec, old.spec) || this.observer.noteChange() })
+    this.pods = pods.lister
     this.nodes = nodes.lister
+  }
+
+  async stop(): Promise<void> {
+    this.#ending.abort(new Error('the simulation has been stopped'))
+    await this.runtime.stop()
+  }
+
+  /** Forgets everything that has been observed. */
+  beginRun(): void {
+    this.observer.reset()
+    this.#busyUntilMs = 0
+    this.#restAfterMs = restAfterMs
+  }
+
+  /** Makes the API server reject all writes until `work` is done. */
+  async withoutWrites(work: () => Promise<void>): Promise<void> {
+    this.#rejectsWrites = true
+    await work()
+    this.#rejectsWrites = false
   }
 
   /** Resolves when all work that needs no time is done. */

@@ -65,6 +65,15 @@ export function disk(name: string, zone?: string): UnknownObject[] {
   ]
 }
 
+export const highPriority: UnknownObject = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name: 'high' }, value: 100 }
+
+export const attachingDriver: UnknownObject = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIDriver',
+    metadata: { name: 'disk.example.com' },
+    spec: { attachRequired: true },
+  }
+
 export function mounting(claimName: string): Pick<PodSpec, 'volumes'> {
   return { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] }
 }
