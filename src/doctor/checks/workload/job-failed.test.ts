@@ -49,3 +49,42 @@ test('only the latest runs of a CronJob count', async () => {
   await patient.clock.advance(70_000)
   expect(await patient.findings(jobFailed)).toEqual([])
 })
+
+/** Returns whether a failed Job is still a failure after another has succeeded. Each is a name and its arguments. */
+async function stillFails(failed: string, succeeded: string, ownerReferences: object[] = []) {
+  const nowMs = patient.clock.now()
+  const jobs = [failed, succeeded].map((text, at) => {
+    const [name, ...args] = text.split(' ')
+    const time = new Date(nowMs - (2 - at) * 60_000).toISOString()
+    return {
+      metadata: { name, namespace: 'default', uid: name, ownerReferences },
+      spec: { template: { spec: { containers: [{ name: 'main', args }] } } },
+      status: { startTime: time, conditions: [{ type: at === 0 ? 'Failed' : 'Complete', status: 'True', lastTransitionTime: time }] },
+    }
+  })
+  const list = async (resource) => (resource === resources.jobs ? jobs : [])
+  const findings = await jobFailed.run({ ...viewCluster(patient.client, { nowMs }), list })
+  return findings.some(({ isObservation }) => !isObservation)
+}
+
+test.each([
+  ['shard-1', 'shard-2'],
+  ['load-part-1-x7k2p', 'load-part-2-b9z4q'],
+  ['import-1 users_01.csv', 'import-2 users_02.csv'],
+])('the failure of %s is not excused by %s, which does other work', async (failed, succeeded) => {
+  expect(await stillFails(failed, succeeded)).toBe(true)
+})
+
+test.each([
+  ['shard-1', 'shard-1-retry'],
+  ['migrate-1 --tries=1', 'migrate-2 --tries=5'],
+  ['batch-20300101 20300101', 'batch-20300102 20300102'],
+])('the failure of %s is excused by %s, which repeats it', async (failed, succeeded) => {
+  expect(await stillFails(failed, succeeded)).toBe(false)
+})
+
+test('the shards of one controller do not excuse each other', async () => {
+  const owners = [{ kind: 'JobSet', name: 'load', controller: true }]
+  expect(await stillFails('shard-1', 'shard-2', owners)).toBe(true)
+  expect(await stillFails('load-first', 'load-again', owners)).toBe(false)
+})

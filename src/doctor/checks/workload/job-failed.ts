@@ -11,7 +11,7 @@ import { grouped } from '../../workloads.js'
 import { msSince } from '../../age.js'
 import { shownLines, errorLine } from '../../log-lines.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
-import { seriesOf } from './run-series.js'
+import { isSameTask, partOf } from './run-series.js'
 
 const recentMs = dayMs
 const defaultRetries = 6
@@ -28,7 +28,7 @@ export const jobFailed: Check = {
   },
   async run(cluster) {
     const jobs = await cluster.list(resources.jobs)
-    const runs = grouped(jobs, (job) => subjectText(ownerOf(job)))
+    const runs = grouped(jobs, taskOf)
     const failed = runs.flatMap((group) => {
       const ended = group.filter((job) => endOf(job)).sort((a, b) => endedAt(b).localeCompare(endedAt(a)))
       const since = ended.findIndex((job) => endOf(job)?.type !== 'Failed')
@@ -58,9 +58,15 @@ async function whyPast(cluster: ClusterView, failed: Job, jobs: readonly Job[]):
       endOf(job)?.type === 'Complete' &&
       (job.status?.startTime ?? '') >= endedAt(failed) &&
       ownerOf(job).kind !== 'CronJob' &&
-      seriesOf(job) === seriesOf(failed),
+      isSameTask(job, failed),
   )
   return repeat && `Job ${repeat.metadata.name}, which seems to repeat it, has succeeded.`
+}
+
+/** Returns a key that the runs of one task share. A controller other than a CronJob can divide its work among its Jobs. */
+function taskOf(job: Job): string {
+  const owner = ownerOf(job)
+  return `${subjectText(owner)} ${owner.kind === 'CronJob' ? '' : partOf(job)}`
 }
 
 function ownerOf(job: Job): Subject {
