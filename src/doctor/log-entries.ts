@@ -5,6 +5,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Container } from '../api/types/core-v1.js'
 import type { TimedLine } from './cluster-view.js'
+import { anyOf, errorPattern, retry, unreachable } from './error-patterns.js'
 import { errorSignature } from './error-signature.js'
 import { asKlogText } from './json-log.js'
 
@@ -26,7 +27,6 @@ type Level = 'fatal' | 'error' | 'warning' | 'info'
 
 /** Bounds the work of the patterns. */
 const lengthMax = 1_000
-const anyOf = (...patterns: readonly RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'), 'i')
 
 const levelNames = 'fatal|ftl|panic|emerg|critical|crit|severe|error|erro?|warning|warn|wrn|info?|debug|dbg|trace|notice|note'
 /** A field of JSON or logfmt decides, because the message can quote another level. The numbers are pino's, and "s" is MongoDB's. */
@@ -45,9 +45,6 @@ export function levelOf(line: string): Level | undefined {
   return /^[w4]/.test(name) ? 'warning' : 'info'
 }
 
-/** Matches the words that errors commonly have. */
-export const errorPattern =
-  /error|fatal|panic|exception|fail|invalid|unknown|unrecognized|denied|refused|cannot|can't|could not|unable|unbound|no such|not (?:found|set|defined|exist|permitted|allowed)|required|missing|read-only|out of memory|no space|timed out|timeout|unreachable/i
 const request = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)\b/
 /** The places of an HTTP status: in the formats of nginx and Envoy, of HAProxy and of Gin, in a field, and after a path. */
 const statusPattern =
@@ -62,11 +59,6 @@ const success =
 const work = /\b(?:requests?|orders?|payments?|checkout|transactions?|jobs?|messages?|query|process|processing)\b(?!"?[=:]"|": |[=.-])/i
 const crash = /^Exception in thread "main"|OutOfMemoryError|^Segmentation fault/
 
-/** Matches the errors of a client whose server is missing, down or slow. */
-export const unreachable = anyOf(
-  /connection (?:refused|reset)|ECONN|timed? ?out|deadline exceeded|no route|unreachable|unavailable|no live upstream/,
-  /no such host|ENOTFOUND|bad address|not known|(?:not|n't|to) (?:connect|reach|resolve)|not be established|connection failed/,
-)
 /** Signs that the container is the caller, so that a rejection is its own problem. */
 const outbound =
   /upstream(?![_"])|\bdial\b|connect(?:ing|ion)? to\b(?! client)|\bcall|returned|respon(?:ded|se from)|\w "?https?:\/\/|serviceaccount|\/apis\/|\/api\/v1\/(?:namespaces|nodes|pods)/i
@@ -96,8 +88,6 @@ const tolerated = anyOf(
   /\b(?:optional|ignor|skipp|continuing|falling back|disabling|non-?(?:fatal|critical)|deprecat)|(?:using|serving) (?:the )?(?:cached|stale|default|fallback)/,
   /object has been modified|too old resource version|revision has been compacted/,
 )
-/** Matches an error after which the program tries again. */
-export const retry = /\b(?:retry|retrying|attempt(?!s)|requeu|reconnecting|try again)/i
 const recovery = /\b(?:(?:re)?connected|established|recovered|restored|succeeded)\b|\b(?:after \d+ (?:retr|attempt)|on (?:retry|attempt))/i
 const stackLine =
   /^(?:\s|$|[})\]]+$|goroutine \d|created by |[\w./*()-]+\(.*\)$|During handling|The above exception)|\b(?:DETAIL|HINT|STATEMENT): {2}/

@@ -1,7 +1,8 @@
 /** Selects the line of a log that explains a failure, and the lines to show as evidence. */
 import { stripVTControlCharacters } from 'node:util'
+import { errorPattern } from './error-patterns.js'
 import { logQuote, type Quote } from './evidence.js'
-import { entriesOf, errorPattern, isError, isTrouble } from './log-entries.js'
+import { entriesOf, isError, isTrouble } from './log-entries.js'
 import { clipped } from './text.js'
 
 const shownMax = 5

@@ -1,8 +1,8 @@
 /** Traces a rejected login to the settings that hold its user name and password. */
+import { rejectedLogin } from '../error-patterns.js'
 import { isSlip } from '../typos.js'
 import { hasWord, type Setting, type Settings } from './container-settings.js'
 
-export const rejectedLogin = /NOAUTH|WRONGPASS|\bAUTH\b|unauthori[sz]ed|authenticat|access denied for|password|credentials|\b401\b/i
 export const credentialName = /PASS|PWD|AUTH|TOKEN|SECRET|API_?KEY/i
 
 /** Returns a clause about the setting of a client that has a user name which its server does not know. */

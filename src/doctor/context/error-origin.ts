@@ -4,15 +4,15 @@ import type { Pod } from '../../api/types/core-v1.js'
 import type { Found } from '../check.js'
 import { containerEvents, failingLog, isFailing, probeError } from '../checks/application/containers.js'
 import { serviceKeyOf, unresolvedHosts } from '../checks/application/unknown-service.js'
-import { noConnection, targetsInText, targetText } from '../checks/network/client-targets.js'
+import { targetsInText, targetText } from '../checks/network/client-targets.js'
 import { meantHost } from '../checks/network/meant-host.js'
 import { existingService, type Network, networkOf } from '../checks/network/service-clients.js'
 import { selectsPod } from '../checks/network/services.js'
 import { unlessForbidden } from '../checks/workload/unless-forbidden.js'
 import type { ClusterView } from '../cluster-view.js'
+import { alert, errorPattern, failedRequest, noConnection, noSuchFile, rejectedLogin } from '../error-patterns.js'
 import { quotedFrom } from '../evidence.js'
 import { redact } from '../host/redact.js'
-import { errorPattern } from '../log-entries.js'
 import { isErrorLine } from '../log-lines.js'
 import { perRun } from '../reads/per-run.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
@@ -20,7 +20,7 @@ import { workloadOf } from '../workloads.js'
 import { callChain, type Hop, isNamedIn } from './call-chain.js'
 import { lineLengthMax, type Settings } from './container-settings.js'
 import { missingInApi } from './error-kinds.js'
-import { rejectedLogin, unknownUser } from './error-logins.js'
+import { unknownUser } from './error-logins.js'
 import { emptySubPath } from './error-paths.js'
 import { loopbackMismatch, otherPort, probeMismatch } from './error-ports.js'
 import { settingIn, unsetReference } from './error-settings.js'
@@ -50,9 +50,6 @@ const symptomChecks = new Set([
   'listening-address',
   'pod-settings',
 ])
-const failedRequest =
-  /(?:HTTP\S*|status\w*|code|error|returned|answered|"|\d)\W{1,3}(?:5\d\d|404)\b|https?:\/\/|upstream|unavailable|no server|reset by peer|fetch failed/i
-const alert = /\b(?:emerg|alert|crit|ERR|NOAUTH|WRONGPASS)\b|^usage:|^>>>|bad |is a directory/i
 const linesMax = 25
 const settleMs = 2_000
 const recentMs = 15 * 60_000
@@ -159,7 +156,7 @@ async function inErrors(scene: Scene, { containers, pod }: Hop, isWanted: (line:
 
 /** The address of a failed request is usually right, so such errors come last, unless they also name a file or a failed login. */
 const loggedSetting: Step = (scene, hop) =>
-  inErrors(scene, hop, (line) => !isAboutRequest(line) || /no such file|ENOENT|unauthori[sz]ed|\.(?:conf|cfg):\d/i.test(line))
+  inErrors(scene, hop, (line) => !isAboutRequest(line) || noSuchFile.test(line) || /unauthori[sz]ed|\.(?:conf|cfg):\d/i.test(line))
 /** A Service that fails to answer does not make its address wrong. */
 const loggedAddress: Step = (scene, hop) =>
   inErrors(
@@ -168,7 +165,7 @@ const loggedAddress: Step = (scene, hop) =>
     (line) => isAboutRequest(line) && (/\b40[134]\b/.test(line) || !hop.calls.some((call) => call.service && isNamedIn(line, call))),
   )
 
-const missingFile: Step = (scene, hop) => inErrors(scene, hop, (line) => /no such file|ENOENT/i.test(line))
+const missingFile: Step = (scene, hop) => inErrors(scene, hop, (line) => noSuchFile.test(line))
 
 const unexpandedWord: Step = async (_, { containers }) =>
   containers.flatMap((settings) => settings.words.map((word) => unsetReference(settings, word))).find(Boolean)

@@ -1,6 +1,7 @@
 /** Recognizes the same error in several workloads. */
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Finding } from '../check.js'
+import { serverDown } from '../error-patterns.js'
 import { errorSignature } from '../error-signature.js'
 import { quotedFrom } from '../evidence.js'
 import { errorLine, isErrorLine } from '../log-lines.js'
@@ -10,7 +11,6 @@ const wordsMin = 4
 const address = /^[\w.-]+:\d+$/
 /** Matches an address that means the same in every namespace. A resolver, a loopback address or "db-0.db" identifies no server. */
 const globalAddress = /^(?!127\.|0\.|[\w-]+-\d+\.[\w-]+:)[\w-]+\.[\w.-]+:(?!53$)\d+$|\.[\w-]+\.(?:com|net|org|internal|local|svc)$/
-const unreachable = /refused|timed? ?out|unreachable|no route/i
 /** The exit codes of a graceful exit, SIGKILL and SIGTERM. */
 const stopCodes: ReadonlySet<number> = new Set([0, 137, 143])
 
@@ -23,7 +23,7 @@ export function errorKeyOf({ about, evidence, isLogged, isLatent }: Finding, pod
   const scope = words.some((word) => globalAddress.test(word)) ? '' : about[0]?.namespace
   const servers = words.filter((word) => address.test(word) && globalAddress.test(word))
   // Each client library has its own words for a server that does not respond.
-  if (servers.length > 0 && unreachable.test(line)) return servers.join()
+  if (servers.length > 0 && serverDown.test(line)) return servers.join()
   return words.length < wordsMin ? undefined : `${scope}/${words.join(' ')}`
 }
 

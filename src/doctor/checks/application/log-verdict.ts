@@ -2,8 +2,9 @@
  * Decides whether the log of a ready container shows a failure, an observation or nothing. Healthy applications log errors too, so errors
  * are a failure only if they take the place of the container's work, or have a second sign of harm. A rollout alone is no such sign.
  */
+import { retry, unreachable } from '../../error-patterns.js'
 import { errorSignature } from '../../error-signature.js'
-import { isError, isRoutine, isTrouble, type LogEntry, levelOf, retry, unreachable } from '../../log-entries.js'
+import { isError, isRoutine, isTrouble, type LogEntry, levelOf } from '../../log-entries.js'
 import { grouped } from '../../workloads.js'
 import { denialsIn } from './access-denial.js'
 

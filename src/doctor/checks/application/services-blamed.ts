@@ -1,22 +1,13 @@
 import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { connectionError, dnsFailure, unanswered } from '../../error-patterns.js'
 import { lookupsSubject, networkSubject, type Subject, subjectOf } from '../../subject.js'
 import { connectionsSubject } from '../network/client-targets.js'
 import { isDnsService } from '../network/dns-services.js'
 import { selectsPod } from '../network/services.js'
 import { denialsIn, permissionsSubject } from './access-denial.js'
 import { failedPeerLookups } from './peer-lookups.js'
-
-/** Matches common connection errors, and the messages of scripts that wait for a server. */
-const connectionError =
-  /refused|time(?:d |-)?out|no such host|not found|notfound|not known|resol|unreachable|connect|wait|until|no route|deadline/i
-
-/** Matches lookups that got no answer. A name that does not exist is not a DNS failure. */
-const unresolved = /name resolution|EAI_AGAIN|servers could be reached|server misbehaving|lookup .*time/i
-
-/** The signs of packets that do not arrive. The last two are from CoreDNS. */
-const unanswered = /time(?:d |-)?out|no route|unreachable|bad address|waiting for Kubernetes API|Still waiting on/i
 
 /**
  * Returns the subjects whose problems would explain the errors in a container's log:
@@ -27,11 +18,11 @@ const unanswered = /time(?:d |-)?out|no route|unreachable|bad address|waiting fo
  * - The pod's connections, unless the log is about something else.
  */
 export async function servicesBlamed(cluster: ClusterView, pod: Pod, lines: readonly string[]): Promise<readonly Subject[]> {
-  const failed = lines.filter((line) => connectionError.test(line) || unresolved.test(line))
+  const failed = lines.filter((line) => connectionError.test(line) || dnsFailure.test(line))
   const others = [...(denialsIn(lines, pod).length > 0 ? [permissionsSubject(pod)] : []), ...failedPeerLookups(pod, lines)]
   if (failed.length === 0) return lines.length === 0 ? [connectionsSubject(pod)] : others
   const services = await cluster.list(resources.services)
-  const isWithoutDns = lines.some((line) => unresolved.test(line))
+  const isWithoutDns = lines.some((line) => dnsFailure.test(line))
   const isCutOff = !pod.spec?.hostNetwork && (isWithoutDns || lines.some((line) => unanswered.test(line)))
   const dns = isWithoutDns ? services.filter((service) => isDnsService(service) && !selectsPod(service, pod)) : []
   return [

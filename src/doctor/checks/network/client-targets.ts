@@ -2,6 +2,7 @@
 import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { noConnection } from '../../error-patterns.js'
 import type { Subject } from '../../subject.js'
 import { unlessForbidden } from '../workload/unless-forbidden.js'
 import { readConfigMap } from './addons/cluster-settings.js'
@@ -20,10 +21,6 @@ export const targetText = ({ host, port, setting }: Target): string => `${host}$
 
 /** Returns the subject that stands for the connections that a pod opens. */
 export const connectionsSubject = ({ metadata: { namespace = '', name = '' } }: Pod): Subject => ({ kind: 'Connections', namespace, name })
-
-/** Matches the errors of a connection that was refused or got no response, but not a setting such as "timeout=30s". */
-export const noConnection =
-  /refused|timed ?out|time-?out(?!\w*"?(?: ?[=:] ?| is | set to )"?\d+[a-z]*(?![\w.]))|deadline exceeded|no route|(?:can't|cannot|could not|failed to|unable to) connect/i
 
 const defaultPorts = new Map<string | undefined, number>([
   ['http', 80],

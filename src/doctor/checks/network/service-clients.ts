@@ -6,6 +6,7 @@ import { isHeadless } from '../../../controllers/common/service-pods.js'
 import { ageMs, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
+import { noConnection } from '../../error-patterns.js'
 import { logQuote } from '../../evidence.js'
 import { jsonPatch } from '../../kubectl.js'
 import { errorLine, isFailureLine } from '../../log-lines.js'
@@ -16,16 +17,7 @@ import { missingServiceOf, serviceKeyOf, unresolvedHosts } from '../application/
 import { currentLines, type WorkloadLog, workloadLogs } from '../application/workload-logs.js'
 import type { Conclusion } from '../workload/conclusion.js'
 import { type BlockedPath, blockedPaths } from './blocked-path.js'
-import {
-  connectionsSubject,
-  noConnection,
-  type Target,
-  targetsInConfigMaps,
-  targetsInEnv,
-  targetsInFiles,
-  targetsInLog,
-  targetText,
-} from './client-targets.js'
+import { connectionsSubject, type Target, targetsInConfigMaps, targetsInEnv, targetsInFiles, targetsInLog, targetText } from './client-targets.js'
 import { containersOf, declared } from './container-ports.js'
 import { meantHost } from './meant-host.js'
 import { type ServiceWithPods, selectsPod, servicesWithPods } from './services.js'
