@@ -67,6 +67,7 @@ test('the redaction of a bundle turns no noise into an error, and keeps successe
 
 test('a recovery resolves a connection error unless it returns', () => {
   const refused = 'dial tcp db:5432: connection refused'
-  expect(unresolvedLines([refused, 'connected'], 3)).toEqual(['connected'])
-  expect(unresolvedLines([refused, 'connected', refused], 3)).toHaveLength(3)
+  const unresolved = (...lines) => unresolvedLines({ lines, entries: entriesOf(lines) }, 3)
+  expect(unresolved(refused, 'connected')).toEqual(['connected'])
+  expect(unresolved(refused, 'connected', refused)).toHaveLength(3)
 })

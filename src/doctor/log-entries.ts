@@ -192,9 +192,14 @@ function withRecoveries(entries: readonly LogEntry[]): readonly LogEntry[] {
   return newestFirst.reverse()
 }
 
+/** The lines of a log, and the entries that they form. */
+export interface ClassifiedLog {
+  readonly lines: readonly string[]
+  readonly entries: readonly LogEntry[]
+}
+
 /** Returns those of a log's last `count` lines that are not about a client's mistake or a handled error. */
-export function unresolvedLines(log: readonly string[], count: number): readonly string[] {
-  const last = log.slice(-count)
-  const noise = new Set(entriesOf(last).flatMap(({ kind, lines }) => (kind === 'client' || kind === 'handled' ? lines : [])))
-  return last.filter((line, at) => !noise.has(at) && !tolerated.test(line))
+export function unresolvedLines(log: ClassifiedLog, count: number): readonly string[] {
+  const noise = new Set(log.entries.flatMap(({ kind, lines }) => (kind === 'client' || kind === 'handled' ? lines : [])))
+  return log.lines.filter((line, at) => at >= log.lines.length - count && !noise.has(at) && !tolerated.test(line))
 }

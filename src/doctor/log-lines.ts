@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { errorPattern } from './error-patterns.js'
 import { logQuote, type Quote } from './evidence.js'
-import { entriesOf, isError, isTrouble } from './log-entries.js'
+import { entriesOf, isTrouble } from './log-entries.js'
 import { clipped } from './text.js'
 
 const shownMax = 5
@@ -30,10 +30,7 @@ export function shownLines(lines: readonly string[]): readonly Quote[] {
 /** Frames of a stack trace, and details of an error, are indented. */
 export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
 
-/** Returns whether a line of a working container is an error of its own, rather than noise. */
-export const isFailureLine = (line: string): boolean => entriesOf([line]).some(isError)
-
-/** Also accepts warnings. */
+/** Returns whether a line of a working container is an error or a warning of its own, rather than noise. */
 export const isTroubleLine = (line: string): boolean => entriesOf([line]).some(isTrouble)
 
 /** Returns a line without its colors, its time and, if it is JSON, its other fields. */

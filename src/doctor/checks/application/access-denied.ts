@@ -1,5 +1,4 @@
 import type { Check, Finding } from '../../check.js'
-import { entriesOf } from '../../log-entries.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { type Denial, denialsIn, permissionsSubject } from './access-denial.js'
@@ -28,7 +27,7 @@ export const accessDenied: Check = {
     const denied = workloads.filter(({ denials }) => denials.length > 0)
     if (denied.length === 0) return []
     const policy = await readPolicy(cluster)
-    return denied.flatMap(({ pods, owner, denials, isReady, logs }): Finding[] => {
+    return denied.flatMap(({ pods, owner, denials, isReady, classified }): Finding[] => {
       for (const denial of denials) {
         const gap = gapOf(denial, policy, owner)
         // A ready pod that is denied once, with no similar rule or binding, may only be testing for an optional feature.
@@ -41,7 +40,7 @@ export const accessDenied: Check = {
           remedy: gap.remedy,
           commands: gap.commands,
           ...(isReady ? {} : { isLatent: true }),
-          ...(isReady && gap.hasNoNearMatch && isWorking(entriesOf(logs.flat())) ? { isObservation: true } : {}),
+          ...(isReady && gap.hasNoNearMatch && isWorking(classified.flatMap(({ entries }) => entries)) ? { isObservation: true } : {}),
           confidence: isReady ? 'likely' : 'certain',
         }
         return [finding]

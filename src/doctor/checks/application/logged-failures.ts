@@ -7,7 +7,7 @@ import type { Check, Finding } from '../../check.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { logQuote } from '../../evidence.js'
 import { redact } from '../../host/redact.js'
-import { entriesOf, isError } from '../../log-entries.js'
+import { isError } from '../../log-entries.js'
 import { messageOfLine } from '../../log-lines.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
@@ -16,7 +16,7 @@ import { logSurroundings, type ReplicaLog, type SurroundingsOf } from './log-sur
 import { type LogVerdict, logVerdict, mainError } from './log-verdict.js'
 import { specSubject } from './pod-spec.js'
 import { servicesBlamed } from './services-blamed.js'
-import { workloadLogs } from './workload-logs.js'
+import { classifiedLog, workloadLogs } from './workload-logs.js'
 
 const recentEntries = 10
 const comparedReplicas = 2
@@ -65,7 +65,7 @@ async function firstLogs(cluster: ClusterView): Promise<readonly FirstLog[]> {
 }
 
 async function readLog(cluster: ClusterView, pod: Pod, container: Container): Promise<ReplicaLog> {
-  return { pod, container, entries: entriesOf(await cluster.lastLines(pod, container.name), container) }
+  return { pod, container, entries: (await classifiedLog(cluster, pod, container)).entries }
 }
 
 const recentErrors = ({ entries }: ReplicaLog): number => entries.slice(-recentEntries).filter(isError).length

@@ -1,11 +1,10 @@
 /** Reads the logs of workloads that look healthy. Many applications stay ready while every request that they make fails. */
 import { isReady } from '../../../api/conditions.js'
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
-import type { Pod } from '../../../api/types/core-v1.js'
+import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { unresolvedLines } from '../../log-entries.js'
-import { isTroubleLine } from '../../log-lines.js'
+import { type ClassifiedLog, entriesOf, isTrouble, type LogEntry, unresolvedLines } from '../../log-entries.js'
 import { perRun } from '../../reads/per-run.js'
 import { subjectText } from '../../subject.js'
 import { grouped, isActivePod, workloadOf } from '../../workloads.js'
@@ -20,6 +19,8 @@ export interface WorkloadLog {
   readonly isReady: boolean
   /** The last lines of each container of the first pod. It is empty for a ready workload outside the sample. */
   readonly logs: readonly (readonly string[])[]
+  /** The same logs with their entries. It is empty for a workload that fails. */
+  readonly classified: readonly ClassifiedLog[]
 }
 
 /** Returns every failing or ready workload, with the logs of all that fail and of a sample of the others. */
@@ -36,21 +37,33 @@ async function readLogs(cluster: ClusterView): Promise<readonly WorkloadLog[]> {
   )
   const sample = await sampleOf(cluster, healthy)
   const failing = grouped(all.flat().filter(isFailing), ownerOf).map(async (pods) => {
-    return { pods, owner: ownerOf(pods[0]), isReady: false, logs: [await failingLog(cluster, pods[0])] }
+    return { pods, owner: ownerOf(pods[0]), isReady: false, logs: [await failingLog(cluster, pods[0])], classified: [] }
   })
   const ready = healthy.map(async (pods): Promise<WorkloadLog> => {
     const read = await Promise.all(pods.filter((pod) => sample.has(pod)).map((pod) => readPod(cluster, pod)))
-    const { pod = pods[0], logs = [] } = read.sort((a, b) => b.errors - a.errors)[0] ?? {}
-    return { pods: [pod, ...pods.filter((each) => each !== pod)], owner: ownerOf(pod), isReady: true, logs }
+    const { pod = pods[0], classified = [] } = read.sort((a, b) => b.errors - a.errors)[0] ?? {}
+    const logs = classified.map(({ lines }) => lines)
+    return { pods: [pod, ...pods.filter((each) => each !== pod)], owner: ownerOf(pod), isReady: true, logs, classified }
   })
   return Promise.all([...failing, ...ready])
 }
 
-async function readPod(cluster: ClusterView, pod: Pod): Promise<{ pod: Pod; logs: WorkloadLog['logs']; errors: number }> {
-  const logs = await Promise.all((pod.spec?.containers ?? []).map(({ name }) => cluster.lastLines(pod, name)))
-  return { pod, logs, errors: logs.flatMap((log) => unresolvedLines(log, log.length)).filter(isTroubleLine).length }
+async function readPod(cluster: ClusterView, pod: Pod): Promise<{ pod: Pod; classified: readonly ClassifiedLog[]; errors: number }> {
+  const classified = await Promise.all((pod.spec?.containers ?? []).map((container) => classifiedLog(cluster, pod, container)))
+  return { pod, classified, errors: classified.flatMap(({ entries }) => entries).filter(isTrouble).length }
+}
+
+/** A view returns the same array for each read of a log. */
+const knownEntries = new WeakMap<readonly string[], readonly LogEntry[]>()
+
+/** Returns the end of a working container's log, which is classified once in a run. */
+export async function classifiedLog(cluster: ClusterView, pod: Pod, container: Container): Promise<ClassifiedLog> {
+  const lines = await cluster.lastLines(pod, container.name)
+  const entries = knownEntries.get(lines) ?? entriesOf(lines, container)
+  knownEntries.set(lines, entries)
+  return { lines, entries }
 }
 
 /** Returns the lines that describe the present. For a ready pod, these are its last `count`, without handled errors or rejected clients. */
 export const currentLines = (workload: WorkloadLog, count: number): readonly string[] =>
-  workload.isReady ? workload.logs.flatMap((log) => unresolvedLines(log, count)) : workload.logs.flat()
+  workload.isReady ? workload.classified.flatMap((log) => unresolvedLines(log, count)) : workload.logs.flat()

@@ -9,7 +9,8 @@ import type { ClusterView } from '../../cluster-view.js'
 import { noConnection } from '../../error-patterns.js'
 import { logQuote } from '../../evidence.js'
 import { jsonPatch } from '../../kubectl.js'
-import { errorLine, isFailureLine } from '../../log-lines.js'
+import { isError } from '../../log-entries.js'
+import { errorLine } from '../../log-lines.js'
 import { lookupsSubject, subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { specSubject } from '../application/pod-spec.js'
@@ -56,8 +57,10 @@ export const serviceClients: Check = {
     const [workloads, network] = await Promise.all([workloadLogs(cluster), networkOf(cluster)])
     const scene: Scene = { ...network, cluster, missing: new Map() }
     // A client is often created shortly before its Service.
-    const isSettled = ({ pods: [pod], isReady, logs }: WorkloadLog): boolean =>
-      !isReady || ageMs(cluster.nowMs, pod) > (logs.flat().filter(isFailureLine).length >= repeatedErrors ? retriesMs : startMs)
+    const isSettled = ({ pods: [pod], isReady, classified }: WorkloadLog): boolean => {
+      const errors = classified.flatMap(({ entries }) => entries).filter(isError)
+      return !isReady || ageMs(cluster.nowMs, pod) > (errors.length >= repeatedErrors ? retriesMs : startMs)
+    }
     const settled = workloads.filter((workload) => !isMirrorPod(workload.pods[0]) && isSettled(workload))
     return (await Promise.all(settled.map((workload) => findingsOf(workload, scene)))).flat()
   },
