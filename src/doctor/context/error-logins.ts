@@ -1,7 +1,7 @@
 /** Traces a rejected login to the settings that hold its user name and password. */
 import { rejectedLogin } from '../error-patterns.js'
-import { isSlip } from '../typos.js'
 import { hasWord, type Setting, type Settings } from './container-settings.js'
+import { misspelledVariable } from './misspelled-variable.js'
 
 export const credentialName = /PASS|PWD|AUTH|TOKEN|SECRET|API_?KEY/i
 
@@ -15,14 +15,13 @@ export function unknownUser({ all }: Settings, serverErrors: readonly string[]):
 /** Returns the first word of a variable's name, which is usually the server that it configures. */
 const serverOf = ({ name }: Setting): string => name.split('_')[0] || name
 
-const isTypoOf = (meant: string, word = ''): boolean => isSlip(word, meant) && !/^USE[DS]?$|S$/.test(word)
-
 /** Returns a clause about the credentials that the error rejects. */
-export function credential({ variables, files }: Settings, line: string): string | undefined {
+export function credential(settings: Settings, line: string): string | undefined {
   if (!rejectedLogin.test(line)) return undefined
   const isNamed = (variable: Setting): boolean => hasWord(line.toUpperCase(), serverOf(variable))
-  const misspelled = variables.find(({ name }) => ['USER', 'USERNAME', 'PASSWORD'].some((word) => isTypoOf(word, name.split('_').at(-1))))
-  if (misspelled) return `the name in ${misspelled.source} looks misspelled`
+  const misspelled = misspelledVariable(settings, ['USER', 'USERNAME', 'PASSWORD'])
+  if (misspelled) return misspelled
+  const { variables, files } = settings
   const users = variables.filter(({ name }) => name.includes('USER'))
   const candidates = variables.filter(({ name, store }) => credentialName.test(name) || store?.kind === 'Secret')
   // With several credentials, the error must name the server, as "redis" does for REDIS_PASSWORD.

@@ -93,6 +93,7 @@ test.each([
   [{ DB_PORT: 'Welcome' }, 'env[DB_PORT] is not a number'],
   [{ DB_HOST: '5432' }, 'env[DB_HOST] is not a host name'],
   [{ DB_PROT: '5432' }, 'the name in env[DB_PROT] looks misspelled'],
+  [{ USE_TLS: 'true' }, undefined],
   [{ DB_NAME: '' }, 'env[DB_NAME] is empty'],
   [{ DB_PORT: '5432', ALLOWED_HOSTS: '*', POST_LIMIT: '3', CACHE_TTL: '5m' }, undefined],
 ])('the variables %j', (variables, expected) => {

@@ -1,11 +1,9 @@
 /** Finds a setting that contradicts the others. Healthy applications have such settings too, so one only ever explains a failure. */
 import { subjectText } from '../subject.js'
-import { isSlip } from '../typos.js'
 import { contentsOf, type Settings } from './container-settings.js'
 import { emptySubPath, unmountedVolume } from './error-paths.js'
 import { unsetReference } from './error-settings.js'
-
-const commonWords = 'HOST PORT ADDR ADDRESS FILE PATH NAME USER USERNAME PASSWORD TOKEN AUTH SERVICE NAMESPACE TIMEOUT'.split(' ')
+import { misspelledVariable } from './misspelled-variable.js'
 
 /** Returns a clause about a setting that can hardly be meant. */
 export function brokenSetting(settings: Settings): string | undefined {
@@ -38,24 +36,4 @@ export function missingSetting(settings: Settings): string | undefined {
   if (unused) return `its envFrom ${other ? `has ${subjectText(other)} instead of` : 'lacks'} ${subjectText(unused)}, which no pod uses`
   const empty = variables.find(({ value }) => value === '')
   return unmountedVolume(settings) ?? (empty && `${empty.source} is empty`)
-}
-
-/** A word of a name is misspelled if it occurs nowhere else, and a common word or another word of the configuration nearly equals it. */
-function misspelledVariable({ variables, all, stores }: Settings): string | undefined {
-  const wordsOf = (text: string): readonly string[] => text.toUpperCase().match(/[A-Z]{3,}/g) ?? []
-  const elsewhere = new Set([
-    ...commonWords,
-    ...all.flatMap(({ value = '' }) => wordsOf(value)),
-    ...stores.flatMap(({ name }) => wordsOf(name)),
-  ])
-  const inNames = variables.flatMap(({ name }) => wordsOf(name))
-  const isUnique = (word: string) => !elsewhere.has(word) && inNames.indexOf(word) === inNames.lastIndexOf(word)
-  const known = [...elsewhere, ...inNames.filter((word) => !isUnique(word))].filter(({ length }) => length > 3)
-  // A plural is no mistake, and many short words differ in one letter, as POST and PORT do.
-  const isTypo = (word: string, meant: string) =>
-    isSlip(word, meant) &&
-    word.replace(/[SD]$/, '') !== meant.replace(/[SD]$/, '') &&
-    (meant.length > 4 || word.split('').every((letter) => meant.includes(letter)))
-  const odd = variables.find(({ name }) => wordsOf(name).some((word) => isUnique(word) && known.some((meant) => isTypo(word, meant))))
-  return odd && `the name in ${odd.source} looks misspelled`
 }
