@@ -33,6 +33,7 @@ export function networkedHost(number: 1 | 2, { files, programs }: FakeMachine = 
     { dst: `${pods}.0/24`, dev: 'cni0', prefsrc: `${pods}.1` },
     { dst: `10.244.${2 - number}.0/24`, dev: 'vx0' },
   ]
+  const vxlan = { ...link('vx0', `${pods}.0`), linkinfo: { info_kind: 'vxlan', info_data: { port: 8472 } } }
   const machine = {
     files: {
       '/var/lib/kubelet/config.yaml': 'kind: KubeletConfiguration',
@@ -42,9 +43,8 @@ export function networkedHost(number: 1 | 2, { files, programs }: FakeMachine = 
       ...files,
     },
     programs: {
-      '-details address': JSON.stringify([link('lo', '127.0.0.1'), link('eth0', address), link('cni0', `${pods}.1`), link('vx0', `${pods}.0`)]),
+      '-details address': JSON.stringify([link('lo', '127.0.0.1'), link('eth0', address), link('cni0', `${pods}.1`), vxlan]),
       'ip -json route': JSON.stringify(routes),
-      'type vxlan': JSON.stringify([{ ifname: 'vx0', linkinfo: { info_data: { port: 8472 } } }]),
       'iptables-save': '',
       ...programs,
     },

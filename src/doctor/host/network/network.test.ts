@@ -38,9 +38,8 @@ async function diagnosis({ files, programs }: FakeMachine, api = addonCluster())
     },
     programs: {
       'containerd config dump': containerd('/opt/cni/bin'),
-      '-details address': '[]',
+      '-details address': JSON.stringify([{ ifname: 'vx0', linkinfo: { info_kind: 'vxlan', info_data: { port: 8472 } } }]),
       'ip -json route': JSON.stringify(routes),
-      'type vxlan': JSON.stringify([{ ifname: 'vx0', linkinfo: { info_data: { port: 8472 } } }]),
       'iptables-save': '',
       ...programs,
     },

@@ -6,8 +6,7 @@ import { dnsServiceSubject, usesPodCidr } from '../../../checks/network/addons/a
 import { apiServiceSubject, networkSubject, type Subject, subjectOf, subjectText } from '../../../subject.js'
 import { isLoopback } from '../../control-plane/urls.js'
 import { ifReadable } from '../../per-host.js'
-import type { Link } from '../interfaces.js'
-import { jsonOf, podAddressOf, podCidrOf } from '../node-context.js'
+import { podAddressOf, podCidrOf } from '../node-context.js'
 import { nameserversIn } from '../resolver.js'
 import { apiServers, fromEach, probedPorts, toUrls } from './host-paths.js'
 import type { Backend } from './objects.js'
@@ -47,15 +46,13 @@ function throughService(from: End, { service, servicePort, to, protocol, port }:
   return { from, to, protocol, port, service: address?.includes('.') ? { node: from.node, address, port: servicePort.port } : undefined }
 }
 
-export const overlay: PathSource = async (layout) => {
-  const { node, view, address, routeTo } = layout.here
+export const overlay: PathSource = (layout) => {
+  const { node, address, links, routeTo } = layout.here
   if (!address) return []
-  const links = await ifReadable(
-    jsonOf<readonly Link[]>({ name: node, view }, ['ip', '-json', '-details', 'link', 'show', 'type', 'vxlan']),
-  )
   return peersOf(layout).flatMap((peer) => {
     const device = routeTo(podOn(layout, peer)?.addresses[0])?.dev?.replace('cilium_host', 'cilium_vxlan')
-    const { port, local = address } = links?.find(({ ifname }) => device && ifname === device)?.linkinfo?.info_data ?? {}
+    const vxlan = links.find(({ ifname, linkinfo }) => ifname === device && linkinfo?.info_kind === 'vxlan')
+    const { port, local = address } = vxlan?.linkinfo?.info_data ?? {}
     if (!port) return []
     const own = { node, addresses: [local] }
     // The overlay can use another network than that of the InternalIPs.
