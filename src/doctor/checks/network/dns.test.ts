@@ -49,6 +49,7 @@ test('unready pods and lost nodes explain unavailable DNS', async () => {
   expect(await patient.findings(dns)).toMatchObject([
     {
       cause: 'cluster DNS is down: none of its pods is ready',
+      remedy: expect.stringContaining("the kubelet's log on node a"),
       because: [
         { kind: 'Pod', name: 'coredns-0' },
         { kind: 'Machine', name: 'a' },

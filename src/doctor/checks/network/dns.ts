@@ -14,6 +14,7 @@ import { reinstallAdvice } from './addons/repairs.js'
 import { dnsWiringSubject, isDnsService } from './dns-services.js'
 import { podsByService, selectsPods } from './services.js'
 import { templatesOf } from './templates.js'
+import { unreadyAdvice } from './unready-advice.js'
 
 const startMs = 60_000
 
@@ -93,7 +94,10 @@ async function withoutPods(cluster: ClusterView, service: Service, isNeeded: boo
         about,
         because: [workload],
         evidence: [`${subjectText(workload)} has no pods`],
-        remedy: 'Check its events to see why pods are missing.',
+        remedy:
+          workload.kind === 'DaemonSet'
+            ? 'Make sure that its nodeSelector, affinity and tolerations allow at least one node.'
+            : 'Make sure that it has replicas and is not paused, and that kube-controller-manager is running.',
         commands: [kubectlOn('describe', workload)],
       },
     ]
@@ -115,8 +119,7 @@ function notReady(service: Service, pods: readonly [Pod, ...Pod[]], because: rea
     about: [subjectOf('Service', service)],
     because,
     evidence: [`${nameOf(service)} selects ${podsText(pods)}`],
-    remedy: "Check the pod's status and events.",
-    commands: [kubectlOn('describe', subjectOf('Pod', pods[0]))],
+    ...unreadyAdvice(pods[0]),
   }
 }
 

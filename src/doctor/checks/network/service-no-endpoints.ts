@@ -1,5 +1,4 @@
 import { findCondition, isReady } from '../../../api/conditions.js'
-import { sh } from '../../../base/shell-word.js'
 import type { Check } from '../../check.js'
 import { subjectOf } from '../../subject.js'
 import { podsText } from '../../workloads.js'
@@ -7,6 +6,7 @@ import { unreadyReasons } from '../node/lost-nodes.js'
 import { isDnsService } from './dns-services.js'
 import { ageMs } from '../../age.js'
 import { servicesWithPods } from './services.js'
+import { unreadyAdvice } from './unready-advice.js'
 
 /** Many applications take a minute to start. */
 const startMs = 120_000
@@ -38,8 +38,7 @@ export const serviceNoEndpoints: Check = {
         about: [subjectOf('Service', service)],
         because: reasonsOf(pods),
         evidence: [`${podsText(pods)}: ${message ?? 'not ready'}`],
-        remedy: "Check the pod's status and events.",
-        commands: [sh`kubectl describe pod ${pods[0].metadata.name} -n ${namespace}`],
+        ...unreadyAdvice(pods[0]),
       }
     })
   },

@@ -1,5 +1,7 @@
 import { podReferences } from '../../../api/pods/references.js'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import type { StorageClass } from '../../../api/types/storage-v1.js'
+import { noProvisioner } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
 import type { ClusterView } from '../../cluster-view.js'
@@ -31,8 +33,8 @@ export async function podClaims(cluster: ClusterView): Promise<(pod: Pod) => Pod
     const missing = [...names].find((name) => !own.some(({ metadata }) => metadata.name === name))
     const open = own.filter(({ status }) => status?.phase !== 'Bound')
     return {
-      unbound: missing ? missingClaim(namespace, missing) : openClaim(open.find((claim) => !isLate(claim))),
-      boundLater: openClaim(open.find(isLate)),
+      unbound: missing ? missingClaim(namespace, missing) : openClaim(classes, open.find((claim) => !isLate(claim))),
+      boundLater: openClaim(classes, open.find(isLate)),
       volumes: volumes.filter(({ metadata }) => own.some(({ spec }) => spec?.volumeName === metadata.name)),
     }
   }
@@ -46,12 +48,16 @@ function missingClaim(namespace: string, name: string): Conclusion {
   }
 }
 
-function openClaim(claim: PersistentVolumeClaim | undefined): Conclusion | undefined {
+function openClaim(classes: readonly StorageClass[], claim: PersistentVolumeClaim | undefined): Conclusion | undefined {
   if (!claim) return undefined
   const { namespace, name } = claim.metadata
+  const { provisioner = noProvisioner } = classes.find(({ metadata }) => metadata.name === claim.spec?.storageClassName) ?? {}
   return {
     why: `its PersistentVolumeClaim ${namespace}/${name} is not bound`,
-    remedy: 'Check the events of the PVC.',
+    remedy:
+      provisioner === noProvisioner || claim.spec?.volumeName
+        ? 'Make sure that an Available PersistentVolume matches the PVC, and that kube-controller-manager is running to bind it.'
+        : `Provisioner ${provisioner} has not created the volume yet. Make sure that its controller is running, and read its log.`,
     commands: [sh`kubectl describe pvc ${name} -n ${namespace}`],
     because: [subjectOf('PersistentVolumeClaim', claim)],
   }
