@@ -1,5 +1,6 @@
 /** The options with which commands create a cluster and add nodes to it. */
 import type { Runtime } from '../capabilities.js'
+import type { EngineInfo } from '../engine/info.js'
 import type { StoreKind, CommonState } from '../home/cluster-state.js'
 import type { Layout, NodeSettings } from './layout/settings.js'
 import { checkControlPlanes } from './quorum.js'
@@ -50,6 +51,8 @@ export interface ProviderOptions extends UpOptions {
   readonly hostRoot: string | undefined
   /** Defaults to namespaces. The remaining options are for container engines. */
   readonly driver?: DriverKind | undefined
+  /** The report of the driver's engine, if the caller has already queried it. */
+  readonly engineInfo?: EngineInfo | undefined
   readonly nodeImage?: string | undefined
   readonly subnet?: string | undefined
   readonly kindNames?: true | undefined

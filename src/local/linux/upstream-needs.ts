@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import type { DriverKind } from '../config/options.js'
 import { Engine, isEngine } from '../engine/engine.js'
-import { engineInfo, engineNames } from '../engine/info.js'
+import { type EngineInfo, engineInfo, engineNames } from '../engine/info.js'
 import type { BinaryTarget } from '../upstream/target.js'
 import { minorOf } from '../upstream/version.js'
 
@@ -18,13 +18,15 @@ export interface LabMachine {
   readonly cgroupV2: boolean
   /** Undefined for this machine. */
   readonly target?: BinaryTarget
+  readonly engineInfo?: EngineInfo
 }
 
 /** Returns the machine on which a driver runs hosts. Throws QuorateError if the driver's engine is unusable. */
-export async function labMachine(clock: Clock, driver: DriverKind | undefined): Promise<LabMachine> {
+export async function labMachine(clock: Clock, driver: DriverKind | undefined, known?: EngineInfo): Promise<LabMachine> {
   if (!isEngine(driver)) return { name: 'this machine', cgroupV2: existsSync('/sys/fs/cgroup/cgroup.controllers') }
-  const { cgroupV2, architecture } = await engineInfo(new Engine(driver, clock))
-  return { name: `the machine that runs ${engineNames[driver]}`, cgroupV2, target: { os: 'linux', architecture } }
+  const info = known ?? (await engineInfo(new Engine(driver, clock)))
+  const { cgroupV2, architecture } = info
+  return { name: `the machine that runs ${engineNames[driver]}`, cgroupV2, target: { os: 'linux', architecture }, engineInfo: info }
 }
 
 /** Returns the newest minor version that a lab can run, such as "1.34", or undefined if the machine sets no limit. */

@@ -29,7 +29,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
       remedy: 'Specify --etcd stacked or --etcd external, or omit the flag.',
     })
   const { settings, controlPlanes, workers } = options.layout ?? {}
-  if (settings?.upstream) checkUpstream(settings.upstream, await labMachine(context.clock, driver), options)
+  if (settings?.upstream) checkUpstream(settings.upstream, await labMachine(context.clock, driver, options.engineInfo), options)
   const plan = (role: HostRole, count: number, nodes: readonly NodeSettings[] = []): LabHost[] =>
     inZones(
       planHosts([], role, count, options.kindNames && name).map((host, index) => ({ ...host, ...settingsField(nodes[index]) })),

@@ -19,7 +19,7 @@ export async function planContainers(
 ): Promise<ContainerSettings> {
   const { offline, kindNames, progress, signal } = options
   const engine = new Engine(kind, context.clock)
-  const info = await engineInfo(engine)
+  const info = options.engineInfo ?? (await engineInfo(engine))
   checkMemory(kind, info, state)
   const existing = await engine.lines(['ps', '--all', '--format={{.Names}}'])
   const names = [...state.hosts.map(({ name }) => name), gatewayProcess].map((part) => containerName(state, options, part))
