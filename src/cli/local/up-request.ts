@@ -140,6 +140,7 @@ export async function upRequest(
     store: flags.etcd,
     runtime: wantedRuntime,
     driver,
+    engineInfo: machine?.engineInfo,
     nodeImage: flags.nodeImage,
     subnet: flags.subnet,
     kindNames: isEngine(driver) ? flags.kindNames : undefined,
