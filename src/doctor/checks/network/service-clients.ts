@@ -18,7 +18,15 @@ import { missingServiceOf, serviceKeyOf, unresolvedHosts } from '../application/
 import { currentLines, type WorkloadLog, workloadLogs } from '../application/workload-logs.js'
 import type { Conclusion } from '../workload/conclusion.js'
 import { type BlockedPath, blockedPaths } from './blocked-path.js'
-import { connectionsSubject, type Target, targetsInConfigMaps, targetsInEnv, targetsInFiles, targetsInLog, targetText } from './client-targets.js'
+import {
+  connectionsSubject,
+  type Target,
+  targetsInConfigMaps,
+  targetsInEnv,
+  targetsInFiles,
+  targetsInLog,
+  targetText,
+} from './client-targets.js'
 import { containersOf, declared } from './container-ports.js'
 import { meantHost } from './meant-host.js'
 import { type ServiceWithPods, selectsPod, servicesWithPods } from './services.js'

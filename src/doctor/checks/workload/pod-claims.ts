@@ -33,7 +33,12 @@ export async function podClaims(cluster: ClusterView): Promise<(pod: Pod) => Pod
     const missing = [...names].find((name) => !own.some(({ metadata }) => metadata.name === name))
     const open = own.filter(({ status }) => status?.phase !== 'Bound')
     return {
-      unbound: missing ? missingClaim(namespace, missing) : openClaim(classes, open.find((claim) => !isLate(claim))),
+      unbound: missing
+        ? missingClaim(namespace, missing)
+        : openClaim(
+            classes,
+            open.find((claim) => !isLate(claim)),
+          ),
       boundLater: openClaim(classes, open.find(isLate)),
       volumes: volumes.filter(({ metadata }) => own.some(({ spec }) => spec?.volumeName === metadata.name)),
     }
