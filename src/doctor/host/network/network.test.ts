@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest'
 import { addonCluster } from '../../checks/network/testdata/addon-cluster.js'
 import { diagnoseHosts, type FakeMachine, fakeHost } from '../../testdata/fake-view.js'
+import { link } from '../../testdata/networked-hosts.js'
 import { networkChecks } from './checks.js'
 
 const conflist = (type: string, subnet = '10.244.0.0/24') =>
   JSON.stringify({ name: 'pods', plugins: [{ type, ipam: { type: 'host-local', ranges: [[{ subnet }]] } }] })
 const own = '/etc/cni/net.d/10-quorate.conflist'
 const containerd = (binDir: string, confDir = '/etc/cni/net.d') => `  bin_dir = "${binDir}"\n  conf_dir = "${confDir}"\n`
+const links = [link('eth0', '192.0.2.11'), { ifname: 'vx0', linkinfo: { info_kind: 'vxlan', info_data: { port: 8472 } } }]
 const routes = [
   { dst: 'default', dev: 'eth0' },
   { dst: '10.244.0.0/24', dev: 'cni0' },
@@ -38,7 +40,7 @@ async function diagnosis({ files, programs }: FakeMachine, api = addonCluster())
     },
     programs: {
       'containerd config dump': containerd('/opt/cni/bin'),
-      '-details address': JSON.stringify([{ ifname: 'vx0', linkinfo: { info_kind: 'vxlan', info_data: { port: 8472 } } }]),
+      '-details address': JSON.stringify(links),
       'ip -json route': JSON.stringify(routes),
       'iptables-save': '',
       ...programs,
