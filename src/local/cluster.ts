@@ -46,6 +46,11 @@ export interface LocalCluster extends ClusterFiles, PowerControls {
   readonly store: LocalStore
   /** Throws QuorateError if the cluster has no such node. */
   node(name: string): LocalNode
+  /**
+   * Applies a verb to the targets that are Nodes with kwok's annotation, and returns their names. It finds them through the API, so call
+   * it before you stop a control plane node. A lab does not have it.
+   */
+  powerKwokNodes?(verb: PowerVerb, targets: readonly string[]): Promise<string[]>
   /** Returns whether a node or process is running and not paused. */
   isOn(target: string): Promise<boolean>
   status(): Promise<ClusterStatus>

@@ -14,10 +14,16 @@ const appliesTo: Readonly<Record<PowerVerb, (node: NodeStatus) => boolean>> = {
   resume: ({ paused }) => paused === true,
 }
 
-/** Returns the names of the nodes that changed. */
-export async function powerZone(context: LocalContext, name: string, verb: PowerVerb, zone: string): Promise<string[]> {
+export interface ZoneOutcome {
+  /** The names of the nodes that changed. */
+  readonly nodes: readonly string[]
+  /** A sentence about the nodes of the zone that were skipped, or may have been. */
+  readonly warning: string | undefined
+}
+
+export async function powerZone(context: LocalContext, name: string, verb: PowerVerb, zone: string): Promise<ZoneOutcome> {
   const cluster = openCluster(context, name)
-  const { nodes } = await cluster.status()
+  const { nodes, otherNodes = [], apiAnswers } = await cluster.status()
   const zones = [...new Set(nodes.flatMap((node) => node.zone ?? []))].toSorted()
   if (!zones.includes(zone))
     throw new QuorateError('TargetUnknown', `cluster "${name}" has no node in zone ${JSON.stringify(zone)}`, {
@@ -27,6 +33,17 @@ export async function powerZone(context: LocalContext, name: string, verb: Power
           : `Create a cluster with \`quorate up NAME --zones 3\`, or add nodes with \`${commandOn(name, 'node add --zone ZONE')}\`.`,
     })
   const targets = nodes.filter((node) => node.zone === zone && appliesTo[verb](node)).map((node) => node.name)
-  for (const target of targets) await cluster[verb](target)
-  return targets
+  const done = new Set(await cluster.powerKwokNodes?.(verb, targets))
+  for (const target of targets) if (!done.has(target)) await cluster[verb](target)
+  const [skipped, ...more] = otherNodes.filter((node) => node.zone === zone)
+  if (skipped)
+    return {
+      nodes: targets,
+      warning: `Skipped ${skipped.name}${more.length > 0 ? ` and ${more.length} more` : ''}, which this cluster does not run.`,
+    }
+  const mayHaveMissed = !apiAnswers && cluster.powerKwokNodes !== undefined && verb !== 'start' && verb !== 'resume'
+  return {
+    nodes: targets,
+    warning: mayHaveMissed ? "The API did not respond, so any Nodes with kwok's annotation were skipped." : undefined,
+  }
 }

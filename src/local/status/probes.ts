@@ -1,4 +1,5 @@
 /** The state of a local cluster as its hosts report it, without the API. `quorate status` and the dashboard both read it. */
+import type { Node } from '../../api/types/core-v1.js'
 import type { StoreKind } from '../home/cluster-state.js'
 import type { MemberHealth } from './etcd-health.js'
 
@@ -9,6 +10,8 @@ export interface ClusterProbes {
   readonly storeKind: StoreKind
   /** The names of the nodes or processes on which the store runs. */
   readonly members: readonly string[]
+  /** Returns the simulated nodes that only the API lists, given its Nodes if they are known. It sends no request. */
+  kwokNodes?(objects: readonly Node[] | undefined): NodeStatus[]
   member(name: string): Promise<MemberHealth>
   /** Returns whether the API server of a control plane node is ready. */
   isServing(node: string): Promise<boolean>

@@ -25,6 +25,8 @@ export interface ClusterStatus {
   /** Whether the API answers through the load balancer. */
   readonly apiAnswers: boolean
   readonly nodes: readonly NodeStatus[]
+  /** The Nodes that this cluster does not run, such as those of another fleet. It is absent if there are none. */
+  readonly otherNodes?: readonly Pick<NodeStatus, 'name' | 'zone'>[]
   readonly components: readonly ComponentStatus[]
   readonly processes: readonly ProcessStatus[]
   /** The node that leads each component, by component name. */
@@ -63,12 +65,18 @@ export async function survey(
     Promise.all(controlPlanes.map((node) => probes.components(node))),
   ])
   const leaders = leadersOf(seen?.leases ?? [])
-  const nodes = seen ? withNodeObjects(probes.nodes, seen.nodes) : probes.nodes
+  const own = [...probes.nodes, ...(probes.kwokNodes?.(seen?.nodes) ?? [])]
+  const nodes = seen ? withNodeObjects(own, seen.nodes) : own
+  const names = new Set(own.map(({ name }) => name))
+  const otherNodes = (seen?.nodes ?? []).flatMap(({ metadata: { name = '', labels } }) =>
+    names.has(name) ? [] : { name, zone: labels?.[zoneLabel] },
+  )
   const store = { kind: probes.storeKind, members, quorum: quorumOf(members.length) }
   const replica = (name: string, isHealthy: boolean): Replica => ({ name, isHealthy, zone: nodes.find((node) => node.name === name)?.zone })
   return {
     apiAnswers: seen !== undefined,
     nodes,
+    ...(otherNodes.length > 0 ? { otherNodes } : {}),
     components: components.flat().map((each) => ({ ...each, leads: leaders[each.name] === each.node && each.state === 'Running' })),
     processes: probes.processes,
     leaders,

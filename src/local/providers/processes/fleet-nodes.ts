@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { nodeIps } from '../../config/node-addresses.js'
 import type { ClusterPaths } from '../../home/paths.js'
-import type { ClusterState } from './state.js'
+import type { ClusterState, KwokNode } from './state.js'
 
 export interface FleetFiles {
   readonly kubeconfig: string
@@ -30,6 +30,12 @@ export function pausedWorkers(paths: ClusterPaths): string[] {
   return (readIfPresent(pausedWorkersFile(paths)) ?? '').split('\n').filter((name) => name !== '')
 }
 
+/** Returns the kwok nodes that are killed or paused. A pause lasts only while the node is among the paused workers, which `up` resumes. */
+export function haltedKwokNodes({ state, paths }: { state: ClusterState; paths: ClusterPaths }): KwokNode[] {
+  const paused = new Set(pausedWorkers(paths))
+  return (state.kwokNodes ?? []).filter((node) => node.state === 'killed' || paused.has(node.name))
+}
+
 /** Sets the workers that are paused, and notifies the fleet. */
 export function setPausedWorkers(cluster: { state: ClusterState; paths: ClusterPaths }, names: readonly string[]): void {
   writeFileAtomically(pausedWorkersFile(cluster.paths), names.join('\n'))
@@ -52,5 +58,6 @@ export function writeFleetNodes({ state, paths }: { state: ClusterState; paths: 
       capacity,
       ...(stopped ? { stopped } : {}),
     }))
-  writeFileAtomically(fleetFiles(paths).nodes, `${JSON.stringify({ nodes })}\n`)
+  const kwokNodes = haltedKwokNodes({ state, paths }).map((node) => ({ name: node.name, uid: node.uid, state: node.state }))
+  writeFileAtomically(fleetFiles(paths).nodes, `${JSON.stringify(kwokNodes.length > 0 ? { nodes, kwokNodes } : { nodes })}\n`)
 }

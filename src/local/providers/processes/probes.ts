@@ -11,10 +11,11 @@ import type { LocalContext } from '../../context.js'
 import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
 import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
 import { pausedWorkers } from './fleet-nodes.js'
+import { kwokNodesOf } from './kwok-nodes.js'
 import { machinePods, manifestErrors } from './machine-access.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { fleetProcess, processNames, storeProcess } from './process-specs.js'
-import type { ControlPlane } from './state.js'
+import type { ControlPlane, KwokNode } from './state.js'
 import { componentNames } from './targets.js'
 
 const timeoutMs = 2_000
@@ -46,6 +47,7 @@ export function processProbes(context: LocalContext, cluster: ProcessCluster, ke
   const stores = { embedded: [{ name: storeProcess }], stacked: state.controlPlanes, external: state.etcdMembers }
   return {
     nodes: nodeStatuses(cluster, processNamed),
+    kwokNodes: (objects) => kwokNodesOf(cluster, objects).map((node) => kwokStatus(node, processNamed(fleetProcess))),
     processes,
     storeKind: state.store,
     members: stores[state.store].map(({ name }) => name),
@@ -121,6 +123,12 @@ function nodeStatuses({ state, paths }: ProcessCluster, processNamed: (name: str
       statusOf(node, 'worker', fleet.pid !== undefined && !node.stopped, fleet.paused || paused.has(node.name)),
     ),
   ]
+}
+
+function kwokStatus({ name, address, zone, state }: KwokNode, fleet: ProcessStatus): NodeStatus {
+  const isOn = fleet.pid !== undefined && state !== 'killed'
+  const isPaused = isOn && (fleet.paused || state === 'paused')
+  return { name, role: 'worker', address, zone, machine: isOn ? 'on' : 'off', ...(isPaused ? { paused: true } : {}) }
 }
 
 /** Asks the node's kubelet about its static pods, which works while no API server does. */

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { readIfPresent } from '../../../base/node/files.js'
 import { capabilitiesOf, hostsRequired } from '../../capabilities.js'
-import type { ClusterMonitor, LocalCluster, LocalNode } from '../../cluster.js'
+import type { ClusterMonitor, LocalCluster, LocalNode, PowerVerb } from '../../cluster.js'
 import type { LocalContext } from '../../context.js'
 import { runtimeKinds } from '../../home/cluster-state.js'
 import { copyLogs } from '../../logs/copy-logs.js'
@@ -11,6 +11,7 @@ import { BalancerLog } from './balancer-log.js'
 import { deleteCluster } from './delete.js'
 import { down } from './down.js'
 import { pausedWorkers } from './fleet-nodes.js'
+import { powerKwokNode, powerKwokNodes } from './kwok-nodes.js'
 import { realNodeLoader } from './load-images.js'
 import { showLogs } from './logs.js'
 import { addNodes, removeNode } from './node-change.js'
@@ -56,6 +57,8 @@ function open(context: LocalContext, name: string): LocalCluster {
   const runtime = realNode?.runtime ?? 'sim'
   const controlPlanes = state.controlPlanes.map((node) => node.name)
   const nodes = [...state.controlPlanes, ...(realNode ? [realNode] : []), ...state.workers].map((node) => nodeOf(cluster, node))
+  const power = (verb: PowerVerb, powerPlanned: typeof killTarget) => async (target: string) =>
+    (await powerKwokNode(context, name, verb, target)) ?? powerPlanned(context, name, target)
   return {
     name,
     state,
@@ -82,11 +85,12 @@ function open(context: LocalContext, name: string): LocalCluster {
     files: async () => current(),
     connect: () => ({ client: connectAsSuperAdmin(context, current()) }),
     imageLoader: () => realNodeLoader(context, name),
-    kill: (target) => killTarget(context, name, target),
-    stop: (target) => stopTarget(context, name, target),
-    start: (target) => startTarget(context, name, target),
-    pause: (target) => pauseTarget(context, name, target),
-    resume: (target) => resumeTarget(context, name, target),
+    kill: power('kill', killTarget),
+    stop: power('stop', stopTarget),
+    start: power('start', startTarget),
+    pause: power('pause', pauseTarget),
+    resume: power('resume', resumeTarget),
+    powerKwokNodes: (verb, targets) => powerKwokNodes(context, name, verb, targets),
     addNodes: (addition) => addNodes(context, name, addition),
     removeNode: (node) => removeNode(context, name, node),
     partition: () => Promise.reject(hostsRequired(name, 'partition')),

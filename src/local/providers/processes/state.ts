@@ -1,5 +1,6 @@
 /** The cluster.json of a cluster whose nodes are local processes. */
 import { QuorateError } from '../../../base/errors.js'
+import type { KwokPower } from '../../../kubelet/fleet/fleet-node.js'
 import type { EtcdVersion } from '../../../manifests/etcd.js'
 import { onlyOnHosts } from '../../capabilities.js'
 import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
@@ -13,6 +14,8 @@ export interface ClusterState extends CommonState {
   readonly movedFrom?: number
   readonly controlPlanes: readonly ControlPlane[]
   readonly workers: readonly Worker[]
+  /** The Nodes with kwok's annotation that are killed or paused. Only the API knows the others. */
+  readonly kwokNodes?: readonly KwokNode[] | undefined
   /** The node that `--runtime cri` or `--runtime process` adds. */
   readonly realNode?: RealNode
   /** Members of an external etcd. */
@@ -33,6 +36,11 @@ export interface Worker extends WithSettings<NodeSettings> {
   readonly address: string
   /** Whether the simulated node was killed or stopped. */
   readonly stopped?: boolean
+}
+
+export interface KwokNode extends KwokPower {
+  readonly address: string
+  readonly zone?: string | undefined
 }
 
 export interface RealNode extends WithSettings<NodeSettings> {

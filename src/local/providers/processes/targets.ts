@@ -45,7 +45,8 @@ function unknown(state: ClusterState, text: string): QuorateError {
     remedy:
       `Specify one of these targets:\n  Nodes: ${[...nodes, ...workers].join(', ')}\n` +
       `  Components: ${componentNames(state).join(', ')} (with a node, as in ${componentNames(state)[0]}/${nodes[0]})\n` +
-      `  Processes: ${own.join(', ')}`,
+      `  Processes: ${own.join(', ')}\n` +
+      "While the API responds, you can also kill or pause a Node that has kwok's annotation.",
   })
 }
 
