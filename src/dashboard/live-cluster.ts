@@ -51,7 +51,7 @@ export class LiveCluster {
     const { clock } = this.source
     const { signal } = this.#closing
     while (!signal.aborted) {
-      await this.#hosts?.poll()
+      await this.#hosts?.poll(this.#connection.cache.nodes.list())
       if (signal.aborted) return
       const startedAtMs = clock.monotonic()
       this.#tick()

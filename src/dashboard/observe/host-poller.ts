@@ -1,4 +1,5 @@
 /** Polls the hosts of a local cluster. The probes run independently, so a host that hangs does not delay the results of the others. */
+import type { Node } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { ClusterMonitor } from '../../local/cluster.js'
@@ -40,11 +41,11 @@ export class HostPoller {
   }
 
   /** Reads the power states and starts the probes that are due. It never rejects. */
-  async poll(): Promise<void> {
+  async poll(objects?: readonly Node[]): Promise<void> {
     const startedAtMs = this.#clock.monotonic()
     if (startedAtMs < this.#nextPollAtMs) return
     try {
-      this.readings = this.#read(await this.#monitor.probes())
+      this.readings = this.#read(await this.#monitor.probes(), objects)
       this.error = undefined
     } catch (error) {
       this.readings = undefined
@@ -54,8 +55,9 @@ export class HostPoller {
     this.#nextPollAtMs = startedAtMs + Math.min(this.#monitor.intervalMs, 10 * (this.#clock.monotonic() - startedAtMs))
   }
 
-  #read(hosts: ClusterProbes): HostReadings {
-    const { nodes, processes, storeKind, members } = hosts
+  #read(hosts: ClusterProbes, objects: readonly Node[] | undefined): HostReadings {
+    const { processes, storeKind, members } = hosts
+    const nodes = [...hosts.nodes, ...(hosts.kwokNodes?.(objects) ?? [])]
     const power = new Map<string, Power>()
     for (const { name, pid, paused } of processes) power.set(name, pid === undefined ? 'off' : paused ? 'paused' : 'on')
     for (const { name, machine, paused } of nodes) power.set(name, paused ? 'paused' : machine)
