@@ -50,13 +50,11 @@ async function runTargetCommand(verb: PowerVerb, target: string | undefined, { c
   const { nodes, warning } = await powerZone(context, of, verb, zone as string)
   const { done, undo } = zoneWords[verb]
   const next = undo ? ` Run \`${commandOn(of, `${undo} --zone ${zone}`)}\` to undo it.` : ''
-  if (warning) console.error(`Warning: ${warning}`)
-  print(
-    { zone, nodes, warning },
+  const summary =
     nodes.length > 0
       ? `${done} ${nodes.length > namesShown ? `${nodes.length} nodes` : nodes.join(', ')} in zone ${zone}.${next}`
-      : `No node in zone ${zone} had to change.`,
-  )
+      : `No node in zone ${zone} had to change.`
+  print({ zone, nodes, warning }, warning ? `${summary} ${warning}` : summary)
 }
 
 const namesShown = 5
