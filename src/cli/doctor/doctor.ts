@@ -57,7 +57,10 @@ export function addDoctor(program: Command): void {
       ]),
     )
     .addOption(
-      new Option('--from <path>', 'File or directory of exported objects to diagnose instead of a cluster, or - for standard input (repeatable)')
+      new Option(
+        '--from <path>',
+        'File or directory of exported objects to diagnose instead of a cluster, or - for standard input (repeatable)',
+      )
         .argParser((path: string, earlier: string[] | undefined) => [...(earlier ?? []), path])
         .conflicts(['kubeconfig', 'context', 'cluster', 'ssh', 'bundle', 'fromBundle', 'probe', 'image']),
     )

@@ -10,11 +10,11 @@ type Reference = readonly [kind: string, name: string | undefined, namespace?: s
 /** No object refers to these kinds, so an export without any of them may have left them out. */
 const unreferencedKinds = [
   { kinds: ['Pod'], name: 'pod', effect: 'the placement of the workloads is unknown' },
-  { kinds: ['PodDisruptionBudget'], name: 'PodDisruptionBudget', effect: 'a drain can be blocked where that of the copy is not' },
+  { kinds: ['PodDisruptionBudget'], name: 'PodDisruptionBudget', effect: 'they can block a drain that succeeds on the copy' },
   {
     kinds: ['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'],
     name: 'webhook configuration',
-    effect: 'a webhook that is down can reject pods that the copy accepts',
+    effect: 'they can reject pods that the copy accepts',
   },
 ] as const
 

@@ -50,7 +50,8 @@ export function stagesOf(objects: readonly UnknownObject[]): UnknownObject[][] {
 }
 
 /** The API server reports a malformed list. */
-const ownersOf = ({ metadata: { ownerReferences } }: KubeObject): OwnerReference[] => (Array.isArray(ownerReferences) ? ownerReferences : [])
+const ownersOf = ({ metadata: { ownerReferences } }: KubeObject): OwnerReference[] =>
+  Array.isArray(ownerReferences) ? ownerReferences : []
 
 /** A ReferenceKeeper writes the objects of one call of `apply`. */
 export class ReferenceKeeper {

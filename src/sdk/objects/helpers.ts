@@ -146,7 +146,7 @@ export class Helpers {
     }
   }
 
-  readonly #find: Find = async ({ apiVersion = '', kind, name }, namespace) => {
+  readonly #find: Find = async ({ apiVersion, kind, name }, namespace) => {
     const info = this.#served().find((each) => each.kind === kind && each.group === parseApiVersion(apiVersion).group)
     return info && ignoreNotFound(this.client.resource<UnknownObject>(info).get(info.namespaced ? namespace : '', name))
   }

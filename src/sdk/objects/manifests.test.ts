@@ -1,24 +1,12 @@
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { directoryWith } from '../../copy/read/testdata/files.js'
 import { collectWarnings, configMap, deployment, siteDefinition, testCluster } from '../testdata/objects.js'
 import { readManifests } from './manifests.js'
 
 const hasKubectl = spawnSync('kubectl', ['version', '--client']).status === 0
 const namesOf = (objects) => objects.map(({ metadata }) => metadata.name)
-
-/** Writes files to a temporary directory, objects as JSON. */
-function directoryWith(files) {
-  const directory = mkdtempSync(join(tmpdir(), 'quorate-manifests-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true })
-    writeFileSync(join(directory, name), typeof content === 'string' ? content : JSON.stringify(content))
-  }
-  return directory
-}
 
 function hideBinaries() {
   vi.stubEnv('PATH', directoryWith({}))

@@ -6,7 +6,13 @@ import { parseYamlDocuments } from '../../api/codec/yaml/yaml-file.js'
 import type { UnknownObject } from '../../api/object.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { jsonTextsAt, objectsIn } from '../../copy/read/documents.js'
-import { KustomizeMissingError, kustomizationIn, kustomizationNames, patchFilesOf, readKustomization } from '../../copy/read/kustomization.js'
+import {
+  KustomizeMissingError,
+  kustomizationIn,
+  kustomizationNames,
+  patchFilesOf,
+  readKustomization,
+} from '../../copy/read/kustomization.js'
 import { warn } from '../warn.js'
 
 /** Manifests are the path or URL of a file or directory, a YAML or JSON string, an object, or a list of those. */

@@ -1,18 +1,30 @@
 /** Diagnoses exported objects as of the time of the export. Unlike a copy, it keeps their values, Events, custom resources and logs. */
+import { isReady } from '../../../api/conditions.js'
+import { keyOf, type UnknownObject } from '../../../api/object.js'
+import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
+import { objectsOfKind } from '../../../copy/copy.js'
 import { asStored } from '../../../copy/read/decode.js'
 import { Gaps } from '../../../copy/read/gaps.js'
 import { latestTimeOf, withoutDuplicates } from '../../../copy/read/history.js'
 import { readSavedFiles } from '../../../copy/read/saved-files.js'
+import type { Found } from '../../../doctor/check.js'
 import type { NotChecked } from '../../../doctor/cluster-view.js'
 import type { Diagnosis } from '../../../doctor/diagnose.js'
 import { examineCluster } from '../../../doctor/doctor.js'
+import { isActivePod } from '../../../doctor/workloads.js'
 import type { ExamineFlags } from '../examine.js'
 import { exportClient, lackPrefix, namespacesOf } from './export-client.js'
 
 const remedy = 'Export the cluster with "kubectl cluster-info dump -A --output-directory dump", and pass that directory.'
 /** These checks query the API server itself, and report nothing if it does not respond. */
 const serverChecks = ['api-health', 'version-skew']
+/**
+ * Most checks list some of these kinds only for context, and would not run at all if a list failed. Where the files lack one, it is served
+ * as an empty list and reported separately.
+ */
+const contextKinds =
+  'Deployment ReplicaSet StatefulSet DaemonSet ReplicationController Job CronJob Ingress NetworkPolicy Lease Event'.split(' ')
 
 /** Returns the diagnosis, the display name of the files and their time. Throws QuorateError if they have no exported object. */
 export async function examineFiles(
@@ -24,35 +36,69 @@ export async function examineFiles(
   const { source, objects: saved, listedKinds } = readSavedFiles(paths, gaps, (key, log) => logs.set(key, log))
   const exported = saved.filter(({ kind = '', metadata, status }) => {
     const isExported = Boolean(metadata.uid || metadata.creationTimestamp) || Object.keys(status ?? {}).length > 0
-    if (!isExported) gaps.add(kind, 'These manifests have no state to diagnose', `${kind} ${metadata.name}`, 'Export them from the cluster.')
+    if (!isExported)
+      gaps.add(kind, 'These manifests have no state to diagnose', `${kind} ${metadata.name}`, 'Export them from the cluster.')
     return isExported
   })
-  if (exported.length === 0) throw new QuorateError('BadSource', `${source} has only manifests, which have no state to diagnose`, { remedy })
+  if (exported.length === 0)
+    throw new QuorateError('BadSource', `${source} has only manifests, which have no state to diagnose`, { remedy })
   const objects = withoutDuplicates(exported.flatMap((object) => asStored(object, gaps) ?? []))
   if (namespace !== undefined && !namespacesOf(objects).has(namespace))
     throw new QuorateError('TargetUnknown', `${source} has no object in namespace ${namespace}`, { remedy })
+  const absent = contextKinds.filter((kind) => !listedKinds.has(kind) && !objects.some((object) => object.kind === kind))
   const nowMs = latestTimeOf(objects)
   const target = {
     access: { server: 'https://files.invalid', insecureSkipVerify: false, headers: {} },
-    client: exportClient({ objects, listedKinds, logs, nowMs }),
+    client: exportClient({ objects, listedKinds: new Set([...listedKinds, ...absent]), logs, nowMs }),
     machines: { hosts: [], shared: [] },
   }
-  const diagnosis = await examineCluster(target, { nowMs, namespace, readsSecrets: readSecrets, showsValues: showValues, isComplete: true })
-  return { name: source, diagnosis: inTermsOfFiles(diagnosis, gaps), nowMs }
+  const diagnosis = await examineCluster(target, {
+    nowMs,
+    namespace,
+    readsSecrets: readSecrets,
+    showsValues: showValues,
+    isComplete: true,
+    review: (found) => withoutUnproven(found, objects, gaps),
+  })
+  if (diagnosis.verdict !== 'unhealthy') addUnexplained(objects, namespace, gaps)
+  return { name: source, diagnosis: inTermsOfFiles(diagnosis, gaps, absent), nowMs }
 }
 
-/** Returns the diagnosis with everything that the files lack under `notChecked`. An object that was not loaded may be the failing one. */
-function inTermsOfFiles({ trafficTried: _, ...diagnosis }: Diagnosis, gaps: Gaps): Diagnosis {
-  const unloaded = gaps.list().filter(({ kind }) => kind !== 'Field')
+/** Returns the findings without those about a Service whose namespace may have been exported without its pods or its Services. */
+function withoutUnproven(found: readonly Found[], objects: readonly UnknownObject[], gaps: Gaps): Found[] {
+  const covered = ['Pod', 'Service'].map((kind) => namespacesOf(objectsOfKind(objects, 'v1', kind)))
+  return found.filter(({ area, about }) => {
+    const service = about.find(({ kind, namespace }) => kind === 'Service' && !covered.every((each) => each.has(namespace)))
+    if (area !== 'network' || !service) return true
+    gaps.add('Service', 'The files have no pods or no Services in these namespaces', service.namespace, 'Run the doctor on the cluster.')
+    return false
+  })
+}
+
+/** Names the pods and nodes that are not ready, because the check that finds their problem may have lacked data. */
+function addUnexplained(objects: readonly UnknownObject[], namespace: string | undefined, gaps: Gaps): void {
+  const all = [...objectsOfKind<Node>(objects, 'v1', 'Node'), ...objectsOfKind<Pod>(objects, 'v1', 'Pod').filter(isActivePod)]
+  for (const object of all) {
+    if (isReady(object) || (namespace !== undefined && object.metadata.namespace !== namespace)) continue
+    const { kind = '' } = object
+    gaps.add(kind, 'The files do not show why these objects are not ready', `${kind} ${keyOf(object)}`, 'Run the doctor on the cluster.')
+  }
+}
+
+/** Returns the diagnosis with everything that the files lack under `notChecked`. Any gap but an unknown field can hide a failure. */
+function inTermsOfFiles(diagnosis: Diagnosis, gaps: Gaps, absent: readonly string[]): Diagnosis {
+  const doubts = gaps.list().filter(({ kind }) => kind !== 'Field')
+  const lacksEvents = absent.includes('Event')
   const reworded = diagnosis.notChecked.map(
     (each): NotChecked => ({ ...each, why: each.why.replace('no permission to read ', lackPrefix), ...(each.remedy ? { remedy } : {}) }),
   )
   return {
     ...diagnosis,
-    verdict: diagnosis.verdict === 'healthy' && unloaded.length > 0 ? 'inconclusive' : diagnosis.verdict,
+    verdict: diagnosis.verdict === 'healthy' && (doubts.length > 0 || lacksEvents) ? 'inconclusive' : diagnosis.verdict,
     checked: diagnosis.checked - serverChecks.length,
     notChecked: [
-      ...unloaded.map(({ message }) => ({ check: 'files', why: message })),
+      ...doubts.map(({ message }) => ({ check: 'files', why: message })),
+      ...(absent.length > 0 ? [{ check: 'files', why: `${lackPrefix}any ${absent.join(', ')}`, ...(lacksEvents ? { remedy } : {}) }] : []),
       ...reworded,
       ...serverChecks.map((check) => ({ check, why: `${lackPrefix}the responses of running components` })),
     ],

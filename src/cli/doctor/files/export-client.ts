@@ -30,7 +30,10 @@ type Lists = ReadonlyMap<string, readonly UnknownObject[]>
 
 export const lackPrefix = 'the files do not contain '
 
-const failure = (code: number, reason: string, message: string): Reply => ({ status: code, json: { kind: 'Status', code, reason, message } })
+const failure = (code: number, reason: string, message: string): Reply => ({
+  status: code,
+  json: { kind: 'Status', code, reason, message },
+})
 const lacking = (what: string): Reply => failure(403, 'Forbidden', lackPrefix + what)
 
 /** Returns a client that ignores page limits. */
@@ -90,7 +93,12 @@ function discoveryOf(lists: Lists): object[] {
 /** People add these kinds to an export for single namespaces, so they count as exported only where the files have some. */
 const selectiveResources = new Set(['secrets', 'configmaps', 'serviceaccounts'])
 
-function objectsReply(all: readonly UnknownObject[], request: RequestInfo, query: URLSearchParams, podNamespaces: ReadonlySet<string>): Reply {
+function objectsReply(
+  all: readonly UnknownObject[],
+  request: RequestInfo,
+  query: URLSearchParams,
+  podNamespaces: ReadonlySet<string>,
+): Reply {
   const { verb, resource, name } = request
   const namespace = resource === 'namespaces' ? '' : request.namespace
   const inScope = namespace ? all.filter(({ metadata }) => metadata.namespace === namespace) : all

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest'
+import { dumpedLog, exported, fileWith } from '../../../copy/read/testdata/files.js'
+import { examineFiles } from './examine-files.js'
+
+const ready = (status) => [{ type: 'Ready', status, lastTransitionTime: '2025-01-01T00:00:00Z' }]
+const basics = [
+  { apiVersion: 'v1', kind: 'ServiceList', items: [] },
+  exported('v1', 'Event', 'latest', { lastTimestamp: '2025-01-01T01:00:00Z' }),
+]
+function pod(status, spec = {}) {
+  const containerStatuses = [{ name: 'app', image: 'app', ...status }]
+  return exported('v1', 'Pod', 'web', {
+    spec: { nodeName: 'a', containers: [{ name: 'app', image: 'app' }], ...spec },
+    status: { phase: 'Running', conditions: ready(status.ready ? 'True' : 'False'), containerStatuses },
+  })
+}
+const healthy = pod({ ready: true, state: { running: {} } })
+const diagnose = async (objects, logs = '') => (await examineFiles([fileWith(`${JSON.stringify(objects)}\n${logs}`)], {})).diagnosis
+const causesOf = async (objects, logs?) => (await diagnose([...basics, ...objects], logs)).causes.map(({ cause }) => cause).join('\n')
+
+it('finds failures of pods, nodes and custom resources, although the files lack most kinds', async () => {
+  const lastState = { terminated: { exitCode: 1, finishedAt: '2025-01-01T00:59:00Z' } }
+  const crashing = pod({ restartCount: 9, state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState })
+  const node = exported('v1', 'Node', 'silent', { status: { conditions: ready('Unknown') } })
+  const site = exported('a.test/v1', 'Site', 'blog', { status: { conditions: ready('False') } })
+  const causes = await causesOf([crashing, node, site], dumpedLog('default/web', 'fatal: no license\n'))
+  for (const part of ['no license', 'silent', 'Site blog']) expect(causes).toContain(part)
+})
+
+it('reports a missing Secret only if the files have the Secrets of its namespace', async () => {
+  const waiting = { reason: 'ImagePullBackOff', message: 'pull access denied: unauthorized' }
+  const pulling = pod({ state: { waiting } }, { imagePullSecrets: [{ name: 'login' }] })
+  const secretIn = (namespace) => exported('v1', 'Secret', 'other', {}, { namespace })
+  expect(await causesOf([pulling])).not.toContain('login does not exist')
+  expect(await causesOf([pulling, secretIn('shop')])).not.toContain('login does not exist')
+  expect(await causesOf([pulling, secretIn('default')])).toContain('login does not exist')
+})
+
+it('lists the kinds that the files lack', async () => {
+  const { verdict, notChecked } = await diagnose([...basics, healthy])
+  expect(verdict).toBe('healthy')
+  expect(notChecked).toContainEqual({ check: 'claim-pending', why: 'the files do not contain persistentvolumeclaims' })
+})
+
+it.each([
+  ['no pods', basics],
+  ['no Events', [basics[0], healthy]],
+  ['a bad object', [...basics, healthy, exported('v1', 'Pod', 'bad', { spec: 1 })]],
+  ['a pod that was new at the time', [...basics, exported('v1', 'Pod', 'new', {}, { creationTimestamp: '2025-01-01T01:00:00Z' })]],
+  [
+    'a Service without its pods',
+    [...basics, healthy, exported('v1', 'Service', 'db', { spec: { selector: { app: 'db' } } }, { namespace: 'shop' })],
+  ],
+])('is inconclusive with %s', async (_, objects) => expect((await diagnose(objects)).verdict).toBe('inconclusive'))
+
+it('rejects plain manifests', async () => {
+  await expect(diagnose([{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } }])).rejects.toThrow('only manifests')
+})

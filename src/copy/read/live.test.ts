@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest'
+import { VirtualClock } from '../../base/virtual-clock.js'
+import { ConnectionError } from '../../client/client.js'
+import { restClient } from '../../client/rest-client.js'
+import { readLiveCopy } from './live.js'
+
+const page = (name, token?) => ({ metadata: { continue: token }, items: [{ metadata: { name, annotations: { note: 'canary' } } }] })
+const failure = (code, metadata = {}) => ({ kind: 'Status', code, message: 'failed', metadata })
+
+/** Reads from a server that gives each path its responses in turn. Other lists are empty. */
+function readFrom(responses) {
+  const request = async ({ path }) => {
+    const response = responses[path.replace(/\?limit=\d+/, '')]?.shift() ?? { metadata: {}, items: [] }
+    if (response instanceof Error) throw response
+    return { status: response.code ?? 200, headers: {}, body: Buffer.from(JSON.stringify(response)) }
+  }
+  return readLiveCopy({ name: 'prod', client: restClient({ request }), clock: new VirtualClock() })
+}
+
+it('continues a list after a lost connection and after an expired token', async () => {
+  const { objects } = await readFrom({
+    '/api/v1/pods': [new ConnectionError('reset'), page('a', 'old')],
+    '/api/v1/pods&continue=old': [failure(410, { continue: 'new' })],
+    '/api/v1/pods&continue=new': [page('b')],
+  })
+  expect(objects.map(({ metadata }) => metadata.name)).toEqual(['a', 'b'])
+  expect(JSON.stringify(objects)).not.toContain('canary')
+})
+
+it('tries earlier versions, and names forbidden and unserved kinds', async () => {
+  const copy = await readFrom({
+    '/apis/resource.k8s.io/v1/deviceclasses': [failure(404)],
+    '/apis/resource.k8s.io/v1beta2/deviceclasses': [page('gpu')],
+    '/apis/policy/v1/poddisruptionbudgets': [failure(403)],
+    '/apis/node.k8s.io/v1/runtimeclasses': [failure(404)],
+  })
+  expect(copy).toMatchObject({
+    objects: [{ apiVersion: 'resource.k8s.io/v1' }],
+    gaps: [{ kind: 'PodDisruptionBudget' }, { kind: 'RuntimeClass' }],
+  })
+})
+
+it.each(['nodes', 'pods'])('fails without %s', async (resource) => {
+  await expect(readFrom({ [`/api/v1/${resource}`]: [failure(403)] })).rejects.toThrow(`cannot list the ${resource} of prod`)
+})
