@@ -39,7 +39,7 @@ it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }
     expect(uidsOf(found)).toEqual(uidsOf(objects.filter((object) => object.kind === kind)))
   }
   await client.resource(resources.serviceAccounts).get('new', 'applied')
-  expect(JSON.parse(await quorate('status', '-o', 'json'))).toMatchObject({ state: 'Running' })
+  expect(await quorate('status')).toMatch(/is Running.*local-cp-1 +control-plane +on +- /s)
 })
 
 function uidsOf(objects: readonly UnknownObject[]): Set<string | undefined> {

@@ -109,8 +109,8 @@ function toleranceText({ store, survives, tolerance }: ClusterStatus): string {
   return `${margins}\n\n${marginText(tolerance, store.kind)}\n\nSingle points of failure:\n${points.join('\n')}`
 }
 
-function nodeRow({ name, role, machine, paused, ready, address }: NodeStatus): string[] {
-  return [name, role, paused ? 'paused' : machine, conditionText(role, ready), address]
+function nodeRow({ name, role, machine, paused, ready, unregistered, address }: NodeStatus): string[] {
+  return [name, role, paused ? 'paused' : machine, unregistered ? '-' : conditionText(role, ready), address]
 }
 
 function conditionText(role: NodeStatus['role'], ready: boolean | undefined): string {

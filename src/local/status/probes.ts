@@ -33,6 +33,8 @@ export interface NodeStatus {
   readonly partition?: number
   /** The Ready condition, or undefined if the API does not report it. */
   readonly ready?: boolean
+  /** True for the local control plane nodes of a copy, which have no Node objects. */
+  readonly unregistered?: boolean
 }
 
 export interface ComponentStatus {

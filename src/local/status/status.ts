@@ -95,7 +95,7 @@ export async function survey(
 function withNodeObjects(nodes: readonly NodeStatus[], objects: readonly Node[]): NodeStatus[] {
   const byName = new Map(objects.map((node) => [node.metadata.name, node]))
   return nodes.map((node) => {
-    if (node.role === 'etcd') return node
+    if (node.role === 'etcd' || node.unregistered) return node
     const object = byName.get(node.name)
     return object ? { ...node, zone: object.metadata.labels?.[zoneLabel], ready: isReady(object) } : { ...node, ready: false }
   })

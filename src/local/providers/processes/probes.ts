@@ -117,7 +117,10 @@ function nodeStatuses({ state, paths }: ProcessCluster, processNamed: (name: str
   const fleet = processNamed(fleetProcess)
   const paused = new Set(pausedWorkers(paths))
   return [
-    ...state.controlPlanes.map((node) => ofProcess(node, 'control-plane')),
+    ...state.controlPlanes.map((node) => ({
+      ...ofProcess(node, 'control-plane'),
+      ...(state.settings?.copy?.hasNodes ? { unregistered: true } : {}),
+    })),
     ...(state.realNode ? [ofProcess(state.realNode, 'worker')] : []),
     ...state.workers.map((node) =>
       statusOf(node, 'worker', fleet.pid !== undefined && !node.stopped, fleet.paused || paused.has(node.name)),
