@@ -52,12 +52,16 @@ test('plain manifests run on the default node, and a live copy of that cluster k
   await source.advance('30s')
   const running = { spec: { nodeName: 'node-1' }, status: { phase: 'Running' } }
   const { metadata } = await source.waitFor('pod/app', running, shop)
-  const copy = await start({ from: { kubeconfig: source.served!.kubeconfigPath } })
+  writeFileSync(file, source.served?.kubeconfig ?? '')
+  const copy = await start({ from: { kubeconfig: file } })
   await copy.waitFor('pod/app', { ...running, metadata: { uid: metadata.uid } }, shop)
 })
 
-test.each([[''], [[]], [7], [null], [Promise.resolve('a')], [{ contxt: 'prod' }]])('from rejects %j', async (from) => {
-  vi.stubEnv('KUBECONFIG', fileWith([]))
-  onTestFinished(() => void vi.unstubAllEnvs())
-  await expect(startCluster({ from: from as never })).rejects.toThrow(TypeError)
-})
+test.each([[''], [[]], [7], [null], [Promise.resolve('a')], [{ contxt: 'prod' }], [{ kubeconfig: 'kind: Config\n' }]])(
+  'from rejects %j',
+  async (from) => {
+    vi.stubEnv('KUBECONFIG', fileWith([]))
+    onTestFinished(() => void vi.unstubAllEnvs())
+    await expect(startCluster({ from: from as never })).rejects.toThrow(TypeError)
+  },
+)

@@ -49,6 +49,8 @@ async function readSource(from: CopySource): Promise<ClusterCopy> {
 }
 
 async function readContext({ kubeconfig, context }: { kubeconfig?: string; context?: string }): Promise<ClusterCopy> {
+  // The error for a missing file would repeat the credentials.
+  if (/^\s*\{|\n/.test(kubeconfig ?? '')) throw new TypeError('startCluster: from.kubeconfig must be the path of a file, not its contents')
   const platform = thisPlatform()
   const files = kubeconfigFiles({
     given: kubeconfig,
