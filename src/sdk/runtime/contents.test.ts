@@ -1,4 +1,6 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { isReady } from '../../api/conditions.js'
 import type { UnknownObject } from '../../api/object.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -117,4 +119,32 @@ test('manifests replace or patch copied objects, and the rejected ones are named
   await waitFor('widget/a', {}, { namespace: 'new' })
   await waitFor('pdb/web', { spec: { maxUnavailable: 1 }, status: { expectedPods: 3 } }, { namespace: 'shop' })
   await waitFor('service/web', { spec: { clusterIP: '172.20.0.80', selector: { app: 'db' } } }, { namespace: 'shop' })
+})
+
+// macOS has only one loopback address.
+test.skipIf(process.platform === 'darwin')('a copy reaches every host at 127.0.0.1', async () => {
+  const reached = new Set<string>()
+  let port = 0
+  for (const host of ['127.0.0.1', '127.0.0.2']) {
+    const server = createServer((socket) => socket.destroy()).on('connection', () => reached.add(host))
+    onTestFinished(() => void server.close())
+    await once(server.listen(port, host), 'listening')
+    port = (server.address() as AddressInfo).port
+  }
+  const { client } = await start([])
+  await client.resource(resources.validatingWebhookConfigurations).create({
+    metadata: { name: 'elsewhere' },
+    webhooks: [
+      {
+        name: 'elsewhere.example.com',
+        clientConfig: { url: `https://127.0.0.2:${port}` },
+        rules: [{ apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'], operations: ['CREATE'] }],
+        sideEffects: 'None',
+        admissionReviewVersions: ['v1'],
+      },
+    ],
+  })
+  const create = () => client.resource(resources.secrets).create({ metadata: { namespace: 'default', generateName: 'a' } })
+  await vi.waitFor(() => expect(create()).rejects.toThrow('elsewhere.example.com'), 10_000)
+  expect([...reached]).toEqual(['127.0.0.1'])
 })

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import type { UnknownObject } from '../../api/object.js'
+import { kubeletEndpointAnnotation, kwokNodeAnnotation } from '../../api/well-known.js'
+import { exportedAtMs, exportOf, stored } from '../testdata/exports.js'
+import { isInferred } from './inferred.js'
+import { seedOf } from './seed.js'
+
+function seeded(kind: string, objects: UnknownObject[]): UnknownObject[] {
+  return seedOf({ source: 'test', takenAtMs: exportedAtMs, objects, manifests: [], gaps: [] }).objects.filter((each) => each.kind === kind)
+}
+
+const without = (uid: string) => exportOf('kubeadm').filter(({ metadata }) => metadata.uid !== uid)
+
+test('a node that only pods name offers no room next to known nodes', () => {
+  expect(seeded('Node', without('Node-cp-2')).filter(isInferred)).toMatchObject([
+    { metadata: { name: 'cp-2' }, spec: { unschedulable: true } },
+  ])
+})
+
+test('a ServiceAccount that a complete list lacks stays missing', () => {
+  expect(seeded('ServiceAccount', without('ServiceAccount-shop'))).toMatchObject([{ metadata: { name: 'default' } }])
+})
+
+test("a node forgets the address of its source's kubelet", () => {
+  const [node] = seeded('Node', [stored('v1/Node', { name: 'a', annotations: { [kubeletEndpointAnnotation]: '127.0.0.1:1' } })])
+  expect(node?.metadata.annotations).toEqual({ [kwokNodeAnnotation]: 'fake' })
+})
+
+test('a StatefulSet in a rollout gets two different revisions', () => {
+  const status = { currentRevision: 'db-a', updateRevision: 'db-b' }
+  const set = stored('apps/v1/StatefulSet', { namespace: 'shop', name: 'db' }, { spec: { template: {} }, status })
+  const [current, update] = seeded('ControllerRevision', [set])
+  expect([current, update]).toMatchObject([
+    { metadata: { name: 'db-a' }, revision: 1 },
+    { metadata: { name: 'db-b' }, revision: 2 },
+  ])
+  expect(current?.data).not.toEqual(update?.data)
+})
