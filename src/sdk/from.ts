@@ -63,7 +63,11 @@ async function readContext({ kubeconfig, context }: { kubeconfig?: string; conte
   const clock = realClock()
   const transport = commandTransport(access, { clock, random: realRandom(), logger: silentLogger, resolvePath: (path) => path })
   const client = restClient(transport, { userAgent: userAgentOf('quorate-copy') })
-  return readLiveCopy({ name: access.name, client, clock }).finally(() => client.close())
+  try {
+    return await readLiveCopy({ name: access.name, client, clock })
+  } finally {
+    await client.close()
+  }
 }
 
 /** Returns a pod with earlier conditions. On a clock that is behind the source's, a pod would otherwise never pass its minReadySeconds. */

@@ -67,5 +67,9 @@ async function readSource(context: LocalContext, { from = '', kubeconfig }: UpFl
   })
   const client = clientOf(context, access, 'quorate-copy')
   const onProgress = (text: string): void => progress.working(text)
-  return readLiveCopy({ name: access.name, client, clock: context.clock, onProgress }).finally(() => client.close())
+  try {
+    return await readLiveCopy({ name: access.name, client, clock: context.clock, onProgress })
+  } finally {
+    await client.close()
+  }
 }

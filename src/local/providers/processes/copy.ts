@@ -12,13 +12,20 @@ export async function fillStore({ clock }: LocalContext, paths: ClusterPaths, ob
   const { openEmbeddedStore } = await import('../../../storage/embedded/embedded.js')
   const { writeObjects } = await import('../../../copy/seed/write.js')
   const store = await openEmbeddedStore({ dir: paths.store, clock })
-  await writeObjects(store, objects).finally(() => store.close())
+  try {
+    await writeObjects(store, objects)
+  } finally {
+    await store.close()
+  }
 }
 
 /** Applies the seed's manifests, reports the rejected ones, and closes the client. */
 export async function finishCopy(client: Client, { manifests }: Seed, progress: Progress): Promise<void> {
   const { applyManifests } = await import('../../../copy/seed/apply.js')
   if (manifests.length > 0) progress.working('Applying the manifests')
-  const gaps = await applyManifests(client, manifests).finally(() => client.close())
-  for (const { message } of gaps) progress.done(escapeLine(`Warning: ${message}`))
+  try {
+    for (const { message } of await applyManifests(client, manifests)) progress.done(escapeLine(`Warning: ${message}`))
+  } finally {
+    await client.close()
+  }
 }
