@@ -40,8 +40,8 @@ const longSuites = [
   {
     ...onLab,
     name: 'lab',
-    summary: 'Five-host clusters through failures and an upgrade, IPv6 and dual-stack',
-    minutes: 30,
+    summary: 'Five-host clusters through failures and an upgrade, IPv6, dual-stack and a rehearsal',
+    minutes: 40,
     guards: [
       'src/local/providers/hosts/',
       'src/local/linux/namespaces/',
@@ -209,6 +209,15 @@ const longSuites = [
     ],
     options: { KUBERNETES_DIRS: 'DIRECTORY', KUBERNETES_MINOR: '1.37', KEEP: '1' },
     steps: [{ vitest: { include: ['test/upstream/distribution/*.test.ts'] } }],
+  },
+  {
+    name: 'rehearse',
+    summary: "Rehearsals against real failures on upstream's control plane",
+    minutes: 20,
+    programs: ['go', 'kubectl'],
+    guards: ['src/rehearse/', 'src/copy/', 'src/scheduler/', 'src/controllers/', 'test/upstream/rehearse/'],
+    options: { SEED: '1', COUNT: '20', JOBS: '4', QUIET: '25', QUORATE_KUBERNETES_DIR: 'DIRECTORY' },
+    steps: [{ program: 'test/upstream/rehearse/main.ts' }],
   },
   {
     name: 'versions',
