@@ -12,7 +12,7 @@ import { workloadKey } from '../../upstream/rehearse/history.js'
 import { hostLabel, listOf, manifestsOf, type Workload } from '../../upstream/rehearse/manifests.js'
 import { clock, Observer } from '../../upstream/rehearse/observer.js'
 import { apart, preferring } from '../../upstream/rehearse/placement.js'
-import { predictionOf } from '../../upstream/rehearse/prediction.js'
+import { predictionOf, rehearse } from '../../upstream/rehearse/prediction.js'
 
 // The system pods of the lost node are evicted only after six minutes.
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 600_000 })
@@ -94,9 +94,7 @@ describe.skipIf(why !== undefined)(`a rehearsal of a lab (skipped: ${why ?? 'no'
     await observer.untilReady(keys)
     await lab.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=100s')
     await observer.untilAtRest(10_000)
-    prediction = predictionOf(await lab.tryQuorate('rehearse', '--kubeconfig', kubeconfig, '--lose', `node=${lostNode}`, '-o', 'json'), [
-      lostNode,
-    ])
+    prediction = predictionOf(await rehearse({ home: lab.home, kubeconfig }, ['--lose', `node=${lostNode}`]), [lostNode])
   })
   afterAll(async () => {
     await observer?.close()

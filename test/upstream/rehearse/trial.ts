@@ -8,7 +8,7 @@ import { namespaces, type Plan } from './generate.js'
 import { workloadKey } from './history.js'
 import { listOf, manifestsOf, sharedManifests, zoneLabel } from './manifests.js'
 import { clock, Observer } from './observer.js'
-import { predictionOf } from './prediction.js'
+import { predictionOf, rehearse } from './prediction.js'
 import type { Observation, Trial } from './score.js'
 
 export interface TrialOptions {
@@ -55,7 +55,7 @@ async function examine(cluster: TestCluster, observer: Observer, plan: Plan, { d
   await install(cluster, observer, plan)
   const { changedAtMs } = observer.history
   save('export.json', await cluster.kubectl('get', exportedResources, '-A', '-o', 'json'))
-  const rehearsal = await cluster.tryQuorate('rehearse', '--kubeconfig', cluster.kubeconfig, ...flags, '-o', 'json')
+  const rehearsal = await rehearse(cluster, flags)
   save('prediction.json', rehearsal.stdout)
   if (observer.history.changedAtMs !== changedAtMs) throw new Error(`a pod changed during the rehearsal: ${observer.history.log.at(-1)}`)
   const observation = await causeFailure(cluster, observer, plan, quietMs)
