@@ -22,7 +22,7 @@ export interface ScenarioResult {
   readonly name: string
   readonly type: 'lose' | 'drain'
   readonly nodes: readonly string[]
-  /** The number of times that it was played, each with other ties. */
+  /** The number of times that it was simulated, each with other ties. */
   readonly runs: number
   /** The time until the last change of a pod or node. */
   readonly simulatedSeconds: number

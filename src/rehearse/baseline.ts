@@ -6,6 +6,7 @@ import type { ClusterCopy, Gap } from '../copy/copy.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
 import { createKeys } from '../sdk/runtime/runtime.js'
+import { applyAutoscalerLimits } from './autoscalers.js'
 import { nodeTimingsOf } from './control-plane.js'
 import { isWebhookConfiguration } from './explain/shared-services.js'
 import { Inventory } from './inventory.js'
@@ -86,6 +87,7 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
 async function install(simulation: Simulation, manifests: readonly UnknownObject[]): Promise<Gap[]> {
   const [webhooks, others] = [manifests.filter(isWebhookConfiguration), manifests.filter((each) => !isWebhookConfiguration(each))]
   const rejected = await applyManifests(simulation.client, others)
+  rejected.push(...(await applyAutoscalerLimits(simulation.client, others)))
   await simulation.advanceUntilRest()
   return [...rejected, ...(await applyManifests(simulation.client, webhooks))]
 }

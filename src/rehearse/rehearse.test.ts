@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { rehearse } from './rehearse.js'
 import { reportText } from './report.js'
 import { scenariosOf } from './scenarios.js'
-import { app, budget, copyOf, node } from './testdata/clusters.js'
+import { app, budget, copyOf, node, play, spread } from './testdata/clusters.js'
 
 const longName = `b${'x'.repeat(40)}.${'y'.repeat(40)}`
 const nodes = [node('a1', { pool: 'general' }), node('a2'), node('b1', { pool: 'general' })]
@@ -53,4 +53,10 @@ test('a change that the API server rejects is an error, and one that cannot roll
   const withChange = (change) => rehearse(copyOf([...nodes, app('web')]), { lose: ['zone=a'], runs: 1, changes: [change] })
   await expect(withChange(app('web', { replicas: -1 }))).rejects.toThrow(/--apply failed.*replicas/)
   expect((await withChange(app('web', { cpu: '9' }))).gaps).toEqual([expect.stringMatching(/Deployment default\/web fits no node/)])
+})
+
+test("a change of an autoscaler's minimum scales its workload", async () => {
+  const spec = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' }, minReplicas: 2, maxReplicas: 5 }
+  const changes = [{ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata: { name: 'web' }, spec }]
+  expect((await play([...nodes, app('web', spread('web'))], { lose: ['zone=a'], changes })).of.web.outcome).toBe('degraded')
 })

@@ -30,7 +30,8 @@ export function reportText(rehearsal: Rehearsal, isComplete: boolean): string {
   let lines = 0
   const shown = blocks.filter((block, at) => (lines += block.length) <= findingLinesMax || at === 0 || isComplete)
   const effects = scenarios.flatMap(({ name, effects: all }) => all.map((effect) => `${name}: ${effect}`))
-  const notes = [effects, gaps.map((gap) => `Warning: ${gap}`)]
+  // A warning can end in a command, which must stay on one line.
+  const notes = [effects.map((effect) => paragraph(effect).join('\n')), gaps.map((gap) => escapeLine(`Warning: ${gap}`))]
   const shownNotes = notes.flatMap((all) => (isComplete ? all : all.slice(0, notesMax)))
   const hidden = blocks.length - shown.length + notes.flat().length - shownNotes.length
   const size = `${counted(nodes, 'node')}, ${counted(pods, 'pod')}`
@@ -39,7 +40,7 @@ export function reportText(rehearsal: Rehearsal, isComplete: boolean): string {
     ...paragraph(`Rehearsed ${counted(scenarios.length, 'scenario')} on a copy of ${source} (${size}).`),
     '',
     ...shown.flat(),
-    ...shownNotes.flatMap((note) => paragraph(note)),
+    ...shownNotes,
     ...(hidden > 0 ? [`Pass --all or -o json to see ${counted(hidden, 'more result')}.`] : []),
     ...paragraph(`Assumptions: ${sentences(...assumptions, ...unknownControlPlane(scenarios))}`),
   ].join('\n')

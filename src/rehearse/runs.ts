@@ -24,7 +24,7 @@ interface Run {
   readonly isContended: boolean
 }
 
-/** A loss in which every pod finds a node this many times is not repeated further. */
+/** A loss in which every pod finds a node this many times needs no more runs. */
 const uncontendedRuns = 4
 /** Fewer runs than this would miss too many of the races for the last room, so those are then inferred. */
 const runsForRaces = 8

@@ -30,7 +30,7 @@ async function explain(
   if (!budget || error.includes('failed calling webhook'))
     return {
       reason: `The API server rejects the eviction: ${error}`,
-      fix: 'Give the server of the webhook a second replica and a PodDisruptionBudget.',
+      fix: 'Run two replicas of the server of the webhook, with a PodDisruptionBudget.',
     }
   if (budgets.length > 1)
     return {

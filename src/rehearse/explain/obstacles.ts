@@ -87,7 +87,7 @@ function notEvicted({ nodes }: Simulation, { spec }: Pod): Obstacle {
     }
   return {
     reason: `It tolerates an unreachable node for more than ${tolerationMsMax / 3_600_000} hours, so it is not evicted.`,
-    fix: 'Give its toleration of node.kubernetes.io/unreachable a short tolerationSeconds.',
+    fix: 'Set a short tolerationSeconds in its toleration of node.kubernetes.io/unreachable.',
     condition: nodeDeletion,
   }
 }

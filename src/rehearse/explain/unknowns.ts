@@ -23,6 +23,11 @@ export function missingVolumeOf(pod: Pod, inventory: Inventory): string | undefi
   return missing && `The source lacks the volume of PersistentVolumeClaim ${missing.claimName}, which can be tied to a zone or node.`
 }
 
+/** Returns a sentence if pods run on nodes whose size and labels are not known. */
+export function missingNodesOf({ nodes }: Inventory): string | undefined {
+  return [...nodes.values()].some(isInferred) ? 'The source lacks some Nodes, which may have room for its new pod.' : undefined
+}
+
 /** Returns a sentence if an operator owns the workload, and could react to the failure. */
 export function operatorCondition({ object, kind }: Workload): string | undefined {
   const ownerKind = object ? controllerOf(object)?.kind : kind

@@ -7,7 +7,7 @@ import type { History } from '../play/observer.js'
 import type { Simulation } from '../play/simulation.js'
 import type { Scenario } from '../scenarios.js'
 import { type Obstacle, obstacleOf } from './obstacles.js'
-import { foreignManagerOf, missingVolumeOf, operatorCondition } from './unknowns.js'
+import { foreignManagerOf, missingNodesOf, missingVolumeOf, operatorCondition } from './unknowns.js'
 
 export interface Played {
   readonly simulation: Simulation
@@ -40,7 +40,10 @@ function verdictOf(played: Played, workload: Workload): Verdict {
   }
   const hasOutage = outcome !== 'degraded'
   const cause = causeOf(played.scenario, workload, history, hasOutage)
-  const unknown = manager ?? (outcome === 'interrupted' ? missingVolumeOf(pod, inventory) : undefined)
+  const unknown =
+    manager ||
+    (outcome === 'interrupted' && missingVolumeOf(pod, inventory)) ||
+    (hasOutage && history.unschedulable && missingNodesOf(inventory))
   if (unknown) return { outcome: 'unknown', timeline, reason: sentences(cause, unknown) }
   const { reason, fix, condition } = aftermathOf(played, workload, history)
   return {

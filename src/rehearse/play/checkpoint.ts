@@ -22,7 +22,7 @@ export class Checkpoint {
     const store = this.#store
     const current = await entriesOf(store)
     const isChanged = (key: string): boolean => (current.get(key)?.revision ?? Number.POSITIVE_INFINITY) > this.#revision
-    // No update can take back a pod's termination or its node, so a changed pod is deleted and then added again.
+    // No update can undo a pod's termination or binding, so a changed pod is deleted and then added again.
     const deleted = [...current.keys()].filter((key) => isChanged(key) && (!this.#saved.has(key) || key.startsWith('/registry/pods/')))
     await Promise.all(deleted.map((key) => store.commit({ key, expect: 'any' })))
     await settle()

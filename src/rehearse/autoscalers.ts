@@ -1,0 +1,32 @@
+/** A copy has no load to scale by, but the limits of a HorizontalPodAutoscaler hold at any load. */
+import { parseApiVersion, type UnknownObject } from '../api/object.js'
+import { builtinKind } from '../api/registry.js'
+import { ignoreNotFound } from '../api/status.js'
+import type { Client } from '../client/client.js'
+import { resources } from '../client/resources.js'
+import type { Gap } from '../copy/copy.js'
+import type { PodController } from './inventory.js'
+
+const kind = 'HorizontalPodAutoscaler'
+
+/** Scales the target of each autoscaler among the applied manifests into its limits. Returns a Gap for each target that is missing. */
+export async function applyAutoscalerLimits(client: Client, manifests: readonly UnknownObject[]): Promise<Gap[]> {
+  const gaps: Gap[] = []
+  for (const { metadata } of manifests.filter((each) => each.kind === kind)) {
+    const namespace = metadata.namespace || 'default'
+    const autoscaler = await ignoreNotFound(client.resource(resources.horizontalPodAutoscalers).get(namespace, metadata.name ?? ''))
+    if (!autoscaler?.spec) continue
+    const { scaleTargetRef: ref, minReplicas = 1, maxReplicas } = autoscaler.spec
+    const info = builtinKind({ ...parseApiVersion(ref.apiVersion ?? 'apps/v1'), kind: ref.kind })
+    const targets = info && client.resource<PodController>(info)
+    const target = targets && (await ignoreNotFound(targets.get(namespace, ref.name)))
+    if (!target)
+      gaps.push({ kind, message: `${kind} ${namespace}/${metadata.name} scales ${ref.kind} ${ref.name}, which is not in the copy.` })
+    // An autoscaler leaves a workload with no replicas alone.
+    else if (target.spec?.replicas) {
+      const replicas = Math.min(maxReplicas, Math.max(minReplicas, target.spec.replicas))
+      await targets.patch(namespace, ref.name, { type: 'merge', body: { spec: { replicas } } })
+    }
+  }
+  return gaps
+}
