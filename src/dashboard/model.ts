@@ -1,4 +1,5 @@
 /** The data that the dashboard's server sends to its page. It is not a public interface. Times are milliseconds since the Unix epoch. */
+import type { Rehearsal, ScenarioResult, WorkloadResult } from '../availability/rehearsal.js'
 import type { Tolerance, ToleranceInput } from '../availability/tolerance.js'
 import type { LossEffects } from '../availability/what-if.js'
 
@@ -262,6 +263,13 @@ export interface LossView extends Omit<LossEffects, 'tolerance'> {
   readonly margin: MarginView | undefined
   /** The resources that the prediction could not take into account. */
   readonly unknown: readonly string[]
+}
+
+export interface RehearsalView extends Pick<Rehearsal, 'assumptions' | 'gaps'>, Pick<ScenarioResult, 'controlPlane' | 'simulatedSeconds'> {
+  /** The worst of the affected workloads. */
+  readonly workloads: readonly WorkloadResult[]
+  readonly affected: number
+  readonly unaffected: number
 }
 
 export interface EventView {

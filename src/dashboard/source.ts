@@ -1,4 +1,5 @@
 /** Everything that the dashboard needs from the folders in its own layer. `cli/dashboard/` implements it. */
+import type { Rehearsal } from '../availability/rehearsal.js'
 import type { Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
 import type { ClusterMonitor, LocalCluster } from '../local/cluster.js'
@@ -10,6 +11,8 @@ export interface DashboardSource {
   /** Returns the current way to reach the API. It is the same value until the cluster's address or credentials change. */
   access(): ApiAccess
   diagnose(signal: AbortSignal): Promise<DoctorResult>
+  /** Returns the result of losing a node or zone in a copy of the cluster. */
+  rehearse(unit: 'node' | 'zone', name: string, signal: AbortSignal): Promise<Rehearsal>
   /** Set for a cluster of `quorate up`. */
   readonly local?: LocalSource
 }

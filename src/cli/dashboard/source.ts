@@ -35,8 +35,16 @@ export async function openSource(context: LocalContext, flags: TargetFlags): Pro
     name: access.name,
     clock: context.clock,
     access: () => fixed,
-    diagnose: (signal) => runCommand<Diagnosis>(context, ['doctor', ...target], signal),
+    ...readingCommands(context, target),
     close: () => undefined,
+  }
+}
+
+/** Returns the commands that only read, and so work on any cluster. `target` has the flags that select it. */
+function readingCommands(context: LocalContext, target: readonly string[]): Pick<DashboardSource, 'diagnose' | 'rehearse'> {
+  return {
+    diagnose: (signal) => runCommand<Diagnosis>(context, ['doctor', ...target], signal),
+    rehearse: (unit, name, signal) => runCommand(context, ['rehearse', ...target, `--lose=${unit}=${nameArgument(name)}`], signal),
   }
 }
 
@@ -65,7 +73,7 @@ function localSource(context: LocalContext, name: string, first: ContextAccess):
     name,
     clock: context.clock,
     access: followedAccess(context, cluster.paths.kubeconfig, first),
-    diagnose: (signal) => runCommand<Diagnosis>(context, ['doctor', flag], signal),
+    ...readingCommands(context, [flag]),
     local,
     close: () => local.monitor.close(),
   }

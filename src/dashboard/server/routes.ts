@@ -2,15 +2,18 @@
 import { QuorateError } from '../../base/errors.js'
 import { detailsOf } from '../inspect/details.js'
 import { eventsOf, logsOf } from '../inspect/events-and-logs.js'
+import { Rehearsals } from '../inspect/rehearsals.js'
 import type { LiveCluster } from '../live-cluster.js'
 import { controlVerbs, drillVerbs, type Subject } from '../model.js'
 import type { LocalSource } from '../source.js'
 
-type Route = (query: URLSearchParams) => unknown
+/** `signal` aborts when the page no longer waits for the response. */
+type Route = (query: URLSearchParams, signal: AbortSignal) => unknown
 
 /** Returns the handlers by method and path. */
 export function routesOf(cluster: LiveCluster): ReadonlyMap<string, Route> {
   const { local } = cluster.source
+  const rehearsals = new Rehearsals(cluster.source)
   const writable = (): LocalSource => {
     if (local) return local
     throw new QuorateError('NotSupported', 'the dashboard is read-only on a cluster that `quorate up` did not create')
@@ -21,6 +24,7 @@ export function routesOf(cluster: LiveCluster): ReadonlyMap<string, Route> {
     ['GET api/logs', (query) => logsOf(subjectIn(query), query.get('container') ?? '', cluster.picture, local?.cluster)],
     ['GET api/drills', () => writable().drills.choices()],
     ['POST api/doctor', () => cluster.doctor.request()],
+    ['POST api/rehearse', (query, signal) => rehearsals.run(subjectIn(query), signal)],
     ['POST api/control', (query) => writable().control(verbIn(query, controlVerbs), subjectIn(query))],
     ['POST api/drill', (query) => writable().drills.act(verbIn(query, drillVerbs), query.get('id') || undefined)],
   ])

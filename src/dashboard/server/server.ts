@@ -40,7 +40,9 @@ export async function serveDashboard(cluster: LiveCluster, assets: ReadonlyMap<s
     if (method === 'GET' && path === 'api/updates') return streamUpdates(cluster, response)
     const route = routes.get(`${method} ${path}`)
     if (!route) return sendText(response, 404, 'This page does not exist.')
-    sendJson(response, 200, (await route(new URLSearchParams(query))) ?? null)
+    const closed = new AbortController()
+    response.once('close', () => closed.abort())
+    sendJson(response, 200, (await route(new URLSearchParams(query), closed.signal)) ?? null)
   }
 
   const server = createServer((request, response) => void handle(request, response).catch((error: unknown) => sendError(response, error)))

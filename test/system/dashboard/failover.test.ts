@@ -84,6 +84,29 @@ describe.skipIf(!canRun)('the dashboard with stacked etcd (needs chromium, etcd 
     await dashboard.review('what-if')
   })
 
+  it('rehearses the loss of a node and of a zone, and charts the ready replicas', async () => {
+    const rehearsal = region(page, 'Rehearsal')
+    const { zone } = (await status()).nodes.find(({ name }: { name: string }) => name === cartNode)
+    for (const [name, controlPlane] of [
+      [cartNode, 'unaffected'],
+      [zone, 'degraded'],
+    ]) {
+      await region(page, 'Cluster map')
+        .getByRole('button', { name: new RegExp(`^${name}`) })
+        .click()
+      await shows(region(page, 'What if'), `If ${name} were lost`)
+      await rehearsal.getByRole('button', { name: 'Rehearse' }).click()
+      await shows(
+        rehearsal,
+        new RegExp(`Control plane: ${controlPlane}.*default/cart Interrupted for .*Fix: .*default/web Degraded.*Assumptions`),
+      )
+    }
+    const chart = rehearsal.getByRole('listitem').filter({ hasText: 'default/cart' }).getByRole('img')
+    expect(await chart.getAttribute('aria-label')).toMatch(/^Ready replicas: 1 before the loss, 0 after .*, 1 after /)
+    await chart.scrollIntoViewIfNeeded()
+    await dashboard.review('rehearsal')
+  })
+
   it('derives the same margin from static pods if it does not know the hosts', async () => {
     const kubeconfig = join(directory, 'kubeconfig')
     writeFileSync(kubeconfig, readFileSync(cluster.kubeconfig))

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { RehearsalView } from '../../../src/dashboard/model.js'
 import { installPacked } from '../../support/packed.js'
 import { chromiumPath, type Dashboard, onMap, openDashboard, region, shows } from './browser.js'
 import { html, serveManagedApi, token } from './managed-api.js'
@@ -73,6 +74,58 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
     ).text()
     expect([firstUpdate, details]).toEqual([expect.stringContaining('node-4999'), expect.stringContaining('node-4999')])
     expect(firstUpdate + details).not.toMatch(new RegExp(`${token}|secret-in-a-pod`))
+  })
+
+  it('cancels a rehearsal, and shows its error or its result as text', async () => {
+    const rehearsal = region(page, 'Rehearsal')
+    const click = (name: string) => rehearsal.getByRole('button', { name }).click()
+    const path = /api\/rehearse/
+    await page.route(path, () => undefined)
+    await click('Rehearse')
+    await rehearsal.getByRole('progressbar').waitFor()
+    await Promise.all([page.waitForEvent('requestfailed', (request) => path.test(request.url())), click('Cancel')])
+
+    await page.route(path, (route) => route.continue({ url: `${dashboard.url}api/rehearse?kind=Node&name=a,b` }))
+    await click('Rehearse')
+    await shows(rehearsal.getByRole('alert'), '"a,b" is not a valid name')
+
+    const timeline = [
+      { seconds: 0, ready: 3 },
+      { seconds: 0, ready: 0 },
+      { seconds: 350, ready: 2 },
+    ]
+    const json: RehearsalView = {
+      controlPlane: { outcome: 'unknown', reason: html },
+      simulatedSeconds: 400,
+      workloads: [
+        {
+          kind: 'Deployment',
+          namespace: 'shop',
+          name: html,
+          outcome: 'down',
+          possibleOutcomes: ['interrupted', 'down'],
+          timeline,
+          reason: html,
+          fix: html,
+          condition: html,
+        },
+      ],
+      affected: 1,
+      unaffected: 4_999,
+      assumptions: [html],
+      gaps: [html],
+    }
+    await page.route(path, (route) => route.fulfill({ json }))
+    await click('Rehearse')
+    await shows(
+      rehearsal,
+      /1 workload affected, 4,999 unaffected.*The copy is incomplete.*Condition: <img.*Possible outcomes: interrupted, down/,
+    )
+    await rehearsal
+      .getByRole('img', { name: 'Ready replicas: 3 before the loss, 0 after 0 s, 2 after 5 min 50 s' })
+      .scrollIntoViewIfNeeded()
+    expect(await page.locator('b, img[src="x"]').count()).toBe(0)
+    await dashboard.review('rehearsal-html')
   })
 
   it('keeps the last state when the API goes down', async () => {

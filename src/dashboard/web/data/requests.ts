@@ -1,4 +1,4 @@
-import { type UseMutationResult, type UseQueryResult, useMutation, useQuery } from '@tanstack/react-query'
+import { type UseMutationResult, type UseQueryResult, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ErrorBody } from '../../model.js'
 
 type Query = Readonly<Record<string, string>>
@@ -19,4 +19,18 @@ export function usePolled<T>(path: string, query: Query, everyMs: number): UseQu
 
 export function useAction<T>(path: string): UseMutationResult<T, Error, Query> {
   return useMutation({ mutationFn: (query: Query) => request<T>('POST', path, query) })
+}
+
+export interface LongAction<T> {
+  readonly state: UseQueryResult<T>
+  readonly start: () => void
+  readonly cancel: () => void
+}
+
+/** Returns an action that the user can cancel. It is also canceled when its component is removed. */
+export function useLongAction<T>(path: string, query: Query): LongAction<T> {
+  const client = useQueryClient()
+  const queryKey = [path, query]
+  const state = useQuery({ queryKey, queryFn: ({ signal }) => request<T>('POST', path, query, signal), enabled: false })
+  return { state, start: () => void state.refetch(), cancel: () => void client.cancelQueries({ queryKey }) }
 }

@@ -6,6 +6,7 @@ import { useIsStale, useNodes, useSection } from '../data/live.js'
 import { wholeSeconds } from '../parts/format.js'
 import { StatusMessage } from '../parts/status.js'
 import { marginTones } from '../top/margin.js'
+import { Rehearsal } from './rehearsal.js'
 
 const linesMax = 5
 
@@ -51,6 +52,8 @@ export function WhatIf({ of, loss }: { readonly of: Subject; readonly loss: Loss
       )}
       {pods.lost > 0 && <StatusMessage tone="bad">{counted(pods.lost, 'pod')} without a controller would not be recreated.</StatusMessage>}
       {isStale && <p className="muted small">This prediction uses stale data from the API.</p>}
+      <h4>Recovery</h4>
+      <Rehearsal of={of} />
     </section>
   )
 }

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest'
+import type { Rehearsal, WorkloadResult } from '../../availability/rehearsal.js'
+import { Rehearsals } from './rehearsals.js'
+
+const zone = { kind: 'Zone', namespace: '', name: 'a' }
+const { signal } = new AbortController()
+
+it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeline', async () => {
+  const timeline = Array.from({ length: 3_000 }, (_, seconds) => ({ seconds, ready: seconds === 1_234 ? 0 : 5 + (seconds % 2) }))
+  const workloads = Array.from({ length: 5_000 }, (_, at): WorkloadResult => {
+    const outcome = at === 4_999 ? 'interrupted' : at < 1_000 ? 'unaffected' : 'degraded'
+    return { kind: 'Deployment', namespace: 'shop', name: `app-${at}`, outcome, timeline }
+  })
+  const controlPlane = { outcome: 'unaffected', reason: '' } as const
+  const scenario = { name: '', type: 'lose', nodes: [], simulatedSeconds: 3_000, controlPlane, workloads, blockers: [] } as const
+  const result: Rehearsal = {
+    source: '',
+    nodes: 1,
+    pods: 1,
+    scenarios: [scenario],
+    assumptions: [],
+    gaps: workloads.map(({ name }) => name),
+  }
+  const view = await new Rehearsals({ rehearse: async () => result }).run(zone, signal)
+  expect(view).toMatchObject({ affected: 4_000, unaffected: 1_000 })
+  expect(view.workloads[0]).toMatchObject({
+    name: 'app-4999',
+    timeline: expect.arrayContaining([timeline[0], timeline[1_234], timeline[2_999]]),
+  })
+  expect(view.gaps.at(-1)).toContain('4950 more')
+  expect(JSON.stringify(view).length).toBeLessThan(500_000)
+})
+
+it('ends a rehearsal when another one starts, or when its page cancels it', async () => {
+  const rehearsals = new Rehearsals({
+    rehearse: (_unit, _name, ended) => new Promise((_, reject) => ended.addEventListener('abort', () => reject(new Error('killed')))),
+  })
+  const page = new AbortController()
+  const [first, second] = [rehearsals.run(zone, signal), rehearsals.run(zone, page.signal)]
+  await expect(first).rejects.toThrow('only one runs at a time')
+  page.abort(new Error('canceled'))
+  await expect(second).rejects.toThrow('canceled')
+})

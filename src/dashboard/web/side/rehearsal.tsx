@@ -1,0 +1,108 @@
+import { Play, X } from 'lucide-react'
+import type { ReactNode } from 'react'
+import type { Outcome, WorkloadResult } from '../../../availability/rehearsal.js'
+import { counted } from '../../../base/counted.js'
+import type { RehearsalView, Subject } from '../../model.js'
+import { useLongAction } from '../data/requests.js'
+import { timeOfDay, wholeSeconds } from '../parts/format.js'
+import { type State, Status, StatusMessage } from '../parts/status.js'
+import { ErrorText, Prose } from '../parts/text.js'
+import { ReadyChart } from './ready-chart.js'
+
+const states: Readonly<Record<Outcome, State>> = {
+  unaffected: { tone: 'good', label: 'Unaffected' },
+  degraded: { tone: 'warning', label: 'Degraded' },
+  unknown: { tone: 'unknown', label: 'Unknown' },
+  interrupted: { tone: 'bad', label: 'Interrupted' },
+  down: { tone: 'bad', label: 'Down' },
+}
+
+export function Rehearsal({ of }: { readonly of: Subject }): ReactNode {
+  const { state, start, cancel } = useLongAction<RehearsalView>('rehearse', { kind: of.kind, name: of.name })
+  const { isFetching, error, dataUpdatedAt } = state
+  const result = isFetching || error ? undefined : state.data
+  const Icon = isFetching ? X : Play
+  const summary = result
+    ? `Rehearsed at ${timeOfDay(dataUpdatedAt)}: ${counted(result.affected, 'workload')} affected, ${result.unaffected.toLocaleString('en-US')} unaffected.`
+    : 'Simulate the recovery on a copy. The cluster is only read.'
+  return (
+    <section className="rehearsal" aria-label="Rehearsal">
+      <div className="inspector-title">
+        <p className="muted" role="status">
+          {isFetching ? 'Copying the cluster and simulating the loss…' : summary}
+        </p>
+        <button type="button" className="button" onClick={isFetching ? cancel : start}>
+          <Icon className="icon" />
+          {isFetching ? 'Cancel' : 'Rehearse'}
+        </button>
+      </div>
+      {isFetching && <progress aria-label="Rehearsing" />}
+      {error && !isFetching && <ErrorText error={error} />}
+      {result && <Result {...result} />}
+    </section>
+  )
+}
+
+function Result({ controlPlane, workloads, affected, simulatedSeconds, gaps, assumptions }: RehearsalView): ReactNode {
+  return (
+    <>
+      <StatusMessage tone={states[controlPlane.outcome].tone}>
+        <strong>Control plane: {controlPlane.outcome}.</strong> <Prose text={controlPlane.reason} />
+      </StatusMessage>
+      <Notes title="The copy is incomplete" notes={gaps} />
+      <ul className="stack" aria-label="Affected workloads">
+        {workloads.map((workload, at) => (
+          <Workload key={at} workload={workload} endSeconds={simulatedSeconds} />
+        ))}
+      </ul>
+      {affected > workloads.length && (
+        <p className="muted small">
+          These are the worst {workloads.length}. <code>quorate rehearse -o json</code> lists all workloads.
+        </p>
+      )}
+      <Notes title="Assumptions" notes={assumptions} />
+    </>
+  )
+}
+
+function Workload({ workload, endSeconds }: { readonly workload: WorkloadResult; readonly endSeconds: number }): ReactNode {
+  const { kind, namespace, name, outcome, interruptedSeconds, timeline, reason, fix, condition, possibleOutcomes } = workload
+  const { tone, label } = states[outcome]
+  const length = outcome === 'interrupted' && interruptedSeconds !== undefined ? ` for ${wholeSeconds(interruptedSeconds * 1000)}` : ''
+  const facts = { Reason: reason, Fix: fix, Condition: condition, 'Possible outcomes': possibleOutcomes?.join(', ') }
+  return (
+    <li className="card workload">
+      <p>
+        <span className="muted">{kind}</span> <strong>{`${namespace}/${name}`}</strong>
+      </p>
+      <p>
+        <Status tone={tone} label={label + length} />
+      </p>
+      {timeline && <ReadyChart timeline={timeline} endSeconds={endSeconds} />}
+      {Object.entries(facts).map(
+        ([title, text]) =>
+          text && (
+            <p key={title}>
+              <span className="muted">{title}:</span> <Prose text={text} />
+            </p>
+          ),
+      )}
+    </li>
+  )
+}
+
+function Notes({ title, notes }: { readonly title: string; readonly notes: readonly string[] }): ReactNode {
+  if (notes.length === 0) return null
+  return (
+    <details>
+      <summary>{title}</summary>
+      <ul className="evidence stack">
+        {notes.map((note, at) => (
+          <li key={at}>
+            <Prose text={note} />
+          </li>
+        ))}
+      </ul>
+    </details>
+  )
+}
